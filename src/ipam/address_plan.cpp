@@ -242,7 +242,8 @@ const Network& AddressPlan::add_network(Network network) {
   const Prefix& prefix = state.network.prefix;
   PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
   NetworkState* const parent = tree.parent_of(prefix);
-  tree.for_each_child_of(prefix, [&](const NetworkState& child) {
+  tree.for_each_child_of(prefix, [&](NetworkState& child) {
+    child.placed_at = revision_;
     if (parent != nullptr) take_back(*parent, child.network.prefix);
     delegate(state, child.network.prefix);
     ++state.children_count;
@@ -251,7 +252,9 @@ const Network& AddressPlan::add_network(Network network) {
   if (parent != nullptr) {
     delegate(*parent, prefix);
     parent->children_count = parent->children_count - state.children_count + 1;
+    parent->placed_at = revision_;
   }
+  state.placed_at = revision_;
   const bool is_inserted = tree.insert(prefix, &state);
   ASSERT(is_inserted);
   move_gateway(state, std::nullopt);
@@ -268,6 +271,7 @@ const Network& AddressPlan::replace_network(Network network) {
   const auto gateway = there.gateway();
   const bool was_pool = there.is_pool();
   there = std::move(network);
+  state.placed_at = revision_;
   move_gateway(state, gateway);
   if (there.is_pool() != was_pool) resize_free_set(state, there.prefix);
   return there;
@@ -286,9 +290,11 @@ void AddressPlan::remove_network(NetworkId id) {
   const std::uint64_t children_count = it->second.children_count;
   tree.erase(prefix);
   networks_.erase(it);
+  tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
   NetworkState* const parent = tree.parent_of(prefix);
   if (parent == nullptr) return;
   parent->children_count = parent->children_count - 1 + children_count;
+  parent->placed_at = revision_;
   take_back(*parent, prefix);
   tree.for_each_child_of(prefix, [&](const NetworkState& child) {
     delegate(*parent, child.network.prefix);

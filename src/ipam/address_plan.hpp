@@ -41,6 +41,7 @@ struct NetworkState {
   U128 allocated = 0;  // addresses in `allocations`
   U128 quarantined = 0;
   std::uint64_t children_count = 0;  // the direct ones
+  Revision placed_at;  // after it, its parent and the number of its children have not changed
   // Only from the first request for a unique hostname on: most networks never need it.
   std::unique_ptr<HostnameIndex> hostnames;
 
@@ -178,6 +179,9 @@ class AddressPlan {
   // Nothing else changes the plan.
   UndoJournal<AddressPlan>& journal() { return journal_; }
 
+  // Of the changes that follow, for NetworkState::placed_at.
+  void set_revision(Revision revision) { revision_ = revision; }
+
   // How many networks, free runs and quarantines were gone over by the changes until now: what one
   // change costs beyond O(log n). It follows from what is in the plan, not from how it came there.
   std::uint64_t steps() const { return steps_; }
@@ -220,6 +224,7 @@ class AddressPlan {
   TokenTable tokens_;
   UndoJournal<AddressPlan> journal_;
   std::uint64_t steps_ = 0;
+  Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };
 
 }  // namespace ipam

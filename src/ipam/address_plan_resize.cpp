@@ -73,12 +73,14 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
   // Who is a child of one of the two changes hands where it is in only one of the prefixes.
   std::vector<const NetworkState*> movers;
   std::uint64_t children_count = 0;
-  tree.for_each_child_of(grows ? prefix : before, [&](const NetworkState& child) {
+  tree.for_each_child_of(grows ? prefix : before, [&](NetworkState& child) {
     const bool was_in = before.contains(child.network.prefix);
     const bool is_in = prefix.contains(child.network.prefix);
     if (is_in) ++children_count;
     ++steps_;
-    if (was_in != is_in) movers.push_back(&child);
+    if (was_in == is_in) return;
+    child.placed_at = revision_;
+    movers.push_back(&child);
   });
   if (parent != nullptr) {
     take_back(*parent, before);
@@ -88,6 +90,7 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
     if (!grows)
       for (const NetworkState* mover : movers) delegate(*parent, mover->network.prefix);
     parent->children_count += grows ? -movers.size() : movers.size();
+    if (!movers.empty()) parent->placed_at = revision_;
   }
   state.children_count = children_count;
   resize_free_set(state, prefix);
@@ -110,10 +113,12 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   if (NetworkState* const parent = from.parent_of(prefix)) {
     take_back(*parent, prefix);
     --parent->children_count;
+    parent->placed_at = revision_;
   }
   if (NetworkState* const parent = to.parent_of(prefix)) {
     delegate(*parent, prefix);
     ++parent->children_count;
+    parent->placed_at = revision_;
   }
   for (NetworkState* const mover : movers) {
     mover->network.vrf = vrf;

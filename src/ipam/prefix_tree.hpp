@@ -79,6 +79,17 @@ class PrefixTree {
   T* first_beginning_in(const Prefix& prefix, const Address& first, const Address& last) const {
     return first_in(top_within(prefix), prefix.length + 1, align(first), align(last));
   }
+  // Those of its family that are not before `from` in the order of for_each_within(), until `visit`
+  // gives false. `from` need not be valid: a length beyond all is behind what begins at its base.
+  template <class Visit>
+  void visit_from(const Prefix& from, Visit&& visit) const {
+    walk_from(roots_[root_of(from.base.family)], align(from.base), from.length, visit);
+  }
+  // How many for_each_within() visits.
+  std::size_t count_within(const Prefix& prefix) const {
+    const Index top = top_within(prefix);
+    return top == none ? 0 : nodes_[top].count;
+  }
   std::size_t size() const { return size_; }
 
  private:
@@ -91,6 +102,7 @@ class PrefixTree {
     T* value = nullptr;
     std::array<Index, 2> children = {none, none};
     int length = 0;
+    Index count = 0;  // of the values in this subtree
   };
   // Where the index of a node is kept: in its parent or in roots_.
   struct Slot {
@@ -138,6 +150,17 @@ class PrefixTree {
     at(slot) = child;
     recycled_.push_back(index);
     return child == none;
+  }
+
+  // In the node of the prefix and in all above it. REQUIRES: it has a node.
+  void add_to_counts(const Prefix& prefix, int difference) {
+    const U128 key = align(prefix.base);
+    for (Index index = roots_[root_of(prefix.base.family)];;) {
+      Node& node = nodes_[index];
+      node.count += static_cast<Index>(difference);
+      if (node.length == prefix.length) return;
+      index = node.children[bit(key, node.length)];
+    }
   }
 
   T* deepest(Family family, U128 key, int length_max) const {
@@ -211,6 +234,18 @@ class PrefixTree {
       walk_children(child, length_min, from, goes_on, visit);
   }
 
+  template <class Visit>
+  bool walk_from(Index index, U128 key, int length, Visit& visit) const {
+    if (index == none) return true;
+    const Node& node = nodes_[index];
+    const U128 last = node.length == 128 ? node.key : node.key | (~U128{0} >> node.length);
+    if (last < key) return true;
+    const bool is_ahead = node.key > key || (node.key == key && node.length >= length);
+    if (node.value != nullptr && is_ahead && !visit(*node.value)) return false;
+    return walk_from(node.children[0], key, length, visit) &&
+           walk_from(node.children[1], key, length, visit);
+  }
+
   std::vector<Node> nodes_;
   std::vector<Index> recycled_;
   std::array<Index, 2> roots_ = {none, none};
@@ -232,6 +267,7 @@ bool PrefixTree<T>::insert(const Prefix& prefix, T* value) {
       if (node.value != nullptr) return false;
       nodes_[index].value = value;
       ++size_;
+      add_to_counts(prefix, 1);
       return true;
     }
     if (common < node.length) break;
@@ -251,8 +287,10 @@ bool PrefixTree<T>::insert(const Prefix& prefix, T* value) {
       nodes_[top].children[bit(key, common)] = added;
     }
     nodes_[top].children[bit(below_key, common)] = below;
+    nodes_[top].count = nodes_[below].count;
   }
   at(slot) = top;
+  add_to_counts(prefix, 1);
   return true;
 }
 
@@ -274,6 +312,7 @@ T* PrefixTree<T>::erase(const Prefix& prefix) {
   if (value == nullptr) return nullptr;
   nodes_[at(slot)].value = nullptr;
   --size_;
+  add_to_counts(prefix, -1);
   const bool left_nothing = splice(slot);
   if (left_nothing && slot.parent != none) splice(parent);
   return value;

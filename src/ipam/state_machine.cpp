@@ -90,6 +90,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   digest.add(revision.value());
   digest.add(static_cast<std::uint64_t>(counters.now));
   counters.digest = digest.value();
+  implementation_->plan.set_revision(revision);
   const AddressPlan& plan = implementation_->plan;
   auto beyond_limits = check_limits(command, version);
   if (beyond_limits && version < keys_before_limits) return {std::move(*beyond_limits), {}};
@@ -138,6 +139,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   if (auto error = check_limits(command, version)) return std::move(*error);
   AddressPlan& plan = implementation_->plan;
   Counters& counters = implementation_->counters;
+  plan.set_revision(revision);
   const Counters counters_before = counters;
   const auto mark = plan.journal().begin();
   counters.now = std::max(counters.now, std::min(timestamp, time_ms_max));
@@ -179,6 +181,12 @@ const Network* StateMachine::network(const Prefix& prefix, VrfId vrf) const {
   return state != nullptr ? &state->network : nullptr;
 }
 
+bool StateMachine::has_kept_context(const Network& network) const {
+  const AddressPlan& plan = implementation_->plan;
+  return plan.network(network.id)->placed_at <= network.revision &&
+         plan.vrf(network.vrf)->vrf.revision <= network.revision;
+}
+
 std::optional<Allocation> StateMachine::allocation(AllocationId id) const {
   const PackedAllocation found = implementation_->plan.allocation(id);
   return found ? std::optional(found.unpacked()) : std::nullopt;
@@ -217,6 +225,18 @@ void StateMachine::for_each_network_within(
   in->tree.for_each_within(prefix, [&](const NetworkState& state) { visit(state.network); });
 }
 
+std::size_t StateMachine::network_count_within(VrfId vrf, const Prefix& prefix) const {
+  const VrfState* in = implementation_->plan.vrf(vrf);
+  return in != nullptr ? in->tree.count_within(prefix) : 0;
+}
+
+void StateMachine::visit_networks_from(VrfId vrf, const Prefix& from,
+                                       const std::function<bool(const Network&)>& visit) const {
+  const VrfState* in = implementation_->plan.vrf(vrf);
+  if (in == nullptr) return;
+  in->tree.visit_from(from, [&](const NetworkState& state) { return visit(state.network); });
+}
+
 void StateMachine::visit_children_of(NetworkId id, const Address& from,
                                      const std::function<bool(const Network&)>& visit) const {
   const NetworkState* parent = implementation_->plan.network(id);
@@ -248,6 +268,16 @@ std::vector<PartUse> StateMachine::uses_of_parts(NetworkId id, U128 first, U128 
 std::string StateMachine::states_of_addresses(NetworkId id, U128 first, U128 last) const {
   const AddressPlan& plan = implementation_->plan;
   return ipam::states_of_addresses(plan, *plan.network(id), first, last);
+}
+
+std::vector<Address> StateMachine::free_addresses(NetworkId id, std::size_t limit) const {
+  const NetworkState* state = implementation_->plan.network(id);
+  ASSERT(state != nullptr);
+  const Address& base = state->network.prefix.base;
+  std::vector<Address> found;
+  while (found.size() < limit && found.size() < state->free.free_count())
+    found.push_back({base.family, state->free.kth_free(base.value, found.size())});
+  return found;
 }
 
 std::vector<Prefix> StateMachine::free_blocks(NetworkId id, std::optional<int> length,

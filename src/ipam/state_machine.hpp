@@ -43,6 +43,9 @@ class StateMachine {
   const Network* network(const Prefix& prefix, VrfId vrf = vrf_default) const;
   // REQUIRES: the network is one of this state machine.
   NetworkContext context(const Network& network) const;
+  // True only where that has been the same ever since the network's revision. Not replicated: it
+  // is not known of a network that was loaded. REQUIRES: as above.
+  bool has_kept_context(const Network& network) const;
   std::optional<Allocation> allocation(AllocationId id) const;  // active ones only
   const Reservation* reservation(ReservationId id) const;
   // True where the id was once handed out, whether or not it is active.
@@ -58,6 +61,11 @@ class StateMachine {
   // Those of one VRF that lie in the prefix, itself included, by address; one step for each.
   void for_each_network_within(VrfId vrf, const Prefix& prefix,
                                const std::function<void(const Network&)>& visit) const;
+  std::size_t network_count_within(VrfId vrf, const Prefix& prefix) const;  // how many those are
+  // Those of one VRF and of the family of `from` that are not less than it, ascending, until the
+  // callback says false. Its base and length may be any.
+  void visit_networks_from(VrfId vrf, const Prefix& from,
+                           const std::function<bool(const Network&)>& visit) const;
   // Those whose parent it is, by address, from `from` on, until the callback says false.
   void visit_children_of(NetworkId id, const Address& from,
                          const std::function<bool(const Network&)>& visit) const;
@@ -68,6 +76,8 @@ class StateMachine {
   // and that the network exists.
   std::vector<PartUse> uses_of_parts(NetworkId id, U128 first, U128 last, U128 size) const;
   std::string states_of_addresses(NetworkId id, U128 first, U128 last) const;
+  // The lowest `limit` addresses that next-free could hand out. REQUIRES: the network exists.
+  std::vector<Address> free_addresses(NetworkId id, std::size_t limit) const;
   // The lowest `limit` free blocks of the network: of this length, or the largest that there are.
   // REQUIRES: the network exists, and the length is longer than its own.
   std::vector<Prefix> free_blocks(NetworkId id, std::optional<int> length,

@@ -11,14 +11,22 @@ namespace {
 
 using Value = std::variant<NetworkId, AllocationId, VrfId, ReservationId, Prefix, Address>;
 
+// Before it, nothing could refer to a network that was carved.
+constexpr CommandVersion references_to_carved = 2;
+
 // Of one field of an outcome; nullopt where it has no such field.
 struct ValueOf {
   ResultField field;
+  CommandVersion version;
 
   std::optional<Value> operator()(const NetworkView& network) const {
     if (field == ResultField::id) return network.id;
     if (field == ResultField::cidr) return network.prefix;
     return std::nullopt;
+  }
+  std::optional<Value> operator()(const std::vector<NetworkView>& networks) const {
+    if (version < references_to_carved || networks.size() != 1) return std::nullopt;
+    return (*this)(networks.front());
   }
   std::optional<Value> operator()(const VrfView& vrf) const {
     if (field == ResultField::id) return vrf.id;
@@ -112,9 +120,9 @@ struct Assign {
 };
 
 std::optional<Error> resolve(CommandBody& body, const std::vector<Reference>& references,
-                             const std::vector<Outcome>& outcomes) {
+                             const std::vector<Outcome>& outcomes, CommandVersion version) {
   for (const Reference& reference : references) {
-    const auto value = std::visit(ValueOf{reference.field}, outcomes[reference.operation]);
+    const auto value = std::visit(ValueOf{reference.field, version}, outcomes[reference.operation]);
     if (value && std::visit(Assign{reference.into, *value}, body)) continue;
     return Error{ErrorCode::invalid_argument,
                  fmt::format("a reference to operation {} does not fit: {}", reference.operation,
@@ -132,7 +140,8 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
   };
   if (operation.references.empty()) return decide(operation.body);
   CommandBody body = operation.body;
-  if (auto error = resolve(body, operation.references, outcomes)) return *std::move(error);
+  if (auto error = resolve(body, operation.references, outcomes, decision.version))
+    return *std::move(error);
   return decide(body);
 }
 

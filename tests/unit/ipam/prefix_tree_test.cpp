@@ -109,6 +109,16 @@ TEST_CASE("a prefix tree agrees with a search of all prefixes") {
       }
       REQUIRE(in_steps == children);
       REQUIRE(within == naive_within(naive, asked, false));
+      REQUIRE(tree.count_within(asked) == within.size());
+      auto expected = naive.lower_bound(asked);
+      int left = 5;
+      tree.visit_from(asked, [&](const Prefix& found) {
+        REQUIRE((expected != naive.end() && found == expected->first));
+        ++expected;
+        return --left > 0;
+      });
+      if (left > 0 && expected != naive.end())
+        REQUIRE(expected->first.base.family != asked.base.family);
     }
     for (const auto& [key, value] : naive) REQUIRE(tree.erase(key) == value.get());
     REQUIRE(tree.size() == 0);

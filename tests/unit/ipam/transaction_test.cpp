@@ -272,3 +272,19 @@ TEST_CASE("a transaction that goes over too much is refused at the same operatio
   CHECK(machine.digest() == before);
   CHECK(rebuilt.apply(Revision(2), transactions_start, {.body = pairs}).outcome == refused.outcome);
 }
+
+TEST_CASE("from version 2 on an operation can refer to the one network that another has carved") {
+  const auto is_done = [](std::uint64_t count, CommandVersion version) {
+    const Transaction transaction{
+        {{CreateNetwork{prefix_of("10.0.0.0/24"), "", {}}, {}},
+         {CarveNetworks{NetworkId(1), 26, count, CarveStrategy::first, "", {}}, {}},
+         {UpdateNetwork{.id = NetworkId(1), .description = "carved"}, {{.operation = 1}}}}};
+    StateMachine machine;
+    machine.apply(Revision(1), transactions_start, {.body = transaction}, version);
+    const Network* const carved = machine.network(NetworkId(2));
+    return carved != nullptr && carved->description == "carved";
+  };
+  CHECK(is_done(1, 2));
+  CHECK_FALSE(is_done(2, 2));
+  CHECK_FALSE(is_done(1, 1));
+}
