@@ -38,7 +38,7 @@ packages=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boo
 if [ "$profile" = test ]; then
   packages+=(clang-19 libclang-rt-19-dev llvm-19 nginx haproxy bind9-utils wrk sqlite3 iproute2 faketime
     prometheus openssl zsh fish groff man-db systemd dpkg-dev lintian
-    clang-tidy-19 shellcheck flake8 mypy chromium)
+    clang-tidy-19 shellcheck flake8 mypy chromium python3-pynetbox ansible)
   command -v npm >/dev/null || packages+=(nodejs npm)
 fi
 
@@ -52,7 +52,8 @@ Please install these, by the names that your system gives them:
 TEXT
   [ "$profile" = build ] || echo "  and for the tests: clang 19 with its sanitizer runtimes, nginx," \
     "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \
-    "man, systemd-analyze, dpkg-dev, lintian, clang-tidy 19, shellcheck, flake8, mypy, chromium" >&2
+    "man, systemd-analyze, dpkg-dev, lintian, clang-tidy 19, shellcheck, flake8, mypy, chromium," \
+    "pynetbox, ansible" >&2
   echo "Then set IPAM_SKIP_SETUP=1 and run the command again." >&2
   exit 1
 fi

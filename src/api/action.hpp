@@ -105,13 +105,16 @@ struct Answer {
 };
 // Called with a state that is up to date, before the command is written in this version: completes
 // it by what only the plan can tell, or refuses it. It must bear that the plan changes before that
-// is applied.
+// is applied. The state stays at its place: `render` of a Write finds it as the command left it.
 using Prepare = std::function<std::optional<http::Response>(
     const ipam::StateMachine&, ipam::CommandVersion, ipam::Command&)>;
 struct Write {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&)> render;
   Prepare prepare = {};  // may be empty
+  // May be none. What `prepare` needs and is too long for one step: read to its end first. An
+  // answer other than 204 is that of the request.
+  std::shared_ptr<ListReader> survey = {};
 };
 // A Write of a CreateToken for which the shell makes a secret: its hash goes into the command, and
 // it itself into the answer, which is the only one that ever has it.

@@ -184,20 +184,15 @@ http::Response body_too_large(std::size_t bytes_max, std::size_t bytes) {
 base::Result<json::object, http::Response> parse_body(
     const http::Request& request, std::initializer_list<std::string_view> known,
     std::size_t bytes_max, const json::storage_ptr& storage) {
-  if (request.body.size() > bytes_max)
-    return base::fail(body_too_large(bytes_max, request.body.size()));
-  const bool blank = is_blank(request.body);
+  const bool blank = request.body.size() <= bytes_max && is_blank(request.body);
   if (blank && known.size() == 0) return json::object();
   if (blank)
     return base::fail(problem(
         Problem::invalid_json,
         fmt::format("the body is empty; it must be a JSON object with the fields: {}",
                     joined(known))));
-  if (auto refused = check_content_type(request)) return base::fail(*std::move(refused));
-  auto parsed = parse_json(request.body, storage);
-  if (!parsed)
-    return base::fail(problem(Problem::invalid_json,
-                              fmt::format("the body is not valid JSON: {}", parsed.error())));
+  auto parsed = read_json_body(request, bytes_max, storage);
+  if (!parsed) return base::fail(std::move(parsed.error()));
   json::object* object = parsed->if_object();
   if (!object)
     return base::fail(
@@ -295,6 +290,18 @@ base::Result<json::value, std::string> parse_json(std::string_view text,
   if (consumed < text.size())
     return base::fail(fmt::format("something follows the JSON value at byte {}", consumed));
   return parser.handler().release();
+}
+
+base::Result<json::value, http::Response> read_json_body(const http::Request& request,
+                                                         std::size_t bytes_max,
+                                                         const json::storage_ptr& storage) {
+  if (request.body.size() > bytes_max)
+    return base::fail(body_too_large(bytes_max, request.body.size()));
+  if (auto refused = check_content_type(request)) return base::fail(*std::move(refused));
+  auto parsed = parse_json(request.body, storage);
+  if (parsed) return *std::move(parsed);
+  return base::fail(problem(Problem::invalid_json,
+                            fmt::format("the body is not valid JSON: {}", parsed.error())));
 }
 
 base::Result<Fields, http::Response> Fields::read(const Call& call,

@@ -32,6 +32,11 @@ inline constexpr std::size_t json_body_bytes_max = 64 * 1024;
 base::Result<boost::json::value, std::string> parse_json(
     std::string_view text, const boost::json::storage_ptr& storage = {});
 
+// The body of a request, of whatever kind of value. The error is the answer: 400, 413 or 415.
+base::Result<boost::json::value, http::Response> read_json_body(
+    const http::Request& request, std::size_t bytes_max,
+    const boost::json::storage_ptr& storage = {});
+
 // The fields of a request's body. Getters remember the first complaint, so a handler reads all that
 // it wants and asks problem() once. null is the same as leaving an optional field out.
 class Fields {

@@ -14,7 +14,8 @@ http::Response invalid_parameter(std::string_view detail) {
 }
 
 base::Result<Query, http::Response> Query::parse(std::string_view raw,
-                                                 std::span<const std::string_view> known) {
+                                                 std::span<const std::string_view> known,
+                                                 std::span<const std::string_view> filters) {
   Query query;
   auto pairs = http::parse_query(raw);
   if (!pairs)
@@ -29,6 +30,7 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
           Problem::unknown_parameter,
           fmt::format("unknown query parameter {}; known parameters: {}", quoted(name), names)));
     }
+    if (std::find(filters.begin(), filters.end(), name) != filters.end()) continue;
     for (std::size_t j = 0; j < i; ++j)
       if (query.pairs_[j].first == name)
         return base::fail(invalid_parameter(fmt::format("{} is given twice", name)));
@@ -45,6 +47,13 @@ const std::string* Query::find(std::string_view name) const {
 std::optional<std::string> Query::text(std::string_view name) const {
   const std::string* value = find(name);
   return value ? std::optional(*value) : std::nullopt;
+}
+
+std::vector<std::string> Query::all(std::string_view name) const {
+  std::vector<std::string> values;
+  for (const auto& [key, value] : pairs_)
+    if (key == name) values.push_back(value);
+  return values;
 }
 
 base::Result<bool, http::Response> Query::boolean(std::string_view name) const {

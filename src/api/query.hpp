@@ -22,13 +22,16 @@ http::Response invalid_parameter(std::string_view detail);  // 400
 
 class Query {
  public:
-  // The error is a 400 that names the parameter and those that are known.
+  // The error is a 400 that names the parameter and those that are known. Only `filters` may be
+  // given several times.
   static base::Result<Query, http::Response> parse(std::string_view raw,
-                                                   std::span<const std::string_view> known);
+                                                   std::span<const std::string_view> known,
+                                                   std::span<const std::string_view> filters = {});
 
   // nullptr where it is not given.
   const std::string* find(std::string_view name) const;
   std::optional<std::string> text(std::string_view name) const;  // a copy of the same
+  std::vector<std::string> all(std::string_view name) const;     // of a filter
 
   // ---- the usual kinds; the error is the answer ----
   base::Result<bool, http::Response> boolean(std::string_view name) const;  // default: false

@@ -318,7 +318,8 @@ Body call_handler(const Route& route, const http::Request& request,
   for (const std::string_view parameter : route.parameters)
     if (!parameter.empty()) known[known_count++] = parameter;
   if (route.reads_data) known[known_count++] = "consistency";
-  const auto query = Query::parse(request.query, std::span(known).first(known_count));
+  const auto query = Query::parse(request.query, std::span(known).first(known_count),
+                                  route.filters);
   if (!query) return Answer{query.error()};
   const auto consistency = query->consistency();
   if (!consistency) return Answer{consistency.error()};
@@ -377,10 +378,15 @@ Action route(const http::Request& request, const Identity& identity) {
   const auto path = below_prefix(request.path);
   if (!path) return {0, Answer{no_such_route(request)}};
   if (!found) return {0, Answer{answer_without_route(request, *path)}};
-  if (auto refused = refusal(*found, caller)) return {0, Answer{*std::move(refused)}, found};
+  return action_of(*found, request, caller, placeholders.id, placeholders.inner_id);
+}
+
+Action action_of(const Route& route, const http::Request& request, const Caller& caller,
+                 std::string_view id, std::string_view inner_id) {
+  if (auto refused = refusal(route, caller)) return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
-  if (!revision) return {0, Answer{revision.error()}, found};
-  return {*revision, call_handler(*found, request, placeholders, caller), found, caller.token};
+  if (!revision) return {0, Answer{revision.error()}, &route};
+  return {*revision, call_handler(route, request, {id, inner_id}, caller), &route, caller.token};
 }
 
 }  // namespace api

@@ -30,10 +30,16 @@ struct Route {
   Handler* handler;
   Access access;
   bool reads_data = false;
-  std::array<std::string_view, 16> parameters{};
+  std::array<std::string_view, 20> parameters{};
+  std::array<std::string_view, 12> filters{};  // the parameters that may be given several times
 };
 
 std::span<const Route> route_table();
+
+// What route() does once the route is found, also for one of another table: the role, the query,
+// the conditions, the handler, the idempotency key.
+Action action_of(const Route& route, const http::Request& request, const Caller& caller,
+                 std::string_view id, std::string_view inner_id = {});
 
 // nullptr: none has this method and path.
 const Route* find_route(const http::Request& request);

@@ -17,18 +17,19 @@ constexpr std::size_t secret_bytes_max = 512;
 constexpr const char* local_actor = "cli";
 
 // The hash of the secret in `Authorization: Bearer SECRET`; nullopt where there is none, or
-// several, or something else (RFC 6750 §2.1).
+// several, or something else (RFC 6750 §2.1). Clients of NetBox say `Token SECRET`.
 std::optional<base::Sha256> presented_hash(const http::Request& request) {
-  constexpr std::string_view scheme = "Bearer ";
   const std::string* found = nullptr;
   for (const http::Header& header : request.headers) {
     if (!http::equal_ignoring_case(header.name, "Authorization")) continue;
     if (found != nullptr) return std::nullopt;
     found = &header.value;
   }
-  if (found == nullptr || found->size() <= scheme.size()) return std::nullopt;
+  if (found == nullptr) return std::nullopt;
   std::string_view secret = *found;
-  if (!http::equal_ignoring_case(secret.substr(0, scheme.size()), scheme)) return std::nullopt;
+  const std::string_view scheme = secret.substr(0, secret.find(' '));
+  if (!http::equal_ignoring_case(scheme, "Bearer") && !http::equal_ignoring_case(scheme, "Token"))
+    return std::nullopt;
   secret.remove_prefix(scheme.size());
   while (secret.starts_with(' ')) secret.remove_prefix(1);
   if (secret.empty() || secret.size() > secret_bytes_max) return std::nullopt;

@@ -28,6 +28,7 @@ struct Request {
   std::string body;
   bool keep_alive = true;
   std::string client_address;  // of the connection, without its port; empty where there is none
+  bool is_over_tls = false;
   std::uint8_t minor_version = 1;  // of HTTP/1.x: 0 or 1
 
   // The first field of that name; nullptr where there is none.

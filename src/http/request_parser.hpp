@@ -32,6 +32,7 @@ class RequestParser {
 
   // Of the connection: each of its requests has it.
   void set_client_address(std::string address) { request_.client_address = std::move(address); }
+  void set_over_tls(bool is_over_tls) { request_.is_over_tls = is_over_tls; }
 
   // Goes on to the next request, pipelined ones included, until it is whole or bytes are missing.
   // REQUIRES: after need_more, bytes were added (otherwise it is need_more again).

@@ -95,6 +95,7 @@ Session::Session(std::shared_ptr<SessionContext> context, asio::ip::tcp::socket 
   const asio::ip::address client = client_of(stream_.socket());
   place_ = context_->connections.add(this, source_of(client));
   if (!client.is_unspecified()) parser_.set_client_address(client.to_string());
+  parser_.set_over_tls(stream_.has_tls());
 }
 
 Session::~Session() {

@@ -231,7 +231,21 @@ void Executor::prepare(Action&& action, Reply&& reply) {
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(then));
 }
 
+void Executor::survey(api::Write&& write, Reply&& reply) {
+  auto start = [this, write = std::move(write)](Reply answered) mutable {
+    const auto reader = std::exchange(write.survey, nullptr);
+    auto then = [this, write = std::move(write),
+                 answered = std::move(answered)](http::Response response) mutable {
+      if (response.status != 204) return answered(std::move(response));
+      perform(std::move(write), std::move(answered));
+    };
+    lists_.perform(reader, shared(std::move(then)));
+  };
+  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(start));
+}
+
 void Executor::perform(api::Write&& write, Reply&& reply) {
+  if (write.survey) return survey(std::move(write), std::move(reply));
   if (write.prepare) return prepare(std::move(write), std::move(reply));
   if (const std::string why = two_histories(); !why.empty())
     return reply(api::problem(api::Problem::not_ready, why));

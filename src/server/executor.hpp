@@ -102,6 +102,7 @@ class Executor {
   void after_barrier(api::Consistency consistency, Reply&& reply, Then then);
   template <class Action>
   void prepare(Action&& action, Reply&& reply);
+  void survey(api::Write&& write, Reply&& reply);
   void deliver(Done done, http::Response response);
   http::Response metrics_answer();
   Surroundings surroundings() const;

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "netbox/route.hpp"
 #include "page/page.hpp"
 
 namespace server {
@@ -20,6 +21,10 @@ void Gate::perform(const http::Request& request, Executor::Done done) {
   if (options_.has_page)
     if (auto file = page::answer(request))
       return executor_.perform({0, api::Answer{*std::move(file)}}, std::move(done));
+  if (netbox::has_path(request.path))
+    done = [done = std::move(done)](http::Response response) mutable {
+      done(netbox::translated(std::move(response)));
+    };
   const api::Identity identity = identify(request);
   if (identity != api::Identity(api::Denial::unknown_token))
     return perform_as(request, identity, std::move(done));
@@ -51,7 +56,8 @@ void Gate::perform_as(const http::Request& request, const api::Identity& identit
     return perform_as(request, api::Denial::too_many_requests, std::move(done));
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
   if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
-  executor_.perform(api::route(request, identity), std::move(done));
+  const auto route = netbox::has_path(request.path) ? netbox::route : api::route;
+  executor_.perform(route(request, identity), std::move(done));
 }
 
 void Gate::count(api::Denial denial) {
@@ -75,6 +81,7 @@ bool Gate::is_too_fast(const http::Request& request, const api::Identity& identi
 }
 
 api::Identity Gate::identify(const http::Request& request) const {
+  if (netbox::is_open(request)) return api::Caller{"nobody", ipam::Role::viewer};
   return api::identify(options_.sign_in, request, replica_.state_machine(), node_.time_ms());
 }
 

@@ -37,15 +37,16 @@ void write_connections(TextWriter& page, const http::Counts& http) {
 
 void write_http(TextWriter& page, const NodeMetrics& metrics, const NodeReadings& readings) {
   const auto each = [&](const auto& visit) {
-    const auto routes = api::route_table();
-    for (std::size_t index = 0; index < metrics.requests().size(); ++index) {
-      const NodeMetrics::Requests& requests = metrics.requests()[index];
-      if (requests.by_status.empty()) continue;
-      const bool has_route = index < routes.size();
-      visit(has_route ? http::to_string(routes[index].method) : std::string_view("none"),
-            has_route ? fmt::format("/api/v1{}", routes[index].pattern) : std::string("none"),
-            requests);
-    }
+    auto requests = metrics.requests().begin();
+    const auto next = [&](std::string_view method, std::string_view base, std::string_view path) {
+      if (!requests->by_status.empty()) visit(method, fmt::format("{}{}", base, path), *requests);
+      ++requests;
+    };
+    for (const api::Route& route : api::route_table())
+      next(http::to_string(route.method), "/api/v1", route.pattern);
+    for (const api::Route& route : netbox::route_table())
+      next(http::to_string(route.method), "/api", route.pattern);
+    next("none", "", "none");
   };
   page.family("ipam_http_requests_total", Type::counter, "Answered requests");
   each([&](std::string_view method, const std::string& route, const auto& requests) {

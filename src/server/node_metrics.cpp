@@ -5,9 +5,15 @@
 namespace server {
 
 void NodeMetrics::on_answered(const api::Route* route, int status, double seconds) {
-  const std::size_t index = route == nullptr
-                                ? requests_.size() - 1
-                                : static_cast<std::size_t>(route - api::route_table().data());
+  std::size_t index = 0;
+  for (const auto table : {api::route_table(), netbox::route_table()}) {
+    const std::less<const api::Route*> is_before;
+    if (!is_before(route, &table.front()) && !is_before(&table.back(), route)) {
+      index += static_cast<std::size_t>(route - table.data());
+      break;
+    }
+    index += table.size();
+  }
   ++requests_[index].by_status[status];
   requests_[index].seconds.observe(seconds);
 }

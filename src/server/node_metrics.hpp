@@ -11,6 +11,7 @@
 #include "api/route_table.hpp"
 #include "ipam/change.hpp"
 #include "metrics/histogram.hpp"
+#include "netbox/route.hpp"
 #include "raft/node/node.hpp"
 #include "server/replica.hpp"
 
@@ -27,7 +28,7 @@ struct DeniedRequests {
 
 class NodeMetrics : public raft::NodeObserver {
  public:
-  NodeMetrics() : requests_(api::route_table().size() + 1) {}
+  NodeMetrics() : requests_(api::route_table().size() + netbox::route_table().size() + 1) {}
 
   // An answer is on its way; `route` is nullptr where the request found none, or was none.
   void on_answered(const api::Route* route, int status, double seconds);
@@ -48,7 +49,7 @@ class NodeMetrics : public raft::NodeObserver {
     std::map<int, std::uint64_t> by_status;
     metrics::Histogram seconds;
   };
-  // In the order of the route table; the last is of requests without a route.
+  // In the order of our routes, then NetBox's; the last is of requests without a route.
   const std::vector<Requests>& requests() const { return requests_; }
 
   metrics::Histogram writes;      // from the proposal to the outcome, of those that got one

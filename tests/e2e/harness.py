@@ -150,7 +150,8 @@ class Broken(OSError):
 class Client:
     """One keep-alive connection to one server. For one thread."""
 
-    def __init__(self, port, host='127.0.0.1', seconds_max=REQUEST_SECONDS_MAX):
+    def __init__(self, port, host='127.0.0.1', seconds_max=REQUEST_SECONDS_MAX, root='/api/v1'):
+        self.root = root
         self.host, self.port, self.seconds_max = host, port, seconds_max
         self.connection = None
 
@@ -169,7 +170,7 @@ class Client:
             raise NotSent(str(error)) from error
 
     def request(self, method, path, body=None, headers=None):
-        """`body`: bytes as they are, anything else as JSON. `path` without /api/v1."""
+        """`body`: bytes as they are, anything else as JSON. `path` below the root."""
         headers = dict(headers or {})
         if body is not None and not isinstance(body, bytes):
             body = json.dumps(body).encode()
@@ -178,7 +179,7 @@ class Client:
         if self.connection is None:
             self.connect()
         try:
-            self.connection.request(method, '/api/v1' + path, body, headers)
+            self.connection.request(method, self.root + path, body, headers)
             answer = self.connection.getresponse()
             response = Response(answer.status, {name.lower(): value for name, value
                                                 in answer.getheaders()}, answer.read())

@@ -25,7 +25,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'installing', 'reference', 'documents', 'importing', 'exporting', 'monitoring', 'security',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
-           'addresses', 'sign_in', 'pictures')
+           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
@@ -48,6 +48,8 @@ SELECTIONS = {'short': (
     'standalone_cli_without_a_server', 'standalone_cli_with_a_server',
     'standalone_server_keeps_all_when_killed', 'netbox_import_accounts_for_every_object',
     'export_is_imported_again',
+    # Clients of NetBox.
+    'netbox_objects_and_their_rules', 'netbox_filters', 'netbox_tokens_and_their_vrfs',
     # Who may do what, and what is refused.
     'tokens_on_a_cluster', 'people_sign_in_at_a_proxy',
     'peers_prove_the_secret', 'the_cli_speaks_tls_and_says_what_to_do',

@@ -1,4 +1,4 @@
-// A request built from the input goes through api::route() and is performed on a small state
+// A request built from the input goes through either API and is performed on a small state
 // machine. Input: one byte of method, then path, query, content type, up to a newline each; the
 // rest is the body. Behind a tab in the third line comes If-Match, behind a second If-None-Match.
 // Properties: no crash, a command survives its codec, every body is valid JSON.
@@ -11,6 +11,7 @@
 #include "api/sign_in.hpp"
 #include "api/watch_hub.hpp"
 #include "base/assert.hpp"
+#include "netbox/route.hpp"
 
 namespace {
 
@@ -58,6 +59,7 @@ struct Perform {
   http::Response operator()(const api::Answer& answer) { return answer.response; }
   http::Response operator()(const api::Write& asked) {
     api::Write write = asked;
+    if (write.survey) ASSERT((*this)(api::ReadList{{}, write.survey}).status == 204);
     if (write.prepare)
       if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
     const auto decoded = ipam::decode_command(*ipam::encode(write.command, version));
@@ -151,7 +153,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   request.body = std::string(rest);
 
   ipam::StateMachine state;
-  const ipam::CreateNetwork network{*ipam::parse_prefix("10.0.0.0/24"), "", {}};
+  const ipam::CreateNetwork network{*ipam::parse_prefix("10.0.0.0/24"), "", {"Web"}};
   state.apply(ipam::Revision(1), 1000, {.body = network});
   const ipam::Allocate allocation{.network = ipam::NetworkId(1), .hostname = {}, .description = {},
                                   .tags = {}, .ttl_seconds = {}};
@@ -164,8 +166,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ipam::CreateToken token{"t", ipam::Role::editor, {ipam::vrf_default}, base::sha256("t"), {}, {}};
   state.apply(ipam::Revision(4), 1000, {.body = std::move(token)});
   const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr};
-  const api::Action action = api::route(request, api::identify(rules, request, state, 1000));
-  const http::Response response = std::visit(Perform{state}, action.body);
+  const bool is_netbox = netbox::has_path(request.path);
+  const auto route = is_netbox ? netbox::route : api::route;
+  const api::Action action = route(request, api::identify(rules, request, state, 1000));
+  http::Response response = std::visit(Perform{state}, action.body);
+  if (is_netbox) response = netbox::translated(std::move(response));
   ASSERT(response.status >= 200 && response.status < 600 && response.status != 500);
   if (response.stream) {
     bool is_more = response.body.empty();

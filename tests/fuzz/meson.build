@@ -4,7 +4,7 @@
 fuzzers = [
   ['http_request', [base, http]],
   ['http_response', [base, http]],
-  ['api_request', [api]],
+  ['api_request', [api, netbox]],
   ['cidr', [ipam]],
   ['transfer', [transfer]],
   ['command', [ipam]],

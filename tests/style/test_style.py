@@ -28,6 +28,7 @@ LAYERS = {
     'src/transfer': {'ipam', 'boost/json'},
     'src/http': {'net', 'asio'},
     'src/api': {'ipam', 'transfer', 'http', 'boost/json'},
+    'src/netbox': {'api', 'ipam', 'http', 'boost/json'},
     'src/page': {'http'},
     # A client needs a socket, and its answers are JSON.
     'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
@@ -41,6 +42,7 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 # Files without clocks, threads, sockets, files and randomness of their own. The shell of http is in
 # the files named; they alone see asio there.
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
+                  r'src/netbox/|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'
                   r'src/http/(?!session|server|spawn|handler))')
 

@@ -1,0 +1,19 @@
+// Under which URL a client has asked, by what proxies say in X-Forwarded-Proto, -Host and -Prefix.
+// Anybody may send these: they change nothing but the links in their own answer. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "http/message.hpp"
+
+namespace api {
+
+// "/ipam", which a proxy has taken off the path; empty where there is none, or it is no plain path.
+std::string_view forwarded_prefix(const http::Request& request);
+// "https://example.com:8443/ipam": what stands before /api.
+std::string base_url(const http::Request& request);
+// A raw query without one parameter, as it may stand in a link; each pair ends with '&'.
+std::string query_without(std::string_view query, std::string_view name);
+
+}  // namespace api

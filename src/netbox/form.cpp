@@ -1,0 +1,181 @@
+#include "netbox/form.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+namespace netbox {
+namespace {
+
+bool is_empty(const json::value& value) {
+  return value.is_null() || (value.is_string() && value.get_string().empty()) ||
+         (value.is_array() && value.get_array().empty());
+}
+
+// nullptr where the value is no object, or says nothing under this name.
+const json::value* member(const json::value& value, std::string_view name) {
+  const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
+  return found != nullptr && !is_empty(*found) ? found : nullptr;
+}
+
+std::string text_of(const json::value& value) {
+  if (value.is_string()) return std::string(value.get_string());
+  return value.is_double() ? fmt::format("{}", value.get_double()) : json::serialize(value);
+}
+
+// Templates make texts of numbers.
+std::optional<std::uint64_t> number_of(const json::value& value) {
+  return api::parse_whole_number(text_of(value));
+}
+
+// The name that an element of `tags` gives, or else its entry in `names`, which is made for it.
+std::string name_of_tag(const json::value& tag, TagNames& names) {
+  if (tag.is_string()) return text_of(tag);
+  if (const json::value* name = member(tag, "name")) return text_of(*name);
+  if (const json::value* slug = member(tag, "slug")) {
+    const std::string& name = names.by_slug[text_of(*slug)];
+    return name.empty() ? text_of(*slug) : name;
+  }
+  const json::value* const id = tag.is_object() ? member(tag, "id") : &tag;
+  if (id != nullptr && id->is_string()) return text_of(*id);
+  const auto number = id ? number_of(*id) : std::nullopt;
+  return number ? names.by_id[*number] : "";
+}
+
+}  // namespace
+
+void note_tags(const json::object& object, TagNames& names) {
+  const json::value* const tags = object.if_contains("tags");
+  if (tags == nullptr || !tags->is_array() || tags->get_array().size() > ipam::tags_max) return;
+  for (const json::value& tag : tags->get_array()) name_of_tag(tag, names);
+}
+
+std::optional<json::value> Form::take(std::string_view name) {
+  json::value* const found = object_.if_contains(name);
+  if (found == nullptr) return std::nullopt;
+  std::optional<json::value> value(std::move(*found));
+  object_.erase(name);
+  return value;
+}
+
+std::optional<std::string> Form::text(std::string_view name, std::size_t bytes_max) {
+  const auto value = take(name);
+  if (!value) return std::nullopt;
+  if (value->is_structured() || value->is_bool()) complain(name, "must be a string");
+  std::string given = value->is_null() ? "" : text_of(*value);
+  std::erase(given, '\r');
+  given.erase(given.find_last_not_of(" \t\n") + 1);
+  given.erase(0, given.find_first_not_of(" \t\n"));
+  complain(name, api::check_text(name, given, bytes_max));
+  return given;
+}
+
+std::optional<std::string> Form::choice(std::string_view name, Choices choices) {
+  const auto value = take(name);
+  if (!value) return std::nullopt;
+  if (is_empty(*value)) return "";
+  const json::value* const as_shown = member(*value, "value");
+  const std::string given = text_of(as_shown ? *as_shown : *value);
+  if (const Choice* found = find_choice(choices, given)) return std::string(found->value);
+  complain(name, fmt::format("{}, not {}", must_be_one_of(choices), api::quoted(given)));
+  return std::nullopt;
+}
+
+std::optional<bool> Form::boolean(std::string_view name) {
+  const auto value = take(name);
+  if (value && value->is_bool()) return value->get_bool();
+  if (value && !value->is_null()) complain(name, "must be true or false");
+  return std::nullopt;
+}
+
+std::optional<std::uint64_t> Form::number(std::string_view name) {
+  const auto value = take(name);
+  if (!value || value->is_null()) return std::nullopt;
+  const auto given = number_of(*value);
+  if (!given) complain(name, "must be a whole number, not " + api::quoted(text_of(*value)));
+  return given;
+}
+
+std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api::Caller& caller) {
+  const auto value = take("vrf");
+  if (!value) return std::nullopt;
+  bool is_null = is_empty(*value) || value->is_object();
+  if (value->is_object())
+    for (const auto& field : value->get_object()) is_null = is_null && is_empty(field.value());
+  if (is_null) return ipam::vrf_default;
+  const json::value* const id = value->is_object() ? member(*value, "id") : &*value;
+  const json::value* const name = member(*value, "name");
+  const ipam::Vrf* const found = id     ? state.vrf(ipam::VrfId(number_of(*id).value_or(0)))
+                                 : name ? state.vrf(text_of(*name))
+                                        : nullptr;
+  if (found != nullptr && caller.may_see(found->id)) return found->id;
+  complain("vrf", fmt::format("no VRF is {}: give null, an id, or an object with id or name",
+                              api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<std::vector<std::string>> Form::tags(TagNames& names) {
+  const auto value = take("tags");
+  if (!value || value->is_null()) return std::nullopt;
+  if (!value->is_array() || value->get_array().size() > ipam::tags_max) {
+    complain("tags", fmt::format("must be an array of at most {} tags", ipam::tags_max));
+    return std::nullopt;
+  }
+  std::vector<std::string> all;
+  for (const json::value& tag : value->get_array()) {
+    std::string name = name_of_tag(tag, names);
+    if (name.empty())
+      complain("tags", fmt::format(R"(no tag in use is {}: give it as {{"name": "web"}})",
+                                   api::quoted(text_of(tag))));
+    complain("tags", api::check_tag("a tag", name));
+    if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(std::move(name));
+  }
+  return all;
+}
+
+ipam::MetadataPatch Form::custom_fields() {
+  constexpr std::string_view name = "custom_fields";
+  const auto value = take(name);
+  ipam::MetadataPatch patch;
+  if (!value || is_empty(*value)) return patch;
+  if (!value->is_object() || value->get_object().size() > ipam::metadata_entries_max) {
+    complain(name,
+             fmt::format("must be an object of at most {} fields", ipam::metadata_entries_max));
+    return patch;
+  }
+  for (const auto& field : value->get_object()) {
+    const std::string key(field.key());
+    complain(name, api::check_text("the name of a field", key, ipam::metadata_key_bytes_max));
+    complain(name, api::check_tag("the name of a field", key));
+    if (field.value().is_structured())
+      complain(name, api::quoted(key) + " must be a string, a number, a boolean or null");
+    std::optional<std::string>& entry = patch.entries[key];
+    if (field.value().is_null()) continue;
+    entry = text_of(field.value());
+    complain(name, api::check_text(api::quoted(key), *entry, ipam::metadata_value_bytes_max));
+  }
+  return patch;
+}
+
+void Form::pass_over(std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) object_.erase(name);
+}
+
+void Form::complain(std::string_view name, const api::Complaint& complaint) {
+  if (complaint && !error_)
+    error_ = {std::string(name.substr(0, api::quoted_bytes_max)), *complaint};
+}
+
+std::optional<FieldError> Form::error() {
+  // What only the server says comes back with an object that was read.
+  pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
+             "_depth"});
+  for (const auto& field : object_)
+    if (!is_empty(field.value()))
+      complain(field.key(), "this server has no such field, and its value would be lost: leave it "
+                            "out, or put it into custom_fields");
+  return error_;
+}
+
+}  // namespace netbox

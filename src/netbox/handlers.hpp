@@ -1,0 +1,23 @@
+// The handlers behind the table of route.cpp. Pure.
+#pragma once
+
+#include "api/handlers.hpp"
+
+namespace netbox {
+
+// reads.cpp
+api::Handler get_prefix, get_address, get_vrf, list_available_ips, list_available_prefixes;
+// lists.cpp
+api::Handler list_prefixes, list_addresses, list_vrfs;
+// tags.cpp
+api::Handler list_tags, get_tag;
+// writes.cpp: of one object, or of an array of them
+api::Handler create_prefixes, update_prefixes, delete_prefixes, take_available_prefixes;
+api::Handler create_addresses, update_addresses, delete_addresses, take_available_ips;
+
+// The number in the path; 0, which no object has, where there is none.
+inline std::uint64_t id_of(const api::Call& call) {
+  return api::parse_whole_number(call.id).value_or(0);
+}
+
+}  // namespace netbox

@@ -1,0 +1,85 @@
+// Our objects as NetBox shows its own. An id there is the number of ours, and the VRF `default` is
+// null. What NetBox has and we lack stands in the metadata, under the keys that an import gives it.
+// Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "api/handlers.hpp"
+
+namespace netbox {
+
+namespace json = boost::json;
+
+struct Choice {
+  std::string_view value;
+  std::string_view label;
+};
+using Choices = std::span<const Choice>;
+inline constexpr Choice prefix_statuses[] = {{"active", "Active"}, {"container", "Container"},
+                                             {"reserved", "Reserved"},
+                                             {"deprecated", "Deprecated"}};
+inline constexpr Choice address_statuses[] = {{"active", "Active"}, {"reserved", "Reserved"},
+                                              {"deprecated", "Deprecated"}, {"dhcp", "DHCP"},
+                                              {"slaac", "SLAAC"}};
+inline constexpr Choice address_roles[] = {
+    {"loopback", "Loopback"}, {"secondary", "Secondary"}, {"anycast", "Anycast"}, {"vip", "VIP"},
+    {"vrrp", "VRRP"},         {"hsrp", "HSRP"},           {"glbp", "GLBP"},       {"carp", "CARP"}};
+const Choice* find_choice(Choices choices, std::string_view value);  // in whatever case
+std::string must_be_one_of(Choices choices);                         // "must be one of a, b"
+
+// 10.0.0.5/24, or 10.0.0.5.
+struct Interface {
+  ipam::Address address;
+  std::optional<int> length;
+
+  ipam::Prefix host() const { return {address, ipam::bits_of(address.family)}; }
+  ipam::Prefix network() const;  // the host's own where there is no length
+};
+std::optional<Interface> parse_interface(std::string_view text);
+
+// What the metadata of an allocation says of NetBox's fields. Another value under one of these keys
+// is somebody's own, and shown among the custom fields.
+struct AddressFields {
+  explicit AddressFields(const ipam::Allocation& allocation);
+
+  const Choice* status = nullptr;    // none: active
+  const Choice* role = nullptr;
+  std::optional<int> prefix_length;  // none: that of its network
+};
+
+// An active allocation of one address that the caller may see: blocks are no IP addresses.
+std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
+                                             const api::Caller& caller, std::uint64_t id);
+
+// Shows objects as one request wants them: its URL, `brief` and `fields`.
+class Display {
+ public:
+  explicit Display(const api::Call& call);
+
+  json::object prefix(const ipam::StateMachine& state, const ipam::Network& network) const;
+  json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation) const;
+  json::object vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const;
+  json::object tag(const std::string& name) const;
+  json::value nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const;
+
+ private:
+  json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
+  json::object nested_tag(const std::string& name) const;
+  void add_labels(json::object& object, const std::vector<std::string>& tags,
+                  const ipam::Metadata& metadata) const;
+  json::object selected(json::object object, std::string_view brief) const;
+
+  api::Caller caller_;
+  std::string base_url_;
+  std::string fields_;  // with commas between them; empty: all
+  bool is_brief_ = false;
+};
+
+http::Response answer(int status, const json::value& body);
+http::Response not_found(std::string_view kind, std::uint64_t id);  // 404
+
+}  // namespace netbox

@@ -1,0 +1,91 @@
+#include "netbox/page.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+
+#include "api/forwarded.hpp"
+#include "api/render.hpp"
+
+namespace netbox {
+namespace {
+
+base::Result<std::uint64_t, http::Response> read_number(const api::Query& query,
+                                                        std::string_view name,
+                                                        std::uint64_t otherwise) {
+  const std::string* const text = query.find(name);
+  if (text == nullptr) return otherwise;
+  if (const auto number = api::parse_whole_number(*text))
+    return std::min(*number, ipam::number_max);
+  return base::fail(api::invalid_parameter(
+      fmt::format("{} must be a whole number, not {}", name, api::quoted(*text))));
+}
+
+}  // namespace
+
+base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
+                                                       std::uint64_t otherwise) {
+  auto limit = read_number(query, "limit", otherwise);
+  if (limit && (*limit == 0 || *limit > results_max)) return results_max;
+  return limit;
+}
+
+base::Result<Page, http::Response> Page::read(const api::Call& call) {
+  const bool is_by_id = call.query.find("start") != nullptr;
+  if (is_by_id && call.query.find("offset"))
+    return base::fail(api::invalid_parameter("give start or offset, not both"));
+  const std::string_view name = is_by_id ? "start" : "offset";
+  const auto limit = read_limit(call.query, results_default);
+  if (!limit) return base::fail(limit.error());
+  const auto position = read_number(call.query, name, 0);
+  if (!position) return base::fail(position.error());
+  Page page;
+  page.limit_ = *limit;
+  if (is_by_id) page.start_ = *position;
+  else page.offset_ = *position;
+  page.link_ = fmt::format(
+      "{}{}?{}limit={}&{}=", api::base_url(call.request), call.request.path,
+      api::query_without(api::query_without(call.request.query, name), "limit"), *limit, name);
+  return page;
+}
+
+bool Page::counts(std::uint64_t id) {
+  if (start_ && id < *start_) return false;
+  const std::uint64_t index = count_++;
+  if (start_ && index == limit_) next_start_ = id;
+  return index >= offset_ && index < offset_ + limit_;
+}
+
+void Page::add(const json::object& object) {
+  if (!results_.empty()) results_ += ',';
+  results_ += json::serialize(object);
+}
+
+http::Response Page::response() const {
+  std::string body;
+  api::JsonWriter out(body);
+  const auto link = [&](std::string_view name, bool is_there, std::uint64_t position) {
+    if (is_there) out.text(name, link_ + std::to_string(position));
+    else out.null(name);
+  };
+  out.begin_object();
+  if (start_) out.null("count");
+  else out.count("count", count_);
+  link("next", count_ > offset_ + limit_, next_start_.value_or(offset_ + limit_));
+  link("previous", offset_ > 0, offset_ - std::min(offset_, limit_));
+  out.key("results");
+  out.begin_array();
+  out.raw(results_);
+  out.end_array();
+  out.end_object();
+  return api::json_response(200, std::move(body));
+}
+
+api::ListReader::Step Walk::next(const View& view) {
+  revision_ = view.applied;
+  visits_ = 0;
+  if (auto response = go_on(view.state)) return *std::move(response);
+  return Yield{};
+}
+
+}  // namespace netbox

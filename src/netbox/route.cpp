@@ -1,0 +1,182 @@
+#include "netbox/route.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/parse.hpp>
+
+#include "api/forwarded.hpp"
+#include "api/problems.hpp"
+#include "api/render.hpp"
+#include "netbox/handlers.hpp"
+#include "netbox/objects.hpp"
+
+namespace netbox {
+namespace {
+
+using http::Method;
+
+constexpr std::string_view root = "/api";
+// The release whose API this is. Terraform's provider warns of one that it does not know.
+constexpr const char* api_version = "4.6";
+constexpr const char* netbox_version = "4.6.5";
+
+api::Body get_root(const api::Call& call) {
+  json::object links;
+  for (const char* path : {"status", "ipam/prefixes", "ipam/ip-addresses", "ipam/vrfs",
+                           "extras/tags"})
+    links[path] = fmt::format("{}/api/{}/", api::base_url(call.request), path);
+  return api::Answer{answer(200, links)};
+}
+
+api::Body get_status(const api::Call&) {
+  return api::Answer{
+      answer(200, {{"netbox-version", netbox_version}, {"ipam-version", IPAM_VERSION}})};
+}
+
+// OPTIONS: Ansible looks a status or a role up there before it sends one.
+json::object described(Choices choices) {
+  json::array all;
+  for (const Choice& choice : choices)
+    all.push_back(json::object{{"value", choice.value}, {"display_name", choice.label}});
+  return {{"type", "choice"}, {"choices", all}};
+}
+
+api::Body describe(const json::object& fields) {
+  return api::Answer{answer(200, json::object{{"actions", json::object{{"POST", fields}}}})};
+}
+
+api::Body describe_prefixes(const api::Call&) {
+  return describe({{"status", described(prefix_statuses)}});
+}
+
+api::Body describe_addresses(const api::Call&) {
+  return describe({{"status", described(address_statuses)}, {"role", described(address_roles)}});
+}
+
+constexpr api::Access viewers{ipam::Role::viewer, true};
+constexpr api::Access editors{ipam::Role::editor, true};
+
+constexpr api::Route object_route(std::string_view pattern, api::Handler* handler) {
+  return {Method::get, pattern, handler, viewers, true, {"brief", "fields"}};
+}
+
+constexpr api::Route list_route(std::string_view pattern, api::Handler* handler,
+                                const decltype(api::Route::filters)& filters) {
+  api::Route list{Method::get, pattern, handler, viewers, true, {}, filters};
+  std::size_t count = 0;
+  for (const char* name : {"limit", "offset", "start", "brief", "fields"})
+    list.parameters[count++] = name;
+  for (const std::string_view& name : filters) list.parameters[count++] = name;
+  return list;
+}
+
+const api::Route routes[] = {
+    {Method::get, "", get_root, {std::nullopt, true}},
+    {Method::get, "/status", get_status, viewers},
+    list_route("/ipam/prefixes", list_prefixes,
+               {"prefix", "within", "within_include", "contains", "family", "mask_length", "vrf_id",
+                "status", "tag", "description", "q", "id"}),
+    {Method::options, "/ipam/prefixes", describe_prefixes, viewers},
+    {Method::post, "/ipam/prefixes", create_prefixes, editors},
+    {Method::patch, "/ipam/prefixes", update_prefixes, editors},
+    {Method::delete_, "/ipam/prefixes", delete_prefixes, editors},
+    object_route("/ipam/prefixes/{id}", get_prefix),
+    {Method::put, "/ipam/prefixes/{id}", update_prefixes, editors},
+    {Method::patch, "/ipam/prefixes/{id}", update_prefixes, editors},
+    {Method::delete_, "/ipam/prefixes/{id}", delete_prefixes, editors},
+    {Method::get, "/ipam/prefixes/{id}/available-ips", list_available_ips, viewers, true,
+     {"limit"}},
+    {Method::post, "/ipam/prefixes/{id}/available-ips", take_available_ips, editors},
+    {Method::get, "/ipam/prefixes/{id}/available-prefixes", list_available_prefixes, viewers, true,
+     {"limit"}},
+    {Method::post, "/ipam/prefixes/{id}/available-prefixes", take_available_prefixes, editors},
+    list_route("/ipam/ip-addresses", list_addresses,
+               {"address", "parent", "family", "mask_length", "vrf_id", "dns_name", "status",
+                "role", "tag", "description", "q", "id"}),
+    {Method::options, "/ipam/ip-addresses", describe_addresses, viewers},
+    {Method::post, "/ipam/ip-addresses", create_addresses, editors},
+    {Method::patch, "/ipam/ip-addresses", update_addresses, editors},
+    {Method::delete_, "/ipam/ip-addresses", delete_addresses, editors},
+    object_route("/ipam/ip-addresses/{id}", get_address),
+    {Method::put, "/ipam/ip-addresses/{id}", update_addresses, editors},
+    {Method::patch, "/ipam/ip-addresses/{id}", update_addresses, editors},
+    {Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses, editors},
+    list_route("/ipam/vrfs", list_vrfs, {"name", "q", "id"}),
+    object_route("/ipam/vrfs/{id}", get_vrf),
+    list_route("/extras/tags", list_tags, {"name", "slug", "id"}),
+    object_route("/extras/tags/{id}", get_tag),
+};
+
+// What stands for {id}, "" where the pattern has none; nullopt where the path is another.
+std::optional<std::string_view> match(std::string_view pattern, std::string_view path) {
+  const std::size_t brace = pattern.find('{');
+  if (brace == std::string_view::npos)
+    return pattern == path ? std::optional(std::string_view()) : std::nullopt;
+  if (!path.starts_with(pattern.substr(0, brace))) return std::nullopt;
+  path.remove_prefix(brace);
+  const std::string_view id = path.substr(0, path.find('/'));
+  if (!api::parse_whole_number(id)) return std::nullopt;
+  if (path.substr(id.size()) != pattern.substr(pattern.find('}') + 1)) return std::nullopt;
+  return id;
+}
+
+http::Response without_route(const http::Request& request, const std::string& allowed) {
+  if (allowed.empty())
+    return api::problem(api::Problem::not_found,
+                        fmt::format("no such route: {}; of NetBox's API there are prefixes, IP "
+                                    "addresses, VRFs and tags, and GET /api/v1 lists our own",
+                                    api::quoted(request.path)));
+  http::Response response = api::no_content();
+  if (request.method != Method::options)
+    response = api::problem(api::Problem::method_not_allowed,
+                            fmt::format("only {}OPTIONS are allowed here; VRFs are changed at "
+                                        "/api/v1/vrfs, and tags need no making",
+                                        allowed));
+  response.headers.push_back({"Allow", allowed + "OPTIONS"});
+  return response;
+}
+
+}  // namespace
+
+std::span<const api::Route> route_table() { return routes; }
+
+bool has_path(std::string_view path) {
+  constexpr std::string_view versioned = "/api/v";
+  if (path.starts_with(versioned) && api::parse_whole_number(path.substr(versioned.size(), 1)))
+    return false;
+  return path == root || path.starts_with("/api/");
+}
+
+bool is_open(const http::Request& request) {
+  return request.path == root || request.path == std::string_view("/api/");
+}
+
+api::Action route(const http::Request& request, const api::Identity& identity) {
+  const auto* const caller = std::get_if<api::Caller>(&identity);
+  if (caller == nullptr) return api::route(request, identity);  // refuses, whatever the path
+  std::string_view path = std::string_view(request.path).substr(root.size());
+  if (path.ends_with('/')) path.remove_suffix(1);
+  const Method method = request.method == Method::head ? Method::get : request.method;
+  std::string allowed;
+  for (const api::Route& one : routes) {
+    const auto id = match(one.pattern, path);
+    if (!id) continue;
+    if (one.method == method) return api::action_of(one, request, *caller, *id);
+    if (one.method == Method::options) continue;
+    allowed += http::to_string(one.method);
+    allowed += one.method == Method::get ? ", HEAD, " : ", ";
+  }
+  return {0, api::Answer{without_route(request, allowed)}};
+}
+
+http::Response translated(http::Response response) {
+  response.headers.push_back({"API-Version", api_version});
+  if (response.content_type != "application/problem+json") return response;
+  const json::value problem = json::parse(response.body);
+  http::Response plain = answer(response.status == 401 ? 403 : response.status,
+                                json::object{{"detail", problem.at("detail")}});
+  plain.headers = std::move(response.headers);
+  return plain;
+}
+
+}  // namespace netbox

@@ -1,0 +1,24 @@
+// The part of NetBox's API that is about addresses, below /api beside /api/v1: requests become the
+// same actions as those of api::route(). Pure.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "api/route_table.hpp"
+
+namespace netbox {
+
+// Whether it is below /api, and not of a version of our own API.
+bool has_path(std::string_view path);
+// Whether it is answered whoever sent it: pynetbox asks for the version without its token.
+bool is_open(const http::Request& request);
+
+// REQUIRES: has_path().
+api::Action route(const http::Request& request, const api::Identity& identity);
+// Each answer goes through here, those of the shell too: a problem gets NetBox's form.
+http::Response translated(http::Response response);
+
+std::span<const api::Route> route_table();  // the patterns are below /api
+
+}  // namespace netbox

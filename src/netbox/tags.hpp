@@ -1,0 +1,29 @@
+// Tags are texts here and objects in NetBox. Id and slug follow from the text, so that all nodes
+// agree on them; the way back is a walk over what carries tags. Rejected: a stored list, which
+// every allocation would pay for, and which would tell a limited token of other VRFs. Pure.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "api/handlers.hpp"
+
+namespace netbox {
+
+// That one walk gathers: it bounds the memory of a request.
+inline constexpr std::size_t tags_found_max = 10'000;
+
+std::uint64_t tag_id(std::string_view name);  // from 1 to 2^52: exact in JavaScript too
+std::string slug_of(std::string_view name);   // "web-tier" of "Web Tier"
+
+// The names of the tags that a request names otherwise; empty ones are not found, or not yet.
+struct TagNames {
+  std::map<std::uint64_t, std::string> by_id;
+  std::map<std::string, std::string> by_slug;
+};
+// Fills them in, from what the caller may see: an api::Write::survey.
+std::shared_ptr<api::ListReader> find_tags(const api::Caller& caller,
+                                           const std::shared_ptr<TagNames>& names);
+
+}  // namespace netbox

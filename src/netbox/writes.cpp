@@ -1,0 +1,406 @@
+// Writes: each object of a body becomes an operation, and several are one transaction. They are
+// translated with the plan at hand, since NetBox names an address without its network. What is
+// free, and whether all is still as it was then, is decided where the command is applied.
+#include <fmt/format.h>
+
+#include "api/json.hpp"
+#include "api/render.hpp"
+#include "base/ascii.hpp"
+#include "netbox/form.hpp"
+#include "netbox/handlers.hpp"
+#include "netbox/page.hpp"
+
+namespace netbox {
+namespace {
+
+// For results_max objects, which is as many as an array may have.
+constexpr std::size_t objects_bytes_max = 1 << 20;
+// From it on an operation can refer to a carved network, and a parent takes over addresses.
+constexpr ipam::CommandVersion version_of_netbox = 2;
+
+// One object of a request on its way into operations.
+struct Item {
+  const ipam::StateMachine& state;
+  ipam::CommandVersion version;
+  const api::Caller& caller;
+  TagNames& tags;
+  std::vector<ipam::Operation>& operations;  // of the whole request
+  Form form;
+  std::uint64_t id;  // of the path, or of the element
+  bool is_partial;   // PATCH
+  std::optional<http::Response> refusal = {};
+
+  void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
+  const ipam::Network* network() {
+    const ipam::Network* const found = caller.network(state, ipam::NetworkId(id));
+    if (found == nullptr) refusal = not_found("prefix", id);
+    return found;
+  }
+  std::optional<std::string> required(std::string_view name) {
+    auto text = form.text(name);
+    if (!text && !is_partial) form.complain(name, "is required");
+    return text;
+  }
+  // A field of NetBox that is kept in the metadata; an empty value takes it out.
+  void keep(ipam::MetadataPatch& patch, const std::string& key, const std::string& value) {
+    std::optional<std::string>& entry = patch.entries[key];
+    if (value.empty()) return;
+    if (entry) form.complain("custom_fields", key + " is kept under this name: choose another");
+    entry = value;
+  }
+};
+
+// ---- prefixes ----
+
+std::optional<ipam::Prefix> read_prefix(Item& item) {
+  const auto text = item.required("prefix");
+  if (!text) return std::nullopt;
+  const auto prefix = api::parse_cidr(*text);
+  if (prefix) return *prefix;
+  item.form.complain("prefix", prefix.error());
+  return std::nullopt;
+}
+
+ipam::UpdateNetwork read_prefix_fields(Item& item) {
+  Form& form = item.form;
+  ipam::UpdateNetwork fields{.id = ipam::NetworkId(item.id)};
+  fields.description = form.text("description");
+  fields.comments = form.text("comments", ipam::comments_bytes_max);
+  fields.tags = form.tags(item.tags);
+  fields.status = ipam::parse_network_status(form.choice("status", prefix_statuses).value_or(""));
+  fields.is_pool = form.boolean("is_pool");
+  fields.metadata = form.custom_fields();
+  if (const auto is_marked = form.boolean("mark_utilized"))
+    item.keep(*fields.metadata, "mark_utilized", *is_marked ? "true" : "");
+  return fields;
+}
+
+void create_prefix(Item& item) {
+  ipam::CreateNetwork command;
+  command.prefix = read_prefix(item).value_or(ipam::Prefix());
+  command.vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
+  const ipam::UpdateNetwork fields = read_prefix_fields(item);
+  command.description = fields.description.value_or("");
+  if (fields.tags) command.tags = *fields.tags;
+  ipam::NetworkExtras extras;
+  extras.status = fields.status.value_or(ipam::NetworkStatus::active);
+  extras.is_pool = fields.is_pool.value_or(false);
+  extras.comments = fields.comments.value_or("");
+  extras.metadata = ipam::patched({}, *fields.metadata);
+  command.extras = std::move(extras);
+  item.add(std::move(command));
+}
+
+void update_prefix(Item& item) {
+  const ipam::Network* const network = item.network();
+  if (network == nullptr) return;
+  ipam::UpdateNetwork command = read_prefix_fields(item);
+  if (const auto prefix = read_prefix(item); prefix != network->prefix) command.prefix = prefix;
+  if (const auto vrf = item.form.vrf(item.state, item.caller); vrf && *vrf != network->vrf)
+    command.vrf = *vrf;
+  item.add(std::move(command));
+}
+
+// Its addresses stay, as they do in NetBox.
+void delete_prefix(Item& item) {
+  item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id), item.version >= version_of_netbox});
+}
+
+// From `least` to the bits of the network's family.
+std::optional<int> read_length(Item& item, const ipam::Prefix& network, int least) {
+  const auto length = item.form.number("prefix_length");
+  if (!length) return std::nullopt;
+  const int most = ipam::bits_of(network.base.family);
+  if (*length >= static_cast<unsigned>(least) && *length <= static_cast<unsigned>(most))
+    return static_cast<int>(*length);
+  item.form.complain("prefix_length", fmt::format("must be from {} to {} in {}", least, most,
+                                                  ipam::to_string(network)));
+  return std::nullopt;
+}
+
+void take_prefix(Item& item) {
+  const ipam::Network* const parent = item.network();
+  if (parent == nullptr) return;
+  if (item.version < version_of_netbox) item.refusal = api::problem_too_new();
+  item.form.pass_over({"prefix", "vrf", "parent"});
+  const auto length = read_length(item, parent->prefix, 0);
+  if (!length) return item.form.complain("prefix_length", "is required");
+  if (*length <= parent->prefix.length) {
+    item.refusal = api::problem(api::Problem::network_full,
+                                fmt::format("no free /{} in {}: ask for a longer prefix_length",
+                                            *length, ipam::to_string(parent->prefix)));
+    return;
+  }
+  ipam::UpdateNetwork fields = read_prefix_fields(item);
+  ipam::CarveNetworks carve;
+  carve.parent = parent->id;
+  carve.prefix_length = static_cast<std::uint8_t>(*length);
+  carve.description = fields.description.value_or("");
+  if (fields.tags) carve.tags = *fields.tags;
+  const ipam::Reference carved{.operation = static_cast<std::uint32_t>(item.operations.size())};
+  item.add(std::move(carve));
+  item.operations.push_back({std::move(fields), {carved}});
+}
+
+// ---- addresses ----
+
+std::optional<Interface> read_address(Item& item) {
+  const auto text = item.required("address");
+  const auto address = text ? parse_interface(*text) : std::nullopt;
+  if (text && !address)
+    item.form.complain("address", "must be as 10.0.0.5/24, not " + api::quoted(*text));
+  return address;
+}
+
+// `length`: of its mask, where the request gives one.
+ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& before,
+                                           const ipam::Network& network,
+                                           std::optional<int> length) {
+  Form& form = item.form;
+  ipam::UpdateAllocation fields{.id = before.id};
+  if (const auto name = form.text("dns_name")) {
+    form.complain("dns_name", api::check_hostname("dns_name", *name));
+    fields.hostname = base::lower_case(api::without_root(*name));
+  }
+  fields.description = form.text("description");
+  fields.comments = form.text("comments", ipam::comments_bytes_max);
+  fields.tags = form.tags(item.tags);
+  fields.metadata = form.custom_fields();
+  const AddressFields had(before);
+  // What somebody has of their own under such a key is neither taken out nor written over.
+  const auto keep = [&](const std::string& key, const std::string& value, bool was_ours) {
+    const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
+                           !fields.metadata->entries.contains(key);
+    if (!is_theirs) item.keep(*fields.metadata, key, value);
+    else if (!value.empty()) form.complain(key, "a custom field has this name: set that to null");
+  };
+  if (const auto status = form.choice("status", address_statuses))
+    keep("status", *status == "active" ? "" : *status, had.status != nullptr);
+  if (const auto role = form.choice("role", address_roles))
+    keep("role", *role, had.role != nullptr);
+  if (length)
+    keep("prefix_length", *length == network.prefix.length ? "" : std::to_string(*length),
+         had.prefix_length.has_value());
+  return fields;
+}
+
+void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
+              ipam::AllocateOptions options) {
+  const ipam::UpdateAllocation fields = read_address_fields(item, {}, network, length);
+  ipam::Allocate command;
+  command.network = network.id;
+  command.hostname = fields.hostname.value_or("");
+  command.description = fields.description.value_or("");
+  if (fields.tags) command.tags = *fields.tags;
+  options.comments = fields.comments.value_or("");
+  options.metadata = ipam::patched({}, *fields.metadata);
+  command.options = std::move(options);
+  item.add(std::move(command));
+}
+
+void create_address(Item& item) {
+  const auto given = read_address(item);
+  const ipam::VrfId vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
+  if (!given) return;
+  const ipam::Address& ip = given->address;
+  const ipam::Network* const network = item.state.network_of(ip, vrf);
+  if (network == nullptr || !item.caller.may_see(vrf))
+    return item.form.complain("address", fmt::format("no prefix of its VRF contains {}: make one "
+                                                     "first", ipam::to_string(ip)));
+  // Who names an address gets it, in a container and in a range too; but a quarantine holds.
+  const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
+  ipam::AllocateOptions options;
+  options.ip = ip;
+  options.force = !item.state.quarantine_of(ip, vrf) &&
+                  (!ipam::hands_out_addresses(network->status()) || ip < usable.first ||
+                   ip > usable.last || item.state.reservation_of(ip, vrf));
+  allocate(item, *network, given->length, std::move(options));
+}
+
+void take_address(Item& item) {
+  const ipam::Network* const network = item.network();
+  if (network == nullptr) return;
+  item.form.pass_over({"address", "vrf", "prefix"});
+  allocate(item, *network, read_length(item, network->prefix, network->prefix.length), {});
+}
+
+void update_address(Item& item) {
+  const auto held = find_address(item.state, item.caller, item.id);
+  if (!held) {
+    item.refusal = not_found("IP address", item.id);
+    return;
+  }
+  const ipam::Network& network = *item.state.network(held->network_id);
+  const auto given = read_address(item);
+  if (given && given->address != held->first)
+    item.form.complain("address", fmt::format("only the mask of {} can change: delete it, and make "
+                                              "the other address", ipam::to_string(held->first)));
+  if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
+    item.form.complain("vrf", fmt::format("must be that of its prefix {}, or be left out",
+                                          ipam::to_string(network.prefix)));
+  item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
+}
+
+// Of one that is gone the state machine tells, which knows whether this request was made before.
+void delete_address(Item& item) {
+  const auto held = item.state.allocation(ipam::AllocationId(item.id));
+  if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
+    item.refusal = not_found("IP address", item.id);
+  item.add(ipam::Release{ipam::AllocationId(item.id)});
+}
+
+// ---- the request ----
+
+// Of what NetBox answers with 400 and a field; empty for the rest.
+std::string_view field_of(ipam::ErrorCode code) {
+  switch (code) {
+    case ipam::ErrorCode::network_exists: return "prefix";
+    case ipam::ErrorCode::address_in_use:
+    case ipam::ErrorCode::address_not_usable:
+    case ipam::ErrorCode::address_in_quarantine: return "address";
+    case ipam::ErrorCode::vrf_not_found: return "vrf";
+    default: return {};
+  }
+}
+
+using Translate = void(Item&);
+
+class Submission {
+ public:
+  Submission(const api::Call& call, Translate* translate)
+      : translate_(translate), method_(call.request.method), caller_(call.caller), display_(call) {
+    if (!call.id.empty()) id_ = id_of(call);
+  }
+
+  // The answer where the body is not what the route takes.
+  std::optional<http::Response> read(const http::Request& request) {
+    json::value body = json::object();
+    if (!request.body.empty() && !(id_ && method_ == http::Method::delete_)) {
+      auto parsed = api::read_json_body(request, objects_bytes_max);
+      if (!parsed) return parsed.error();
+      body = *std::move(parsed);
+    }
+    is_array_ = body.is_array();
+    if (is_array_) objects_ = std::move(body.get_array());
+    else objects_.push_back(std::move(body));
+    const auto must_be = [](std::string_view what) {
+      return api::problem(api::Problem::invalid_json, fmt::format("the body must be {}", what));
+    };
+    if (method_ != http::Method::post && is_array_ == id_.has_value())
+      return must_be(id_ ? "one object" : "an array of objects, each with its id");
+    if (objects_.empty() || objects_.size() > results_max)
+      return must_be(fmt::format("an array of 1 to {} objects", results_max));
+    for (const json::value& object : objects_) {
+      if (!object.is_object()) return must_be("an object, or an array of objects");
+      note_tags(object.get_object(), *tags_);
+    }
+    return std::nullopt;
+  }
+
+  std::shared_ptr<api::ListReader> survey() const {
+    return tags_->by_id.empty() && tags_->by_slug.empty() ? nullptr : find_tags(caller_, tags_);
+  }
+
+  std::optional<http::Response> prepare(const ipam::StateMachine& state,
+                                        ipam::CommandVersion version, ipam::Command& command) {
+    state_ = &state;
+    std::vector<ipam::Operation> operations;
+    for (std::size_t i = 0; i < objects_.size(); ++i) {
+      Form form(std::move(objects_[i].get_object()));
+      const auto id = id_ ? id_ : form.number("id");
+      if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
+      Item item{state, version, caller_, *tags_, operations, std::move(form), id.value_or(0),
+                method_ == http::Method::patch};
+      translate_(item);
+      if (item.refusal) return item.refusal;
+      if (method_ == http::Method::delete_) continue;
+      if (const auto error = item.form.error()) return refused(i, *error);
+    }
+    if (operations.size() == 1) command.body = std::move(operations.front().body);
+    else command.body = ipam::Transaction{std::move(operations)};
+    return std::nullopt;
+  }
+
+  http::Response render(const ipam::Outcome& outcome) const {
+    if (const auto* error = std::get_if<ipam::Error>(&outcome)) return refused(*error);
+    if (method_ == http::Method::delete_) return api::no_content();
+    const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
+    json::array all;
+    // A carved network is shown by the update that follows it.
+    for (const ipam::Outcome& one :
+         several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
+      if (const auto* network = std::get_if<ipam::NetworkView>(&one))
+        all.push_back(display_.prefix(*state_, *network));
+      if (const auto* allocation = std::get_if<ipam::Allocation>(&one))
+        all.push_back(display_.address(*state_, *allocation));
+    }
+    const int status = method_ == http::Method::post ? 201 : 200;
+    if (is_array_ || all.empty()) return answer(status, std::move(all));
+    return answer(status, all.front());
+  }
+
+ private:
+  http::Response refused(const ipam::Error& error) const {
+    std::string detail = error.detail;
+    if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
+    if (const std::string_view field = field_of(error.code); !field.empty())
+      return refused(error.operation.value_or(0), {std::string(field), detail});
+    const bool is_gone = error.code == ipam::ErrorCode::already_released;
+    return api::problem(is_gone ? api::Problem::not_found : api::problem_of(error.code), detail);
+  }
+
+  // {"field": ["…"]}; for an array, that at the place of its element.
+  http::Response refused(std::size_t index, const FieldError& error) const {
+    std::string body;
+    api::JsonWriter out(body);
+    if (is_array_) out.begin_array();
+    for (std::size_t i = 0; i < objects_.size(); ++i) {
+      out.begin_object();
+      if (i == index) {
+        out.text_key(error.field);
+        out.begin_array();
+        out.text(error.detail);
+        out.end_array();
+      }
+      out.end_object();
+    }
+    if (is_array_) out.end_array();
+    return api::json_response(400, std::move(body));
+  }
+
+  Translate* const translate_;
+  const http::Method method_;
+  const api::Caller caller_;
+  const Display display_;
+  const std::shared_ptr<TagNames> tags_ = std::make_shared<TagNames>();
+  std::optional<std::uint64_t> id_;  // of the path
+  json::array objects_;
+  bool is_array_ = false;
+  const ipam::StateMachine* state_ = nullptr;  // from prepare() on
+};
+
+api::Body submit(const api::Call& call, Translate* translate) {
+  const auto submission = std::make_shared<Submission>(call, translate);
+  if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
+  api::Write write;
+  write.survey = submission->survey();
+  write.prepare = [submission](const ipam::StateMachine& state, ipam::CommandVersion version,
+                               ipam::Command& command) {
+    return submission->prepare(state, version, command);
+  };
+  write.render = [submission](const ipam::Outcome& outcome) { return submission->render(outcome); };
+  return write;
+}
+
+}  // namespace
+
+api::Body create_prefixes(const api::Call& call) { return submit(call, create_prefix); }
+api::Body update_prefixes(const api::Call& call) { return submit(call, update_prefix); }
+api::Body delete_prefixes(const api::Call& call) { return submit(call, delete_prefix); }
+api::Body take_available_prefixes(const api::Call& call) { return submit(call, take_prefix); }
+api::Body create_addresses(const api::Call& call) { return submit(call, create_address); }
+api::Body update_addresses(const api::Call& call) { return submit(call, update_address); }
+api::Body delete_addresses(const api::Call& call) { return submit(call, delete_address); }
+api::Body take_available_ips(const api::Call& call) { return submit(call, take_address); }
+
+}  // namespace netbox
