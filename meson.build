@@ -5,7 +5,9 @@ project('ipam', 'cpp',
     'cpp_std=c++20',
     'warning_level=2',
     'werror=true',
-    'buildtype=release',
+    'optimization=2',
+    'debug=false',
+    'b_staticpic=false',
     'b_ndebug=false',
   ])
 
@@ -27,6 +29,8 @@ elif cpp.get_id() == 'gcc'
   # Sources that are compiled in groups see each other's functions, which a variable may shadow, and
   # look like headers, where a type with a member of an anonymous namespace would be a mistake.
   add_project_arguments('-Wshadow=local', '-Wno-subobject-linkage', language: 'cpp')
+  # Next to nothing of what the compiler has read is garbage: it need not look before it has 768 MiB.
+  add_project_arguments('--param=ggc-min-heapsize=786432', language: 'cpp')
 endif
 
 if cpp.get_id() != 'clang'
@@ -90,6 +94,8 @@ include = include_directories('.', 'src', is_system: meson.is_subproject())
 # A build with sanitizers takes longer to compile than to test, so only those libraries are optimized
 # in it that the tests spend their time in.
 busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
+# What no request of a server goes through compiles in three quarters of the time so.
+calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []
 
 subdir('src/base')
 subdir('src/sqlite')

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-groups=(-Dunity=on -Dunity_size=12)
+groups=(-Dunity=on -Dunity_size=32)
 case ${1:-} in
   --single) groups=(); shift ;;
   -h | --help)
@@ -36,7 +36,7 @@ if [ ! -f "$build/build.ninja" ]; then
   fi
   log=$(mktemp)
   trap 'rm -f "$log"' EXIT
-  if ! meson setup "$build" "${tests[@]}" "${groups[@]}" --buildtype=release >"$log" 2>&1; then
+  if ! meson setup "$build" "${tests[@]}" "${groups[@]}" >"$log" 2>&1; then
     tail -n 30 "$log" >&2
     echo "build: meson setup failed; scripts/setup.sh installs what a build needs" >&2
     exit 1
@@ -45,7 +45,7 @@ elif [ ${#tests[@]} -gt 0 ] &&
   ! grep -q '"name": "tests", "value": true' "$build/meson-info/intro-buildoptions.json"; then
   meson setup --reconfigure "$build" "${tests[@]}" >/dev/null
 fi
-ninja -C "$build" "${targets[@]}"
+ninja -C "$build" -j "$(nproc)" "${targets[@]}"
 
 if [ -x "$build/src/server/ipam" ]; then
   if [ -e ipam ] && [ ! -L ipam ]; then

@@ -3,7 +3,7 @@ server_config_sources = ['cluster_commands.cpp', 'cluster_config.cpp', 'cluster_
   'duplicate_keys.cpp', 'explain.cpp', 'ignored_variables.cpp', 'new_file.cpp', 'options.cpp',
   'proxy_settings.cpp', 'secret.cpp', 'settings.cpp']
 server_config_lib = static_library('server_config', server_config_sources,
-  dependencies: [base, cli, boost_json])
+  override_options: calm_options, dependencies: [base, cli, boost_json])
 server_config = declare_dependency(link_with: server_config_lib,
   dependencies: [base, cli, boost_json])
 
@@ -26,4 +26,4 @@ server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, netbox, cli, server_config, server_node, raft_node])
 
 ipam_binary = executable('ipam', 'main.cpp', dependencies: [server, boost_options, allocator],
-  install: true)
+  override_options: calm_options, install: true)
