@@ -151,7 +151,7 @@ struct ReadList {
 struct Watch {
   Consistency consistency = Consistency::linearizable;
   std::optional<ipam::Revision> since;
-  ipam::TokenId token = {};  // of the caller, without which the watch ends
+  Caller caller = {};  // without whose token the watch ends
   // Only which networks changed, at most once in so many ms; 0: everything, as it happens.
   std::uint32_t touched_interval_ms = 0;
 };

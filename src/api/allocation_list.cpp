@@ -98,7 +98,9 @@ void AllocationList::gather(const View& view) {
     return;
   }
   if (body_.page().descending)
-    window_begin_ = filter_.ip ? 1 : window_.before(id_of(position_).value(), body_.room());
+    window_begin_ =
+        filter_.ip ? 1 : window_.before(id_of(position_).value(), body_.room(), window_bytes_);
+  window_bytes_ = 0;
   if (filter_.ip) {
     ask_for_holders(view);
   } else if (!from_memory_) {
@@ -118,7 +120,8 @@ void AllocationList::gather_active(const View& view) {
   const auto visit = [&](const ipam::Allocation& allocation) {
     const Key key = key_of(allocation);
     if (window_end_ && key >= *window_end_) return false;
-    if (!descending && (visits++ == list_visits_max || found_.size() >= enough)) {
+    if (!descending && (visits++ == list_visits_max || found_.size() >= enough ||
+                        window_bytes_ > list_step_bytes)) {
       window_end_ = key;
       return false;
     }
@@ -216,7 +219,10 @@ void AllocationList::find(const ipam::Allocation& allocation) {
     return;
   const Key key = key_of(allocation);
   const bool is_ahead = body_.page().descending ? key < position_ : key >= position_;
-  if (is_ahead) found_.emplace(key, allocation_json(allocation));
+  if (!is_ahead) return;
+  std::string text = body_.wants_texts() ? allocation_json(allocation) : std::string();
+  window_bytes_ += text.size();
+  found_.emplace(key, std::move(text));
 }
 
 AllocationList::Key AllocationList::key_of(const ipam::Allocation& allocation) const {

@@ -18,6 +18,7 @@ class AllocationList : public ReaderAt {
   // REQUIRES: a caller that is limited names a network.
   AllocationList(AllocationFilter filter, Caller caller, bool has_ended,
                  PageRequest page, std::optional<Moment> moment);
+  ListBody& body() { return body_; }
 
  protected:
   Step go_on(const View& view) override;
@@ -61,6 +62,7 @@ class AllocationList : public ReaderAt {
   std::optional<ipam::HistoryQuery> question_;
   // What the window has, and by address also what changed behind it.
   std::map<Key, std::string> found_;
+  std::size_t window_bytes_ = 0;  // of what was found in this window
   ipam::Revision seen_;  // by address: what was superseded up to here has been looked at
   ipam::Revision seen_next_;
 };

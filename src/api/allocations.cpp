@@ -39,8 +39,8 @@ Body list_allocations(const Call& call) {
     return Answer{problem(Problem::invalid_parameter,
                           "sort=ip goes upwards, and with network_id alone: without all, at and a "
                           "status other than allocated")};
-  return ReadList{call.consistency, std::make_shared<AllocationList>(*read, call.caller, has_ended,
-                                                                     *page, *moment)};
+  return ReadList{call.consistency, make_paged<AllocationList>(*read, call.caller, has_ended,
+                                                               *page, *moment)};
 }
 
 namespace {

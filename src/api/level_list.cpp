@@ -36,8 +36,8 @@ Body list_level(const Call& call, Level level) {
   if (!moment) return Answer{moment.error()};
   auto page = PageRequest::read(call, {});  // it has one order
   if (!page) return Answer{page.error()};
-  return ReadList{call.consistency, std::make_shared<LevelList>(std::move(level), call.caller,
-                                                                *std::move(page), *moment)};
+  return ReadList{call.consistency, make_paged<LevelList>(std::move(level), call.caller,
+                                                          *std::move(page), *moment)};
 }
 
 LevelList::LevelList(Level level, Caller caller, PageRequest page, std::optional<Moment> moment)
@@ -58,10 +58,11 @@ ListReader::Step LevelList::go_on(const View& view) {
     begun_ = true;
   }
   std::size_t left = body_.room();
+  std::size_t bytes = 0;
   bool at_end = true;
   visit(*plan, [&](const ipam::Network& network) {
     from_ = network.prefix.base;
-    at_end = left-- > 0;
+    at_end = left-- > 0 && bytes <= list_step_bytes;
     if (!at_end) return false;
     std::string text;
     JsonWriter json(text);
@@ -69,6 +70,7 @@ ListReader::Step LevelList::go_on(const View& view) {
                   level_.has_stats ? stats_now(view.state, network.id) : std::nullopt,
                   level_.has_free ? free_around(network.prefix, *plan, view.state) : FreeAround());
     free_from_ = network.prefix.last().value + 1;
+    bytes += text.size();
     return body_.add(ipam::to_string(network.prefix.base), text);
   });
   return body_.step(at_end);

@@ -27,6 +27,7 @@ Body list_level(const Call& call, Level level);
 class LevelList : public ReaderAt {
  public:
   LevelList(Level level, Caller caller, PageRequest page, std::optional<Moment> moment);
+  ListBody& body() { return body_; }
 
  protected:
   Step go_on(const View& view) override;

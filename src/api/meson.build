@@ -8,7 +8,7 @@ api_sources = files('addresses.cpp', 'allocation_filter.cpp', 'allocation_list.c
   'reservations.cpp', 'reshape.cpp', 'route.cpp', 'search.cpp', 'sign_in.cpp', 'subnets.cpp',
   'system.cpp', 'text.cpp', 'tokens.cpp',
   'transactions.cpp', 'vrfs.cpp', 'touched_watch.cpp', 'watch.cpp', 'watch_event.cpp',
-  'watch_hub.cpp')
+  'watch_hub.cpp', 'watch_ring.cpp', 'change_places.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

@@ -168,7 +168,7 @@ Body list_networks(const Call& call) {
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
   return ReadList{call.consistency,
-                  std::make_shared<NetworkList>(*filter, *has_stats, *page, *moment)};
+                  make_paged<NetworkList>(*filter, *has_stats, *page, *moment)};
 }
 
 Body create_network(const Call& call) {

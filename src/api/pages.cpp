@@ -84,17 +84,24 @@ std::size_t ListBody::room() const {
   return std::min<std::uint64_t>(left, list_objects_max);
 }
 
-// The first is as large as what is looked for, as if nothing were filtered out.
-std::uint64_t DescendingWindow::before(std::uint64_t position, std::size_t room) {
-  size_ = size_ == 0 ? room : std::min<std::uint64_t>(2 * size_, list_visits_max);
+// The first is as large as what is looked for, as if nothing were filtered out; but small, for the
+// objects may be large.
+std::uint64_t DescendingWindow::before(std::uint64_t position, std::size_t room,
+                                       std::size_t last_bytes) {
+  constexpr std::size_t first_max = 32;
+  if (size_ == 0) size_ = std::min(room, first_max);
+  else if (last_bytes > list_step_bytes) size_ = 1 + size_ * list_step_bytes / last_bytes;
+  else size_ = std::min<std::uint64_t>(2 * size_, list_visits_max);
   return position > size_ ? position - size_ : 1;
 }
 
 ListReader::Step ListBody::step(bool at_end) {
   const bool is_whole = at_end || is_full_;
   if (is_whole) bytes_ += ']';
+  if (way_ == Way::dropped) std::string().swap(bytes_);
   if (is_whole && !has_sent_) return response();
-  if (!is_whole && (page_.limit || bytes_.size() < list_piece_bytes)) return ListReader::Yield{};
+  if (!is_whole && (way_ != Way::in_pieces || bytes_.size() < list_piece_bytes))
+    return ListReader::Yield{};
   has_sent_ = true;
   return ListReader::Piece{std::exchange(bytes_, {}), is_whole};
 }

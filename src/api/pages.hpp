@@ -15,6 +15,8 @@ namespace api {
 
 inline constexpr std::uint64_t page_limit_default = 100;
 inline constexpr std::uint64_t page_limit_max = 10000;
+// A larger page is not kept, but sent in pieces.
+inline constexpr std::size_t page_bytes_kept = 256 << 10;
 
 // The request's own path and query, with `cursor` in place of the one that it had.
 http::Header next_page_link(const http::Request& request, std::string_view cursor);
@@ -48,8 +50,8 @@ struct PageRequest {
 // The windows of ids that a list looks at from the end to the beginning, one a step.
 class DescendingWindow {
  public:
-  // Where the one before `position` begins.
-  std::uint64_t before(std::uint64_t position, std::size_t room);
+  // Where the one before `position` begins. `last_bytes`: of the objects that the last one had.
+  std::uint64_t before(std::uint64_t position, std::size_t room, std::size_t last_bytes);
 
  private:
   std::uint64_t size_ = 0;
@@ -70,10 +72,18 @@ class ListBody {
   // What to do after the objects of a step; `at_end` where no more follow.
   ListReader::Step step(bool at_end);
 
+  // What becomes of the objects of a page: they are kept for one answer; dropped, so that the
+  // answer is its head alone; or given in pieces.
+  enum class Way : std::uint8_t { kept, dropped, in_pieces };
+  void set_way(Way way) { way_ = way; }
+  bool wants_texts() const { return way_ != Way::dropped; }
+  bool is_too_large_to_keep() const { return way_ == Way::kept && bytes_.size() > page_bytes_kept; }
+
  private:
   http::Response response();
 
   PageRequest page_;
+  Way way_ = page_.limit ? Way::kept : Way::in_pieces;
   ipam::Revision revision_;
   std::string bytes_ = "[";
   std::uint64_t count_ = 0;
@@ -81,5 +91,40 @@ class ListBody {
   bool has_sent_ = false;
   std::string last_key_;
 };
+
+// A list that has pages. The Link stands before the body and names its last object: where a page
+// turns out large, a copy of the list goes ahead to find that, and the list follows in pieces.
+template <class List>
+class Paged final : public ListReader {
+ public:
+  explicit Paged(List list) : list_(std::move(list)) {}
+
+  Step next(const View& view) override {
+    Step step = (scout_ ? *scout_ : list_).next(view);
+    if (auto* end = std::get_if<http::Response>(&step); scout_ && end && end->status == 200) {
+      head_ = std::move(*end);
+      scout_.reset();
+      return Yield{};
+    }
+    if (std::holds_alternative<Yield>(step) && list_.body().is_too_large_to_keep()) {
+      scout_.emplace(list_).body().set_way(ListBody::Way::dropped);
+      list_.body().set_way(ListBody::Way::in_pieces);
+    }
+    return step;
+  }
+  void take(const ipam::HistoryAnswer& answer) override { (scout_ ? *scout_ : list_).take(answer); }
+  ipam::Revision revision() const override { return list_.revision(); }
+  http::Response head() const override { return head_ ? *head_ : list_.head(); }
+
+ private:
+  List list_;
+  std::optional<List> scout_;
+  std::optional<http::Response> head_;
+};
+
+template <class List, class... Arguments>
+std::shared_ptr<ListReader> make_paged(Arguments&&... arguments) {
+  return std::make_shared<Paged<List>>(List(std::forward<Arguments>(arguments)...));
+}
 
 }  // namespace api

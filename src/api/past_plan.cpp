@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/problems.hpp"
+#include "base/share.hpp"
 
 namespace api {
 
@@ -17,23 +18,30 @@ struct PastPlans::Plan {
   bool is_whole() const { return has_vrfs() && networks.from == networks.to; }
 
   const ipam::Revision at;
+  std::string client;  // who asked for it first
   ipam::StateMachine state;
   ipam::AtQuery<ipam::Vrf> vrfs;  // what is to be asked next
   ipam::AtQuery<ipam::Network> networks;
 };
 
-std::shared_ptr<PastPlans::Plan> PastPlans::get(ipam::Revision at) {
+std::shared_ptr<PastPlans::Plan> PastPlans::get(ipam::Revision at, std::string_view client) {
   const auto forget_those_gone = [this] {
     std::erase_if(plans_, [](const auto& entry) { return entry.second.expired(); });
   };
   forget_those_gone();
   if (const auto known = plans_.find(at); known != plans_.end()) return known->second.lock();
-  while (plans_.size() >= past_plans_max && !kept_.empty()) {
+  const auto has_room = [&] {
+    base::Share share{past_plans_max, plans_.size()};
+    for (const auto& [revision, plan] : plans_) share.own += plan.lock()->client == client;
+    return share.has_room_for(1);
+  };
+  while (!has_room() && !kept_.empty()) {
     kept_.erase(kept_.begin());
     forget_those_gone();
   }
-  if (plans_.size() >= past_plans_max) return nullptr;
+  if (!has_room()) return nullptr;
   auto plan = std::make_shared<Plan>(at);
+  plan->client = client;
   plans_.emplace(at, plan);
   return plan;
 }
@@ -48,7 +56,7 @@ void PastPlans::keep(std::shared_ptr<Plan> plan) {
 const ipam::StateMachine* PlanAt::state(const ListReader::View& view, ipam::Revision at) {
   if (!past_) {
     if (view.plan_changed <= at) return &view.state;
-    past_ = view.past_plans.get(at);
+    past_ = view.past_plans.get(at, view.client);
   }
   if (!past_ || !past_->is_whole()) return nullptr;
   view.past_plans.keep(past_);
@@ -57,8 +65,8 @@ const ipam::StateMachine* PlanAt::state(const ListReader::View& view, ipam::Revi
 
 ListReader::Step PlanAt::step() {
   if (!past_)
-    return problem(Problem::overloaded,
-                   "too many requests read the networks of the past: try again later");
+    return ListReader::Busy{problem(
+        Problem::overloaded, "too many requests read the networks of the past: try again later")};
   if (!past_->has_vrfs()) {
     asked_from_ = past_->vrfs.from.value();
     return ListReader::Ask{past_->vrfs};

@@ -14,8 +14,8 @@
 
 namespace api {
 
-// At a time on one node: each may have as many networks as the node itself.
-inline constexpr std::size_t past_plans_max = 4;
+// At a time on one node: each may have as many networks as the node itself. One client gets half.
+inline constexpr std::size_t past_plans_max = 8;
 // Of them, for the next page of a list that nobody reads at the moment.
 inline constexpr std::size_t past_plans_kept_max = 2;
 
@@ -23,8 +23,8 @@ class PastPlans {
  public:
   struct Plan;
 
-  // The one of `at`, which may still have to be read. nullptr: there are too many.
-  std::shared_ptr<Plan> get(ipam::Revision at);
+  // The one of `at`, which may still have to be read. nullptr: the client has its share.
+  std::shared_ptr<Plan> get(ipam::Revision at, std::string_view client);
   // The one that was used last; in place of the one that was not for the longest.
   void keep(std::shared_ptr<Plan> plan);
   // Nothing asked for them for a while.

@@ -65,7 +65,9 @@ ListReader::Step PlanList::go_on(const View& view) {
     if (auto refusal = refuse(*plan)) return *std::move(refusal);
     begun_ = true;
   }
+  const std::uint64_t low = body_.page().descending ? window_before(position_) : position_;
   found_.clear();
+  found_bytes_ = 0;
   if (!body_.page().descending) {
     const auto next = look(*plan, position_, ipam::number_max);
     for (const auto& [id, json] : found_)
@@ -73,7 +75,6 @@ ListReader::Step PlanList::go_on(const View& view) {
     if (next) position_ = *next;
     return body_.step(!next);
   }
-  const std::uint64_t low = window_before(position_);
   std::optional<std::uint64_t> next = low;
   while (next && *next < position_) next = look(*plan, *next, position_);
   for (auto it = found_.rbegin(); it != found_.rend(); ++it)
@@ -83,7 +84,7 @@ ListReader::Step PlanList::go_on(const View& view) {
 }
 
 std::uint64_t PlanList::window_before(std::uint64_t position) {
-  return window_.before(position, body_.room());
+  return window_.before(position, body_.room(), found_bytes_);
 }
 
 bool PlanList::Walk::goes_on_at(std::uint64_t id) {

@@ -20,6 +20,7 @@ std::optional<ipam::NetworkStats> stats_now(const ipam::StateMachine& applied, i
 class PlanList : public ReaderAt {
  public:
   PlanList(PageRequest page, std::optional<Moment> moment);
+  ListBody& body() { return body_; }
 
  protected:
   // Once, before all else: why the list cannot be made, if so.
@@ -35,7 +36,8 @@ class PlanList : public ReaderAt {
   const ipam::StateMachine& applied() const { return *applied_; }
   // Enough for this step.
   bool has_enough() const {
-    return !body_.page().descending && found_.size() >= body_.room();
+    return !body_.page().descending &&
+           (found_.size() >= body_.room() || found_bytes_ > list_step_bytes);
   }
   // What a look() that goes from id to id has before it.
   class Walk {
@@ -50,7 +52,10 @@ class PlanList : public ReaderAt {
     std::size_t visits_ = 0;
     std::optional<std::uint64_t> next_;
   };
-  void find(std::uint64_t id, std::string json) { found_.emplace_back(id, std::move(json)); }
+  void find(std::uint64_t id, std::string json) {
+    found_bytes_ += json.size();
+    found_.emplace_back(id, std::move(json));
+  }
 
   Step go_on(const View& view) override;
   void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
@@ -68,6 +73,7 @@ class PlanList : public ReaderAt {
   // Ascending: the next id to look at. Descending: those from here on have been looked at.
   std::uint64_t position_ = 1;
   std::vector<std::pair<std::uint64_t, std::string>> found_;
+  std::size_t found_bytes_ = 0;
 };
 
 class NetworkList : public PlanList {

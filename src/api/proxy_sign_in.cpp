@@ -35,7 +35,7 @@ bool is_trusted(const ProxyRules& rules, const http::Request& request) {
 }
 
 // "a, b": blanks around a name do not count.
-std::vector<std::string_view> split_groups(std::string_view text) {
+std::vector<std::string_view> split_list(std::string_view text) {
   std::vector<std::string_view> groups;
   while (true) {
     const std::size_t comma = text.find(',');
@@ -73,6 +73,15 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
 
 }  // namespace
 
+// The proxy adds its own word at the end; what stands before it is the client's.
+std::string address_of(const ProxyRules& rules, const http::Request& request) {
+  if (!is_trusted(rules, request)) return request.client_address;
+  const auto fields = values_of(request, "X-Forwarded-For");
+  const auto named = split_list(fields.empty() ? "" : fields.back());
+  const auto address = named.empty() ? std::nullopt : ipam::parse_address(named.back());
+  return address ? ipam::to_string(*address) : request.client_address;
+}
+
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
                                            const ipam::StateMachine& state, ipam::TimeMs now) {
   if (!rules.is_on()) return std::nullopt;
@@ -87,7 +96,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   const std::string name(names.front());
   if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};
   const std::string_view text = groups_given.empty() ? "" : groups_given.front();
-  const auto groups = split_groups(text);
+  const auto groups = split_list(text);
   const GroupToken* without_token = nullptr;
   for (const GroupToken& rule : rules.groups) {
     if (rule.group != any_group &&

@@ -40,6 +40,9 @@ struct ProxyRules {
   bool is_on() const { return !groups.empty(); }
 };
 
+// Where the request came from: as a trusted proxy says in X-Forwarded-For, or by its connection.
+std::string address_of(const ProxyRules& rules, const http::Request& request);
+
 // nullopt: no trusted proxy says who this is.
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
                                            const ipam::StateMachine& state, ipam::TimeMs now);

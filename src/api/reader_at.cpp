@@ -77,6 +77,8 @@ http::Response ReaderAt::in_future(ipam::Revision wanted, ipam::Revision applied
                              wanted.value(), applied.value()));
 }
 
+http::Response ListReader::head() const { return list_head(revision()); }
+
 http::Response list_head(ipam::Revision revision) {
   http::Response response = json_response(200, {});
   response.headers.push_back({"X-Ipam-Revision", fmt::format("{}", revision.value())});

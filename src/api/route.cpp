@@ -80,7 +80,7 @@ constexpr Route routes[] = {
     {Method::get, "/audit", list_audit, view_all, true,
      {"limit", "cursor", "resource", "actor", "action", "since", "until"}},
     {Method::get, "/audit/verify", verify_audit, administer, true},
-    {Method::get, "/watch", watch, view_all, true, {"since", "view", "interval_ms"}},
+    {Method::get, "/watch", watch, view, true, {"since", "view", "interval_ms"}},
     {Method::get, "/tokens", list_tokens, administer, true},
     {Method::post, "/tokens", create_token, administer},
     {Method::get, "/tokens/{id}", get_token, administer, true},
@@ -291,7 +291,7 @@ void set_caller(const Caller& caller, Body& body) {
   if (auto* write = std::get_if<Write>(&body)) command = &write->command;
   if (auto* dry_run = std::get_if<DryRun>(&body)) command = &dry_run->command;
   if (auto* issue = std::get_if<IssueToken>(&body)) command = &issue->command;
-  if (auto* watch = std::get_if<Watch>(&body)) watch->token = caller.token;
+  if (auto* watch = std::get_if<Watch>(&body)) watch->caller = caller;
   if (command == nullptr) return;
   command->actor = caller.actor;
   command->token = caller.token;

@@ -103,7 +103,20 @@ std::string counted_as(const SignInRules& rules, const http::Request& request,
   if (is_open(request)) return "";
   if (caller.is_person) return "person " + caller.actor;
   if (caller.token) return ipam::to_string(caller.token);
-  return rules.is_required ? "" : source_of(request.client_address);
+  return rules.is_required ? "" : source_of(address_of(rules.proxy, request));
+}
+
+std::string client_name(std::string_view actor) { return std::string("@").append(actor); }
+
+// A load balancer's check waits behind nothing else that comes from its address.
+http::Sender sender_of(const SignInRules& rules, const http::Request& request,
+                       const Identity& identity) {
+  const auto* const caller = std::get_if<Caller>(&identity);
+  const bool is_check = is_open(request);
+  if (caller != nullptr && !is_check && rules.is_required) return {client_name(caller->actor)};
+  std::string source = source_of(address_of(rules.proxy, request));
+  if (caller != nullptr && !is_check) return {std::move(source)};
+  return {(is_check ? "check of " : "stranger at ") + source, true};
 }
 
 bool is_open(const http::Request& request) {

@@ -26,6 +26,11 @@ Identity identify(const SignInRules& rules, const http::Request& request,
 std::string counted_as(const SignInRules& rules, const http::Request& request,
                        const Caller& caller);
 
+// Whose share of the node it takes: that of a person or of a token's name, or else of an address.
+http::Sender sender_of(const SignInRules& rules, const http::Request& request,
+                       const Identity& identity);
+std::string client_name(std::string_view actor);
+
 // Whether it is answered whoever sent it.
 bool is_open(const http::Request& request);
 

@@ -16,19 +16,11 @@ namespace {
 struct Touched {
   ipam::NetworkId network;
   bool is_plan = false;  // the network itself, not only its addresses
-};
+  ipam::VrfId place;
+  ipam::VrfId left;
 
-Touched touched_by(const ipam::NetworkPut& put) { return {put.network.id, true}; }
-Touched touched_by(const ipam::NetworkDeleted& deleted) { return {deleted.id, true}; }
-Touched touched_by(const ipam::AllocationPut& put) { return {put.allocation.network_id}; }
-Touched touched_by(const ipam::QuarantinePut& put) { return {put.quarantine.network_id}; }
-Touched touched_by(const ipam::QuarantineEnded& ended) { return {ended.network_id}; }
-Touched touched_by(const ipam::ReservationPut& put) { return {put.reservation.network_id}; }
-Touched touched_by(const ipam::ReservationDeleted& deleted) { return {deleted.network_id}; }
-template <class Other>
-Touched touched_by(const Other&) {
-  return {};
-}
+  friend bool operator==(const Touched&, const Touched&) = default;
+};
 
 }  // namespace
 
@@ -39,10 +31,10 @@ struct TouchedWatches::Watchers {
 class TouchedWatches::Watcher : public http::BodySource {
  public:
   Watcher(std::shared_ptr<Watchers> watchers, ipam::Revision revision, bool knows_all,
-          std::uint32_t interval_ms, ipam::TokenId token)
+          std::uint32_t interval_ms, Viewer viewer)
       : watchers_(std::move(watchers)),
         interval_ms_(interval_ms),
-        token_(token),
+        viewer_(std::move(viewer)),
         revision_(revision),
         is_more_(!knows_all) {
     watchers_->all.insert(this);
@@ -60,8 +52,11 @@ class TouchedWatches::Watcher : public http::BodySource {
     }
   }
   void cancel() override { end({}); }
+  bool is_of_events() const override { return true; }
+  const std::string& client() const { return viewer_.client; }
 
   void add(ipam::Revision revision, const Touched& touched) {
+    if (!viewer_.caller.may_see(touched.place) && !viewer_.caller.may_see(touched.left)) return;
     revision_ = revision;
     is_plan_ = is_plan_ || touched.is_plan;
     if (!is_more_) networks_.insert(touched.network);
@@ -80,7 +75,8 @@ class TouchedWatches::Watcher : public http::BodySource {
     give({event(), After::more});
   }
   void keep_alive(const DenialOf& denial_of) {
-    if (const auto denial = denial_of(token_)) return end(last_event(denied(*denial)));
+    if (const auto denial = denial_of(viewer_.caller.token))
+      return end(last_event(denied(*denial)));
     if (waiting_) give({": still here\n\n", After::more});
   }
   void end(std::string text) {
@@ -109,7 +105,7 @@ class TouchedWatches::Watcher : public http::BodySource {
 
   const std::shared_ptr<Watchers> watchers_;
   const std::uint32_t interval_ms_;
-  const ipam::TokenId token_;
+  const Viewer viewer_;
   ipam::Revision revision_;
   std::set<ipam::NetworkId> networks_;
   bool is_plan_ = false;
@@ -124,11 +120,14 @@ TouchedWatches::TouchedWatches() : watchers_(std::make_shared<Watchers>()) {}
 
 TouchedWatches::~TouchedWatches() { close(); }
 
-void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
+void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
+                             const std::vector<ipam::VrfId>& places) {
   if (watchers_->all.empty()) return;
-  for (const ipam::Change& change : changes) {
-    const Touched touched = std::visit([](const auto& one) { return touched_by(one); }, change);
-    if (!touched.network) continue;
+  Touched last;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const Touched touched{network_of(changes[i]), ipam::changes_plan(changes[i]), places[i],
+                          vrf_left_by(changes[i])};
+    if (!touched.network || std::exchange(last, touched) == touched) continue;
     for (Watcher* watcher : watchers_->all) watcher->add(revision, touched);
   }
 }
@@ -153,12 +152,16 @@ void TouchedWatches::close() {
 std::shared_ptr<http::BodySource> TouchedWatches::watch(std::optional<ipam::Revision> since,
                                                         ipam::Revision applied,
                                                         std::uint32_t interval_ms,
-                                                        ipam::TokenId token) {
+                                                        const Viewer& viewer) {
   const bool knows_all = !since || *since >= applied;
   return std::make_shared<Watcher>(watchers_, since.value_or(applied), knows_all, interval_ms,
-                                   token);
+                                   viewer);
 }
 
 std::size_t TouchedWatches::count() const { return watchers_->all.size(); }
+
+std::size_t TouchedWatches::count(std::string_view client) const {
+  return count_of(watchers_->all, client);
+}
 
 }  // namespace api

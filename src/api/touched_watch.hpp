@@ -8,7 +8,7 @@
 #include <memory>
 #include <optional>
 
-#include "api/caller.hpp"
+#include "api/change_places.hpp"
 #include "http/message.hpp"
 #include "ipam/change.hpp"
 
@@ -25,7 +25,8 @@ class TouchedWatches {
   TouchedWatches();
   ~TouchedWatches();  // watchers may outlive it; they end
 
-  void publish(ipam::Revision revision, const std::vector<ipam::Change>& changes);
+  void publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
+               const std::vector<ipam::VrfId>& places);
   // What lies between is not known here.
   void restart(ipam::Revision revision);
   // So much time has passed: whoever is due gets its event, if there is something to tell.
@@ -36,8 +37,9 @@ class TouchedWatches {
   // What changed between `since` and `applied` is not remembered: the first event then says so.
   std::shared_ptr<http::BodySource> watch(std::optional<ipam::Revision> since,
                                           ipam::Revision applied, std::uint32_t interval_ms,
-                                          ipam::TokenId token);
+                                          const Viewer& viewer);
   std::size_t count() const;
+  std::size_t count(std::string_view client) const;
 
  private:
   class Watcher;

@@ -69,7 +69,7 @@ ipam::VrfReference parse_vrf(std::string_view text) {
 Body list_vrfs(const Call& call) {
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
-  return ReadList{call.consistency, std::make_shared<VrfList>(call.caller, *page)};
+  return ReadList{call.consistency, make_paged<VrfList>(call.caller, *page)};
 }
 
 Body create_vrf(const Call& call) {

@@ -118,7 +118,8 @@ bool is_shown(const ipam::Change& change) {
   return std::visit([]<class T>(const T&) { return Shown<T>; }, change);
 }
 
-std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
+std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes,
+                       const std::vector<ipam::VrfId>& places, const Caller& caller) {
   std::string text = fmt::format("id: {}\ndata: ", revision.value());
   JsonWriter json(text);
   json.begin_object();
@@ -131,7 +132,11 @@ std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>&
       json.end_object();
     }
   };
-  for (const ipam::Change& change : changes) std::visit(write_one, change);
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    if (caller.may_see(places[i])) std::visit(write_one, changes[i]);
+    else if (caller.may_see(vrf_left_by(changes[i])))
+      write_one(ipam::NetworkDeleted{network_of(changes[i])});
+  }
   json.end_array();
   json.end_object();
   text += "\n\n";

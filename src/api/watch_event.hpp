@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "ipam/change.hpp"
+#include "api/change_places.hpp"
 
 namespace api {
 
@@ -13,9 +13,10 @@ namespace api {
 // one, is.
 bool is_shown(const ipam::Change& change);
 
-// "id: 17\ndata: {…}\n\n". JSON has no line feeds, so one data line. REQUIRES: one is shown, at
-// least; the others are left out.
-std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes);
+// "id: 17\ndata: {…}\n\n". JSON has no line feeds, so one data line. It has what is shown, and is
+// in a place that the caller may see; a network that has left those is deleted for the caller.
+std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes,
+                       const std::vector<ipam::VrfId>& places, const Caller& caller);
 
 // What a change takes, all that it points to included; about, and rather too much.
 std::size_t bytes_of(const ipam::Change& change);

@@ -3,20 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <deque>
 #include <set>
 #include <utility>
 
 #include "api/problems.hpp"
 #include "api/watch_event.hpp"
+#include "api/watch_ring.hpp"
 #include "api/watchers.hpp"
 #include "base/assert.hpp"
+#include "base/share.hpp"
 
 namespace api {
 namespace {
-
-// What an event takes beside its text or its changes.
-constexpr std::size_t event_overhead_bytes = 64;
 
 http::Response compacted(ipam::Revision since, ipam::Revision oldest) {
   return problem(Problem::revision_compacted,
@@ -37,50 +35,19 @@ http::Response event_stream(std::shared_ptr<http::BodySource> events) {
 
 }  // namespace
 
-struct WatchHub::Ring {
-  // Of one event: there is one of it in memory, however many read it, each at a place of its own.
-  using Text = std::shared_ptr<const std::string>;
-  // One that nobody waited for stays as it came, and is rendered for those who read it then.
-  struct Event {
-    ipam::Revision revision;
-    Text text;
-    ipam::SharedChanges changes;  // where there is no text
-    std::size_t bytes = 0;
-    std::weak_ptr<const std::string> rendered = {};  // of `changes`, for as long as it is read
-  };
-
-  // The first event after `revision`; nullptr: there is none yet.
-  Event* after(ipam::Revision revision) {
-    const auto event =
-        std::upper_bound(events.begin(), events.end(), revision,
-                         [](ipam::Revision r, const Event& e) { return r < e.revision; });
-    return event == events.end() ? nullptr : &*event;
-  }
-  static Text text_of(Event& event) {
-    if (event.text) return event.text;
-    Text text = event.rendered.lock();
-    if (!text) {
-      text = std::make_shared<const std::string>(event_text(event.revision, *event.changes));
-      event.rendered = text;
-    }
-    return text;
-  }
-
-  const std::size_t bytes_max;
-  std::deque<Event> events;
-  ipam::Revision compacted;  // every event after it is here
-  std::size_t bytes = 0;
+struct WatchHub::Shared {
+  WatchRing ring;
   std::set<Watcher*> watchers;
   bool closed = false;
 };
 
 class WatchHub::Watcher : public http::BodySource {
  public:
-  Watcher(std::shared_ptr<Ring> ring, ipam::Revision since, ipam::TokenId token)
-      : ring_(std::move(ring)), token_(token), seen_(since) {
-    ring_->watchers.insert(this);
+  Watcher(std::shared_ptr<Shared> shared, ipam::Revision since, Viewer viewer)
+      : shared_(std::move(shared)), viewer_(std::move(viewer)), seen_(since) {
+    shared_->watchers.insert(this);
   }
-  ~Watcher() override { ring_->watchers.erase(this); }
+  ~Watcher() override { shared_->watchers.erase(this); }
 
   void next(std::function<void(Piece)> done) override {
     ASSERT(!waiting_);
@@ -94,28 +61,25 @@ class WatchHub::Watcher : public http::BodySource {
     wake();
   }
   void cancel() override { end({}); }
+  bool is_of_events() const override { return true; }
+  const std::string& client() const { return viewer_.client; }
 
-  // Gives what there is to whoever waits for it. An event that has begun is given whole.
+  // Gives what there is to whoever waits for it. An event that has begun is given whole, unless it
+  // has left the ring: each slow reader would keep one of its own.
   void wake() {
     if (!waiting_) return;
-    std::string text;
-    take(text);
-    if (!text.empty()) return give({std::move(text), After::more});
-    if (ring_->closed)
-      return end(last_event(problem_shutting_down()));
-    if (denial_) return end(last_event(denied(*denial_)));
-    if (seen_ < ring_->compacted) return end(last_event(api::compacted(seen_, ring_->compacted)));
-    while (text.size() < watch_piece_bytes) {
-      Ring::Event* const event = ring_->after(seen_);
-      if (event == nullptr) break;
-      current_ = Ring::text_of(*event);
-      seen_ = event->revision;
-      take(text);
+    const ipam::Revision oldest = shared_->ring.compacted_for(viewer_.caller);
+    if (taken_ > 0 && seen_ < oldest) return give({{}, After::broken});
+    if (taken_ == 0 && shared_->closed) return end(last_event(problem_shutting_down()));
+    if (taken_ == 0 && denial_) return end(last_event(denied(*denial_)));
+    if (seen_ < oldest) return end(last_event(api::compacted(seen_, oldest)));
+    std::string piece;
+    while (take(piece) && !denial_ && !shared_->closed) {
     }
-    if (!text.empty()) give({std::move(text), After::more});
+    if (!piece.empty()) give({std::move(piece), After::more});
   }
   void keep_alive(const DenialOf& denial_of) {
-    denial_ = denial_of(token_);
+    denial_ = denial_of(viewer_.caller.token);
     if (denial_) return wake();
     if (waiting_) give({": still here\n\n", After::more});
   }
@@ -125,101 +89,90 @@ class WatchHub::Watcher : public http::BodySource {
     if (waiting_) give({std::move(text), After::end});
   }
   void give(Piece piece) { std::exchange(waiting_, nullptr)(std::move(piece)); }
-  // Of the current event, as much as there is room for.
-  void take(std::string& piece) {
-    if (!current_) return;
-    const std::size_t size = std::min(watch_piece_bytes - piece.size(), current_->size() - taken_);
-    piece.append(*current_, taken_, size);
-    taken_ += size;
-    if (taken_ < current_->size()) return;
-    current_ = nullptr;
+  // Of the next event, as much as there is room for; one that would fit into a piece by itself is
+  // not cut. False: that is all for this piece.
+  bool take(std::string& piece) {
+    const auto [revision, text] = shared_->ring.after(seen_, viewer_.caller);
+    if (!piece.empty() && piece.size() + text.size() > watch_piece_bytes) return false;
+    const std::string_view part = text.substr(taken_, watch_piece_bytes);
+    piece += part;
+    taken_ += part.size();
+    if (taken_ < text.size()) return false;
+    seen_ = revision;
     taken_ = 0;
+    return !text.empty();
   }
 
-  const std::shared_ptr<Ring> ring_;
-  const ipam::TokenId token_;
-  ipam::Revision seen_;  // up to the current event, which is being given
-  Ring::Text current_;
-  std::size_t taken_ = 0;
+  const std::shared_ptr<Shared> shared_;
+  const Viewer viewer_;
+  ipam::Revision seen_;
+  std::size_t taken_ = 0;  // of the event after it
   std::optional<Denial> denial_;
   bool greeted_ = false;
   std::function<void(Piece)> waiting_;
 };
 
 WatchHub::WatchHub(ipam::Revision revision, std::size_t bytes_max)
-    : ring_(new Ring{bytes_max, {}, revision, 0, {}, false}) {}
+    : shared_(new Shared{{revision, bytes_max}, {}, false}) {}
 
 WatchHub::~WatchHub() { close(); }
 
-void WatchHub::publish(ipam::Revision revision, const ipam::SharedChanges& changes) {
-  Ring& ring = *ring_;
-  ASSERT(ring.events.empty() || ring.events.back().revision < revision);
-  touched_.publish(revision, *changes);
-  if (std::none_of(changes->begin(), changes->end(), is_shown)) return;
-  Ring::Event& event = ring.events.emplace_back(Ring::Event{revision, {}, {}, 0});
-  event.bytes = event_overhead_bytes;
-  if (!ring.watchers.empty()) {
-    event.text = std::make_shared<const std::string>(event_text(revision, *changes));
-    event.bytes += event.text->size();
-  } else {
-    event.changes = changes;
-    for (const ipam::Change& change : *changes) event.bytes += bytes_of(change);
-  }
-  ring.bytes += event.bytes;
-  // The newest stays, however large it is.
-  while (ring.bytes > ring.bytes_max && ring.events.size() > 1) {
-    ring.compacted = ring.events.front().revision;
-    ring.bytes -= ring.events.front().bytes;
-    ring.events.pop_front();
-  }
+void WatchHub::publish(ipam::Revision revision, const ipam::SharedChanges& changes,
+                       const ipam::StateMachine& state) {
+  std::vector<ipam::VrfId> places = places_of(*changes, state);
+  touched_.publish(revision, *changes, places);
+  if (std::any_of(changes->begin(), changes->end(), is_shown))
+    shared_->ring.add(revision, changes, std::move(places));
 }
 
 void WatchHub::deliver() {
-  tell_all(ring_->watchers, [](Watcher& watcher) { watcher.wake(); });
+  tell_all(shared_->watchers, [](Watcher& watcher) { watcher.wake(); });
 }
 
 void WatchHub::restart(ipam::Revision revision) {
-  ring_->events.clear();
-  ring_->bytes = 0;
-  ring_->compacted = revision;
+  shared_->ring.restart(revision);
   touched_.restart(revision);
   deliver();
 }
 
 void WatchHub::keep_alive(const DenialOf& denial_of) {
-  tell_all(ring_->watchers, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
+  tell_all(shared_->watchers, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
   touched_.keep_alive(denial_of);
 }
 
 void WatchHub::close() {
-  ring_->closed = true;
+  shared_->closed = true;
   touched_.close();
   deliver();
 }
 
-std::optional<http::Response> WatchHub::refuse() const {
-  if (ring_->closed) return problem_shutting_down();
-  if (watchers() < watchers_max) return std::nullopt;
+std::optional<http::Response> WatchHub::refuse(const Viewer& viewer) const {
+  if (shared_->closed) return problem_shutting_down();
+  const base::Share share{
+      watchers_max, watchers(),
+      count_of(shared_->watchers, viewer.client) + touched_.count(viewer.client)};
+  if (share.has_room_for(1)) return std::nullopt;
   return problem(Problem::overloaded,
-                 fmt::format("{} watches are open on this node already: close one, or ask another "
-                             "node",
-                             watchers_max));
+                 fmt::format("{} watches of this client are open on this node already, which has "
+                             "no more for it: close one, or ask another node",
+                             share.own));
 }
 
 http::Response WatchHub::watch_touched(std::optional<ipam::Revision> since, ipam::Revision applied,
-                                       std::uint32_t interval_ms, ipam::TokenId token) {
-  if (auto refused = refuse()) return *std::move(refused);
-  return event_stream(touched_.watch(since, applied, interval_ms, token));
+                                       std::uint32_t interval_ms, const Viewer& viewer) {
+  if (auto refused = refuse(viewer)) return *std::move(refused);
+  return event_stream(touched_.watch(since, applied, interval_ms, viewer));
 }
 
 http::Response WatchHub::watch(std::optional<ipam::Revision> since, ipam::Revision applied,
-                               ipam::TokenId token) {
-  if (auto refused = refuse()) return *std::move(refused);
+                               const Viewer& viewer) {
+  if (auto refused = refuse(viewer)) return *std::move(refused);
   const ipam::Revision from = since.value_or(applied);
-  if (from < ring_->compacted) return compacted(from, ring_->compacted);
-  return event_stream(std::make_shared<Watcher>(ring_, from, token));
+  const ipam::Revision oldest = shared_->ring.compacted_for(viewer.caller);
+  if (from < oldest) return compacted(from, oldest);
+  return event_stream(std::make_shared<Watcher>(shared_, from, viewer));
 }
 
-std::size_t WatchHub::watchers() const { return ring_->watchers.size() + touched_.count(); }
+std::size_t WatchHub::watchers() const { return shared_->watchers.size() + touched_.count(); }
 
 }  // namespace api

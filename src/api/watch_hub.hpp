@@ -17,11 +17,11 @@
 
 namespace api {
 
-// Of all events that are kept, with what they cost in memory. Some 45,000 revisions of one
+// Of all events that are kept, with what they cost in memory. Some 40,000 revisions of one
 // allocation each.
 inline constexpr std::size_t watch_bytes_max = 32 << 20;
-// Each wakes up at each batch of revisions.
-inline constexpr std::size_t watchers_max = 256;
+// Each wakes up at each batch of revisions. One client gets half.
+inline constexpr std::size_t watchers_max = 512;
 // Of a piece of a body, at most: an event may take several.
 inline constexpr std::size_t watch_piece_bytes = 64 << 10;
 
@@ -34,7 +34,9 @@ class WatchHub {
   WatchHub& operator=(const WatchHub&) = delete;
 
   // REQUIRES: the revisions rise. A revision that changed nothing that is shown gives no event.
-  void publish(ipam::Revision revision, const ipam::SharedChanges& changes);
+  // `state` has just applied it.
+  void publish(ipam::Revision revision, const ipam::SharedChanges& changes,
+               const ipam::StateMachine& state);
   // Hands what was published to the watchers that wait. Apart from publish(), so that a batch of
   // entries wakes them once.
   void deliver();
@@ -52,19 +54,19 @@ class WatchHub {
   // The stream of all revisions after `since`; where that is not given, after `applied`. Otherwise
   // 410 REVISION_COMPACTED, 503.
   http::Response watch(std::optional<ipam::Revision> since, ipam::Revision applied,
-                       ipam::TokenId token = {});
+                       const Viewer& viewer = {});
   // Which networks changed, at most once in so many ms.
   http::Response watch_touched(std::optional<ipam::Revision> since, ipam::Revision applied,
-                               std::uint32_t interval_ms, ipam::TokenId token = {});
+                               std::uint32_t interval_ms, const Viewer& viewer = {});
 
   std::size_t watchers() const;
 
  private:
-  struct Ring;
+  struct Shared;
   class Watcher;
-  std::optional<http::Response> refuse() const;
+  std::optional<http::Response> refuse(const Viewer& viewer) const;
 
-  std::shared_ptr<Ring> ring_;
+  std::shared_ptr<Shared> shared_;
   TouchedWatches touched_;
 };
 

@@ -16,6 +16,13 @@ inline std::string last_event(const http::Response& problem) {
   return fmt::format("event: error\ndata: {}\n\n", problem.body);
 }
 
+template <class Watcher>
+std::size_t count_of(const std::set<Watcher*>& watchers, std::string_view client) {
+  std::size_t count = 0;
+  for (const Watcher* watcher : watchers) count += watcher->client() == client;
+  return count;
+}
+
 // Calls tell(watcher) for each. One that gets something may end, and take itself and others out of
 // the set.
 template <class Watcher, class Tell>

@@ -13,10 +13,19 @@ Connections::Place Connections::add(Session* session, std::string source) {
   return busy.insert(busy.end(), {session, std::move(source), Standing::busy});
 }
 
-void Connections::remove(Place place) {
-  const auto counted = by_source_.find(place->source);
+void Connections::uncount(const std::string& source) {
+  const auto counted = by_source_.find(source);
   ASSERT(counted != by_source_.end() && size_ > 0);
   if (--counted->second == 0) by_source_.erase(counted);
+}
+
+void Connections::count_for(Place place, std::string source) {
+  ++by_source_[source];
+  uncount(std::exchange(place->source, std::move(source)));
+}
+
+void Connections::remove(Place place) {
+  uncount(place->source);
   --size_;
   lists_[static_cast<std::size_t>(place->standing)].erase(place);
 }

@@ -30,6 +30,8 @@ class Connections {
   // Busy at first. The place is valid until it is removed.
   Place add(Session* session, std::string source);
   void remove(Place place);
+  // It counts for another source from now on.
+  void count_for(Place place, std::string source);
   // As the last one of that standing, also where it had it before.
   void move(Place place, Standing standing);
 
@@ -47,6 +49,8 @@ class Connections {
   }
 
  private:
+  void uncount(const std::string& source);
+
   std::array<std::list<Member>, 3> lists_;  // by standing
   std::unordered_map<std::string, std::size_t> by_source_;
   std::size_t size_ = 0;

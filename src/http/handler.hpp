@@ -15,5 +15,7 @@ using Handler = std::function<asio::awaitable<Response>(const Request&)>;
 // Makes the body of an error that the server itself answers (400, 408, 413, 414, 417, 431, 500,
 // 501, 503, 505), so that all errors have one shape.
 using ErrorRenderer = std::function<Response(int status, std::string_view detail)>;
+// Is asked once the head of a request is there, which may be before its body is.
+using SenderOf = std::function<Sender(const Request&)>;
 
 }  // namespace http

@@ -18,10 +18,10 @@ struct Limits {
   // Of all, from one IPv4 address or IPv6 /64; closed beyond. Enough for a proxy in front of us;
   // and no single machine has more than a quarter of all.
   std::size_t connections_per_address_max = 1024;
-  // All bodies together that are larger than small_body_bytes; 503 beyond.
+  // All bodies together that are larger than small_body_bytes; 503 beyond a client's share.
   std::size_t request_bytes_max = 256u << 20;
   // All answers together that their clients do not take at once; beyond, the one is cut that has
-  // waited longest for its client.
+  // waited longest, of the client that has most.
   std::size_t answer_bytes_max = 256u << 20;
   // Of TLS: two round trips, however slow; cut.
   std::chrono::milliseconds handshake_timeout{10000};
@@ -38,6 +38,9 @@ struct Limits {
 
 // A body up to here is never refused for want of memory, and its memory stays with the connection.
 inline constexpr std::size_t small_body_bytes = 16384;
+
+// Of all strangers together, so many of the largest: a token may only be too new for this node.
+inline constexpr std::size_t stranger_bodies_max = 2;
 
 // What a transfer must have moved when this time is over, or the rest of it. So one that stalls is
 // noticed within the time, whatever it did before; a time limit for the whole would have to allow

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "http/client.hpp"
+
 namespace http {
 
 enum class Method : std::uint8_t { get, head, post, put, patch, delete_, options, other };
@@ -30,6 +32,7 @@ struct Request {
   std::string client_address;  // of the connection, without its port; empty where there is none
   bool is_over_tls = false;
   std::uint8_t minor_version = 1;  // of HTTP/1.x: 0 or 1
+  Client client = {};              // whose turns it takes
 
   // The first field of that name; nullptr where there is none.
   const std::string* header(std::string_view name) const;
@@ -55,6 +58,8 @@ class BodySource {
   virtual void next(std::function<void(Piece)> done) = 0;
   // The reader is gone, or the server stops: a `done` that is waiting must be called soon.
   virtual void cancel() = 0;
+  // It waits for things to happen, and so has to be told where its reader has gone meanwhile.
+  virtual bool is_of_events() const { return false; }
 };
 
 struct Response {

@@ -15,6 +15,9 @@
 
 namespace http {
 
+// Of a large body so much is received at a time.
+inline constexpr std::size_t large_read_bytes = 65536;
+
 class RequestParser {
  public:
   enum class Step : std::uint8_t {
@@ -26,13 +29,16 @@ class RequestParser {
   explicit RequestParser(const Limits& limits) : limits_(limits), chunks_(limits) {}
 
   // Room to receive into, then how much of it was filled; or feed(), which copies.
-  std::span<char> prepare() { return in_.prepare(); }
+  std::span<char> prepare() {
+    return large_body_bytes() > 0 ? in_.prepare(large_read_bytes) : in_.prepare();
+  }
   void commit(std::size_t bytes) { in_.commit(bytes); }
   void feed(std::string_view bytes);
 
   // Of the connection: each of its requests has it.
   void set_client_address(std::string address) { request_.client_address = std::move(address); }
   void set_over_tls(bool is_over_tls) { request_.is_over_tls = is_over_tls; }
+  void set_client(Client client) { request_.client = std::move(client); }
 
   // Goes on to the next request, pipelined ones included, until it is whole or bytes are missing.
   // REQUIRES: after need_more, bytes were added (otherwise it is need_more again).

@@ -48,8 +48,10 @@ struct Server::Implementation : std::enable_shared_from_this<Server::Implementat
       : io(io_context),
         logger(log),
         context(new SessionContext{
-            log, limits, std::move(handler), std::move(render_error), {}, false, {}, {}, false,
-            {}, {}, {}}),
+            log, limits, std::move(handler), std::move(render_error),
+            Turns([] { return Session::Clock::now().time_since_epoch(); },
+                  [this](Turns::Time time) { run_turns_in(time); })}),
+        turn_timer(io_context),
         sweep_timer(io_context),
         room_timer(io_context, asio::steady_timer::time_point::max()),
         patience_timer(io_context),
@@ -66,6 +68,7 @@ struct Server::Implementation : std::enable_shared_from_this<Server::Implementat
   void close();
 
   bool is_full() const { return context->connections.size() >= context->limits.connections_max; }
+  void run_turns_in(Turns::Time time);
   void make_room();
   bool admits(const tcp::socket& socket);
 
@@ -76,6 +79,7 @@ struct Server::Implementation : std::enable_shared_from_this<Server::Implementat
   base::Logger& logger;
   std::shared_ptr<SessionContext> context;
   std::vector<tcp::acceptor> acceptors;  // not changed after start()
+  asio::steady_timer turn_timer;
   asio::steady_timer sweep_timer;
   asio::steady_timer room_timer;  // never expires; cancelled when there may be room
   asio::steady_timer patience_timer;
@@ -156,6 +160,14 @@ void Server::Implementation::start() {
   spawn(io, logger, "http sweep", sweep(shared_from_this()));
 }
 
+void Server::Implementation::run_turns_in(Turns::Time time) {
+  if (time == Turns::Time()) return asio::post(io, [kept = context] { kept->turns.run(); });
+  turn_timer.expires_after(time);
+  turn_timer.async_wait([kept = context](const std::error_code& ec) {
+    if (!ec) kept->turns.run();
+  });
+}
+
 // Ends the session that has been idle longest; where none is, the newcomer waits for the first one
 // that is, or that ends.
 void Server::Implementation::make_room() {
@@ -220,6 +232,7 @@ asio::awaitable<void> Server::Implementation::sweep(std::shared_ptr<Implementati
     co_await self->sweep_timer.async_wait(net::as_tuple);
     const Session::Clock::time_point now = Session::Clock::now();
     self->context->connections.each([&](Session& session) { session.expire(now); });
+    self->context->turns.sweep();
   }
 }
 
@@ -249,6 +262,8 @@ void Server::Implementation::stop(milliseconds deadline, std::function<void()> o
   }
   context->stopping = true;
   context->patient = true;
+  context->turns.hurry();
+  turn_timer.cancel();
   room_timer.cancel();
   context->connections.each([](Session& session) { session.stop(stop_patience); });
   if (context->connections.size() == 0) return finish_stop();
@@ -287,6 +302,8 @@ void Server::Implementation::close() {
   std::error_code ignored;
   for (tcp::acceptor& acceptor : acceptors) acceptor.close(ignored);
   context->connections.each([](Session& session) { session.abort(); });
+  context->turns.close();
+  turn_timer.cancel();
   room_timer.cancel();
   sweep_timer.cancel();
   patience_timer.cancel();
@@ -306,6 +323,15 @@ base::Result<base::Ok, std::string> Server::listen(const std::string& host, std:
 
 void Server::use_tls(net::TlsContext::Pointer context) {
   implementation_->context->tls = std::move(context);
+}
+
+void Server::tell_clients_by(SenderOf sender_of) {
+  implementation_->context->sender_of = std::move(sender_of);
+}
+
+void Server::note_wanting(std::string_view client) {
+  Turns& turns = implementation_->context->turns;
+  turns.want(turns.account(client));
 }
 
 std::uint16_t Server::port() const { return implementation_->bound_port; }

@@ -29,6 +29,11 @@ class Server {
   // that are there keep what they have. Before listen() at first.
   void use_tls(net::TlsContext::Pointer context);
 
+  // Without it each address is a client. Before listen().
+  void tell_clients_by(SenderOf sender_of);
+  // The client is at work elsewhere, with something that those here share with it.
+  void note_wanting(std::string_view client);
+
   // Listens on every address of `host`: an IP, or a name such as localhost. "::" takes IPv4 too.
   // The error is a text for the user: "cannot listen on 0.0.0.0:8080: address already in use".
   base::Result<base::Ok, std::string> listen(const std::string& host, std::uint16_t port);

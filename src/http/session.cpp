@@ -1,6 +1,7 @@
 #include "http/session.hpp"
 
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/share.hpp"
 #include "http/response_writer.hpp"
 
 namespace http {
@@ -29,16 +31,40 @@ constexpr std::size_t output_bytes_kept = 32768;  // by a connection that waits
 // megabytes, a slow reader would seem to stand still for minutes; and it is memory too.
 constexpr int unsent_bytes_max = 131072;
 
-// A source may complete within next(): the session then goes on from the queue, not from in there.
-asio::awaitable<BodySource::Piece> next_piece(std::shared_ptr<BodySource> source,
+// For the client's turn to receive so many bytes.
+asio::awaitable<void> turn_to_receive(Client client, std::size_t bytes,
+                                      asio::any_io_executor executor) {
+  auto start = [client, bytes, executor](auto handler) {
+    auto resume = [executor, handler = std::move(handler)]() mutable {
+      asio::post(executor, std::move(handler));
+    };
+    client.in_turn(Lane::writes, std::move(resume), bytes);
+  };
+  return asio::async_initiate<const asio::use_awaitable_t<>, void()>(std::move(start),
+                                                                     asio::use_awaitable);
+}
+
+// One turn to make it, one to send it. A source may complete within next(): the session then goes
+// on from the queue, not from in there. `is_cancelled` lives until then.
+asio::awaitable<BodySource::Piece> next_piece(std::shared_ptr<BodySource> source, Client client,
+                                              const bool* is_cancelled,
                                               asio::any_io_executor executor) {
-  auto start = [source, executor](auto handler) {
+  const Lane lane = source->is_of_events() ? Lane::events : Lane::reads;
+  auto start = [=](auto handler) {
     auto shared = std::make_shared<decltype(handler)>(std::move(handler));
-    source->next([shared, executor](BodySource::Piece piece) {
+    auto made = [shared, client, lane, executor](BodySource::Piece piece) {
+      const std::size_t bytes = piece.bytes.size();
       auto resume = [shared, piece = std::move(piece)]() mutable {
         std::move (*shared)(std::move(piece));
       };
-      asio::post(executor, std::move(resume));
+      auto send = [executor, resume = std::move(resume)]() mutable {
+        asio::post(executor, std::move(resume));
+      };
+      client.in_turn(lane, std::move(send), bytes);
+    };
+    client.in_turn(lane, [source, is_cancelled, made] {
+      source->next(made);
+      if (*is_cancelled) source->cancel();  // while it waited for its turn
     });
   };
   return asio::async_initiate<const asio::use_awaitable_t<>, void(BodySource::Piece)>(
@@ -49,8 +75,10 @@ constexpr std::string_view continue_text = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::string_view plain_http_text = "this port speaks https: use https:// in the URL";
 constexpr std::string_view request_timeout_text = "the request was not complete in time";
 constexpr std::string_view memory_text =
-    "large requests of others fill the memory that is meant for them: nothing was changed; try "
-    "again";
+    "large requests under way fill this client's share of the memory for them: nothing was "
+    "changed; try again, with fewer at a time";
+constexpr std::string_view connections_text =
+    "this client has its share of the connections: nothing was changed; use one of those";
 
 }  // namespace
 
@@ -94,12 +122,14 @@ Session::Session(std::shared_ptr<SessionContext> context, asio::ip::tcp::socket 
       parser_(context_->limits) {
   const asio::ip::address client = client_of(stream_.socket());
   place_ = context_->connections.add(this, source_of(client));
+  account_ = context_->turns.account(place_->source);
+  parser_.set_client(Client(account_));
   if (!client.is_unspecified()) parser_.set_client_address(client.to_string());
   parser_.set_over_tls(stream_.has_tls());
 }
 
 Session::~Session() {
-  context_->counts.request_bytes -= request_bytes_;
+  end_request();
   release_answer();
   context_->connections.remove(place_);
   if (context_->on_session_end) context_->on_session_end();
@@ -144,18 +174,22 @@ asio::awaitable<void> Session::serve() {
         if (parser_.take_expectation()) output_.append(continue_text);
         const bool written = co_await flush();
         if (!written) co_return;
-        if (!may_hold_request()) {
-          ++context_->counts.refused_for_memory;
-          co_await refuse(503, memory_text);
-          co_return;
+        if (parser_.large_body_bytes() > 0) {
+          const bool goes_on = co_await admit_body();
+          if (!goes_on) co_return;
         }
         const bool received = co_await receive();
         if (!received) co_return;
         break;
       }
       case RequestParser::Step::request: {
-        may_hold_request();  // counts it; it is whole, so it may
+        if (!begin_request()) {
+          co_await refuse(503, connections_text);
+          co_return;
+        }
+        count_request_bytes(parser_.large_body_bytes());  // it is whole, so it may
         const bool goes_on = co_await answer();
+        end_request();
         if (!goes_on) co_return;
         break;
       }
@@ -165,6 +199,29 @@ asio::awaitable<void> Session::serve() {
       }
     }
   }
+}
+
+// Before more of a large body is received. False: the session is over.
+asio::awaitable<bool> Session::admit_body() {
+  if (!begin_request()) {
+    co_await refuse(503, connections_text);
+    co_return false;
+  }
+  if (!may_hold_request()) {
+    ++context_->counts.refused_for_memory;
+    co_await refuse(503, memory_text);
+    co_return false;
+  }
+  // The time that we let it wait is not the sender's.
+  const Clock::duration left = std::exchange(deadline_, Clock::time_point::max()) - Clock::now();
+  const Phase phase = std::exchange(phase_, Phase::handling);
+  co_await turn_to_receive(parser_.request().client, large_read_bytes,
+                           stream_.socket().get_executor());
+  if (phase == Phase::receiving) {
+    phase_ = phase;
+    deadline_ = Clock::now() + left;
+  }
+  co_return true;
 }
 
 // Waits for bytes. False: the session is over.
@@ -241,17 +298,18 @@ asio::awaitable<bool> Session::stream(std::shared_ptr<BodySource> source,
                                       std::optional<std::uint64_t> bytes) {
   const bool chunked = parser_.request().minor_version >= 1 && !bytes;
   parser_.drop_body();  // a stream may go on for days, and the handler is done with it
-  may_hold_request();   // counts that it is gone
+  count_request_bytes(0);
   std::uint64_t given_bytes = 0;
   // What ends with the connection, and is cut off, ends with a reset: a FIN would make it whole.
   const bool ends_with_connection = !chunked && !bytes;
   if (ends_with_connection) reset_on_close(true);
   source_ = source;
-  if (context_->stopping) source->cancel();
+  if (context_->stopping) cancel_source();
   bool whole = false;
   while (true) {
     enter_handling();
-    const BodySource::Piece piece = co_await next_piece(source, stream_.socket().get_executor());
+    const BodySource::Piece piece = co_await next_piece(
+        source, parser_.request().client, &is_cancelled_, stream_.socket().get_executor());
     if (!stream_.is_open()) break;  // aborted meanwhile
     given_bytes += piece.bytes.size();
     if (bytes && given_bytes > *bytes) break;  // what follows would be taken for another answer
@@ -278,7 +336,7 @@ void Session::reset_on_close(bool resets) {
 asio::awaitable<void> Session::refuse(int status, std::string_view detail) {
   enter_handling();
   parser_.drop_body();
-  may_hold_request();  // counts that it is gone
+  count_request_bytes(0);
   put(context_->render_error(status, detail), false);
   const bool written = co_await flush();
   if (written) co_await linger();
@@ -338,10 +396,14 @@ asio::awaitable<void> Session::linger() {
   stream_.shutdown_send(ec);
   if (ec) co_return;
   enter(Phase::lingering, context_->limits.linger_timeout);
-  std::array<char, 4096> dropped;
+  std::string dropped(4096, '\0');
   while (!expired_) {
     const auto outcome = co_await stream_.read_some(asio::buffer(dropped));
     if (std::get<0>(outcome)) co_return;
+    if (std::get<1>(outcome) < dropped.size()) continue;
+    dropped.resize(large_read_bytes);
+    co_await turn_to_receive(parser_.request().client, large_read_bytes,
+                             stream_.socket().get_executor());
   }
 }
 
@@ -365,13 +427,58 @@ void Session::enter_handling() {
   context_->connections.move(place_, Connections::Standing::busy);
 }
 
-// Counts what the body of the request holds. False: it is too much, with those of all others.
+// The head is there: finds whose request it is. The connection counts for that client from now on,
+// not for an address that others may have too. False: it has too many.
+bool Session::begin_request() {
+  if (std::exchange(has_request_, true)) return true;
+  bool is_another = false;
+  if (context_->sender_of) {
+    const Sender sender = context_->sender_of(parser_.request());
+    is_stranger_ = sender.is_stranger;
+    is_another = sender.name != account_->name;
+    if (is_another) {
+      account_ = context_->turns.account(sender.name);
+      parser_.set_client(Client(account_));
+    }
+  }
+  ++account_->requests;
+  if (is_stranger_) return true;
+  context_->turns.want(account_);
+  if (!is_another) return true;
+  context_->connections.count_for(place_, account_->name);
+  return context_->connections.from(account_->name) <=
+         std::max(context_->limits.connections_per_address_max,
+                  context_->limits.connections_max / 2);
+}
+
+void Session::end_request() {
+  if (!std::exchange(has_request_, false)) return;
+  count_request_bytes(0);
+  if (account_->first_sender == this) account_->first_sender = nullptr;
+  --account_->requests;
+  if (!is_stranger_) context_->turns.want(account_);
+}
+
+// Counts what the body of the request holds. False: it is more than its client's share.
 bool Session::may_hold_request() {
-  const std::size_t held = parser_.large_body_bytes();
-  std::size_t& all = context_->counts.request_bytes;
-  all = all - request_bytes_ + held;
-  request_bytes_ = held;
-  return held == 0 || all <= context_->limits.request_bytes_max;
+  count_request_bytes(0);
+  const Limits& limits = context_->limits;
+  if (account_->first_sender == nullptr) account_->first_sender = this;
+  const std::size_t of_strangers = context_->stranger_bytes;
+  const base::Share share =
+      is_stranger_ ? base::Share{stranger_bodies_max * limits.body_bytes_max, of_strangers}
+                   : base::Share{limits.request_bytes_max,
+                                 context_->counts.request_bytes - of_strangers,
+                                 account_->first_sender == this ? 0 : account_->request_bytes};
+  count_request_bytes(parser_.large_body_bytes());
+  return share.has_room_for(request_bytes_);
+}
+
+void Session::count_request_bytes(std::size_t bytes) {
+  const std::size_t before = std::exchange(request_bytes_, bytes);
+  for (std::size_t* count : {&context_->counts.request_bytes,
+                             is_stranger_ ? &context_->stranger_bytes : &account_->request_bytes})
+    *count = *count - before + bytes;
 }
 
 // Counts the answer that has to wait, and makes room where it is too much with those of all others.
@@ -379,18 +486,35 @@ void Session::hold_answer() {
   release_answer();
   answer_bytes_ = output_.capacity() + body_.capacity();
   context_->counts.answer_bytes += answer_bytes_;
+  account_->answer_bytes += answer_bytes_;
   const auto& blocked = context_->connections.all(Connections::Standing::blocked);
   while (context_->counts.answer_bytes > context_->limits.answer_bytes_max) {
     ++context_->counts.cut_for_memory;
-    blocked.front().session->give_way();  // may be this one
+    const auto of_client = [](const Connections::Member& member) {
+      return member.session->account_->answer_bytes;
+    };
+    std::ranges::max_element(blocked, {}, of_client)->session->give_way();  // may be this one
   }
 }
 
 void Session::release_answer() {
+  account_->answer_bytes -= answer_bytes_;
   context_->counts.answer_bytes -= std::exchange(answer_bytes_, 0);
 }
 
+bool Session::has_peer_gone() {
+  pollfd asked{stream_.socket().native_handle(), POLLRDHUP, 0};
+  return ::poll(&asked, 1, 0) > 0;
+}
+
+void Session::cancel_source() {
+  if (!source_) return;
+  is_cancelled_ = true;
+  source_->cancel();
+}
+
 void Session::expire(Clock::time_point now) {
+  if (source_ && source_->is_of_events() && has_peer_gone()) return abort();
   if (now < deadline_) return;
   expired_ = true;  // again each time: a cancel between two waits is lost
   // cancel() only: after a request timeout the session still answers 408.
@@ -398,7 +522,7 @@ void Session::expire(Clock::time_point now) {
 }
 
 void Session::stop(std::chrono::milliseconds patience) {
-  if (source_) source_->cancel();
+  cancel_source();
   if (phase_ == Phase::idle) {
     const Clock::time_point idle_since = deadline_ - context_->limits.idle_timeout;
     if (Clock::now() < idle_since + patience || !is_quiet()) return;
@@ -422,7 +546,7 @@ void Session::give_way() {
 
 void Session::abort() {
   stream_.close();
-  if (source_) source_->cancel();
+  cancel_source();
 }
 
 }  // namespace http

@@ -19,6 +19,7 @@
 #include "http/handler.hpp"
 #include "http/limits.hpp"
 #include "http/request_parser.hpp"
+#include "http/turns.hpp"
 #include "net/stream.hpp"
 
 namespace http {
@@ -41,14 +42,17 @@ struct SessionContext {
   const Limits limits;
   const Handler handler;
   const ErrorRenderer render_error;
-  DateCache date;
+  Turns turns;
+  SenderOf sender_of = {};  // empty: each address is a client
+  std::size_t stranger_bytes = 0;  // of counts.request_bytes
+  DateCache date = {};
   bool stopping = false;
-  Connections connections;
-  Counts counts;
+  Connections connections = {};
+  Counts counts = {};
   // A newcomer waits until a session ends, or has nothing under way.
   bool room_wanted = false;
-  std::function<void()> on_room;         // called then; may be empty
-  std::function<void()> on_session_end;  // may be empty
+  std::function<void()> on_room = {};         // called then; may be empty
+  std::function<void()> on_session_end = {};  // may be empty
   net::TlsContext::Pointer tls = nullptr;  // of the connections to come; nullptr: plain HTTP
   bool patient = false;  // stopping, and requests may still be on their way
 };
@@ -91,18 +95,24 @@ class Session {
 
   asio::awaitable<bool> secure();
   asio::awaitable<void> serve();
+  asio::awaitable<bool> admit_body();
   asio::awaitable<bool> receive();
   asio::awaitable<bool> answer();
   asio::awaitable<bool> flush();
   asio::awaitable<bool> stream(std::shared_ptr<BodySource> source,
                                std::optional<std::uint64_t> bytes);
+  void cancel_source();
   void reset_on_close(bool resets);
   asio::awaitable<void> refuse(int status, std::string_view detail);
   asio::awaitable<void> linger();
   void put(Response response, bool keep_alive);
   void enter(Phase phase, std::chrono::milliseconds timeout);
   void enter_handling();
+  bool begin_request();
+  void end_request();
+  bool has_peer_gone();
   bool may_hold_request();
+  void count_request_bytes(std::size_t bytes);
   void hold_answer();
   void release_answer();
 
@@ -112,12 +122,16 @@ class Session {
   std::string output_;  // heads, and bodies that are small
   std::string body_;    // a large body, sent after output_
   Connections::Place place_;
+  Turns::Pointer account_;  // of who sent the latest request; before the first, of the address
+  bool is_stranger_ = false;
+  bool has_request_ = false;          // counted in account_
   std::size_t request_bytes_ = 0;     // counted in context_->counts
   std::size_t answer_bytes_ = 0;      // counted there too
   std::size_t paced_body_bytes_ = 0;  // of the body, when its present share began
   Clock::time_point deadline_ = Clock::time_point::max();
   Phase phase_ = Phase::idle;
   std::shared_ptr<BodySource> source_;  // of the body that is being streamed
+  bool is_cancelled_ = false;           // its source
   bool expired_ = false;  // the deadline of this phase passed
 };
 

@@ -14,13 +14,17 @@ namespace ipam {
 
 struct NetworkPut {
   Network network;
+  VrfId left = {};  // where it was until now, if it moved: for watches, no part of the state
   static void fields(auto& it, auto visit) { visit(it.network); }
-  friend bool operator==(const NetworkPut&, const NetworkPut&) = default;
+  friend bool operator==(const NetworkPut& a, const NetworkPut& b) {
+    return a.network == b.network;
+  }
 };
 struct NetworkDeleted {
   NetworkId id;
+  VrfId left = {};  // as NetworkPut's
   static void fields(auto& it, auto visit) { visit(it.id); }
-  friend bool operator==(const NetworkDeleted&, const NetworkDeleted&) = default;
+  friend bool operator==(const NetworkDeleted& a, const NetworkDeleted& b) { return a.id == b.id; }
 };
 // Also with status released or expired: memory then forgets it, state.db keeps it as history.
 struct AllocationPut {

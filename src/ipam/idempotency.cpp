@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "ipam/outcome_codec.hpp"
 
@@ -30,11 +32,32 @@ const StoredOutcome* IdempotencyKeys::find(std::string_view key) const {
   return it == by_key_.end() ? nullptr : &*it;
 }
 
+std::size_t IdempotencyKeys::Owned::part() const {
+  return std::max(by_time.size() * idempotency_bytes_max, bytes * idempotency_keys_max);
+}
+
+// Keys of version 1 have no owner, so for them the one that has most is all of them.
+void IdempotencyKeys::count(const StoredOutcome& stored, bool is_added) {
+  const std::size_t owner_end = stored.key.rfind('\n');
+  const auto owner =
+      by_owner_.try_emplace(stored.key.substr(0, owner_end == std::string::npos ? 0 : owner_end))
+          .first;
+  Owned& owned = owner->second;
+  owners_by_part_.erase({owned.part(), owner->first});
+  for (auto* keys : {&by_time_, &owned.by_time}) {
+    if (is_added) keys->insert(&stored);
+    else keys->erase(&stored);
+  }
+  for (std::size_t* bytes : {&bytes_, &owned.bytes})
+    *bytes = is_added ? *bytes + bytes_of(stored) : *bytes - bytes_of(stored);
+  if (owned.by_time.empty()) by_owner_.erase(owner);
+  else owners_by_part_.emplace(owned.part(), owner->first);
+}
+
 void IdempotencyKeys::forget(const StoredOutcome& stored, std::vector<Change>& changes) {
   const auto it = by_key_.find(stored);
   ASSERT(it != by_key_.end());
-  by_time_.erase(&*it);
-  bytes_ -= bytes_of(*it);
+  count(*it, false);
   changes.push_back(OutcomeForgotten{it->key});
   by_key_.erase(it);
 }
@@ -60,27 +83,24 @@ void IdempotencyKeys::store(const IdempotencyKey& key, Revision revision, TimeMs
   stored.outcome = encode_outcome(outcome);
   while (!by_key_.empty() && (by_key_.size() >= idempotency_keys_max ||
                               bytes_ + bytes_of(stored) > idempotency_bytes_max))
-    forget_next(changes);
+    forget(**by_owner_.find(owners_by_part_.rbegin()->second)->second.by_time.begin(), changes);
   changes.push_back(OutcomeStored{stored});
   load(std::move(stored));
 }
 
 void IdempotencyKeys::load(StoredOutcome stored) {
-  bytes_ += bytes_of(stored);
   const auto [it, is_new] = by_key_.insert(std::move(stored));
   ASSERT(is_new);
-  by_time_.insert(&*it);
+  count(*it, true);
 }
 
 void IdempotencyKeys::postpone(TimeMs by, std::vector<Change>& changes) {
-  for (const StoredOutcome& stored : std::exchange(by_key_, {})) {
-    StoredOutcome later = stored;
+  const IdempotencyKeys before = std::exchange(*this, {});
+  for (StoredOutcome later : before.by_key_) {
     later.forgotten_at += by;
     changes.push_back(OutcomeStored{later});
-    by_key_.insert(std::move(later));
+    load(std::move(later));
   }
-  by_time_.clear();
-  for (const StoredOutcome& stored : by_key_) by_time_.insert(&stored);
 }
 
 void IdempotencyKeys::for_each(const std::function<void(const StoredOutcome&)>& visit) const {

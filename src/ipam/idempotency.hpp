@@ -1,9 +1,10 @@
 // The outcomes that are kept under idempotency keys, and when they are forgotten: at its time, or
-// earlier where there are more than idempotency_keys_max or idempotency_bytes_max. Part of the
-// replicated state. Pure.
+// earlier where there are more than idempotency_keys_max or idempotency_bytes_max. Then those
+// of the owner go that has most. Part of the replicated state. Pure.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -46,10 +47,20 @@ class IdempotencyKeys {
     }
   };
 
+  struct Owned {
+    std::set<const StoredOutcome*, ByTime> by_time;
+    std::size_t bytes = 0;
+
+    std::size_t part() const;  // of whichever limit it has more of; in no unit
+  };
+
   void forget_next(std::vector<Change>& changes);
+  void count(const StoredOutcome& stored, bool is_added);
 
   std::set<StoredOutcome, ByKey> by_key_;
   std::set<const StoredOutcome*, ByTime> by_time_;  // of those in by_key_
+  std::map<std::string, Owned, std::less<>> by_owner_;
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_part_;
   std::size_t bytes_ = 0;
 };
 

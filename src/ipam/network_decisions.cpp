@@ -116,8 +116,8 @@ void Decision::remove(const Network& network) {
   const NetworkId id = network.id;
   std::string details = "Deleted network " + to_string(network.prefix) +
                         in_vrf(plan.vrf(network.vrf)->vrf);
+  changes.push_back(NetworkDeleted{id, network.vrf});
   plan.remove_network(id);
-  changes.push_back(NetworkDeleted{id});
   audit("network_deleted", to_string(id), std::move(details));
 }
 
@@ -253,7 +253,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   }
   if (is_moved) plan.move_network(command.id, network.vrf);
   const Network& changed = plan.replace_network(std::move(network));
-  changes.push_back(NetworkPut{changed});
+  changes.push_back(NetworkPut{changed, is_moved ? vrf_before : VrfId()});
   const std::string where = in_vrf(plan.vrf(changed.vrf)->vrf);
   if (is_moved) tell_vrf_change(*this, changed, vrf_before);
   if (is_resized)

@@ -263,7 +263,7 @@ void tell_vrf_change(Decision& decision, const Network& network, VrfId before) {
   for (Network& one : within) {
     one.updated_at = decision.counters.now;
     one.revision = decision.revision;
-    decision.changes.push_back(NetworkPut{plan.replace_network(std::move(one))});
+    decision.changes.push_back(NetworkPut{plan.replace_network(std::move(one)), before});
   }
   decision.audit("network_moved", to_string(network.id),
                  fmt::format("Moved network {}{} from VRF {} to VRF {}", to_string(network.prefix),

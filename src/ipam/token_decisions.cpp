@@ -28,6 +28,14 @@ std::string described(const Token& token) {
   return fmt::format("{} ({}{})", token.name, to_string(token.role), vrfs);
 }
 
+constexpr CommandVersion expired_tokens_make_room = 2;
+
+const Token* first_expired(const TokenTable& tokens, TimeMs now) {
+  for (const auto& [id, token] : tokens.all())
+    if (token.is_expired(now)) return &token;
+  return nullptr;
+}
+
 }  // namespace
 
 Outcome Decision::decide(const CreateToken& command) {
@@ -37,7 +45,11 @@ Outcome Decision::decide(const CreateToken& command) {
                                                       command.name, to_string(existing->id))};
   if (tokens.find(command.hash) != nullptr)
     return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
-  if (tokens.all().size() >= tokens_max)
+  const bool is_full = tokens.all().size() >= tokens_max;
+  const Token* const expired = is_full && version >= expired_tokens_make_room
+                                   ? first_expired(tokens, counters.now)
+                                   : nullptr;
+  if (is_full && expired == nullptr)
     return Error{ErrorCode::too_many_tokens,
                  fmt::format("there are {} tokens already: revoke one first", tokens_max)};
   Token token;
@@ -53,6 +65,7 @@ Outcome Decision::decide(const CreateToken& command) {
     token.expires_at = counters.now + static_cast<TimeMs>(*command.ttl_seconds) * 1000;
   if (token.is_expired(counters.now))
     return Error{ErrorCode::invalid_argument, "expires_at must lie in the future"};
+  if (expired != nullptr) decide(RevokeToken{expired->id});
   token.id = TokenId(counters.next_token++);
   token.name = command.name;
   token.role = command.role;

@@ -9,6 +9,7 @@
 
 #include "api/problems.hpp"
 #include "metrics/text_format.hpp"
+#include "server/burdens.hpp"
 #include "server/metrics_page.hpp"
 #include "server/secret.hpp"
 
@@ -90,8 +91,13 @@ double seconds_since(std::chrono::steady_clock::time_point began) {
 
 // What was read is told to nobody whose token went meanwhile: at the latest by the read barrier
 // this node has heard of it. A write was checked where it was applied.
-Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done)
-    : executor_(&executor), route_(action.route), done_(std::move(done)) {
+Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
+                       http::Client client, http::Burden burden)
+    : executor_(&executor),
+      route_(action.route),
+      done_(std::move(done)),
+      client_(std::move(client)),
+      burden_(std::move(burden)) {
   const bool is_write = std::holds_alternative<api::Write>(action.body) ||
                         std::holds_alternative<api::IssueToken>(action.body) ||
                         is_of_cluster(action.body);
@@ -103,7 +109,16 @@ void Executor::Reply::operator()(http::Response response) {
   executor_->metrics_.on_answered(route_, response.status, seconds_since(began_));
   if (!response.header("X-Ipam-Revision"))  // a list is of its own
     response.headers.push_back(executor_->revision_header());
+  executor_->keep_until_stored(std::move(burden_));
   executor_->deliver(std::move(done_), std::move(response));
+}
+
+// Or one client could fill the queue of state.db for all. Any question stands behind the changes.
+void Executor::keep_until_stored(http::Burden burden) {
+  if (!burden.is_timed() || is_over()) return;
+  replica_.ask(ipam::AuditQuery{.limit = 1}, [kept = std::move(burden)](const auto&) mutable {
+    const http::Burden ended = std::move(kept);  // here, on the io thread
+  });
 }
 
 http::Header Executor::revision_header() const {
@@ -122,8 +137,10 @@ void Executor::deliver(Done done, http::Response response) {
   });
 }
 
-void Executor::perform(api::Action action, Done done) {
-  Reply reply(*this, action, std::move(done));
+void Executor::perform(api::Action action, Done done, const http::Client& client,
+                       std::size_t body_bytes) {
+  const std::size_t records = burden_of(action.body, body_bytes, replica_.state_machine());
+  Reply reply(*this, action, std::move(done), client, client.bear(http::Lane::writes, records));
   if (raft::Index(action.min_revision) > replica_.applied())
     return perform_when_applied(std::move(action), std::move(reply));
   perform_for(action.token, std::move(action.body), std::move(reply));
@@ -208,12 +225,20 @@ http::Response Executor::problem_of(WriteFailure failure) const {
 }
 
 template <class Then>
+void Executor::in_turn(http::Lane lane, Reply&& reply, Then then) {
+  const http::Client client = reply.client();
+  client.in_turn(lane, [reply = std::move(reply), then = std::move(then)]() mutable {
+    then(std::move(reply));
+  });
+}
+
+template <class Then>
 void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then then) {
   if (consistency == api::Consistency::stale) return then(std::move(reply));
   if (is_over()) return reply(api::problem_shutting_down());
   auto read = [this, reply = std::move(reply), then = std::move(then)](bool ok) mutable {
     if (is_over()) return reply(api::problem_shutting_down());
-    if (ok) return then(std::move(reply));
+    if (ok) return in_turn(http::Lane::reads, std::move(reply), std::move(then));
     reply(api::problem_read_timeout());
   };
   node_.read(std::move(read));
@@ -234,12 +259,13 @@ void Executor::prepare(Action&& action, Reply&& reply) {
 void Executor::survey(api::Write&& write, Reply&& reply) {
   auto start = [this, write = std::move(write)](Reply answered) mutable {
     const auto reader = std::exchange(write.survey, nullptr);
+    const http::Client client = answered.client();
     auto then = [this, write = std::move(write),
                  answered = std::move(answered)](http::Response response) mutable {
       if (response.status != 204) return answered(std::move(response));
       perform(std::move(write), std::move(answered));
     };
-    lists_.perform(reader, shared(std::move(then)));
+    lists_.perform(reader, client, shared(std::move(then)));
   };
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(start));
 }
@@ -293,27 +319,37 @@ void Executor::perform(api::Read&& read, Reply&& reply) {
 void Executor::perform(api::ReadHistory&& read, Reply&& reply) {
   const api::Consistency consistency = read.consistency;
   auto start = [this, read = std::move(read)](Reply answered) mutable {
-    ask(std::move(read), std::move(answered));
+    ask_in_turn(std::move(read), std::move(answered));
   };
   after_barrier(consistency, std::move(reply), std::move(start));
+}
+
+void Executor::ask_in_turn(api::ReadHistory&& read, Reply&& reply) {
+  in_turn(http::Lane::lists, std::move(reply), [this, read = std::move(read)](Reply now) mutable {
+    ask(std::move(read), std::move(now));
+  });
 }
 
 void Executor::ask(api::ReadHistory&& read, Reply&& reply) {
   // The answer is as of what is applied now, also where state.db gives it (state/README.md).
   if (read.look) read.look(replica_.state_machine(), read.query);
   ipam::HistoryQuery query = std::move(read.query);
-  auto finished = [this, read = std::move(read), reply = std::move(reply)](
+  http::Burden burden = reply.client().bear(http::Lane::lists, burden_of(query));
+  auto finished = [this, read = std::move(read), reply = std::move(reply),
+                   burden = std::move(burden)](
                       base::Result<ipam::HistoryAnswer, std::string> answer) mutable {
+    const http::Burden ended = std::move(burden);
     if (!answer.ok()) return reply(api::problem_for_status(500, answer.error()));
     if (auto response = read.render(*answer)) return reply(*std::move(response));
-    ask(std::move(read), std::move(reply));
+    ask_in_turn(std::move(read), std::move(reply));
   };
   replica_.ask(std::move(query), std::move(finished));
 }
 
 void Executor::perform(api::ReadList&& read, Reply&& reply) {
   auto start = [this, reader = std::move(read.reader)](Reply answered) {
-    lists_.perform(reader, shared(std::move(answered)));
+    const http::Client client = answered.client();
+    lists_.perform(reader, client, shared(std::move(answered)));
   };
   after_barrier(read.consistency, std::move(reply), std::move(start));
 }
@@ -323,9 +359,10 @@ void Executor::perform(api::Watch&& watch, Reply&& reply) {
   const auto consistency = watch.since ? api::Consistency::stale : watch.consistency;
   auto start = [this, watch](Reply answered) {
     const ipam::Revision applied(replica_.applied().value());
+    const api::Viewer viewer{watch.caller, std::string(answered.client().name())};
     answered(watch.touched_interval_ms > 0
-                 ? hub_.watch_touched(watch.since, applied, watch.touched_interval_ms, watch.token)
-                 : hub_.watch(watch.since, applied, watch.token));
+                 ? hub_.watch_touched(watch.since, applied, watch.touched_interval_ms, viewer)
+                 : hub_.watch(watch.since, applied, viewer));
   };
   after_barrier(consistency, std::move(reply), std::move(start));
 }

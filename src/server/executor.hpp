@@ -44,7 +44,9 @@ class Executor {
 
   using Done = base::UniqueFunction<void(http::Response)>;
   // `done` is called once, on the io thread, never from within this call.
-  void perform(api::Action action, Done done);
+  // All steps but the first wait for a turn of `client`; `body_bytes` are those of its request.
+  void perform(api::Action action, Done done, const http::Client& client = {},
+               std::size_t body_bytes = 0);
   api::NodeStatus status() const;
   http::Header revision_header() const;  // X-Ipam-Revision: what is applied
   // What the HTTP server counts, for the metrics.
@@ -64,8 +66,10 @@ class Executor {
   // What is to be done with an answer before its client gets it. Called once.
   class Reply {
    public:
-    Reply(Executor& executor, const api::Action& action, Done done);
+    Reply(Executor& executor, const api::Action& action, Done done, http::Client client,
+          http::Burden burden);
     void operator()(http::Response response);
+    const http::Client& client() const { return client_; }
 
    private:
     Executor* executor_;
@@ -73,6 +77,8 @@ class Executor {
     const api::Route* route_;
     std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
     Done done_;
+    http::Client client_;
+    http::Burden burden_;
   };
   struct Delivery {
     Done done;
@@ -91,6 +97,7 @@ class Executor {
   void perform(api::DryRun&& dry_run, Reply&& reply);
   void perform(api::Read&& read, Reply&& reply);
   void perform(api::ReadHistory&& read, Reply&& reply);
+  void ask_in_turn(api::ReadHistory&& read, Reply&& reply);
   void ask(api::ReadHistory&& read, Reply&& reply);
   void perform(api::ReadList&& read, Reply&& reply);
   void perform(api::Watch&& watch, Reply&& reply);
@@ -100,9 +107,12 @@ class Executor {
   // Calls `then` with the reply once it may read; otherwise answers by itself.
   template <class Then>
   void after_barrier(api::Consistency consistency, Reply&& reply, Then then);
+  template <class Then>
+  static void in_turn(http::Lane lane, Reply&& reply, Then then);
   template <class Action>
   void prepare(Action&& action, Reply&& reply);
   void survey(api::Write&& write, Reply&& reply);
+  void keep_until_stored(http::Burden burden);
   void deliver(Done done, http::Response response);
   http::Response metrics_answer();
   Surroundings surroundings() const;

@@ -3,11 +3,15 @@
 #include <chrono>
 #include <utility>
 
+#include "api/problems.hpp"
 #include "netbox/route.hpp"
 #include "page/page.hpp"
 
 namespace server {
 namespace {
+
+// Behind other requests of its own client. Whoever sent it is hardly waiting any longer.
+constexpr std::int64_t turn_wait_ms_max = 10'000;
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
@@ -17,7 +21,23 @@ std::int64_t steady_ms() {
 
 }  // namespace
 
+http::Sender Gate::sender_of(const http::Request& request) const {
+  return api::sender_of(options_.sign_in, request, identify(request));
+}
+
 void Gate::perform(const http::Request& request, Executor::Done done) {
+  auto begin = [this, &request, came = steady_ms(), done = std::move(done)]() mutable {
+    if (steady_ms() - came <= turn_wait_ms_max) return admit(request, std::move(done));
+    http::Response refusal = api::problem(
+        api::Problem::overloaded, "this client's other requests take all of its share of the node: "
+                                  "nothing was changed; try again, with fewer at a time");
+    executor_.perform({0, api::Answer{std::move(refusal)}}, std::move(done));
+  };
+  const bool reads = request.method == http::Method::get || request.method == http::Method::head;
+  request.client.in_turn(reads ? http::Lane::reads : http::Lane::writes, std::move(begin));
+}
+
+void Gate::admit(const http::Request& request, Executor::Done done) {
   if (options_.has_page)
     if (auto file = page::answer(request))
       return executor_.perform({0, api::Answer{*std::move(file)}}, std::move(done));
@@ -28,7 +48,7 @@ void Gate::perform(const http::Request& request, Executor::Done done) {
   const api::Identity identity = identify(request);
   if (identity != api::Identity(api::Denial::unknown_token))
     return perform_as(request, identity, std::move(done));
-  if (attempts_.are_too_many(request.client_address, steady_ms()))
+  if (attempts_.are_too_many(api::address_of(options_.sign_in.proxy, request), steady_ms()))
     return perform_as(request, api::Denial::too_many_attempts, std::move(done));
   perform_behind_barrier(request, std::move(done));
 }
@@ -44,7 +64,7 @@ void Gate::perform_behind_barrier(const http::Request& request, Executor::Done d
     }
     const api::Identity identity = identify(request);
     if (identity == api::Identity(api::Denial::unknown_token))
-      attempts_.note(request.client_address, steady_ms());
+      attempts_.note(api::address_of(options_.sign_in.proxy, request), steady_ms());
     perform_as(request, identity, std::move(done));
   };
   node_.read(std::move(looked_up));
@@ -57,7 +77,13 @@ void Gate::perform_as(const http::Request& request, const api::Identity& identit
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
   if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
   const auto route = netbox::has_path(request.path) ? netbox::route : api::route;
-  executor_.perform(route(request, identity), std::move(done));
+  api::Action action;
+  try {
+    action = route(request, identity);
+  } catch (const std::exception& error) {  // no session is below a turn to catch it
+    action.body = api::Answer{api::problem_for_status(500, error.what())};
+  }
+  executor_.perform(std::move(action), std::move(done), request.client, request.body.size());
 }
 
 void Gate::count(api::Denial denial) {

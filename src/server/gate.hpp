@@ -36,13 +36,16 @@ class Gate {
         rate_(options.requests_per_second),
         counts_(metrics.denied) {}
 
-  // As Executor::perform(). `request` lives until `done` is called.
+  // As Executor::perform(), in the turn of its client. `request` lives until `done` is called.
   void perform(const http::Request& request, Executor::Done done);
+
+  http::Sender sender_of(const http::Request& request) const;
 
   // Called now and then: proposes that the tokens were used which came since.
   void note_uses();
 
  private:
+  void admit(const http::Request& request, Executor::Done done);
   void perform_as(const http::Request& request, const api::Identity& identity,
                   Executor::Done done);
   void perform_behind_barrier(const http::Request& request, Executor::Done done);

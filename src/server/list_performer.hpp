@@ -21,7 +21,7 @@ class ListPerformer {
   using Reader = std::shared_ptr<api::ListReader>;
   // `done` gets the first response, whose body may be a stream that outlives this call but not the
   // performer's io_context.
-  void perform(Reader reader, std::function<void(http::Response)> done);
+  void perform(Reader reader, http::Client client, std::function<void(http::Response)> done);
   // Ends what is under way, and lets io_context::run() end.
   void stop();
 
@@ -29,9 +29,15 @@ class ListPerformer {
   class Stream;
   // What leaves: a piece, or a response.
   using Output = std::variant<api::ListReader::Piece, http::Response>;
-  // Whether anybody still wants it: until then a list may take any number of steps.
-  using Wanted = std::function<bool()>;
-  void advance(Reader reader, Wanted wanted, std::function<void(Output)> done);
+  struct List {
+    Reader reader;
+    http::Client client;
+    bool has_begun = false;  // its head is sent
+    bool is_wanted = true;   // until then it may take any number of steps
+  };
+  using Done = std::function<void(Output)>;
+  void advance(const std::shared_ptr<List>& list, Done done);
+  void step(const std::shared_ptr<List>& list, const Done& done);
 
   void drop_past_plans_later();
 

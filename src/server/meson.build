@@ -15,7 +15,7 @@ server_node_lib = static_library('server_node', server_node_sources,
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
-server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp',
+server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp', 'burdens.cpp',
   'directory_lock.cpp', 'embedded.cpp', 'executor.cpp', 'free_memory.cpp', 'fullest_networks.cpp',
   'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
   'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',

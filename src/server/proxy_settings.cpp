@@ -108,15 +108,10 @@ Kind proxy_groups_header_kind() {
 
 Step complete_proxy_settings(ServerOptions& options) {
   const bool is_trusted = !options.sign_in.addresses.empty() || !options.proxy_secret_file.empty();
-  if (!options.sign_in.is_on()) {
-    if (!is_trusted) return base::Ok{};
-    return base::fail(usage("a proxy that signs people in needs --proxy-groups: which token the "
-                            "people of a group have"));
-  }
-  if (!is_trusted)
+  if (options.sign_in.is_on() && !is_trusted)
     return base::fail(usage("--proxy-groups needs --proxy-addresses or --proxy-secret-file: "
                             "anybody can send a header"));
-  if (!options.auth_required)
+  if (options.sign_in.is_on() && !options.auth_required)
     return base::fail(usage("--proxy-groups needs --auth required: without it everybody may do "
                             "everything"));
   if (options.proxy_secret_file.empty()) return base::Ok{};

@@ -208,6 +208,8 @@ void Replica::apply_command(const raft::AppliedEntry& entry, std::vector<ipam::C
                                                    ? spec_.command_version
                                                    : logged->version);
   changes = std::move(applied.changes);
+  if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
+    events_.on_write_elsewhere(logged->command.actor);
   complete(entry.id, Decided{std::move(applied.outcome), applied.replayed});
 }
 

@@ -48,6 +48,8 @@ struct ReplicaEvents {
   std::function<void(ipam::Revision, const ipam::SharedChanges&)> on_changed;
   std::function<void()> on_batch;
   std::function<void(ipam::Revision)> on_replaced;
+  // Somebody with a token has written, by way of another node. May be empty.
+  std::function<void(const std::string& actor)> on_write_elsewhere;
 };
 
 class Replica : public raft::Host {

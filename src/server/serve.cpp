@@ -131,15 +131,18 @@ class Process {
     events.on_stop_wanted = [this](const std::string& reason, bool failed) {
       stop(reason, failed);
     };
+    events.on_write_elsewhere = [this](const std::string& actor) {
+      http_->note_wanting(api::client_name(actor));
+    };
     InstanceOptions instance_options_ = instance_options(options_);
     std::string secret;
     instance_options_.gate.requests_per_second = options_.requests_per_second;
     instance_options_.gate.has_page = options_.has_page;
+    instance_options_.gate.sign_in.proxy = options_.sign_in;
     if (options_.auth_required) {
       secret = new_secret();
       instance_options_.gate.sign_in.is_required = true;
       instance_options_.gate.sign_in.local_hash = base::sha256(secret);
-      instance_options_.gate.sign_in.proxy = options_.sign_in;
     }
     auto instance = Instance::open(io_, logger_, instance_options_, std::move(*lock),
                                    std::move(events));
@@ -158,6 +161,8 @@ class Process {
           response.headers.push_back(instance_->executor().revision_header());
           return response;
         });
+    http_->tell_clients_by(
+        [this](const http::Request& request) { return instance_->gate().sender_of(request); });
     instance_->executor().count_connections([this] { return http_->counts(); });
     if (auto secured = load_tls(); !secured.ok()) return secured;
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())

@@ -185,7 +185,7 @@ std::vector<Setting> make_settings() {
                "the first that fits counts, and * is everybody"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
-       .help = "where that proxy may ask from"},
+       .help = "where a proxy may ask from whose word counts: X-Forwarded-For, who is signed in"},
       {.option = "proxy-secret-file", .value_name = "FILE", .variable = "IPAM_PROXY_SECRET_FILE",
        .file_key = "proxy_secret_file", .kind = file(&ServerOptions::proxy_secret_file),
        .help = "what that proxy has to send as X-Ipam-Proxy-Secret"},

@@ -11,6 +11,9 @@ namespace {
 // that are asked for are walked.
 constexpr std::uint64_t recent_rows_max = 1000;
 
+// Of the texts of the objects in one piece, which ends with the object that reaches it.
+constexpr std::size_t piece_bytes_max = 256 << 10;
+
 std::uint64_t version_checksum(std::string_view table, std::uint64_t id, std::uint64_t until,
                                std::uint64_t row_checksum) {
   RowChecksum checksum(table);
@@ -156,8 +159,10 @@ void Versions<Object>::add_rows(const Query& query, Piece& piece) {
   else
     rows.start(query.from.value(), query.to.value(), std::uint64_t{query.visits_max});
   std::size_t visits = 0;
-  for (; rows.step(); ++visits) {
+  std::size_t bytes = 0;
+  for (; bytes < piece_bytes_max && rows.step(); ++visits) {
     Object object = Versioned<Object>::read(rows);
+    if constexpr (requires { ipam::text_bytes(object); }) bytes += ipam::text_bytes(object);
     piece.next = object.id + 1;
     const bool is_superseded = object.revision > query.at;
     // Where rows are deleted, the callers look at all that is superseded.
@@ -167,7 +172,7 @@ void Versions<Object>::add_rows(const Query& query, Piece& piece) {
     if (then && is_wanted(query, *then)) piece.objects.push_back(*std::move(then));
   }
   rows.reset();
-  if (visits < query.visits_max) piece.next = query.to;
+  if (visits < query.visits_max && bytes < piece_bytes_max) piece.next = query.to;
 }
 
 template <class Object>

@@ -103,6 +103,7 @@ class World {
   std::vector<api::ChangeMembers> member_changes;
   // Called after each step of a list: others may write then.
   std::function<void()> between_steps;
+  std::size_t largest_piece = 0;  // of a list
   ipam::Revision oldest_known;
   base::Result<api::Backup, api::BackupFailure> backup = api::Backup{
       7, 0xabc, 6, std::make_shared<FixedBody>("SQLite")};
@@ -151,8 +152,10 @@ class World {
       const api::ListReader::View view{state, revision_, plan_changed_, past_plans_};
       api::ListReader::Step step = read.reader->next(view);
       if (auto* whole = std::get_if<http::Response>(&step)) return *whole;
+      if (auto* busy = std::get_if<api::ListReader::Busy>(&step)) return busy->refusal;
       if (auto* piece = std::get_if<api::ListReader::Piece>(&step)) {
         body += piece->bytes;
+        largest_piece = std::max(largest_piece, piece->bytes.size());
         if (piece->is_last) break;
       }
       if (auto* question = std::get_if<api::ListReader::Ask>(&step))
@@ -160,14 +163,15 @@ class World {
             std::visit([this](const auto& query) { return ask(query); }, question->query));
       if (between_steps) between_steps();
     }
-    http::Response response = api::list_head(read.reader->revision());
+    http::Response response = read.reader->head();
     response.body = std::move(body);
     return response;
   }
   http::Response run(const api::Watch& watch) {
+    const api::Viewer viewer{watch.caller, watch.caller.actor};
     return watch.touched_interval_ms > 0
-               ? hub->watch_touched(watch.since, revision_, watch.touched_interval_ms, watch.token)
-               : hub->watch(watch.since, revision_, watch.token);
+               ? hub->watch_touched(watch.since, revision_, watch.touched_interval_ms, viewer)
+               : hub->watch(watch.since, revision_, viewer);
   }
   http::Response run(const api::ReadStatus& read) { return read.render(status); }
   http::Response run(const api::ReadMetrics&) {
@@ -198,7 +202,7 @@ class World {
     history_.take(revision_, applied.changes);
     if (std::any_of(applied.changes.begin(), applied.changes.end(), ipam::changes_plan))
       plan_changed_ = revision_;
-    hub->publish(revision_, ipam::share(applied.changes));
+    hub->publish(revision_, ipam::share(applied.changes), state);
     hub->deliver();
     return applied;
   }

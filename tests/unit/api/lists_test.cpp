@@ -306,3 +306,32 @@ TEST_CASE("what was there is shown as it was, by revision and by time") {
     CHECK(at(path, "11").status == 400);
   }
 }
+
+TEST_CASE("a large page goes out in small pieces, behind the Link to the next one") {
+  using namespace api_test;
+  World world;
+  add_network(world, "10.0.0.0/8");
+  const std::string comments = R"(,"comments":")" + std::string(16'000, 'c') + "\"}";
+  for (int i = 1; i <= 120; ++i) {
+    world.perform(post("allocations", R"({"network_id":"net-1")" + comments));
+    world.perform(post("networks", R"({"cidr":"10.)" + std::to_string(i) + ".0.0/16\"" + comments));
+  }
+  for (const std::string list : {"allocations?", "allocations?sort=-id&", "networks?",
+                                 "allocations?network_id=net-1&", "networks?sort=-id&",
+                                 "networks/net-1/children?"}) {
+    CAPTURE(list);
+    const boost::json::array all = parsed(world.perform(get(list))).as_array();
+    world.largest_piece = 0;
+    const http::Response first = world.perform(get(list + "limit=100"));
+    CHECK(world.largest_piece > 0);
+    CHECK(world.largest_piece < first.body.size() / 2);
+    boost::json::array paged = parsed(first).as_array();
+    CHECK(paged.size() == 100);
+    const std::string link = header_of(first, "Link");
+    const http::Response second = world.perform(get(link.substr(1, link.find('>') - 1)));
+    CHECK(header_of(second, "Link").empty());
+    const boost::json::array rest = parsed(second).as_array();
+    paged.insert(paged.end(), rest.begin(), rest.end());
+    CHECK(bool(paged == all));
+  }
+}

@@ -73,15 +73,16 @@ TEST_CASE("there are so many pasts at a time, and what nobody reads makes room")
   const auto read = [&](PlanAt& reader, std::uint64_t at) {
     while (reader.state(world.view(), ipam::Revision(at)) == nullptr) {
       const ListReader::Step step = reader.step();
-      if (std::holds_alternative<http::Response>(step)) return false;
+      if (std::holds_alternative<ListReader::Busy>(step)) return false;
       CHECK(reader.take(answer(step)));
     }
     return true;
   };
-  std::vector<PlanAt> readers(past_plans_max);
+  std::vector<PlanAt> readers(past_plans_max / 2);
   for (std::size_t i = 0; i < readers.size(); ++i) CHECK(read(readers[i], 10 + i));
   PlanAt late;
   CHECK_FALSE(read(late, 50));
+  CHECK(world.plans.get(ipam::Revision(50), "another") != nullptr);
   readers.clear();
   PlanAt later;
   CHECK(read(later, 50));

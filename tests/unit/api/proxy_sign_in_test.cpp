@@ -193,3 +193,22 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   CHECK(text_at(perform(write), "detail") ==
         "this needs the role editor; alice has the role viewer");
 }
+
+TEST_CASE("a client is a token's name, or else an address as a trusted proxy names it") {
+  api::SignInRules rules;
+  rules.proxy.addresses = {*ipam::parse_prefix("192.0.2.1/32")};
+  const auto sender = [&rules](const char* from, const api::Identity& identity,
+                               const char* path = "networks") {
+    http::Request asked = api_test::get(path);
+    asked.client_address = from;
+    asked.headers.push_back({"X-Forwarded-For", "203.0.113.9, 198.51.100.7"});
+    return api::sender_of(rules, asked, identity);
+  };
+  CHECK(sender("192.0.2.1", api::Caller()).name == "198.51.100.7");
+  CHECK(sender("192.0.2.2", api::Caller()).name == "192.0.2.2");
+  CHECK(sender("192.0.2.2", api::Caller(), "health").is_stranger);
+  rules.is_required = true;
+  CHECK(sender("192.0.2.1", api::Caller{"ci"}).name == sender("192.0.2.2", api::Caller{"ci"}).name);
+  CHECK(sender("192.0.2.1", api::Caller{"ci"}).name != sender("192.0.2.1", api::Caller{"cd"}).name);
+  CHECK(sender("192.0.2.1", api::Denial::expired_token).is_stranger);
+}

@@ -20,6 +20,10 @@ ipam::SharedChanges deleted(std::uint64_t id) {
   return ipam::share({ipam::NetworkDeleted{ipam::NetworkId(id)}});
 }
 
+void publish(WatchHub& hub, Revision revision, const ipam::SharedChanges& changes) {
+  hub.publish(revision, changes, ipam::StateMachine());
+}
+
 // Reads a stream as a session does: asks for the next piece once it has taken the one before.
 class Reader {
  public:
@@ -72,11 +76,11 @@ TEST_CASE("a watcher gets one event a revision, with all that it changed") {
   WatchHub hub(Revision(4));
   Reader reader(hub.watch(std::nullopt, Revision(4)));
   CHECK(reader.take() == "retry: 1000\nid: 4\n\n");
-  hub.publish(Revision(5), ipam::share({ipam::NetworkDeleted{ipam::NetworkId(1)},
+  publish(hub, Revision(5), ipam::share({ipam::NetworkDeleted{ipam::NetworkId(1)},
                                         ipam::NetworkDeleted{ipam::NetworkId(2)},
                                         ipam::OutcomeForgotten{"k"}}));
-  hub.publish(Revision(6), ipam::share({}));
-  hub.publish(Revision(7), ipam::share({ipam::OutcomeForgotten{"secret"}}));
+  publish(hub, Revision(6), ipam::share({}));
+  publish(hub, Revision(7), ipam::share({ipam::OutcomeForgotten{"secret"}}));
   CHECK(reader.take().empty());  // until it is delivered
   hub.deliver();
   CHECK(reader.take() ==
@@ -140,7 +144,7 @@ TEST_CASE("what is compacted is refused, and a slow reader is cut off with the r
   slow.source().next([](http::BodySource::Piece) {});  // the greeting; it never asks again
   std::vector<std::uint64_t> expected;
   for (std::uint64_t revision = 11; revision < 100; ++revision) {
-    hub.publish(Revision(revision), deleted(revision));
+    publish(hub, Revision(revision), deleted(revision));
     hub.deliver();
     expected.push_back(revision);
     fast.read();
@@ -154,7 +158,7 @@ TEST_CASE("what is compacted is refused, and a slow reader is cut off with the r
 
 TEST_CASE("a state that comes as a snapshot leaves a gap, which watchers are told of") {
   WatchHub hub(Revision(0));
-  hub.publish(Revision(1), deleted(1));
+  publish(hub, Revision(1), deleted(1));
   Reader behind(hub.watch(Revision(0), Revision(1)));
   Reader ahead(hub.watch(Revision(60), Revision(1)));
   (void)behind.take();
@@ -162,7 +166,7 @@ TEST_CASE("a state that comes as a snapshot leaves a gap, which watchers are tol
   hub.restart(Revision(50));
   CHECK(behind.take().find("REVISION_COMPACTED") != std::string::npos);
   CHECK(behind.ended());
-  hub.publish(Revision(61), deleted(1));
+  publish(hub, Revision(61), deleted(1));
   hub.deliver();
   CHECK(ids_in(ahead.take()) == std::vector<std::uint64_t>{61});
 }
@@ -208,7 +212,7 @@ TEST_CASE("the memory of what nobody reads is bounded too, with all that a chang
   };
   WatchHub hub(Revision(0), 100'000);
   for (std::uint64_t revision = 1; revision <= 100; ++revision)
-    hub.publish(Revision(revision), large(1000));
+    publish(hub, Revision(revision), large(1000));
   const auto kept = [&] {
     std::size_t count = 0;
     while (count < 100 && hub.watch(Revision(99 - count), Revision(100)).status == 200) ++count;
@@ -216,20 +220,65 @@ TEST_CASE("the memory of what nobody reads is bounded too, with all that a chang
   };
   CHECK(kept() >= 25);
   CHECK(kept() <= 33);
-  hub.publish(Revision(101), large(1'000'000));  // the newest stays, however large it is
+  publish(hub, Revision(101), large(1'000'000));  // the newest stays, however large it is
   CHECK(hub.watch(Revision(100), Revision(101)).status == 200);
   CHECK(hub.watch(Revision(99), Revision(101)).status == 410);
 }
 
-TEST_CASE("watches are limited, and forgotten when their reader goes") {
+TEST_CASE("a token of some VRFs watches those, and a network that leaves them is gone") {
+  World world;
+  world.perform(post("vrfs", R"({"name":"blue"})"));
+  const api::Caller blue{"b", ipam::Role::viewer, {ipam::VrfId(2)}};
+  Reader all(world.perform(api::route(get("watch"), blue)));
+  Reader touched(world.perform(api::route(get("watch?view=touched"), blue)));
+  all.take();
+  touched.take();
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/24"})"));
+  REQUIRE(world.perform(post("transactions", R"({"operations":[
+      {"op":"network.create","cidr":"10.1.0.0/24","vrf":"blue"},
+      {"op":"allocation.create","network_id":"net-1","hostname":"secret"},
+      {"op":"allocation.create","network_id":"$0.id","hostname":"own"},
+      {"op":"network.update","id":"$0.id","vrf":"default","description":"secret"},
+      {"op":"allocation.create","network_id":"$0.id","hostname":"secret"}]})")).status == 200);
+  const std::string stream = all.take();
+  CHECK(ids_in(stream) == std::vector<std::uint64_t>{3});
+  CHECK(stream.find(R"("hostname":"own")") != std::string::npos);
+  CHECK(stream.ends_with("{\"type\":\"network_deleted\",\"id\":\"net-2\"}]}\n\n"));
+  CHECK(stream.find("secret") == std::string::npos);
+  CHECK(stream.find("audit") == std::string::npos);
+  world.hub->tick(500);
+  CHECK(touched.take().find(R"("networks":["net-2"])") != std::string::npos);
+}
+
+TEST_CASE("however much one team writes, another one goes on where it was") {
+  WatchHub hub(Revision(0), 20'000);
+  const auto write = [&hub](std::uint64_t revision, const char* user, std::uint64_t vrf) {
+    ipam::AuditAppended audit;
+    audit.entry.user = user;
+    const ipam::NetworkDeleted gone{ipam::NetworkId(revision), ipam::VrfId(vrf)};
+    publish(hub, Revision(revision), ipam::share({gone, audit}));
+  };
+  write(1, "blue", 2);
+  for (std::uint64_t revision = 2; revision < 500; ++revision) write(revision, "red", 3);
+  write(500, "blue", 2);
+  const auto from_the_start = [&hub](std::uint64_t vrf) {
+    return hub.watch(Revision(0), Revision(500), {{.vrfs = {ipam::VrfId(vrf)}}});
+  };
+  CHECK(ids_in(Reader(from_the_start(2)).take()) == std::vector<std::uint64_t>{1, 500});
+  CHECK(from_the_start(3).status == 410);
+  CHECK(hub.watch(Revision(0), Revision(500)).status == 410);
+}
+
+TEST_CASE("a client gets half of the watches, which are forgotten when their reader goes") {
   WatchHub hub(Revision(0));
   std::vector<http::Response> open;
-  for (std::size_t i = 0; i < api::watchers_max; ++i)
+  for (std::size_t i = 0; i < api::watchers_max / 2; ++i)
     open.push_back(hub.watch(std::nullopt, Revision(0)));
   CHECK(text_at(hub.watch(std::nullopt, Revision(0)), "reason") == "OVERLOADED");
+  CHECK(hub.watch(std::nullopt, Revision(0), {.client = "another"}).status == 200);
   open.pop_back();
   CHECK(hub.watch(std::nullopt, Revision(0)).status == 200);
-  CHECK(hub.watchers() == api::watchers_max - 1);
+  CHECK(hub.watchers() == api::watchers_max / 2 - 1);
 }
 
 TEST_CASE("watchers that come, read, break off and resume at random see every revision once") {
@@ -255,7 +304,7 @@ TEST_CASE("watchers that come, read, break off and resume at random see every re
     for (int step = 0; step < 400; ++step) {
       revision += 1 + random.below(3);
       const bool shown = random.chance(80);
-      hub.publish(Revision(revision), shown ? deleted(revision) : ipam::share({}));
+      publish(hub, Revision(revision), shown ? deleted(revision) : ipam::share({}));
       if (shown) all.push_back(revision);
       if (random.chance(50)) hub.deliver();
       Client& client = clients[random.below(clients.size())];

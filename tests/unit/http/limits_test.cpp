@@ -166,7 +166,7 @@ TEST_CASE("a reader that takes a byte now and then is cut off, one that keeps it
 
 TEST_CASE("large bodies have a bound together, small ones always find room") {
   http::Limits limits;
-  limits.request_bytes_max = 300'000;  // a string that grew to 80,000 holds 131,072 or so
+  limits.request_bytes_max = 640'000;  // half for one client; a body of 80,000 holds up to twice
   TestServer server(limits);
   Client first(server.port());
   Client second(server.port());

@@ -1,5 +1,5 @@
 test('http parsers', executable('test_http_parsers', 'message_test.cpp', 'request_parser_test.cpp',
-  'response_test.cpp', 'parser_property_test.cpp',
+  'response_test.cpp', 'parser_property_test.cpp', 'turns_test.cpp',
   override_options: unit_options, dependencies: [unit, http]))
 test('http session', executable('test_http_session', 'session_test.cpp', 'server_test.cpp',
   'stream_test.cpp', 'tls_test.cpp', 'limits_test.cpp',

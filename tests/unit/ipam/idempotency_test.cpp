@@ -239,3 +239,19 @@ TEST_CASE("outcomes decode to what was encoded, and nothing shorter does") {
     CHECK_FALSE(decode_outcome(bytes + '\0'));
   }
 }
+
+TEST_CASE("who has most keys is the one whose keys are forgotten early") {
+  ipam::IdempotencyKeys keys;
+  std::vector<ipam::Change> changes;
+  const auto store = [&](const std::string& key, std::size_t bytes, ipam::TimeMs now) {
+    const ipam::Error outcome{ipam::ErrorCode::invalid_argument, std::string(bytes, 'x')};
+    keys.store({key, 1, 600}, ipam::Revision(1), now, outcome, changes);
+    changes.clear();
+  };
+  store("blue\njob-17", 10, 0);
+  for (int i = 1; i <= 70; ++i) store("red\n" + std::to_string(i), 1 << 20, i);
+  CHECK(keys.bytes() <= ipam::idempotency_bytes_max);
+  CHECK(keys.find("blue\njob-17") != nullptr);
+  CHECK(keys.find("red\n1") == nullptr);
+  CHECK(keys.find("red\n70") != nullptr);
+}

@@ -309,3 +309,20 @@ TEST_CASE("whatever comes with a token of one VRF, the others stay as they are")
       CHECK(token_error(m.run(body, token)) == ErrorCode::forbidden);
   }
 }
+
+TEST_CASE("a token that has expired makes room for a new one") {
+  ipam::StateMachine machine;
+  std::uint64_t revision = 0;
+  const auto is_made = [&](ipam::TimeMs now, ipam::CommandVersion version) {
+    const std::string name = "t" + std::to_string(++revision);
+    const ipam::CreateToken wanted{.name = name, .hash = base::sha256(name), .ttl_seconds = 60};
+    return std::holds_alternative<ipam::Token>(
+        machine.apply(ipam::Revision(revision), now, {"system", wanted}, version).outcome);
+  };
+  for (std::size_t i = 0; i < ipam::tokens_max; ++i) REQUIRE(is_made(0, 2));
+  CHECK_FALSE(is_made(59'000, 2));
+  CHECK_FALSE(is_made(60'000, 1));
+  CHECK(is_made(60'000, 2));
+  CHECK(machine.token(ipam::TokenId(1)) == nullptr);
+  CHECK(machine.token(ipam::TokenId(2)) != nullptr);
+}

@@ -52,9 +52,9 @@ TEST_CASE("a proxy's secret is read from its file") {
   CHECK(has(why_not({"--proxy-groups", "a=b", "--proxy-secret-file", file + "x"}), "cannot read"));
 }
 
-TEST_CASE("a proxy that could not sign anybody in, or would let everybody do so, is refused") {
+TEST_CASE("settings of a proxy that would let everybody sign in are refused") {
   CHECK(has(why_not({"--proxy-groups", "a=b"}), "anybody can send a header"));
-  CHECK(has(why_not({"--proxy-addresses", "::1"}), "--proxy-groups"));
+  CHECK(parse({"--proxy-addresses", "::1"}));  // it names addresses alone
   const auto without_auth = parse({"--proxy-groups", "a=b", "--proxy-addresses", "::1"});
   REQUIRE_FALSE(without_auth);
   CHECK(has(without_auth.error().message, "needs --auth required"));

@@ -1,0 +1,182 @@
+#include "http/turns.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace http {
+namespace {
+
+// What a turn costs beside its work: system calls, and its part of a write to the log.
+constexpr std::chrono::microseconds turn_overhead{50};
+constexpr std::chrono::nanoseconds time_per_byte{1};  // through a socket
+// Rests add up to this before one is taken.
+constexpr std::chrono::milliseconds rest_min{1};
+// A burden that takes longer has waited for a leader, and was no work.
+constexpr std::chrono::seconds burden_time_max{1};
+
+Account::Queue& queue_of(Account& account, Lane lane) {
+  return account.lanes[static_cast<std::size_t>(lane)];
+}
+
+}  // namespace
+
+std::string_view Client::name() const { return account_ ? account_->name : std::string_view(); }
+
+void Client::in_turn(Lane lane, Work work, std::size_t bytes) const {
+  if (!account_ || account_->turns == nullptr) return work();
+  const Turns::Pointer account = account_;  // the work may end whoever has this handle
+  account->turns->take(account, lane, {std::move(work), bytes});
+}
+
+Burden::Burden(std::shared_ptr<Account> account, Lane lane, std::size_t records)
+    : account_(records > 0 ? std::move(account) : nullptr), lane_(lane), records_(records) {
+  if (!account_ || account_->turns == nullptr) return;
+  queue_of(*account_, lane).burden += records;
+  if (is_timed()) began_ = account_->turns->now_();
+}
+
+Burden::~Burden() {
+  if (account_ && account_->turns != nullptr)
+    account_->turns->relieve(*account_, lane_, records_, began_);
+}
+
+Turns::Pointer Turns::account(std::string_view name) {
+  if (const auto known = accounts_.find(name); known != accounts_.end()) return known->second;
+  Pointer made = std::make_shared<Account>();
+  made->turns = hurries_ ? nullptr : this;
+  made->name = name;
+  return accounts_.emplace(name, std::move(made)).first->second;
+}
+
+void Turns::want(const Pointer& account) {
+  account->wants_until = now_() + wanting_time;
+  if (!std::exchange(account->is_wanting, true)) wanting_.push_back(account);
+}
+
+void Turns::take(const Pointer& account, Lane lane, Account::Waiting work) {
+  Account::Queue& queue = queue_of(*account, lane);
+  const bool is_next = queue.waiting.empty() && !is_burdened(queue);
+  if (is_next && working_ == account.get() && work.bytes == 0) return work.work();
+  if (queue.waiting.empty()) queue.had = std::max(queue.had, account->lane_had);
+  const Time rest = rest_left(*account);
+  if (is_next && rest == Time() && has_slice(*account) && next_lane(*account) == nullptr)
+    return perform(*account, queue, work);
+  queue.waiting.push_back(std::move(work));
+  if (!std::exchange(account->is_waiting, true)) waiting_.push_back(account);
+  if (!is_burdened(queue)) wake_in(rest);
+}
+
+void Turns::run() {
+  wakes_at_.reset();
+  ++round_;
+  for (const Pointer& account : std::exchange(waiting_, {})) {
+    while (Account::Queue* const lane = next_lane(*account)) {
+      if (const Time rest = rest_left(*account); rest > Time() || !has_slice(*account)) {
+        wake_in(rest);
+        break;
+      }
+      Account::Waiting work = std::move(lane->waiting.front());
+      lane->waiting.pop_front();
+      perform(*account, *lane, work);
+    }
+    account->is_waiting = std::ranges::any_of(
+        account->lanes, [](const Account::Queue& lane) { return !lane.waiting.empty(); });
+    if (account->is_waiting) waiting_.push_back(account);
+  }
+}
+
+void Turns::perform(Account& account, Account::Queue& lane, Account::Waiting& work) {
+  if (&lane != &queue_of(account, Lane::events)) account.lane_had = lane.had;
+  const Time began = now_();
+  const Account* const before = std::exchange(working_, &account);
+  work.work();
+  working_ = before;
+  const Time now = now_();
+  const Time cost = now - began + time_per_byte * static_cast<std::int64_t>(work.bytes);
+  account.slice_used += cost;
+  charge(account, lane, cost + turn_overhead, now);
+}
+
+void Turns::charge(Account& account, Account::Queue& lane, Time cost, Time now) const {
+  const std::size_t rests = std::min(account.requests / requests_per_rest, rests_max);
+  lane.had += cost;
+  account.rests_until =
+      std::max(account.rests_until, now + leapt_) + cost * static_cast<std::int64_t>(rests);
+}
+
+// The time of burdens that were under way together counts once.
+void Turns::relieve(Account& account, Lane lane, std::size_t records, Time began) {
+  Account::Queue& queue = queue_of(account, lane);
+  queue.burden -= records;
+  if (records >= burden_timed_min) {
+    const Time now = now_();
+    const Time from = std::max(began, std::exchange(account.burden_counted_until, now));
+    charge(account, queue, std::min<Time>(now - from, burden_time_max), now);
+  }
+  if (!queue.waiting.empty()) wake_in(rest_left(account));
+}
+
+bool Turns::is_burdened(const Account::Queue& lane) const {
+  return lane.burden >= burden_max && !hurries_;
+}
+
+Account::Queue* Turns::next_lane(Account& account) const {
+  Account::Queue* next = nullptr;
+  for (Account::Queue& lane : account.lanes) {
+    if (lane.waiting.empty() || is_burdened(lane)) continue;
+    if (&lane == &queue_of(account, Lane::events)) return &lane;
+    if (next == nullptr || lane.had < next->had) next = &lane;
+  }
+  return next;
+}
+
+bool Turns::has_slice(Account& account) const {
+  if (std::exchange(account.round, round_) != round_) account.slice_used = {};
+  return account.slice_used < turn_slice;
+}
+
+Turns::Time Turns::rest_left(const Account& account) {
+  if (hurries_) return {};
+  const Time now = now_();
+  const Time line = now + leapt_;
+  if (account.rests_until <= line + rest_min) return {};
+  Time first = account.rests_until;
+  for (const Pointer& other : wanting_) {
+    if (other->wants_until > now) first = std::min(first, other->rests_until);
+    if (first <= line) break;
+  }
+  if (first > line) {
+    leapt_ += first - line;
+    if (first < account.rests_until) wake_in({});  // it is the turn of that one
+  }
+  const Time left = account.rests_until - now - leapt_;
+  return left <= rest_min ? Time() : std::min<Time>(left, wanting_time);
+}
+
+void Turns::wake_in(Time time) {
+  const Time at = time == Time() ? Time::min() : now_() + time;
+  if (wakes_at_ && *wakes_at_ <= at) return;
+  wakes_at_ = at;
+  wake_(time);
+}
+
+void Turns::sweep() {
+  const Time now = now_();
+  for (const Pointer& account : wanting_) account->is_wanting = account->wants_until > now;
+  std::erase_if(wanting_, [](const Pointer& account) { return !account->is_wanting; });
+  std::erase_if(accounts_, [](const auto& entry) { return entry.second.use_count() == 1; });
+}
+
+void Turns::hurry() {
+  hurries_ = true;
+  if (!waiting_.empty()) wake_in({});
+}
+
+void Turns::close() {
+  hurries_ = true;
+  for (const auto& [name, account] : accounts_) account->turns = nullptr;
+  for (const Pointer& account : std::exchange(waiting_, {}))
+    for (Account::Queue& lane : account->lanes) lane.waiting.clear();
+}
+
+}  // namespace http

@@ -1,0 +1,113 @@
+// Whose work the io thread does next. Clients with work take turns, a slice each before the sockets
+// are looked at again. One that has many requests under way also rests after its work while another
+// one wants some: who asks one thing after the other then mostly finds the node idle. Nobody rests
+// for one that has had more, so busy clients share all of the time. Pure: the clock is its owner's.
+// Rejected: turns alone. The other client would wait for one piece of work at each of its steps.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "http/client.hpp"
+
+namespace http {
+
+class Session;
+class Turns;
+
+struct Account {
+  using Time = std::chrono::nanoseconds;
+  struct Waiting {
+    Client::Work work;
+    std::size_t bytes = 0;
+  };
+  struct Queue {
+    std::list<Waiting> waiting;
+    std::size_t burden = 0;
+    Time had{};  // the lane that has had least is next
+  };
+
+  Turns* turns = nullptr;  // none where the server ends
+  std::string name;
+
+  // ---- kept by its sessions ----
+  std::size_t requests = 0;  // under way
+  std::size_t request_bytes = 0;
+  std::size_t answer_bytes = 0;
+  // Its body may go beyond the share, so that of many at once one gets whole.
+  const Session* first_sender = nullptr;
+
+  // ---- kept by Turns ----
+  std::array<Queue, lane_count> lanes;
+  Time lane_had{};     // of the lane whose turn it was last
+  Time rests_until{};  // by the line of Turns
+  Time wants_until{};
+  Time burden_counted_until{};
+  Time slice_used{};
+  std::uint64_t round = 0;  // of slice_used
+  bool is_wanting = false;  // among Turns::wanting_
+  bool is_waiting = false;  // among Turns::waiting_
+};
+
+inline constexpr std::chrono::milliseconds turn_slice{1};
+// A client wants some for so long after each of its requests has begun or ended.
+inline constexpr std::chrono::milliseconds wanting_time{500};
+// It rests for as long as it worked for each so many requests that it has under way,
+inline constexpr std::size_t requests_per_rest = 4;
+inline constexpr std::size_t rests_max = 3;  // but keeps a quarter of the time.
+
+class Turns {
+ public:
+  using Time = Account::Time;
+  using Pointer = std::shared_ptr<Account>;
+
+  // `wake`: run() is to be called after so much time; after none, once the sockets were looked at.
+  Turns(std::function<Time()> now, std::function<void(Time)> wake)
+      : now_(std::move(now)), wake_(std::move(wake)) {}
+  ~Turns() { close(); }
+  Turns(const Turns&) = delete;
+  Turns& operator=(const Turns&) = delete;
+
+  Pointer account(std::string_view name);
+  void want(const Pointer& account);
+  void run();
+  // Now and then: forgets the accounts that nobody holds.
+  void sweep();
+  // From now on nobody rests, nor waits for a burden.
+  void hurry();
+  // What waits is dropped.
+  void close();
+
+ private:
+  friend class Burden;
+  friend class Client;
+
+  void take(const Pointer& account, Lane lane, Account::Waiting work);
+  void relieve(Account& account, Lane lane, std::size_t records, Time began);
+  void perform(Account& account, Account::Queue& lane, Account::Waiting& work);
+  void charge(Account& account, Account::Queue& lane, Time cost, Time now) const;
+  bool is_burdened(const Account::Queue& lane) const;
+  Account::Queue* next_lane(Account& account) const;
+  bool has_slice(Account& account) const;
+  Time rest_left(const Account& account);
+  void wake_in(Time time);
+
+  const std::function<Time()> now_;
+  const std::function<void(Time)> wake_;
+  std::map<std::string, Pointer, std::less<>> accounts_;
+  std::vector<Pointer> wanting_;
+  std::deque<Pointer> waiting_;
+  // The line is the clock and this: it leaps over the time in which all would rest.
+  Time leapt_{};
+  std::optional<Time> wakes_at_;
+  const Account* working_ = nullptr;
+  std::uint64_t round_ = 0;
+  bool hurries_ = false;
+};
+
+}  // namespace http
