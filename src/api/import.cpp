@@ -134,7 +134,7 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
                                ipam::operations_max));
   std::vector<ipam::RowTerms> terms;
   if (version >= rows_have_terms) terms = terms_of(piece.plan);
-  if (piece.is_dry_run) piece.changes = changes_of(piece.plan, state, on_conflict, terms);
+  if (piece.is_dry_run) piece.changes = changes_of(piece.plan, state, caller, on_conflict, terms);
   command.body = command_of(piece.plan, on_conflict, std::move(terms));
   return std::nullopt;
 }

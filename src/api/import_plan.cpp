@@ -76,20 +76,21 @@ class Comparison {
 
 struct Describe {
   const ipam::StateMachine& state;
+  const Caller& caller;
   const ipam::RowTerms& terms;
   ImportChange& change;
 
   // True: it is there, and its fields were compared.
   bool operator()(const VrfRow& row) const {
     change.object = "vrf " + row.name;
-    const ipam::Vrf* const vrf = state.vrf(import_vrf_of(row.name));
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
     if (vrf != nullptr)
       Comparison(change.fields, terms).text("description", vrf->description, row.description);
     return vrf != nullptr;
   }
   bool operator()(const NetworkRow& row) const {
     change.object = "network " + ipam::to_string(row.prefix) + in_vrf(row.vrf);
-    const ipam::Vrf* const vrf = state.vrf(import_vrf_of(row.vrf));
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
     if (network == nullptr) return false;
     const ipam::NetworkExtras extras = network->extras.value_or_default();
@@ -113,7 +114,7 @@ struct Describe {
   }
   bool operator()(const AllocationRow& row) const {
     change.object = "allocation " + range_of(row.first, row.last) + in_vrf(row.vrf);
-    const ipam::Vrf* const vrf = state.vrf(import_vrf_of(row.vrf));
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
     if (!held) return false;
     const ipam::AllocationExtras extras = held->extras.value_or_default();
@@ -131,7 +132,7 @@ struct Describe {
   }
   bool operator()(const ReservationRow& row) const {
     change.object = "reservation " + range_of(row.first, row.last) + in_vrf(row.vrf);
-    const ipam::Vrf* const vrf = state.vrf(import_vrf_of(row.vrf));
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
     if (held == nullptr) return false;
     Comparison compare(change.fields, terms);
@@ -244,7 +245,7 @@ ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
 }
 
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
-                                     ipam::OnConflict on_conflict,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
                                      const std::vector<ipam::RowTerms>& terms) {
   const ipam::RowTerms none;
   std::vector<ImportChange> changes;
@@ -252,7 +253,7 @@ std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMa
   for (const transfer::Row& row : plan.rows) {
     const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
     ImportChange change{.position = row.position, .object = {}, .action = "create", .fields = {}};
-    if (std::visit(Describe{state, of_row, change}, row.object)) {
+    if (std::visit(Describe{state, caller, of_row, change}, row.object)) {
       const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
       change.action = is_update ? "update" : "keep";
       if (!is_update) change.fields.clear();

@@ -60,7 +60,7 @@ struct ImportChange {
   std::vector<Field> fields;  // of an update
 };
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
-                                     ipam::OnConflict on_conflict,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
                                      const std::vector<ipam::RowTerms>& terms);
 
 }  // namespace api

@@ -38,7 +38,8 @@ base::Result<const NetworkState*, Error> network_for(const AddressPlan& plan,
 }
 
 Outcome decide_reservation(Decision& decision, CreateReservation row, const RowTerms& terms) {
-  if (auto error = check_scope(decision.plan, decision.vrfs, row)) return *std::move(error);
+  if (auto error = check_scope(decision.plan, decision.vrfs, row, decision.version))
+    return *std::move(error);
   if (row.network_id) return decision.decide(row);
   const auto state = network_for(decision.plan, row.vrf, row.first, terms);
   if (!state) return state.error();
@@ -53,7 +54,8 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
   if (!std::holds_alternative<Allocate>(body)) return decision.decide_any(body);
   const Allocate& allocate = std::get<Allocate>(body);
   if (allocate.network != decltype(allocate.network)(NetworkId())) return decision.decide_any(body);
-  if (auto error = check_scope(decision.plan, decision.vrfs, body)) return *std::move(error);
+  if (auto error = check_scope(decision.plan, decision.vrfs, body, decision.version))
+    return *std::move(error);
   const Address& ip = *allocate.options->ip;
   const auto found = network_for(decision.plan, allocate.vrf, ip, terms);
   if (!found) return found.error();

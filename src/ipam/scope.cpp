@@ -8,24 +8,28 @@ namespace ipam {
 
 namespace {
 
+// Before, what is not there was left to the decision, which may find another fault first: the
+// answer then told it from what is another's.
+constexpr CommandVersion missing_is_foreign = 2;
+
 // A command that is not named here is refused for a token with a limit.
 struct ScopeCheck {
   const AddressPlan& plan;
   const std::vector<VrfId>& vrfs;
+  const bool passes_missing;
 
   using Result = std::optional<Error>;
 
   bool has(VrfId vrf) const { return std::binary_search(vrfs.begin(), vrfs.end(), vrf); }
 
-  // What is not there at all is told by the decision.
   Result in(const VrfReference& reference) const {
     const VrfState* const vrf = plan.vrf(reference);
-    if (vrf == nullptr || has(vrf->vrf.id)) return std::nullopt;
+    if (vrf == nullptr ? passes_missing : has(vrf->vrf.id)) return std::nullopt;
     return vrf_not_found(reference);
   }
   Result in(NetworkId id) const {
     const NetworkState* const state = plan.network(id);
-    if (state == nullptr || has(state->network.vrf)) return std::nullopt;
+    if (state == nullptr ? passes_missing || !id : has(state->network.vrf)) return std::nullopt;
     return network_not_found(id);
   }
   Result in(AllocationId id) const {
@@ -37,7 +41,7 @@ struct ScopeCheck {
 
   Result in(ReservationId id) const {
     const Reservation* const reservation = plan.reservation(id);
-    if (reservation == nullptr || !in(reservation->network_id)) return std::nullopt;
+    if (reservation == nullptr ? passes_missing : !in(reservation->network_id)) return std::nullopt;
     return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
   }
 
@@ -103,9 +107,9 @@ const std::vector<VrfId>& vrfs_of(const AddressPlan& plan, const Command& comman
 }
 
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
-                                 const CommandBody& body) {
+                                 const CommandBody& body, CommandVersion version) {
   if (vrfs.empty()) return std::nullopt;
-  return std::visit(ScopeCheck{plan, vrfs}, body);
+  return std::visit(ScopeCheck{plan, vrfs, version < missing_is_foreign}, body);
 }
 
 }  // namespace ipam

@@ -22,6 +22,6 @@ const std::vector<VrfId>& vrfs_of(const AddressPlan& plan, const Command& comman
 // it, and what lies in none is forbidden. Of a Transaction and an Import nothing is checked here:
 // each of their commands is.
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
-                                 const CommandBody& body);
+                                 const CommandBody& body, CommandVersion version);
 
 }  // namespace ipam

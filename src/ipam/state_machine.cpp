@@ -59,7 +59,8 @@ constexpr CommandVersion keys_before_limits = 2;
 
 // What lies outside the token's VRFs must not show by its precondition.
 Outcome decided(Decision& decision, const Command& command) {
-  if (auto error = check_scope(decision.plan, decision.vrfs, command.body))
+  if (!command.precondition) return decision.decide_any(command.body);
+  if (auto error = check_scope(decision.plan, decision.vrfs, command.body, decision.version))
     return std::move(*error);
   if (auto error = check_precondition(decision.plan, command)) return std::move(*error);
   return decision.decide_any(command.body);
@@ -78,7 +79,7 @@ void visit_from(const Tree& tree, const Key& from,
 }  // namespace
 
 Outcome Decision::decide_any(const CommandBody& body) {
-  if (auto error = check_scope(plan, vrfs, body)) return *std::move(error);
+  if (auto error = check_scope(plan, vrfs, body, version)) return *std::move(error);
   return std::visit([this](const auto& one) { return decide(one); }, body);
 }
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cctype>
+#include <set>
 #include <vector>
 
 #include "api/route_table.hpp"
@@ -17,7 +18,8 @@ namespace {
 
 constexpr std::string_view id_kinds[] = {"net-", "alloc-", "res-"};
 // A fence, too, is of all of them.
-constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "at revision "};
+constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "at revision ",
+                                              "\nid: "};
 
 // Calls `change` for each id in the text, which may give another one.
 template <class Change>
@@ -67,6 +69,7 @@ class Teams {
     const http::Response here = both_.perform(api::route(translated(wanted), blue_));
     const http::Response there = alone_.perform(api::route(wanted, blue_));
     if (there.status < 300) learn(here.body, there.body);
+    if (there.status < 300) learn(last_event(both_), last_event(alone_));  // of an import
     compare(wanted, here, there);
     note_revisions();
   }
@@ -74,12 +77,23 @@ class Teams {
   // Each route that a team may read, of each object that is there, now and in the past.
   void read_all() {
     for (const api::Route& route : api::route_table()) {
-      if (route.method != http::Method::get || !route.reads_data || !route.access.for_limited)
+      if (route.method != http::Method::get && route.access.for_limited) continue;  // step()
+      if (!route.access.for_limited) {
+        const auto asked = request(route.method, "/api/v1" + std::string(route.pattern));
+        CHECK(both_.perform(api::route(asked, blue_)).status == 403);
+        routes.insert(&route);
         continue;
+      }
+      if (!route.reads_data && routes.contains(&route)) continue;
       for (const std::string& target : targets(std::string(route.pattern))) {
         std::vector<std::string> queries{""};
         for (const std::string_view parameter : route.parameters) {
           if (parameter == "vrf") queries.insert(queries.end(), {"vrf=blue", "vrf=red"});
+          if (parameter == "since") queries.push_back("since=0");
+          for (const char* name : {"stats", "free", "count"})
+            if (parameter == name) queries.push_back(std::string(name) + "=true");
+          for (const char* name : {"within", "contains", "cidr"})
+            if (parameter == name) queries.push_back(std::string(name) + "=10.0.0.0/24");
           if (parameter == "zone")
             queries.insert(queries.end(), {"format=csv", "format=hosts"});
           if (parameter == "network_id") queries.push_back("network_id=" + any("net-", 12));
@@ -98,6 +112,7 @@ class Teams {
   }
 
   int answers = 0;  // that were 200
+  std::set<const api::Route*> routes;  // that did what they are for, or may not be used
 
  private:
   static std::string revision_of(World& world) {
@@ -105,6 +120,11 @@ class Teams {
   }
   // Up to blue's next write each revision of the one is the same moment as this one of the other.
   void note_revisions() { revisions_.push_back({{revision_of(both_)}, revision_of(alone_)}); }
+
+  std::string last_event(World& world) const {
+    const auto since = std::to_string(std::stoull(revision_of(world)) - 1);
+    return body_of(world.perform(api::route(get("watch?since=" + since), blue_)));
+  }
 
   std::string any(std::string_view kind, std::uint64_t count) {
     return fmt::format("{}{}", kind, 1 + random_.below(count));
@@ -147,11 +167,11 @@ class Teams {
   // An id that blue has never seen may be one of red's.
   std::string foreign(const std::string& id) const {
     const std::string kind = id.substr(0, id.find('-') + 1);
-    for (int number = 1; number < 99; ++number) {
+    int skipped = std::stoi(id.substr(kind.size())) % 3;  // neighbours stay two
+    for (int number = 1;; ++number) {
       std::string candidate = fmt::format("{}{}", kind, number);
-      if (!to_alone_.contains(candidate)) return candidate;
+      if (!to_alone_.contains(candidate) && skipped-- == 0) return candidate;
     }
-    return id;
   }
 
   void learn(const std::string& here, const std::string& there) {
@@ -182,7 +202,13 @@ class Teams {
   }
 
   static std::string body_of(const http::Response& response) {
-    return response.stream ? streamed(response) : response.body;
+    if (!response.stream) return response.body;
+    if (!response.stream->is_of_events()) return streamed(response);
+    std::string text;
+    for (std::size_t before = 1; std::exchange(before, text.size()) != text.size();)
+      response.stream->next([&text](const http::BodySource::Piece& piece) { text += piece.bytes; });
+    response.stream->cancel();
+    return text;
   }
   void compare(const http::Request& request, const http::Response& here,
                const http::Response& there) {
@@ -190,6 +216,8 @@ class Teams {
     CAPTURE(request.query);
     CAPTURE(request.body);
     CHECK(here.status == there.status);
+    CHECK(header_of(here, "X-Total-Count") == header_of(there, "X-Total-Count"));
+    if (there.status < 300) routes.insert(api::find_route(request));
     const auto to_alone = [this](const std::string& id) {
       const auto known = to_alone_.find(id);
       return known == to_alone_.end() ? std::string("an id of nobody") : known->second;
@@ -220,7 +248,14 @@ class Teams {
     const auto& [network, allocation] = draw_ids(state.vrf(std::string(vrf))->id, state);
     constexpr const char* cidrs[] = {"10.0.0.0/22", "10.0.0.0/24", "10.0.0.0/29", "10.0.1.0/29",
                                      "10.0.2.0/29"};
-    switch (random_.below(16)) {
+    std::string reservation = "networks/" + network + "/reservations/" + any("res-", 6);
+    state.visit_reservations(ipam::ReservationId(1), [&](const ipam::Reservation& one) {
+      if (random_.chance(50))
+        reservation = fmt::format("networks/{}/reservations/{}", ipam::to_string(one.network_id),
+                                  ipam::to_string(one.id));
+      return true;
+    });
+    switch (random_.below(26)) {
       case 0:
       case 1:
       case 2:
@@ -246,6 +281,30 @@ class Teams {
       case 12: return del("networks/" + network + "?allocations=to_parent");
       case 13: return del("networks/" + network);
       case 14: return post("networks/" + network + "/split", R"({"prefix_length":30})");
+      case 15: return post("networks/" + network + "/subnets", R"({"prefix_length":30})");
+      case 16: return post("networks/" + network + "/release");
+      case 17:
+        return post("networks/merge", fmt::format(R"({{"ids":["{}","net-{}"]}})", network,
+                                                  std::stoi(network.substr(4)) + 1));
+      case 18: return patch("allocations/" + allocation, R"({"description":"d"})");
+      case 19: return post("allocations/" + allocation + "/renew", R"({"ttl":60})");
+      case 20: return patch(reservation, R"({"reason":"r"})");
+      case 21: return del(reservation);
+      case 22:
+        return post("transactions",
+                    fmt::format(R"({{"operations":[{{"op":"allocation.release","id":"{}"}},)"
+                                R"({{"op":"allocation.create","network_id":"{}"}}]}})",
+                                allocation, network));
+      case 23:
+        return request(http::Method::post, "import?format=csv&on_conflict=update",
+                       fmt::format("ip,vrf,hostname\n{},{},web\n", address(),
+                                   random_.chance(80) ? vrf : "red"),
+                       "text/csv");
+      case 24:
+        return request(http::Method::post, "import?format=csv&on_conflict=update&dry_run=true",
+                       fmt::format("cidr,vrf,description\n{0},blue,new\n{0},red,new\n",
+                                   cidrs[random_.below(std::size(cidrs))]),
+                       "text/csv");
       default:
         return request(http::Method::patch, "networks/" + network,
                        fmt::format(R"({{"description":"of {}"}})", vrf));
@@ -264,14 +323,19 @@ class Teams {
 
 TEST_CASE("what a team is told has nothing to do with what another one does") {
   int answers = 0;
+  std::set<const api::Route*> routes;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
     Teams teams(seed);
+    teams.routes = routes;
     for (int step = 0; step < 90; ++step) {
       teams.step();
       if (step % 30 == 29) teams.read_all();
     }
     answers += teams.answers;
+    routes = teams.routes;
   }
+  for (const api::Route& route : api::route_table())
+    CHECK_MESSAGE(routes.contains(&route), std::string(route.pattern));
   CHECK(answers > 500);
 }
