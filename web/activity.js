@@ -1,13 +1,12 @@
 // Who changed what, newest first: the audit log, of everything or of one object.
 import {read, readNext} from './api.js';
-import {fill, linked, make, moreRow} from './elements.js';
+import {fill, linked, localTime, make, moreRow} from './elements.js';
 
 const pageSize = 100;
-const time = (/** @type {string} */ text) => new Date(text).toLocaleString('sv');
 
 /** @param {any} entry */
 const row = (entry) => make('div', {class: 'entry', role: 'row', id: entry.id},
-    ...[[time(entry.timestamp), 'mono quiet'], [entry.user, ''],
+    ...[[localTime(entry.timestamp), 'mono quiet'], [entry.user, ''],
       [entry.action.replaceAll('_', ' '), ''],
       [linked(entry.resource), 'mono'], [linked(entry.details), 'details']].map(
         ([text, name]) => make('span', {class: name, role: 'cell'}, text)));

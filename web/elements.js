@@ -129,3 +129,13 @@ document.addEventListener('pointerup', ({clientX, clientY}) => {
 
 /** What DNS calls the host, or else people. @param {any} allocation */
 export const hostName = ({hostname, name}) => hostname || name || '';
+
+/**
+ * "2024-01-15 10:30:00", where the browser is. Intl is slow with its first date.
+ * @param {string} text of RFC 3339
+ */
+export function localTime(text) {
+  const date = new Date(text);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
+      .replace('T', ' ');
+}

@@ -1,11 +1,10 @@
 // The sheet of one address: who has it, who had it, and what can be done with it.
 import {isPast, read} from './api.js';
 import * as dialogs from './dialogs.js';
-import {copy, fill, hostName, icon, make, tagList} from './elements.js';
+import {copy, fill, hostName, icon, localTime, make, tagList} from './elements.js';
 import {timeLeft} from './network.js';
 
-const day = (/** @type {string | null} */ time) =>
-  time ? new Date(time).toLocaleString('sv', {dateStyle: 'short', timeStyle: 'short'}) : '';
+const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 16) : '');
 
 export class Sheet {
   /**

@@ -1,7 +1,7 @@
 // The nodes, who may do what, and copies of the data: for those who run the server.
 import {Refusal, download, read, write} from './api.js';
 import {ask} from './dialogs.js';
-import {copy, fill, make} from './elements.js';
+import {copy, fill, localTime, make} from './elements.js';
 
 const refreshMs = 3000;
 
@@ -81,7 +81,7 @@ async function tokens(/** @type {() => Promise<void>} */ again) {
     if (done) await again();
   }}, 'Revoke');
   const day = (/** @type {string | null} */ time, /** @type {string} */ none) =>
-    (time ? new Date(time).toLocaleString('sv') : none);
+    (time ? localTime(time) : none);
   return make('div', {}, table('Tokens', ['name', 'role', 'VRFs', 'last used', 'until', ''],
       data.map(
       (/** @type {any} */ token) => [token.name, token.role, token.vrfs.join(' ') || 'all',
