@@ -1,7 +1,7 @@
 // `ipam import`: reads the file here, whatever its format, and checks all of it before anything is
 // sent. A file that one command has room for is made as a whole or not at all; the rows of a larger
 // one go in pieces, each a command with a key of its own, so that it is done once however often it
-// is sent.
+// is sent. A repeated import finds the pieces that are there, and goes on behind them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -52,6 +52,7 @@ class Importer {
     if (auto read = read_file(input); !read) return read;
     for (const transfer::Ignored& ignored : reader_.findings().ignored())
       totals_.ignored.push_back({{"kind", ignored.kind}, {"count", ignored.count}});
+    if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
     return send_rows();
   }
 
@@ -139,7 +140,7 @@ class Importer {
         is_more = spool_.next(line);
       }
       const std::uint64_t rows = totals_.rows + positions_.size();
-      if (auto sent = send_piece(std::move(body)); !sent) return sent;
+      if (auto sent = send_piece(body, on_conflict_); !sent) return sent;
       if (totals_.rows / progress_rows != rows / progress_rows)
         context_.io.err << fmt::format("{} of {} rows are there\n", rows, spool_.count());
       totals_.rows = rows;
@@ -148,12 +149,8 @@ class Importer {
     return base::Ok{};
   }
 
-  CommandResult send_piece(std::string body) {
-    auto answer = context_.client.post_exactly_once(
-        text_post("/import",
-                  query_of(on_conflict_, is_dry_run_) + (clears_empty_ ? "&clear_empty=true" : ""),
-                  "application/x-ndjson", body),
-        fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
+  CommandResult send_piece(const std::string& body, std::string_view on_conflict) {
+    auto answer = post(body, on_conflict, is_dry_run_);
     if (!answer) {
       // What was sent may have been done: only what was before it is certain.
       if (!spool_.is_in_memory()) answer.error().message += so_far();
@@ -162,6 +159,8 @@ class Importer {
     boost::system::error_code error;
     const boost::json::value value = boost::json::parse(answer->body, error);
     const boost::json::object* report = error ? nullptr : value.if_object();
+    if (answer->status == 409 && on_conflict == "fail" && is_of_an_earlier_run(body))
+      return send_piece(body, "skip");
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
     if (!report) return base::fail(failed("the answer is not ipam's" + so_far()));
     totals_.created += number_of(*report, "created");
@@ -177,9 +176,35 @@ class Importer {
     return base::Ok{};
   }
 
-  static std::string query_of(std::string_view on_conflict, bool is_dry_run) {
-    return fmt::format("format=json&on_conflict={}{}", on_conflict,
-                       is_dry_run ? "&dry_run=true" : "");
+  base::Result<http::Response, CommandError> post(const std::string& body,
+                                                  std::string_view on_conflict, bool is_dry_run) {
+    const std::string query =
+        fmt::format("format=json&on_conflict={}{}{}", on_conflict,
+                    is_dry_run ? "&dry_run=true" : "",
+                    clears_empty_ && on_conflict == "update" ? "&clear_empty=true" : "");
+    return context_.client.post_exactly_once(
+        text_post("/import", query, "application/x-ndjson", body),
+        fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
+  }
+
+  // The report of a dry run, if there is one.
+  std::optional<boost::json::object> tried(const std::string& body, std::string_view on_conflict) {
+    const auto answer = post(body, on_conflict, true);
+    if (!answer || answer->status != 200) return std::nullopt;
+    boost::system::error_code ec;
+    boost::json::value value = boost::json::parse(answer->body, ec);
+    if (ec || !value.is_object()) return std::nullopt;
+    return std::move(value.as_object());
+  }
+
+  // What is there of the piece is just as the file says. The plan is asked, rather than a note of
+  // the earlier run: the file may have been corrected since, or what it made deleted.
+  bool is_of_an_earlier_run(const std::string& body) {
+    if (spool_.is_in_memory()) return false;
+    const auto report = tried(body, "update");
+    if (!report || number_of(*report, "updated") > 0) return false;
+    const boost::json::value* const refused = report->if_contains("refused");
+    return refused != nullptr && refused->is_array() && refused->as_array().empty();
   }
 
   // With its position in the file in place of that in the piece.
@@ -216,13 +241,7 @@ class Importer {
   // is only tried, tells all. False: it did not.
   template <class Print>
   bool print_all_refused(const std::string& body, const Print& print) {
-    auto answer = context_.client.post_exactly_once(
-        text_post("/import", query_of("skip", true), "application/x-ndjson", body),
-        fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
-    if (!answer || answer->status != 200) return false;
-    boost::system::error_code ec;
-    const boost::json::value value = boost::json::parse(answer->body, ec);
-    const boost::json::object* report = ec ? nullptr : value.if_object();
+    const auto report = tried(body, "skip");
     if (!report) return false;
     bool is_any = false;
     for (const std::string_view list : {"refused", "changes"}) {

@@ -6,6 +6,7 @@ import ipaddress
 import json
 import os
 import random
+import shutil
 import time
 
 from harness import (SHARED, Cluster, Skip, check, check_equal, p50_p99, resident_bytes, test,
@@ -84,6 +85,57 @@ def routing_table_is_imported(env):
                     seconds_max=900)
     env.notes.append(f'{len(prefixes)} prefixes in {seconds:.1f} s; MiB of memory of the nodes: '
                      f'{memory}; p50/p99 in ms: {times}; again: {again.stdout.strip()[:200]}')
+
+
+def write_hosts(path, rows):
+    """A CSV of so many rows: networks of 249 hosts, each behind its hosts."""
+    with open(path, 'w', encoding='ascii') as file:
+        file.write('cidr,ip,hostname,description\n')
+        for number in range(rows // 250):
+            start = f'10.{number >> 8}.{number & 255}'
+            file.writelines(f',{start}.{i},h{number}-{i},Rack {i}\n' for i in range(1, 250))
+            file.write(f'{start}.0/24,,,Room {number}\n')
+
+
+@test()
+def repeated_import_goes_on_where_it_stopped(env):
+    write_hosts(env.path('hosts.csv'), 12_000)
+    env.ipam('network', 'add', '10.0.0.0/8')
+    env.ipam('allocate', '-c', '10.0.0.0/8', '--ip', '10.0.30.7', '--hostname', 'in-the-way')
+    for _ in range(2):
+        stopped = env.ipam('import', 'hosts.csv', expect=1).stderr
+        check('10.0.30.7 is there already' in stopped and '6000' in stopped, stopped)
+    env.ipam('release', '10.0.30.7')
+    check_equal(env.ipam('import', 'hosts.csv').stdout, '6000 created, 6000 skipped, 0 refused\n',
+                'the import that goes on')
+
+
+@test(seconds_max=1800)
+def larger_files_take_no_more_memory(env):
+    """--full: a million rows and ten million, each into three nodes."""
+    memory = []
+    for rows in (1_000_000, 10_000_000) if env.full else (50_000, 150_000):
+        write_hosts(env.path('hosts.csv'), rows)
+        cluster = Cluster(env, 3 if env.full else 1).form().start()
+        began = time.monotonic()
+        command = env.start(f'import{rows}', ['./ipam', 'import', 'hosts.csv', '--server',
+                                              f'http://127.0.0.1:{cluster.leader().http_port}'])
+        memory.append(0)
+
+        def has_ended():
+            with open(f'/proc/{command.popen.pid}/status', encoding='ascii') as file:
+                memory[-1] = max([memory[-1], *(int(line.split()[1]) >> 10 for line in file
+                                                if line.startswith('VmHWM'))])
+            return not command.alive()
+        wait_until('the end of the import', has_ended, 1500)
+        check(f'{rows} created' in command.log(), command.log()[-500:])
+        env.notes.append(f'{rows} rows: {time.monotonic() - began:.1f} s, {memory[-1]} MiB; a node '
+                         f'{resident_bytes(cluster.nodes[0].process) >> 20} MiB')
+        for node in cluster.nodes:
+            node.kill()
+            shutil.rmtree(node.directory)
+    check(f'100000 of {rows} rows are there' in command.log(), command.log()[-500:])
+    check(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
 
 
 NETBOX = os.path.join(SHARED, 'data', 'netbox-demo-ipam.json')
