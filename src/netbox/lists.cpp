@@ -11,8 +11,8 @@ namespace {
 
 enum class Listed : std::uint8_t { prefixes, addresses, vrfs };
 
-// Showing an object counts as so many visits.
-constexpr std::size_t visits_per_result = 10;
+// Showing so much of an object counts as a visit.
+constexpr std::size_t bytes_per_visit = 64;
 // With this length a position is behind all networks that begin at its address.
 constexpr int beyond_all_lengths = 129;
 
@@ -128,22 +128,19 @@ class List : public Walk {
 
   void offer(const ipam::Network& network) {
     if (caller_.may_see(network.vrf) && filter_.admits(network) && page_.counts(network.id.value()))
-      show(display_.prefix(*state_, network), network.tags.size());
+      show(display_.prefix(*state_, network));
   }
   void offer(const ipam::Allocation& held) { offer(held, *state_->network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {
     if (caller_.may_see(network.vrf) && filter_.admits(held, network) &&
         page_.counts(held.id.value()))
-      show(display_.address(*state_, held), held.tags.size());
+      show(display_.address(*state_, held));
   }
   void offer(const ipam::Vrf& vrf) {
     if (caller_.may_see(vrf.id) && filter_.admits(vrf) && page_.counts(vrf.id.value()))
-      show(display_.vrf(*state_, vrf), 0);
+      show(display_.vrf(*state_, vrf));
   }
-  void show(const json::object& object, std::size_t tag_count) {
-    page_.add(object);
-    charge(visits_per_result + tag_count);
-  }
+  void show(const json::object& object) { charge(page_.add(object) / bytes_per_visit); }
 
   const Listed listed_;
   const api::Caller caller_;

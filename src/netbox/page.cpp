@@ -56,9 +56,12 @@ bool Page::counts(std::uint64_t id) {
   return index >= offset_ && index < offset_ + limit_;
 }
 
-void Page::add(const json::object& object) {
+std::size_t Page::add(const json::object& object) {
   if (!results_.empty()) results_ += ',';
-  results_ += json::serialize(object);
+  const std::string text = json::serialize(object);
+  results_ += text;
+  if (results_.size() > results_bytes_max) limit_ = count_ - offset_;
+  return text.size();
 }
 
 http::Response Page::response() const {

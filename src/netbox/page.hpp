@@ -9,6 +9,8 @@ namespace netbox {
 // As NetBox has them.
 inline constexpr std::uint64_t results_default = 50;
 inline constexpr std::uint64_t results_max = 1000;
+// A page is kept until all are counted: one of large objects ends early, and `next` goes on there.
+inline constexpr std::size_t results_bytes_max = 2 << 20;
 
 // 0, and what is more than the most, are the most. The error is the answer.
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
@@ -21,7 +23,7 @@ class Page {
   const std::optional<std::uint64_t>& start() const { return start_; }
   // For each object of the list, in its order. True: it is on this page, add() it.
   bool counts(std::uint64_t id);
-  void add(const json::object& object);
+  std::size_t add(const json::object& object);  // gives its bytes
   // Nothing that follows would change it.
   bool is_whole() const { return next_start_.has_value(); }
   http::Response response() const;

@@ -260,6 +260,11 @@ def netbox_lists_of_many_steps_have_everything_once(env):
                     query)
     check_equal([len(box.get(ADDRESSES + query)['results']) for query in ('', '?limit=5000')],
                 [50, 1000], 'sizes of pages')
+    for at in range(1, 151, 50):
+        box(200, 'PATCH', ADDRESSES, [{'id': at + n, 'comments': 'c' * 16000} for n in range(50)])
+    for path in (ADDRESSES + '?limit=0&vrf_id=2', ADDRESSES + '?limit=0&vrf_id=2&start=0'):
+        check(box.get(path)['next'], 'a page of large objects does not end early')
+        check_equal(sorted(column(box.all(path), 'id')), list(range(1, len(hosts) + 1)), path)
     tag, = box(200, 'PATCH', f'{ADDRESSES}{last["id"]}/', {'tags': ['far']})['tags']
     has(box(200, 'PATCH', PREFIXES + '1/', {'tags': [tag['id']]}), tags=[tag])
 
