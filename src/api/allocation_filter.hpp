@@ -11,15 +11,19 @@
 namespace api {
 
 struct AllocationFilter {
+  // One of the values of each, and all tags; what is empty admits everything.
+  std::vector<ipam::NetworkId> network_ids;
+  std::vector<ipam::Address> ips;      // holds it
+  std::vector<ipam::Prefix> within;    // all of it lies in there
+  std::vector<std::string> hostnames;  // in whatever case
+  std::vector<std::string> owners;
+  std::vector<std::string> tags;
+  std::vector<ipam::AllocationStatus> statuses;
+  std::vector<TextMatch> texts;
+  // Where exactly one is given: then the list need not look at all allocations.
   std::optional<ipam::NetworkId> network_id;
-  std::optional<ipam::Address> ip;      // holds it
-  std::optional<ipam::Address> from;    // begins there or above; with network_id alone
-  std::optional<ipam::Prefix> within;   // all of it lies in there
-  std::optional<std::string> hostname;  // in whatever case
-  std::optional<std::string> owner;
-  std::optional<std::string> tag;
-  std::optional<ipam::AllocationStatus> status;
-  std::optional<TextMatch> text;
+  std::optional<ipam::Address> ip;
+  std::optional<ipam::Address> from;  // begins there or above; with network_id alone
 
   // The error is the answer.
   static base::Result<AllocationFilter, http::Response> read(const Query& query);

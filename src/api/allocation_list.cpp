@@ -60,8 +60,9 @@ ListReader::Step AllocationList::go_on(const View& view) {
 
 std::optional<http::Response> AllocationList::begin(const View& view) {
   const PageRequest& page = body_.page();
-  if (caller_.is_limited() && !caller_.network(view.state, *filter_.network_id))
-    return network_not_found(ipam::to_string(*filter_.network_id));
+  if (caller_.is_limited() || (from_memory_ && !page.cursor && !page.only_counts))
+    for (const ipam::NetworkId id : filter_.network_ids)
+      if (!caller_.network(view.state, id)) return network_not_found(ipam::to_string(id));
   body_.begin(revision());
   seen_ = revision();
   if (by_address_) position_ = 0;
@@ -71,8 +72,6 @@ std::optional<http::Response> AllocationList::begin(const View& view) {
     position_ = filter_.from->value;
   if (page.descending) position_ = view.state.counters().next_allocation;
   if (page.cursor && !read_cursor()) return page.refuse_cursor();
-  if (filter_.network_id && !network && from_memory_ && !page.cursor)
-    return network_not_found(ipam::to_string(*filter_.network_id));
   return std::nullopt;
 }
 

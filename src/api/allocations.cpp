@@ -23,13 +23,14 @@ Body list_allocations(const Call& call) {
   if (!all) return Answer{all.error()};
   const auto read = AllocationFilter::read(call.query);
   if (!read) return Answer{read.error()};
-  if (call.caller.is_limited() && !read->network_id)
+  if (call.caller.is_limited() && read->network_ids.empty())
     return Answer{problem(Problem::forbidden,
                           fmt::format("the token {} is limited to VRFs: list the allocations of "
                                       "one network, by network_id",
                                       call.caller.actor))};
-  const bool has_ended =
-      *all || (read->status && *read->status != ipam::AllocationStatus::allocated);
+  bool has_ended = *all;
+  for (const ipam::AllocationStatus status : read->statuses)
+    has_ended = has_ended || status != ipam::AllocationStatus::allocated;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   constexpr std::string_view sorts[] = {"id", "ip"};

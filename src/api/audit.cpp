@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "api/handlers.hpp"
+#include "api/matching.hpp"
 #include "api/pages.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
@@ -24,12 +25,24 @@ constexpr std::uint64_t entries_per_question = 10000;
 // A page, asked for piece by piece from the newest entry on: older ones never change meanwhile.
 class AuditPage {
  public:
-  AuditPage(ipam::AuditQuery query, std::uint64_t limit, const http::Request& request)
-      : query_(std::move(query)), limit_(limit), request_(request) {}
+  AuditPage(ipam::AuditQuery query, std::uint64_t limit, const Call& call)
+      : query_(std::move(query)),
+        limit_(limit),
+        request_(call.request),
+        resources_(call.query.all("resource")),
+        actors_(call.query.all("actor")),
+        actions_(call.query.all("action")) {
+    // state.db looks for one value of each; among several, render() chooses.
+    if (resources_.size() == 1) query_.resource = resources_.front();
+    if (actors_.size() == 1) query_.actor = actors_.front();
+    if (actions_.size() == 1) query_.action = actions_.front();
+  }
 
   void look(const ipam::StateMachine& state, ipam::HistoryQuery& query) {
     // One entry more than the page has tells that there is another page.
     query_.limit = limit_ + 1 - found_.size();
+    if (resources_.size() > 1 || actors_.size() > 1 || actions_.size() > 1)
+      query_.limit = list_visits_max;
     if (query_.resource || !(query_.actor || query_.action)) {  // which needs no scan
       query = query_;
       return;
@@ -52,9 +65,13 @@ class AuditPage {
       take_bound(entries->empty() ? ipam::AuditId(1) : entries->front().id + 1);
       return std::nullopt;
     }
-    found_.insert(found_.end(), entries->begin(), entries->end());
-    if (found_.size() > limit_ || query_.from <= oldest_) return page();
-    query_.before = query_.from;
+    for (const ipam::AuditEntry& entry : *entries)
+      if (among(resources_, entry.resource) && among(actors_, entry.user) &&
+          among(actions_, entry.action))
+        found_.push_back(entry);
+    const bool is_cut = entries->size() == query_.limit;
+    if (found_.size() > limit_ || (!is_cut && query_.from <= oldest_)) return page();
+    query_.before = is_cut ? entries->back().id : query_.from;
     return std::nullopt;
   }
 
@@ -96,6 +113,7 @@ class AuditPage {
   bool is_bound_asked_ = false;  // by the question under way
   const std::uint64_t limit_;
   const http::Request request_;
+  const std::vector<std::string> resources_, actors_, actions_;
   std::vector<ipam::AuditEntry> found_;
 };
 
@@ -121,9 +139,6 @@ Body list_audit(const Call& call) {
   const auto limit = call.query.whole_number("limit", audit_limit_max, audit_limit_default);
   if (!limit) return Answer{limit.error()};
   ipam::AuditQuery query;
-  query.resource = call.query.text("resource");
-  query.actor = call.query.text("actor");
-  query.action = call.query.text("action");
   const auto since = call.query.moment("since");
   if (!since) return Answer{since.error()};
   const auto until = call.query.moment("until");
@@ -134,7 +149,7 @@ Body list_audit(const Call& call) {
     query.before = ipam::parse_audit_id(*cursor);
     if (!query.before) return Answer{invalid_cursor(*cursor)};
   }
-  const auto page = std::make_shared<AuditPage>(std::move(query), *limit, call.request);
+  const auto page = std::make_shared<AuditPage>(std::move(query), *limit, call);
   return ReadHistory{
       call.consistency, ipam::AuditQuery(),
       [page](const ipam::HistoryAnswer& answer) { return page->render(answer); },

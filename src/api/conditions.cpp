@@ -8,6 +8,7 @@
 #include "api/render.hpp"
 #include "api/text.hpp"
 #include "base/assert.hpp"
+#include "ipam/digest.hpp"
 #include "ipam/precondition.hpp"
 
 namespace api {
@@ -41,28 +42,36 @@ std::optional<EntityTag> take_entity_tag(std::string_view& text) {
 
 // The revision whose tag this is; a number that is written in another way is another tag.
 std::optional<ipam::Revision> revision_of(std::string_view opaque) {
+  if (const std::size_t dot = opaque.find('.'); dot != std::string_view::npos)
+    if (opaque.size() - dot - 1 == digest_text(0).size()) opaque = opaque.substr(0, dot);
   const auto number = parse_whole_number(opaque);
   if (!number || (opaque.size() > 1 && opaque.front() == '0')) return std::nullopt;
   return ipam::Revision(*number);
 }
 
-std::optional<Conditions::Condition> parse_condition(std::string_view text, bool is_strong) {
+std::optional<Conditions::Condition> parse_condition(std::string_view text) {
   Conditions::Condition condition;
   condition.any = text == "*";
   if (condition.any) return condition;
   const auto tags = parse_entity_tags(text);
   if (!tags || tags->size() > ipam::precondition_revisions_max) return std::nullopt;
-  for (const EntityTag& tag : *tags)
-    if (const auto revision = revision_of(tag.opaque); revision && !(is_strong && tag.weak))
-      condition.revisions.push_back(*revision);
+  for (const EntityTag& tag : *tags) {
+    std::string_view opaque = tag.opaque;
+    for (const std::string_view coding : {"-gzip", "-br", "-zstd"})
+      if (opaque.ends_with(coding)) opaque.remove_suffix(coding.size());
+    const auto revision = revision_of(opaque);
+    if (!revision) continue;
+    condition.revisions.push_back(*revision);
+    condition.tags.push_back(fmt::format("\"{}\"", opaque));
+  }
   return condition;
 }
 
 base::Result<std::optional<Conditions::Condition>, http::Response> read_condition(
-    const http::Request& request, std::string_view name, bool is_strong) {
+    const http::Request& request, std::string_view name) {
   const auto text = combined_header(request, name);
   if (!text) return std::optional<Conditions::Condition>();
-  auto condition = parse_condition(*text, is_strong);
+  auto condition = parse_condition(*text);
   if (condition) return condition;
   return base::fail(problem(Problem::invalid_header,
                             fmt::format("{} must be * or at most {} entity tags such as \"17\", "
@@ -78,7 +87,7 @@ http::Response conditional(const Conditions& conditions, http::Response response
   if (conditions.if_match && !conditions.if_match->matches(*current))
     return problem_precondition_failed("the object has another ETag than If-Match names",
                                        *current);
-  if (!conditions.if_none_match || !conditions.if_none_match->matches(*current)) return response;
+  if (!conditions.if_none_match || !conditions.if_none_match->has(*tag)) return response;
   response.status = 304;
   response.content_type.clear();
   response.body.clear();
@@ -129,10 +138,28 @@ bool Conditions::Condition::matches(ipam::Revision revision) const {
   return any || std::find(revisions.begin(), revisions.end(), revision) != revisions.end();
 }
 
+bool Conditions::Condition::has(const std::string& tag) const {
+  return any || std::find(tags.begin(), tags.end(), tag) != tags.end();
+}
+
+std::string entity_tag_for(const Conditions::Condition& if_none_match,
+                           const ipam::StateMachine& state, const ipam::Network& network) {
+  const ipam::NetworkContext context = state.context(network);
+  ipam::Digest place;
+  place.add(std::string_view(context.vrf));
+  place.add(context.parent_id.value_or(ipam::NetworkId()).value());
+  place.add(context.children_count);
+  const std::string placed =
+      fmt::format("\"{}.{}\"", network.revision.value(), digest_text(place.value()));
+  const bool is_plain =
+      if_none_match.any || (state.has_kept_context(network) && !if_none_match.has(placed));
+  return is_plain ? entity_tag(network.revision) : placed;
+}
+
 base::Result<Conditions, http::Response> Conditions::read(const http::Request& request) {
-  auto if_match = read_condition(request, "If-Match", true);
+  auto if_match = read_condition(request, "If-Match");
   if (!if_match) return base::fail(std::move(if_match.error()));
-  auto if_none_match = read_condition(request, "If-None-Match", false);
+  auto if_none_match = read_condition(request, "If-None-Match");
   if (!if_none_match) return base::fail(std::move(if_none_match.error()));
   Conditions conditions;
   conditions.if_match = std::move(*if_match);
@@ -142,7 +169,7 @@ base::Result<Conditions, http::Response> Conditions::read(const http::Request& r
 
 bool can_be_not_modified(const Route& route) {
   return route.method == http::Method::get &&
-         (route.pattern == "/allocations/{id}" ||
+         (route.pattern == "/allocations/{id}" || route.pattern == "/networks/{id}" ||
           route.pattern == "/networks/{id}/reservations/{reservation_id}");
 }
 

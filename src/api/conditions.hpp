@@ -34,11 +34,13 @@ class Conditions {
 
   struct Condition {
     bool any = false;  // `*`
-    // Revisions of our own tags; others match nothing. Weak ones are left out of If-Match, which
-    // compares strongly.
+    // Revisions of our own tags; others match nothing. A proxy that compresses makes W/"4" or
+    // "4-gzip" of "4": the revision is the same, so they count, for If-Match too.
     std::vector<ipam::Revision> revisions;
+    std::vector<std::string> tags;  // the same ones, as they were in ETag
 
     bool matches(ipam::Revision revision) const;
+    bool has(const std::string& tag) const;
   };
   bool are_given() const { return if_match || if_none_match; }
 
@@ -46,9 +48,13 @@ class Conditions {
   std::optional<Condition> if_none_match;
 };
 
-// Whether the ETag of the object covers all that is shown of it. A VRF and a network say what
-// others make of them too (children_count): their clients may have something older, and get what
-// there is.
+// The ETag of a network for who asks with If-None-Match. "17" says nothing of its place in the
+// tree, so where that may have changed since revision 17 it is "17.DIGEST", of that place. To
+// If-Match both are 17: a new neighbour is no conflict.
+std::string entity_tag_for(const Conditions::Condition& if_none_match,
+                           const ipam::StateMachine& state, const ipam::Network& network);
+
+// Whether the ETag of the object covers all that is shown of it: not a VRF's network_count.
 bool can_be_not_modified(const Route& route);
 // Makes the answer to a GET of one object 412, or 304 where that can be, where its ETag says so.
 Body with_conditions(const Route& route, Conditions conditions, Body body);

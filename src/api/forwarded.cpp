@@ -34,6 +34,14 @@ std::string_view forwarded_prefix(const http::Request& request) {
   return prefix.starts_with('/') && !prefix.starts_with("//") ? prefix : std::string_view();
 }
 
+void prefix_links(const http::Request& request, http::Response& response) {
+  const std::string_view prefix = forwarded_prefix(request);
+  for (http::Header& header : response.headers) {
+    if (header.name == "Location") header.value.insert(0, prefix);
+    if (header.name == "Link") header.value.insert(1, prefix);  // behind its <
+  }
+}
+
 std::string base_url(const http::Request& request) {
   std::string_view scheme = url_part(request, "X-Forwarded-Proto", "");
   if (scheme != "http" && scheme != "https") scheme = request.is_over_tls ? "https" : "http";

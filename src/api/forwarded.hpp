@@ -11,6 +11,8 @@ namespace api {
 
 // "/ipam", which a proxy has taken off the path; empty where there is none, or it is no plain path.
 std::string_view forwarded_prefix(const http::Request& request);
+// Puts it before the paths in Location and Link.
+void prefix_links(const http::Request& request, http::Response& response);
 // "https://example.com:8443/ipam": what stands before /api.
 std::string base_url(const http::Request& request);
 // A raw query without one parameter, as it may stand in a link; each pair ends with '&'.

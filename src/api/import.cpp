@@ -169,6 +169,15 @@ base::Result<ipam::OnConflict, http::Response> on_conflict_of(const Query& query
               fmt::format("on_conflict must be fail, skip or update, not {}", quoted(*text))));
 }
 
+// Without its line ends a file is one heading or one comment, in which its addresses stand.
+bool may_have_lost_line_ends(std::string_view body) {
+  const std::size_t first = body.find_first_not_of(" \t");
+  return body.find_first_of("\r\n") == std::string_view::npos &&
+         body.find_first_of("0123456789") != std::string_view::npos &&
+         body.find_first_of(".:") != std::string_view::npos && body[first] != '{' &&
+         body[first] != '[';
+}
+
 }  // namespace
 
 Body import_rows(const Call& call) {
@@ -201,6 +210,10 @@ Body import_rows(const Call& call) {
   std::vector<Misfit> errors;
   for (const transfer::ReadError& error : reader.findings().errors())
     errors.push_back({error.position, error.text});
+  if (rows.empty() && may_have_lost_line_ends(call.request.body)) {
+    if (errors.empty()) errors.push_back({1, "the body is one line, and that is no row"});
+    errors.front().detail += "; curl -d @FILE takes the line ends out: use --data-binary @FILE";
+  }
   auto piece = std::make_shared<Piece>();
   piece->is_dry_run = *dry_run;
   piece->clears_empty = *clears_empty;

@@ -13,6 +13,7 @@
 
 #include "api/handlers.hpp"
 #include "base/ascii.hpp"
+#include "base/utf8.hpp"
 #include "ipam/model.hpp"
 
 namespace api {
@@ -176,6 +177,22 @@ bool is_blank(std::string_view body) {
   return body.find_first_not_of(" \t\r\n") == std::string_view::npos;
 }
 
+// Of a body that is no JSON: what shells and editors of Windows make of one.
+std::string_view likely_cause(std::string_view body) {
+  if (body.starts_with("\xff\xfe") || body.starts_with("\xfe\xff") ||
+      body.substr(0, 2).find('\0') != std::string_view::npos)
+    return "; it looks like UTF-16: send UTF-8 (in PowerShell, Out-File -Encoding utf8)";
+  if (!base::is_utf8(body)) return "; it is not UTF-8: save or send it as that";
+  if (body.starts_with('\''))
+    return "; it begins with a single quote, which cmd.exe passes on: put double quotes around it "
+           "and \\\" within, or send a file (curl --json @FILE)";
+  if (body.starts_with('{') && body.find(':') != std::string_view::npos &&
+      body.find('"') == std::string_view::npos)
+    return "; names and texts need double quotes: where a shell takes them out, write \\\" or send "
+           "a file (curl --json @FILE)";
+  return "";
+}
+
 http::Response body_too_large(std::size_t bytes_max, std::size_t bytes) {
   return problem(Problem::body_too_large,
                  fmt::format("the body must be at most {} bytes long, not {}", bytes_max, bytes));
@@ -298,10 +315,14 @@ base::Result<json::value, http::Response> read_json_body(const http::Request& re
   if (request.body.size() > bytes_max)
     return base::fail(body_too_large(bytes_max, request.body.size()));
   if (auto refused = check_content_type(request)) return base::fail(*std::move(refused));
-  auto parsed = parse_json(request.body, storage);
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";  // RFC 8259 §8.1: may be ignored
+  std::string_view text = request.body;
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  auto parsed = parse_json(text, storage);
   if (parsed) return *std::move(parsed);
   return base::fail(problem(Problem::invalid_json,
-                            fmt::format("the body is not valid JSON: {}", parsed.error())));
+                            fmt::format("the body is not valid JSON: {}{}", parsed.error(),
+                                        likely_cause(text))));
 }
 
 base::Result<Fields, http::Response> Fields::read(const Call& call,

@@ -42,6 +42,12 @@ bool has_mac(std::string_view text, std::string_view digits) {
 
 }  // namespace
 
+bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags) {
+  for (const std::string& tag : wanted)
+    if (std::find(tags.begin(), tags.end(), tag) == tags.end()) return false;
+  return true;
+}
+
 TextMatch::TextMatch(std::string_view wanted)
     : wanted_(base::lower_case(wanted)), mac_(mac_of(wanted_)) {}
 

@@ -4,10 +4,25 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ipam/model.hpp"
 
 namespace api {
+
+// Of a filter that may be given several times: whether one of its values passes, or there is none.
+template <class Value, class Test>
+bool any(const std::vector<Value>& wanted, Test test) {
+  for (const Value& one : wanted)
+    if (test(one)) return true;
+  return wanted.empty();
+}
+template <class Value, class Other>
+bool among(const std::vector<Value>& wanted, const Other& value) {
+  return any(wanted, [&value](const Value& one) { return one == value; });
+}
+// Tags narrow a list down: each must be there.
+bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags);
 
 class TextMatch {
  public:

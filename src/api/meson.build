@@ -1,7 +1,7 @@
 api_sources = files('addresses.cpp', 'allocation_filter.cpp', 'allocation_list.cpp',
   'allocations.cpp', 'audit.cpp', 'backup.cpp', 'caller.cpp', 'change_allocation.cpp',
   'conditions.cpp', 'create_allocation.cpp', 'export.cpp', 'failed_attempts.cpp', 'import.cpp',
-  'forwarded.cpp', 'import_plan.cpp', 'import_rows.cpp',
+  'forwarded.cpp', 'import_plan.cpp', 'import_rows.cpp', 'cross_origin.cpp', 'network_name.cpp',
   'json.cpp', 'json_writer.cpp', 'level_list.cpp', 'map.cpp', 'matching.cpp', 'network_filter.cpp', 'networks.cpp',
   'openapi.cpp', 'openapi_text.cpp', 'object_at.cpp', 'pages.cpp', 'past_plan.cpp',
   'plan_list.cpp', 'problems.cpp', 'proxy_sign_in.cpp', 'query.cpp', 'reader_at.cpp', 'render.cpp', 'request_rate.cpp',

@@ -14,23 +14,24 @@
 namespace api {
 
 struct NetworkFilter {
-  std::optional<ipam::VrfReference> vrf;
-  std::optional<ipam::Prefix> cidr;      // exactly this one
-  std::optional<ipam::Prefix> within;    // in this one, itself included
-  std::optional<ipam::Prefix> contains;  // around this one, itself included
-  std::optional<ipam::Family> family;
-  std::optional<std::string> tag;
-  std::optional<ipam::NetworkStatus> status;
-  std::optional<TextMatch> text;
+  // One of the values of each, and all tags; what is empty admits everything.
+  std::vector<ipam::VrfReference> vrfs;
+  std::vector<ipam::Prefix> cidrs;     // exactly this one
+  std::vector<ipam::Prefix> within;    // in this one, itself included
+  std::vector<ipam::Prefix> contains;  // around this one, itself included
+  std::vector<ipam::Family> families;
+  std::vector<std::string> tags;
+  std::vector<ipam::NetworkStatus> statuses;
+  std::vector<TextMatch> texts;
   Caller caller = {};  // what it may not see is not there
 
   // The error is the answer.
   static base::Result<NetworkFilter, http::Response> read(const Query& query);
 
-  // Whether the network is one of those, wherever `vrf` is; that is the caller's to check.
-  bool matches(const ipam::Network& network) const;
+  bool matches(const ipam::Vrf& vrf) const;
+  bool matches(const ipam::StateMachine& state, const ipam::Network& network) const;
   // Whether the prefix trees find them, rather than looking at every network.
-  bool has_prefix() const { return cidr || within || contains; }
+  bool has_prefix() const { return !cidrs.empty() || !within.empty() || !contains.empty(); }
   // Those that the trees find, by id; nothing where there are more than `max`. REQUIRES:
   // has_prefix().
   std::optional<std::vector<const ipam::Network*>> find(const ipam::StateMachine& state,

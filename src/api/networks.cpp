@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "api/conditions.hpp"
 #include "api/handlers.hpp"
 #include "api/json.hpp"
 #include "api/level_list.hpp"
@@ -123,8 +124,9 @@ http::Response render_created_networks(const ipam::Outcome& outcome) {
 }
 
 http::Response network_not_found(std::string_view id) {
-  return problem(Problem::network_not_found,
-                 "network not found: " + std::string(id.substr(0, quoted_bytes_max)));
+  std::string detail = "network not found: " + std::string(id.substr(0, quoted_bytes_max));
+  if (parse_cidr(id)) detail += "; this takes an id, which GET /networks/CIDR tells";
+  return problem(Problem::network_not_found, detail);
 }
 
 http::Response invalid_cidr(std::string_view detail) {
@@ -148,6 +150,7 @@ Body list_outermost(const Call& call) {
                                        "sort"})
     if (call.query.find(other))
       return Answer{invalid_parameter(fmt::format("parent and {} do not go together", other))};
+  if (call.query.all("vrf").size() > 1) return Answer{invalid_parameter("parent takes one vrf")};
   const std::string* const vrf = call.query.find("vrf");
   return list_level(call, {{}, vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default)});
 }
@@ -194,19 +197,22 @@ Body create_network(const Call& call) {
 }
 
 Body get_network(const Call& call) {
-  const auto id = ipam::parse_network_id(call.id);
-  if (!id) return Answer{network_not_found(call.id)};
+  const auto name = NetworkName::read(call);
+  if (!name) return Answer{name.error()};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
-  if (*moment)
-    return ReadList{call.consistency, std::make_shared<NetworkAt>(*id, call.caller, **moment)};
-  return Read{call.consistency, [id = *id, caller = call.caller](const ipam::StateMachine& state) {
-                const ipam::Network* network = caller.network(state, id);
-                if (!network) return network_not_found(ipam::to_string(id));
-                return with_entity_tag(
-                    json_response(200, network_json(*network, state.context(*network))),
-                    network->revision);
-              }};
+  if (*moment) return ReadList{call.consistency, std::make_shared<NetworkAt>(*name, **moment)};
+  auto render = [name = *name, known = Conditions::read(call.request)->if_none_match](
+                    const ipam::StateMachine& state) {
+    const auto found = name.find(state);
+    if (!found) return found.error();
+    const ipam::Network& network = **found;
+    http::Response response = json_response(200, network_json(network, state.context(network)));
+    response.headers.push_back(
+        {"ETag", known ? entity_tag_for(*known, state, network) : entity_tag(network.revision)});
+    return response;
+  };
+  return Read{call.consistency, std::move(render)};
 }
 
 Body update_network(const Call& call) {

@@ -9,8 +9,9 @@ namespace api {
 ListReader::Step NetworkAt::go_on(const View& view) {
   const ipam::StateMachine* const plan = plan_.state(view, revision());
   if (!plan) return plan_.step();
-  const ipam::Network* const network = caller_.network(*plan, id_);
-  if (!network) return network_not_found(ipam::to_string(id_));
+  const auto found = name_.find(*plan);
+  if (!found) return found.error();
+  const ipam::Network* const network = *found;
   http::Response response = list_head(revision());
   JsonWriter json(response.body);
   write_network(json, *network, plan->context(*network));

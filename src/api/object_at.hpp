@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "api/action.hpp"
+#include "api/network_name.hpp"
 #include "api/past_plan.hpp"
 #include "api/reader_at.hpp"
 
@@ -12,16 +13,14 @@ namespace api {
 
 class NetworkAt : public ReaderAt {
  public:
-  NetworkAt(ipam::NetworkId id, Caller caller, Moment moment)
-      : ReaderAt(moment), id_(id), caller_(std::move(caller)) {}
+  NetworkAt(NetworkName name, Moment moment) : ReaderAt(moment), name_(std::move(name)) {}
 
  protected:
   Step go_on(const View& view) override;
   void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
 
  private:
-  const ipam::NetworkId id_;
-  const Caller caller_;
+  const NetworkName name_;
   PlanAt plan_;
 };
 

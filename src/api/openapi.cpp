@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/conditions.hpp"
+#include "api/forwarded.hpp"
 #include "api/openapi_text.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
@@ -68,6 +69,31 @@ std::string operation_id(const Route& route) {
   return id;
 }
 
+// The tags of operations. The first that has a word of its pattern is an operation's.
+struct OperationGroup {
+  std::string_view name;
+  std::string_view words;
+};
+constexpr OperationGroup operation_groups[] = {
+    {"vrfs", "/vrfs"},
+    {"reservations", "/reservations"},
+    {"networks", "/networks /stats"},
+    {"allocations", "/allocations /addresses"},
+    {"search", "/search"},
+    {"bulk", "/transactions /import /export"},
+    {"changes", "/audit /watch"},
+    {"tokens", "/tokens /whoami"},
+    {"cluster", "/cluster"},
+    {"server", ""},  // all others
+};
+
+const OperationGroup& group_of(const Route& route) {
+  for (const OperationGroup& group : operation_groups)
+    for (const std::string_view word : words(group.words))
+      if (route.pattern.find(word) != std::string_view::npos) return group;
+  return *std::rbegin(operation_groups);
+}
+
 // What holds for a name on one route alone stands behind the route: "/search limit".
 const FieldText* text_of(const Route& route, std::string_view name) {
   const FieldText* own = find(parameter_texts(), fmt::format("{} {}", route.pattern, name));
@@ -81,10 +107,17 @@ void write_parameter(JsonWriter& json, const Route& route, std::string_view in,
   json.text("in", in);
   json.boolean("required", required);
   const FieldText* text = text_of(route, name);
-  if (text) json.text("description", text->description);
+  const std::string_view schema = text ? text->schema : R"({"type":"string"})";
+  // In words: Swagger UI and Postman would send an `example` with every request.
+  if (text && text->example.starts_with('"') && schema.find("enum") == std::string_view::npos)
+    json.text("description", fmt::format("{}. Example: `{}`", text->description, text->example));
+  else if (text)
+    json.text("description", text->description);
   json.key("schema");
-  json.raw(text ? text->schema : std::string_view(R"({"type":"string"})"));
-  if (text && !text->example.empty()) json.key("example"), json.raw(text->example);
+  if (std::find(route.filters.begin(), route.filters.end(), name) == route.filters.end())
+    json.raw(schema);
+  else
+    json.raw(fmt::format(R"({{"oneOf":[{0},{{"type":"array","items":{0}}}]}})", schema));
   json.end_object();
 }
 
@@ -113,6 +146,7 @@ void write_parameters(JsonWriter& json, const Route& route) {
     write_parameter(json, route, "header", "If-Match", false);
   if (can_be_not_modified(route))
     write_parameter(json, route, "header", "If-None-Match", false);
+  if (route.handler == watch) write_parameter(json, route, "header", "Last-Event-ID", false);
   json.end_array();
 }
 
@@ -132,7 +166,10 @@ void write_texts(JsonWriter& json, std::string_view media_types) {
   json.begin_object();
   for (const std::string_view media_type : words(media_types)) {
     json.key(media_type);
-    json.raw(R"({"schema":{"type":"string"},"example":""})");
+    // A client would put a string in quotes.
+    json.raw(media_type == "application/json"
+                 ? R"({"schema":{"type":["object","array"],"items":{}},"example":[]})"
+                 : R"({"schema":{"type":"string"},"example":""})");
   }
   json.end_object();
 }
@@ -209,7 +246,7 @@ void write_success(JsonWriter& json, const OperationText& text, int status,
     const std::string reference = fmt::format(R"({{"$ref":"#/components/schemas/{}"}})", schema);
     json.key("content");
     json.begin_object();
-    json.key(schema == "EventStream" ? "text/event-stream" : "application/json");
+    json.key(schema == "Event" ? "text/event-stream" : "application/json");
     json.begin_object();
     json.key("schema");
     json.raw(array ? fmt::format(R"({{"type":"array","items":{}}})", reference) : reference);
@@ -253,6 +290,8 @@ void write_operation(JsonWriter& json, const Route& route) {
   json.key(base::lower_case(http::to_string(route.method)));
   json.begin_object();
   json.text("operationId", operation_id(route));
+  json.key("tags");
+  json.raw(fmt::format(R"(["{}"])", group_of(route).name));
   if (text) json.text("summary", text->summary);
   write_security(json, route);
   write_parameters(json, route);
@@ -294,7 +333,7 @@ void write_paths(JsonWriter& json) {
   json.end_object();
 }
 
-std::string openapi_document() {
+std::string openapi_document(std::string_view prefix) {
   std::string body;
   JsonWriter json(body);
   json.begin_object();
@@ -308,7 +347,12 @@ std::string openapi_document() {
             "everything. Errors are problem details (RFC 9457) whose `reason` never changes.");
   json.end_object();
   json.key("servers");
-  json.raw(R"([{"url":"/api/v1"}])");
+  json.raw(fmt::format(R"([{{"url":"{}/api/v1"}}])", prefix));
+  json.key("tags");
+  json.begin_array();
+  for (const OperationGroup& group : operation_groups)
+    json.raw(fmt::format(R"({{"name":"{}"}})", group.name));
+  json.end_array();
   write_paths(json);
   json.key("components");
   json.begin_object();
@@ -326,6 +370,8 @@ std::string openapi_document() {
 
 }  // namespace
 
-Body get_openapi(const Call&) { return Answer{json_response(200, openapi_document())}; }
+Body get_openapi(const Call& call) {
+  return Answer{json_response(200, openapi_document(forwarded_prefix(call.request)))};
+}
 
 }  // namespace api

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "api/forwarded.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
 #include "api/text.hpp"
@@ -11,16 +12,7 @@
 namespace api {
 
 http::Header next_page_link(const http::Request& request, std::string_view cursor) {
-  std::string query;
-  std::string_view rest = request.query;
-  while (!rest.empty()) {
-    const std::string_view pair = rest.substr(0, rest.find('&'));
-    rest.remove_prefix(std::min(rest.size(), pair.size() + 1));
-    if (pair.empty() || pair.starts_with("cursor=")) continue;
-    for (const char c : pair)  // what would end the Link early
-      query += c == '<' || c == '>' || c == '"' ? fmt::format("%{:02X}", c) : std::string(1, c);
-    query += '&';
-  }
+  const std::string query = query_without(request.query, "cursor");
   return {"Link", fmt::format("<{}?{}cursor={}>; rel=\"next\"", request.path, query, cursor)};
 }
 
@@ -33,6 +25,9 @@ http::Response invalid_cursor(std::string_view cursor) {
 base::Result<PageRequest, http::Response> PageRequest::read(
     const Call& call, std::span<const std::string_view> sorts) {
   PageRequest page;
+  const auto is_counted = call.query.boolean("count");
+  if (!is_counted) return base::fail(is_counted.error());
+  page.is_counted = *is_counted;
   page.request.path = call.request.path;
   page.request.query = call.request.query;
   const std::string* const cursor = call.query.find("cursor");
@@ -67,6 +62,13 @@ http::Response PageRequest::refuse_cursor() const {
 }
 
 // ---- ListBody ----
+
+void ListBody::count_all() {
+  page_.limit.reset();
+  page_.cursor.reset();
+  page_.only_counts = true;
+  way_ = Way::dropped;
+}
 
 bool ListBody::add(std::string_view key, std::string_view object) {
   if (page_.limit && count_ == *page_.limit) {
@@ -109,6 +111,7 @@ ListReader::Step ListBody::step(bool at_end) {
 http::Response ListBody::response() {
   http::Response response = list_head(revision_);
   response.body = std::move(bytes_);
+  if (page_.only_counts) response.headers.push_back({"X-Total-Count", std::to_string(count_)});
   if (is_full_)
     response.headers.push_back(next_page_link(
         page_.request, fmt::format("{}.{}", revision_.value(), last_key_)));

@@ -38,6 +38,8 @@ struct PageRequest {
   std::optional<Cursor> cursor;
   std::string_view sort;  // one of the names; empty where none is given
   bool descending = false;
+  bool is_counted = false;   // `count=true`
+  bool only_counts = false;  // all of the list, of which the answer has X-Total-Count alone
 
   // `sorts` are the names that the list knows; those with '-' before them too. The error is the
   // answer.
@@ -76,6 +78,8 @@ class ListBody {
   // answer is its head alone; or given in pieces.
   enum class Way : std::uint8_t { kept, dropped, in_pieces };
   void set_way(Way way) { way_ = way; }
+  // Before its first step: it becomes one that only counts.
+  void count_all();
   bool wants_texts() const { return way_ != Way::dropped; }
   bool is_too_large_to_keep() const { return way_ == Way::kept && bytes_.size() > page_bytes_kept; }
 
@@ -97,7 +101,12 @@ class ListBody {
 template <class List>
 class Paged final : public ListReader {
  public:
-  explicit Paged(List list) : list_(std::move(list)) {}
+  explicit Paged(List list) : list_(std::move(list)) {
+    if (!list_.body().page().is_counted) return;
+    auto counter = std::make_shared<List>(list_);
+    counter->body().count_all();
+    list_.count_by(std::move(counter));
+  }
 
   Step next(const View& view) override {
     Step step = (scout_ ? *scout_ : list_).next(view);

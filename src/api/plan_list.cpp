@@ -102,9 +102,9 @@ bool PlanList::show(std::uint64_t id, const std::string& json) {
 
 std::optional<http::Response> NetworkList::refuse(const ipam::StateMachine& plan) {
   is_wide_ = !filter_.has_prefix() || !filter_.find(plan, tree_visits_max);
-  if (filter_.vrf) {
-    const ipam::Vrf* const vrf = plan.vrf(*filter_.vrf);
-    if (!vrf || !filter_.caller.may_see(vrf->id)) return vrf_not_found(*filter_.vrf);
+  for (const ipam::VrfReference& named : filter_.vrfs) {
+    const ipam::Vrf* const vrf = plan.vrf(named);
+    if (!vrf || !filter_.caller.may_see(vrf->id)) return vrf_not_found(named);
   }
   return std::nullopt;
 }
@@ -129,12 +129,10 @@ std::optional<std::uint64_t> NetworkList::look(const ipam::StateMachine& plan, s
     }
     return std::nullopt;
   }
-  const ipam::Vrf* const only = filter_.vrf ? plan.vrf(*filter_.vrf) : nullptr;
   Walk walk(*this, end);
   plan.visit_networks(ipam::NetworkId(first), [&](const ipam::Network& network) {
     if (!walk.goes_on_at(network.id.value())) return false;
-    const bool is_there = !filter_.vrf || (only && network.vrf == only->id);
-    if (is_there && filter_.matches(network)) show(network);
+    if (filter_.matches(plan, network)) show(network);
     return true;
   });
   return walk.next();

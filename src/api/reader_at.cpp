@@ -28,7 +28,21 @@ ListReader::Step ReaderAt::next(const View& view) {
     if (auto step = resolve(view)) return *std::move(step);
   }
   if (*revision_ < oldest_) return compacted();  // meanwhile
-  return go_on(view);
+  if (counter_) counter_->revision_ = revision_;
+  Step step = counter_ ? counter_->next(view) : go_on(view);
+  auto* const whole = std::get_if<http::Response>(&step);
+  if (whole == nullptr || whole->status != 200) return step;
+  if (total_) whole->headers.push_back(*total_);
+  if (!counter_) return step;
+  total_ = {"X-Total-Count", *whole->header("X-Total-Count")};
+  counter_.reset();
+  return Yield{};
+}
+
+http::Response ReaderAt::head() const {
+  http::Response response = ListReader::head();
+  if (total_) response.headers.push_back(*total_);
+  return response;
 }
 
 void ReaderAt::take(const ipam::HistoryAnswer& answer) {
@@ -36,6 +50,7 @@ void ReaderAt::take(const ipam::HistoryAnswer& answer) {
     known_ = *known;
     return;
   }
+  if (counter_) return counter_->take(answer);
   const auto oldest_of = [](const auto& one) {
     if constexpr (requires { one.oldest; }) return one.oldest;
     return ipam::Revision();

@@ -2,6 +2,7 @@
 // is still known. Pure.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <variant>
 
@@ -22,6 +23,9 @@ class ReaderAt : public ListReader {
   Step next(const View& view) final;
   void take(const ipam::HistoryAnswer& answer) final;
   ipam::Revision revision() const final { return *revision_; }
+  http::Response head() const final;
+  // That one reads first, at this one's revision, and gives the X-Total-Count of the answer.
+  void count_by(std::shared_ptr<ReaderAt> counter) { counter_ = std::move(counter); }
 
  protected:
   // As next() and take(), once revision() is known.
@@ -42,6 +46,8 @@ class ReaderAt : public ListReader {
   std::optional<ipam::KnownRevision> known_;
   std::optional<ipam::Revision> revision_;
   ipam::Revision oldest_;  // that is known, as of the last answer
+  std::shared_ptr<ReaderAt> counter_;  // until it has counted
+  std::optional<http::Header> total_;
 };
 
 }  // namespace api

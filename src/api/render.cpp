@@ -122,6 +122,7 @@ void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_cou
   json.count("network_count", network_count);
   json.moment("created_at", vrf.created_at);
   json.moment("updated_at", vrf.updated_at);
+  json.count("revision", vrf.revision.value());
   json.end_object();
 }
 
@@ -135,6 +136,7 @@ void write_fields(JsonWriter& json, const ipam::Network& network) {
   json.text("status", to_string(network.status()));
   json.moment("created_at", network.created_at);
   json.moment("updated_at", network.updated_at);
+  json.count("revision", network.revision.value());
   if (network.quarantine_seconds > 0)
     json.count("quarantine_seconds", network.quarantine_seconds);
   if (network.extras) write_extras(json, *network.extras);
@@ -208,6 +210,7 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   write_time_or_null(json, "expires_at", allocation.expires_at);
   write_time_or_null(json, "released_at", allocation.released_at);
   json.count("fence", allocation.fence());
+  json.count("revision", allocation.revision.value());
   if (allocation.extras) write_extras(json, *allocation.extras);
   json.end_object();
 }
@@ -243,6 +246,7 @@ void write_reservation(JsonWriter& json, const ipam::Reservation& reservation) {
   json.text("reason", reservation.reason);
   write_tags(json, reservation.tags);
   json.moment("created_at", reservation.created_at);
+  json.count("revision", reservation.revision.value());
   write_metadata(json, reservation.metadata);
   json.end_object();
 }

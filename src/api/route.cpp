@@ -32,7 +32,7 @@ constexpr Access administer{ipam::Role::admin, false};
 constexpr Route routes[] = {
     {Method::get, "", get_index, view},
     {Method::get, "/openapi.json", get_openapi, view},
-    {Method::get, "/vrfs", list_vrfs, view, true, {"limit", "cursor", "sort"}},
+    {Method::get, "/vrfs", list_vrfs, view, true, {"limit", "cursor", "sort", "count"}},
     {Method::post, "/vrfs", create_vrf, edit_all},
     {Method::get, "/vrfs/{id}", get_vrf, view, true},
     {Method::patch, "/vrfs/{id}", update_vrf, edit_all},
@@ -42,13 +42,14 @@ constexpr Route routes[] = {
      list_networks, view,
      true,
      {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q", "limit", "cursor",
-      "sort", "at", "parent", "from", "stats"}},
+      "sort", "at", "parent", "from", "stats", "count"},
+     {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q"}},
     {Method::post, "/networks", create_network, edit},
-    {Method::get, "/networks/{id}", get_network, view, true, {"at"}},
+    {Method::get, "/networks/{id}", get_network, view, true, {"at", "vrf"}},
     {Method::patch, "/networks/{id}", update_network, edit},
     {Method::delete_, "/networks/{id}", delete_network, edit, false, {"allocations"}},
     {Method::get, "/networks/{id}/children", list_children, view, true,
-     {"limit", "cursor", "at", "from", "stats", "free"}},
+     {"limit", "cursor", "at", "from", "stats", "free", "count"}},
     {Method::get, "/networks/{id}/map", get_network_map, view, true, {"first", "last", "cells"}},
     {Method::get, "/networks/{id}/free", list_free_blocks, view, true, {"prefix_length", "limit"}},
     {Method::post, "/networks/{id}/subnets", carve_networks, edit},
@@ -64,7 +65,8 @@ constexpr Route routes[] = {
     {Method::get, "/stats", list_stats, view, true},
     {Method::get, "/allocations", list_allocations, view, true,
      {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within", "q",
-      "limit", "cursor", "sort", "at", "from"}},
+      "limit", "cursor", "sort", "at", "from", "count"},
+     {"network_id", "ip", "hostname", "owner", "tag", "status", "within", "q"}},
     {Method::post, "/allocations", create_allocation, edit},
     {Method::get, "/allocations/{id}", get_allocation, view, true, {"at"}},
     {Method::patch, "/allocations/{id}", update_allocation, edit},
@@ -78,9 +80,11 @@ constexpr Route routes[] = {
     {Method::get, "/export", export_rows, view, true,
      {"format", "vrf", "network_id", "within", "zone", "name_server", "domain", "raw"}},
     {Method::get, "/audit", list_audit, view_all, true,
-     {"limit", "cursor", "resource", "actor", "action", "since", "until"}},
+     {"limit", "cursor", "resource", "actor", "action", "since", "until"},
+     {"resource", "actor", "action"}},
     {Method::get, "/audit/verify", verify_audit, administer, true},
-    {Method::get, "/watch", watch, view, true, {"since", "view", "interval_ms"}},
+    {Method::get, "/watch", watch, view, true,
+     {"since", "view", "interval_ms", "lastEventId", "last_event_id"}},
     {Method::get, "/tokens", list_tokens, administer, true},
     {Method::post, "/tokens", create_token, administer},
     {Method::get, "/tokens/{id}", get_token, administer, true},
@@ -127,10 +131,18 @@ struct Segments {
   std::size_t count = 0;  // count_max + 1: more than any pattern has
 };
 
+// Whether the slash stands between an address and a length. Proxies pass on %2F as a slash.
+constexpr bool is_of_cidr(std::string_view path, std::size_t slash) {
+  return slash != std::string_view::npos && path.find_first_of(".:") < slash &&
+         path.find_first_of("0123456789", slash) == slash + 1;
+}
+
 constexpr Segments split(std::string_view path) {
   Segments segments;
   while (segments.count < Segments::count_max) {
-    const std::size_t slash = path.find('/');
+    std::size_t slash = path.find('/');
+    if (segments.count == 2 && segments.parts[1] == "networks" && is_of_cidr(path, slash))
+      slash = path.find('/', slash + 1);
     segments.parts[segments.count++] = path.substr(0, slash);
     if (slash == std::string_view::npos) return segments;
     path.remove_prefix(slash + 1);
@@ -182,7 +194,8 @@ constexpr auto shapes = [] {
 
 // The path below /api/v1; nullopt where it is elsewhere.
 std::optional<std::string_view> below_prefix(std::string_view path) {
-  if (path == "/" || path == "/api/v1/") return "";
+  if (path == "/") return "";
+  if (path.ends_with('/')) path.remove_suffix(1);
   if (path == "/metrics") return path;  // where Prometheus looks when nobody tells it otherwise
   if (!path.starts_with(api_prefix)) return std::nullopt;
   return path.substr(api_prefix.size());
@@ -203,12 +216,8 @@ std::string allowed_methods(std::string_view path) {
 http::Response no_such_route(const http::Request& request) {
   std::string hint = "GET /api/v1 lists the routes";
   std::string_view path = request.path;
-  if (const auto below = below_prefix(path)) {
-    if (below->ends_with('/') && !allowed_methods(below->substr(0, below->size() - 1)).empty())
-      hint = "leave out the slash at its end";
-  } else if (!allowed_methods(path).empty()) {
+  if (!below_prefix(path) && !allowed_methods(path).empty())
     hint = fmt::format("did you mean {}?", quoted(fmt::format("{}{}", api_prefix, path)));
-  }
   return problem(Problem::not_found, fmt::format("no such route: {}; {}", quoted(path), hint));
 }
 
@@ -311,6 +320,21 @@ std::optional<http::Response> refusal(const Route& route, const Caller& caller) 
   return std::nullopt;
 }
 
+// RFC 9110 §15.5.16. Other words in the header are passed over: some clients name a charset there.
+std::optional<http::Response> refuse_compressed(const http::Request& request) {
+  if (request.body.empty()) return std::nullopt;
+  bool is_compressed = request.body.starts_with("\x1f\x8b");  // RFC 1952 §2.3.1
+  if (const std::string* const coding = request.header("Content-Encoding"))
+    for (const std::string_view known : {"gzip", "x-gzip", "deflate", "br", "zstd", "compress"})
+      is_compressed = is_compressed || http::equal_ignoring_case(*coding, known);
+  if (!is_compressed) return std::nullopt;
+  http::Response response = problem(Problem::unsupported_media_type,
+                                    "the body is compressed (gzip or the like): send it unpacked, "
+                                    "and without Content-Encoding");
+  response.headers.push_back({"Accept-Encoding", "identity"});
+  return response;
+}
+
 Body call_handler(const Route& route, const http::Request& request,
                   const Placeholders& placeholders, const Caller& caller) {
   std::array<std::string_view, std::tuple_size_v<decltype(route.parameters)> + 1> known;
@@ -325,6 +349,7 @@ Body call_handler(const Route& route, const http::Request& request,
   if (!consistency) return Answer{consistency.error()};
   const auto conditions = Conditions::read(request);
   if (!conditions) return Answer{conditions.error()};
+  if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
   Body body = route.handler({request, placeholders.id, *query, *consistency, caller,
                              placeholders.inner_id});
   set_caller(caller, body);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "api/cross_origin.hpp"
 #include "api/failed_attempts.hpp"
 #include "api/route_table.hpp"
 #include "api/text.hpp"
@@ -69,10 +70,10 @@ Identity person(const http::Request& request, Identity identity) {
 }
 
 // A page of another site needs no more than that its user can reach this server.
-Identity anybody(const http::Request& request) {
-  if (!is_of_foreign_page(request)) return Caller();
+Identity anybody(const http::Request& request, Origins origins) {
+  if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
   return Forbidden{fmt::format("a page of {} may change nothing here, where no token is asked for: "
-                             "start with --auth required, or leave Origin out",
+                             "start with --auth required or --cors-origins, or leave Origin out",
                              quoted(*request.header("Origin")))};
 }
 
@@ -80,7 +81,7 @@ Identity anybody(const http::Request& request) {
 
 Identity identify(const SignInRules& rules, const http::Request& request,
                   const ipam::StateMachine& state, ipam::TimeMs now) {
-  if (!rules.is_required) return anybody(request);
+  if (!rules.is_required) return anybody(request, rules.origins);
   if (is_open(request)) return Caller{"nobody", ipam::Role::viewer};
   // Before a token: some proxies send one of their own beside the name.
   if (auto identity = signed_in_by_proxy(rules.proxy, request, state, now))

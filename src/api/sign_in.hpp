@@ -14,6 +14,7 @@ struct SignInRules {
   // Of the secret in the data directory, whose reader may do everything.
   std::optional<base::Sha256> local_hash = {};
   ProxyRules proxy = {};
+  std::vector<std::string> origins = {};  // whose pages are no strangers: cross_origin.hpp
 };
 
 // A Caller, or why there is none. Denial::unknown_token alone may be another answer later: that of

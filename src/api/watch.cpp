@@ -21,20 +21,18 @@ Body watch(const Call& call) {
     wanted.touched_interval_ms =
         std::max(touched_interval_ms_min, static_cast<std::uint32_t>(*interval));
   }
-  // A browser that reconnects sends the query that it began with, and the header that knows better.
-  if (const std::string* header = call.request.header("Last-Event-ID")) {
-    const auto revision = parse_whole_number(*header);
+  // Who reconnects sends the query that it began with, and its last event, which knows better: a
+  // browser as a header, a polyfill as a parameter, which is empty before the first event.
+  for (const std::string_view name : {"Last-Event-ID", "lastEventId", "last_event_id", "since"}) {
+    const bool is_header = name == "Last-Event-ID";
+    const std::string* const text = is_header ? call.request.header(name) : call.query.find(name);
+    if (text == nullptr || (text->empty() && name != "since")) continue;
+    const auto revision = parse_whole_number(*text);
     if (!revision)
-      return Answer{problem(Problem::invalid_header,
-                            fmt::format("Last-Event-ID must be a revision, not {}",
-                                        quoted(*header)))};
+      return Answer{problem(is_header ? Problem::invalid_header : Problem::invalid_parameter,
+                            fmt::format("{} must be a revision, not {}", name, quoted(*text)))};
     wanted.since = ipam::Revision(*revision);
-  } else if (const std::string* since = call.query.find("since")) {
-    const auto revision = parse_whole_number(*since);
-    if (!revision)
-      return Answer{problem(Problem::invalid_parameter,
-                            fmt::format("since must be a revision, not {}", quoted(*since)))};
-    wanted.since = ipam::Revision(*revision);
+    break;
   }
   return wanted;
 }

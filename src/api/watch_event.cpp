@@ -35,6 +35,7 @@ void write(JsonWriter& json, const ipam::VrfPut& put) {
   json.id("id", put.vrf.id);
   json.text("name", put.vrf.name);
   json.text("description", put.vrf.description);
+  json.count("revision", put.vrf.revision.value());
   json.end_object();
 }
 

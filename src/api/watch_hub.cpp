@@ -26,7 +26,7 @@ http::Response compacted(ipam::Revision since, ipam::Revision oldest) {
 
 http::Response event_stream(std::shared_ptr<http::BodySource> events) {
   http::Response response;
-  response.content_type = "text/event-stream";
+  response.content_type = "text/event-stream; charset=utf-8";
   response.headers.push_back({"Cache-Control", "no-store"});
   response.headers.push_back({"X-Accel-Buffering", "no"});  // nginx would hold events back
   response.stream = std::move(events);
@@ -39,12 +39,13 @@ struct WatchHub::Shared {
   WatchRing ring;
   std::set<Watcher*> watchers;
   bool closed = false;
+  ipam::Revision published = {};  // with an event or without
 };
 
 class WatchHub::Watcher : public http::BodySource {
  public:
   Watcher(std::shared_ptr<Shared> shared, ipam::Revision since, Viewer viewer)
-      : shared_(std::move(shared)), viewer_(std::move(viewer)), seen_(since) {
+      : shared_(std::move(shared)), viewer_(std::move(viewer)), seen_(since), told_(since) {
     shared_->watchers.insert(this);
   }
   ~Watcher() override { shared_->watchers.erase(this); }
@@ -70,21 +71,28 @@ class WatchHub::Watcher : public http::BodySource {
     if (!waiting_) return;
     const ipam::Revision oldest = shared_->ring.compacted_for(viewer_.caller);
     if (taken_ > 0 && seen_ < oldest) return give({{}, After::broken});
-    if (taken_ == 0 && shared_->closed) return end(last_event(problem_shutting_down()));
     if (taken_ == 0 && denial_) return end(last_event(denied(*denial_)));
     if (seen_ < oldest) return end(last_event(api::compacted(seen_, oldest)));
     std::string piece;
-    while (take(piece) && !denial_ && !shared_->closed) {
+    while (take(piece) && !denial_) {
     }
     if (!piece.empty()) give({std::move(piece), After::more});
+    else if (shared_->closed) end(bookmark() + last_event(problem_shutting_down()));
   }
   void keep_alive(const DenialOf& denial_of) {
     denial_ = denial_of(viewer_.caller.token);
-    if (denial_) return wake();
-    if (waiting_) give({": still here\n\n", After::more});
+    wake();
+    if (waiting_) give({": still here\n\n" + bookmark(), After::more});
   }
 
  private:
+  // An event without data, for the revisions that had none for this watcher: it goes on from there
+  // at a node that no longer knows them. REQUIRES: it has been given all events.
+  std::string bookmark() {
+    if (told_ >= shared_->published) return {};
+    told_ = shared_->published;
+    return fmt::format("id: {}\n\n", told_.value());
+  }
   void end(std::string text) {
     if (waiting_) give({std::move(text), After::end});
   }
@@ -99,6 +107,7 @@ class WatchHub::Watcher : public http::BodySource {
     taken_ += part.size();
     if (taken_ < text.size()) return false;
     seen_ = revision;
+    if (!text.empty()) told_ = revision;
     taken_ = 0;
     return !text.empty();
   }
@@ -106,6 +115,7 @@ class WatchHub::Watcher : public http::BodySource {
   const std::shared_ptr<Shared> shared_;
   const Viewer viewer_;
   ipam::Revision seen_;
+  ipam::Revision told_;    // the last id that it was given
   std::size_t taken_ = 0;  // of the event after it
   std::optional<Denial> denial_;
   bool greeted_ = false;
@@ -120,6 +130,7 @@ WatchHub::~WatchHub() { close(); }
 void WatchHub::publish(ipam::Revision revision, const ipam::SharedChanges& changes,
                        const ipam::StateMachine& state) {
   std::vector<ipam::VrfId> places = places_of(*changes, state);
+  shared_->published = revision;
   touched_.publish(revision, *changes, places);
   if (std::any_of(changes->begin(), changes->end(), is_shown))
     shared_->ring.add(revision, changes, std::move(places));
@@ -129,8 +140,8 @@ void WatchHub::deliver() {
   tell_all(shared_->watchers, [](Watcher& watcher) { watcher.wake(); });
 }
 
-void WatchHub::restart(ipam::Revision revision) {
-  shared_->ring.restart(revision);
+void WatchHub::restart(ipam::Revision revision, ipam::Revision last_event) {
+  shared_->ring.restart(last_event);
   touched_.restart(revision);
   deliver();
 }

@@ -27,7 +27,8 @@ inline constexpr std::size_t watch_piece_bytes = 64 << 10;
 
 class WatchHub {
  public:
-  // All up to `revision` is compacted: it was applied before this node can tell what it changed.
+  // `revision`: of the last event before this node began to keep them. Each event has an entry of
+  // the audit log, so the last of those tells.
   explicit WatchHub(ipam::Revision revision, std::size_t bytes_max = watch_bytes_max);
   ~WatchHub();  // watchers may outlive it; they end
   WatchHub(const WatchHub&) = delete;
@@ -40,12 +41,12 @@ class WatchHub {
   // Hands what was published to the watchers that wait. Apart from publish(), so that a batch of
   // entries wakes them once.
   void deliver();
-  // The state was replaced by one of `revision`: what lies between is not known here.
-  void restart(ipam::Revision revision);
+  // The state was replaced by one of `revision`: the events up to its last one are not known here.
+  void restart(ipam::Revision revision, ipam::Revision last_event);
   // Sends a comment to whoever waits, so that proxies and dead clients show. Whoever came with a
   // token that is not valid any more is told so, and its watch ends.
   void keep_alive(const DenialOf& denial_of);
-  // Ends all watches, and refuses new ones.
+  // Ends all watches behind their last events, and refuses new ones.
   void close();
 
   // So much time has passed, for those who watch by the clock.

@@ -24,7 +24,8 @@ struct Header {
 
 struct Request {
   Method method = Method::get;
-  std::string path;   // percent-decoded, without query; starts with '/', or is "*" (OPTIONS only)
+  // Percent-decoded, without query and double slashes; starts with '/', or is "*" (OPTIONS only).
+  std::string path;
   std::string query;  // raw, without '?'
   std::vector<Header> headers;
   std::string body;
@@ -59,6 +60,7 @@ class BodySource {
   // The reader is gone, or the server stops: a `done` that is waiting must be called soon.
   virtual void cancel() = 0;
   // It waits for things to happen, and so has to be told where its reader has gone meanwhile.
+  // A server that stops leaves it to its owner to end it, up to the deadline.
   virtual bool is_of_events() const { return false; }
 };
 

@@ -522,7 +522,7 @@ void Session::expire(Clock::time_point now) {
 }
 
 void Session::stop(std::chrono::milliseconds patience) {
-  cancel_source();
+  if (source_ && !source_->is_of_events()) cancel_source();
   if (phase_ == Phase::idle) {
     const Clock::time_point idle_since = deadline_ - context_->limits.idle_timeout;
     if (Clock::now() < idle_since + patience || !is_quiet()) return;

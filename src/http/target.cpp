@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/utf8.hpp"
+
 namespace http {
 namespace {
 
@@ -10,11 +12,11 @@ bool starts_with_ignoring_case(std::string_view text, std::string_view prefix) {
   return equal_ignoring_case(text.substr(0, prefix.size()), prefix);
 }
 
-// Visible ASCII but '#': more than RFC 3986 allows ("|" and the like, which clients send), and
+// What is visible but '#': more than RFC 3986 allows ("|" and "ü", which curl sends as typed), and
 // nothing that could end a line or be read in two ways.
 bool is_target_text(std::string_view text) {
   return std::all_of(text.begin(), text.end(),
-                     [](char c) { return c > 0x20 && c < 0x7f && c != '#'; });
+                     [](unsigned char c) { return c > 0x20 && c != 0x7f && c != '#'; });
 }
 
 // Of the name of a host: visible ASCII but what ends it, or what some readers take for its end.
@@ -63,6 +65,7 @@ const char* parse_target(std::string_view target, Request& request) {
     return nullptr;
   }
   if (!is_target_text(target)) return "the request target holds a character that it may not";
+  if (!base::is_utf8(target)) return "the request target is not UTF-8: percent-encode it as UTF-8";
   if (target.empty() || target.front() != '/') {
     const bool plain = starts_with_ignoring_case(target, "http://");
     if (!plain && !starts_with_ignoring_case(target, "https://"))
@@ -77,6 +80,10 @@ const char* parse_target(std::string_view target, Request& request) {
   if (question == 0) request.path = "/";  // http://host or http://host?query
   if (!percent_decode(target.substr(0, question), request.path))
     return "the path holds a bad percent-encoding";
+  // A base URL that ends with a slash, and a path that begins with one.
+  const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
+  std::string& path = request.path;
+  path.erase(std::unique(path.begin(), path.end(), are_slashes), path.end());
   if (question < target.size()) request.query.assign(target.substr(question + 1));
   return nullptr;
 }

@@ -53,20 +53,8 @@ struct FilterReader {
   }
 };
 
-template <class Value, class Test>
-bool any(const std::vector<Value>& wanted, Test test) {
-  for (const Value& one : wanted)
-    if (test(one)) return true;
-  return wanted.empty();
-}
-
-bool among(const std::vector<std::uint64_t>& wanted, std::uint64_t value) {
-  return any(wanted, [value](std::uint64_t one) { return one == value; });
-}
-
-bool among(const std::vector<std::string>& wanted, std::string_view value) {
-  return any(wanted, [value](const std::string& one) { return one == value; });
-}
+using api::among;
+using api::any;
 
 bool has_all(const std::vector<std::string>& wanted, const std::vector<std::string>& tags) {
   for (const std::string& slug : wanted) {

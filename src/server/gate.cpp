@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "api/cross_origin.hpp"
+#include "api/forwarded.hpp"
 #include "api/problems.hpp"
 #include "netbox/route.hpp"
 #include "page/page.hpp"
@@ -26,6 +28,15 @@ http::Sender Gate::sender_of(const http::Request& request) const {
 }
 
 void Gate::perform(const http::Request& request, Executor::Done done) {
+  const api::Origins origins = options_.sign_in.origins;
+  const bool is_netbox = netbox::has_path(request.path);
+  if (is_netbox || !origins.empty() || !api::forwarded_prefix(request).empty())
+    done = [&request, origins, is_netbox, done = std::move(done)](http::Response response) mutable {
+      if (is_netbox) response = netbox::translated(std::move(response));
+      api::prefix_links(request, response);
+      api::allow_origin(origins, request, response);
+      done(std::move(response));
+    };
   auto begin = [this, &request, came = steady_ms(), done = std::move(done)]() mutable {
     if (steady_ms() - came <= turn_wait_ms_max) return admit(request, std::move(done));
     http::Response refusal = api::problem(
@@ -41,10 +52,8 @@ void Gate::admit(const http::Request& request, Executor::Done done) {
   if (options_.has_page)
     if (auto file = page::answer(request))
       return executor_.perform({0, api::Answer{*std::move(file)}}, std::move(done));
-  if (netbox::has_path(request.path))
-    done = [done = std::move(done)](http::Response response) mutable {
-      done(netbox::translated(std::move(response)));
-    };
+  if (auto preflight = api::answer_preflight(options_.sign_in.origins, request))
+    return executor_.perform({0, api::Answer{*std::move(preflight)}}, std::move(done));
   const api::Identity identity = identify(request);
   if (identity != api::Identity(api::Denial::unknown_token))
     return perform_as(request, identity, std::move(done));

@@ -74,14 +74,16 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   auto files = open_node_files(self->file_system_, options.node, random_number(), post, failed);
   if (!files.ok()) return base::fail(files.error());
   const std::uint64_t origin = random_number();
-  instance->hub_ =
-      std::make_unique<api::WatchHub>(ipam::Revision(files->durable.applied.last.index.value()));
+  instance->hub_ = std::make_unique<api::WatchHub>(
+      files->last_audit_entry.value_or(ipam::AuditEntry()).revision);
   api::WatchHub& hub = *instance->hub_;
   events.on_changed = [&hub, self](ipam::Revision revision, const ipam::SharedChanges& changes) {
     hub.publish(revision, changes, self->replica_->state_machine());
   };
   events.on_batch = [&hub] { hub.deliver(); };
-  events.on_replaced = [&hub](ipam::Revision revision) { hub.restart(revision); };
+  events.on_replaced = [&hub](ipam::Revision revision, ipam::Revision last_audited) {
+    hub.restart(revision, last_audited);
+  };
   instance->replica_ =
       std::make_unique<Replica>(logger, options.node, origin, *files, std::move(events));
   raft::NodeOptions node = node_options(options, origin);
@@ -151,9 +153,10 @@ void Instance::stop(std::function<void()> done) {
   lease_timer_.cancel();
   keep_alive_timer_.cancel();
   upkeep_timer_.cancel();
-  hub_->close();
   executor_->stop();
   auto stopped = [this, done = std::move(done)] {
+    // Only now: a watcher that has all that was applied can go on here after the restart.
+    hub_->close();
     replica_->fail_waiting();
     replica_->flush(done);
   };

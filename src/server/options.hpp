@@ -40,6 +40,7 @@ struct ServerOptions {
   bool auth_required = false;  // whoever asks needs a token
   api::ProxyRules sign_in;     // by a proxy in front, where it is on
   std::string proxy_secret_file;
+  std::vector<std::string> cors_origins;
   bool has_page = true;        // the web page is served
   bool peer_auth_required = false;  // nodes need to prove the cluster's secret
   std::string cluster_secret_file;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/output.hpp"
+#include "http/target.hpp"
 #include "ipam/address.hpp"
 #include "server/cluster_secret.hpp"
 #include "server/options.hpp"
@@ -54,6 +55,25 @@ Step read_groups(std::string_view name, const std::string& text, ServerOptions& 
   return base::fail(usage(fmt::format("{} must not be empty", name)));
 }
 
+// As browsers write them: without a path, and without the port that the scheme has anyway.
+Step read_origins(std::string_view name, const std::string& text, ServerOptions& options) {
+  options.cors_origins.clear();
+  for (std::string origin : cli::split_list(text)) {
+    if (origin.ends_with('/')) origin.pop_back();
+    const bool is_tls = origin.starts_with("https://");
+    const std::string host =
+        is_tls || origin.starts_with("http://") ? origin.substr(origin.find('/') + 2) : "";
+    if (host.empty() || !http::is_host(host) || host.find('*') != std::string::npos)
+      return base::fail(usage(fmt::format("{} must name each origin, as https://portal.example.com,"
+                                          " with commas between several, not '{}'",
+                                          name, cli::printable(origin))));
+    if (origin.ends_with(is_tls ? ":443" : ":80")) origin.erase(origin.rfind(':'));
+    options.cors_origins.push_back(std::move(origin));
+  }
+  if (!options.cors_origins.empty()) return base::Ok{};
+  return base::fail(usage(fmt::format("{} must not be empty", name)));
+}
+
 // One that no header can have would never be found.
 Step read_header(std::string_view name, const std::string& text, std::string& header) {
   const auto is_good = [](char c) {
@@ -69,6 +89,13 @@ Step read_header(std::string_view name, const std::string& text, std::string& he
 }
 
 }  // namespace
+
+Kind cors_origins_kind() {
+  const auto show = [](const ServerOptions& options) {
+    return joined(options.cors_origins, [](const std::string& origin) { return origin; });
+  };
+  return SpecialKind{read_origins, show, ""};
+}
 
 Kind proxy_addresses_kind() {
   return SpecialKind{read_addresses,

@@ -368,7 +368,9 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
     no_history_.clear();
     if (!NODE_MUTANT(members_not_of_snapshot)) configuration_ = meta.configuration;
     configuration_stored_ = true;
-    if (events_.on_replaced) events_.on_replaced(ipam::Revision(applied_.index.value()));
+    if (events_.on_replaced)
+      events_.on_replaced(ipam::Revision(applied_.index.value()),
+                          loaded->last_audit_entry.value_or(ipam::AuditEntry()).revision);
     done(true);
     on_applied_batch();
   };

@@ -47,7 +47,7 @@ struct ReplicaEvents {
   // replaced by one of that revision.
   std::function<void(ipam::Revision, const ipam::SharedChanges&)> on_changed;
   std::function<void()> on_batch;
-  std::function<void(ipam::Revision)> on_replaced;
+  std::function<void(ipam::Revision, ipam::Revision last_audited)> on_replaced;
   // Somebody with a token has written, by way of another node. May be empty.
   std::function<void(const std::string& actor)> on_write_elsewhere;
 };

@@ -139,6 +139,7 @@ class Process {
     instance_options_.gate.requests_per_second = options_.requests_per_second;
     instance_options_.gate.has_page = options_.has_page;
     instance_options_.gate.sign_in.proxy = options_.sign_in;
+    instance_options_.gate.sign_in.origins = options_.cors_origins;
     if (options_.auth_required) {
       secret = new_secret();
       instance_options_.gate.sign_in.is_required = true;

@@ -176,7 +176,7 @@ class Requests:
         if 'requestBody' in operation:
             content = operation['requestBody']['content']
             media = content.get('application/json', {})
-            if media.get('schema', {}).get('type') == 'string' or not media:
+            if 'text/plain' in content:
                 headers['Content-Type'] = self.random.choice(sorted(content))
                 body = self.random.choice(ROWS).encode()
             else:

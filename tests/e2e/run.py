@@ -26,7 +26,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'teams',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
-           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients')
+           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
@@ -49,7 +49,8 @@ SELECTIONS = {'short': (
     'standalone_cli_without_a_server', 'standalone_cli_with_a_server',
     'standalone_server_keeps_all_when_killed', 'netbox_import_accounts_for_every_object',
     'export_is_imported_again',
-    # Clients of NetBox.
+    # Clients: libraries, and those of NetBox.
+    'libraries_are_understood_or_told_why_not', 'libraries_find_their_conventions',
     'netbox_objects_and_their_rules', 'netbox_filters', 'netbox_tokens_and_their_vrfs',
     # Who may do what, and what is refused.
     'tokens_on_a_cluster', 'people_sign_in_at_a_proxy',

@@ -22,7 +22,7 @@ class Watcher:
         self.connection.request('GET', '/api/v1/watch', headers=headers)
         answer = self.connection.getresponse()
         check_equal(answer.status, 200, f'GET /watch on node {node.id} since {self.last_id}')
-        check_equal(answer.getheader('Content-Type'), 'text/event-stream', 'content type')
+        check_equal(answer.getheader('Content-Type'), 'text/event-stream; charset=utf-8', 'type')
         self.thread = threading.Thread(target=self.read, args=(answer,), daemon=True)
         self.thread.start()
 

@@ -177,7 +177,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto take = [&](const http::BodySource::Piece& piece) {
       is_more = piece.after == http::BodySource::After::more;
     };
-    while (is_more && response.content_type != "text/event-stream") response.stream->next(take);
+    while (is_more && !response.content_type.starts_with("text/event-stream"))
+      response.stream->next(take);
     return 0;
   }
   ASSERT(response.body.empty() == (response.status == 204 || response.status == 304));

@@ -88,6 +88,8 @@ class Documents:
     def narrowed(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
         """What a client could send, and now cannot."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
+        if 'oneOf' in new and 'oneOf' not in old:  # what it took before comes first
+            new = self.resolved(self.new, new['oneOf'][0])
         if self.types(new) and not self.types(old) <= self.types(new):
             yield Difference(place, f'takes only {sorted(self.types(new))}')
         if 'enum' in new:

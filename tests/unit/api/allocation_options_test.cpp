@@ -50,7 +50,7 @@ TEST_CASE("owner and metadata are shown where they are") {
       "allocations", R"({"network_id":"net-1","owner":"o","metadata":{"b\"":"2","a":"1"}})"));
   CHECK(response.status == 201);
   CHECK(response.body.ends_with(
-      R"("released_at":null,"fence":1,"owner":"o","metadata":{"a":"1","b\"":"2"}})"));
+      R"("released_at":null,"fence":1,"revision":2,"owner":"o","metadata":{"a":"1","b\"":"2"}})"));
 }
 
 TEST_CASE("fields of the wrong kind are refused with their name") {

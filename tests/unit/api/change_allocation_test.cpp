@@ -38,7 +38,7 @@ TEST_CASE("a merge patch keeps what it leaves out and clears what is null") {
   CHECK(text_at(cleared, "hostname").empty());
   CHECK(text_at(cleared, "description").empty());
   CHECK(text_at(cleared, "tags") == "[]");
-  CHECK(cleared.body.ends_with(R"("fence":1})"));
+  CHECK(cleared.body.ends_with(R"("fence":1,"revision":5})"));
 }
 
 TEST_CASE("what cannot be changed is refused with its reason") {

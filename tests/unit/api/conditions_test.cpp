@@ -63,7 +63,7 @@ TEST_CASE("a change is made only where If-Match names the ETag of now") {
   for (const Kind& kind : kinds) {
     CAPTURE(kind.target);
     for (const std::string& refused :
-         {std::string("\"9\""), "W/" + kind.tag, std::string("\"a\", \"0") + kind.tag.substr(1),
+         {std::string("\"9\""), std::string("W/\"9\""), "\"a\", \"0" + kind.tag.substr(1),
           std::string("\"\"")}) {
       CAPTURE(refused);
       World world;
@@ -84,7 +84,8 @@ TEST_CASE("a change is made only where If-Match names the ETag of now") {
       }
       CHECK(world.state.digest() == digest);
     }
-    for (const std::string& good : {kind.tag, "\"9\" ,, W/\"x\"," + kind.tag, std::string("*")}) {
+    for (const std::string& good :
+         {kind.tag, "W/" + kind.tag, "\"9\" ,, W/\"x\"," + kind.tag, std::string("*")}) {
       CAPTURE(good);
       World world;
       fill_for_conditions(world);
@@ -127,7 +128,7 @@ TEST_CASE("a retry with its key is answered as the first was, whatever the ETag 
   CHECK(header_of(world.perform(late), "ETag") == "\"4\"");
 }
 
-TEST_CASE("a GET is 412 where the client wants another, and an allocation 304 where it has it") {
+TEST_CASE("a GET is 412 where the client wants another, and 304 where it has it") {
   for (const Kind& kind : kinds) {
     CAPTURE(kind.target);
     World world;
@@ -138,8 +139,8 @@ TEST_CASE("a GET is 412 where the client wants another, and an allocation 304 wh
       CHECK(header_of(answer, "ETag") == kind.tag);
       auto head = with(get(kind.target), "If-None-Match", known);
       head.method = Method::head;
-      // What a VRF and a network show changes without their tags.
-      const bool is_all_in_its_tag = kind.target.starts_with("allocations/");
+      // What a VRF shows changes without its tag.
+      const bool is_all_in_its_tag = !kind.target.starts_with("vrfs/");
       CHECK(answer.status == (is_all_in_its_tag ? 304 : 200));
       CHECK(world.perform(head).status == answer.status);
       CHECK(answer.body.empty() == is_all_in_its_tag);

@@ -119,7 +119,7 @@ TEST_CASE("an export says what file it is, and refuses what it cannot write") {
         {"format=zone&zone=a.org&name_server=_%2F", "INVALID_PARAMETER"},
         {"format=zone&zone=a.org&domain=a..b", "INVALID_PARAMETER"},
         {"format=csv&domain=a.org", "INVALID_PARAMETER"}, {"raw=true", "INVALID_PARAMETER"},
-        {"format=csv&raw=1", "INVALID_PARAMETER"},
+        {"format=csv&raw=2", "INVALID_PARAMETER"},
         {"vrf=red", "VRF_NOT_FOUND"}, {"network_id=net-9", "NETWORK_NOT_FOUND"},
         {"network_id=9", "NETWORK_NOT_FOUND"}, {"within=10.0.0.1/8", "INVALID_CIDR"}}) {
     CAPTURE(query);

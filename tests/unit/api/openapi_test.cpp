@@ -187,8 +187,8 @@ TEST_CASE("every example is answered as described") {
       CHECK(answer.body.empty());
       continue;
     }
-    if (text.answer == "EventStream") {  // watch_hub_test.cpp reads it
-      CHECK(answer.content_type == "text/event-stream");
+    if (text.answer == "Event") {  // watch_hub_test.cpp reads it
+      CHECK(answer.content_type == "text/event-stream; charset=utf-8");
       continue;
     }
     if (text.answer.starts_with('@')) {

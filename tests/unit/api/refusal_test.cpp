@@ -71,8 +71,7 @@ TEST_CASE("routes that do not exist are refused with a hint") {
   check({
       {get("/foo"), 404, "NOT_FOUND", "GET /api/v1 lists the routes"},
       {get("/networks"), 404, "NOT_FOUND", "did you mean \"/api/v1/networks\"?"},
-      {get("networks/"), 404, "NOT_FOUND", "leave out the slash"},
-      {get("networks/net-1/"), 404, "NOT_FOUND", "leave out the slash"},
+      {get("networks/net-9/"), 404, "NETWORK_NOT_FOUND", "net-9"},
       {get("networks/net-1/foo"), 404, "NOT_FOUND", "no such route"},
       {get("networks//stats"), 404, "NOT_FOUND", "no such route"},
       {get("networksx"), 404, "NOT_FOUND", "no such route"},
@@ -259,7 +258,7 @@ TEST_CASE("query parameters and headers that are wrong are refused") {
       {get("allocations?foo=1"), 400, "UNKNOWN_PARAMETER",
        "unknown query parameter \"foo\"; known parameters: network_id, all, ip, "
        "hostname, owner, tag, status, within, q, limit, cursor, sort, at, "
-       "from, consistency"},
+       "from, count, consistency"},
       {get("networks?vrf=x"), 404, "VRF_NOT_FOUND", "VRF not found: x"},
       {get("networks?colour=x"), 400, "UNKNOWN_PARAMETER", "known parameters: vrf, cidr, within"},
       {get("health?x=1"), 400, "UNKNOWN_PARAMETER", "known parameters: none"},

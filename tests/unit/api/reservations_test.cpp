@@ -23,7 +23,7 @@ TEST_CASE("a reservation is created, read, changed and deleted") {
   const std::string one = "networks/net-1/reservations/res-1";
   const std::string shown =
       R"({"id":"res-1","network_id":"net-1","start":"10.0.0.10","end":"10.0.0.20",)"
-      R"("reason":"DHCP pool","tags":[],"created_at":"2024-01-15T10:30:00Z"})";
+      R"("reason":"DHCP pool","tags":[],"created_at":"2024-01-15T10:30:00Z","revision":2})";
   CHECK(world.perform(get("networks/net-1/reservations/res-1")).body == shown);
   const auto created = world.perform(
       post("networks/net-1/reservations",
@@ -33,7 +33,8 @@ TEST_CASE("a reservation is created, read, changed and deleted") {
   CHECK(header_of(created, "ETag") == "\"3\"");
   const std::string other =
       R"({"id":"res-2","network_id":"net-1","start":"10.0.0.5","end":"10.0.0.5",)"
-      R"("reason":"","tags":["t"],"created_at":"2024-01-15T10:30:00Z","metadata":{"k":"v"}})";
+      R"("reason":"","tags":["t"],"created_at":"2024-01-15T10:30:00Z","revision":3,)"
+      R"("metadata":{"k":"v"}})";
   CHECK(created.body == other);
   CHECK(world.perform(get("networks/net-1/reservations")).body == "[" + other + "," + shown + "]");
   CHECK(text_at(world.perform(patch(one, R"({"reason":"VIPs","metadata":{"a":"b"}})")), "reason") ==
@@ -63,7 +64,7 @@ TEST_CASE("a reservation is found below its own network alone") {
     CHECK(reason(world, wrong) == "NETWORK_NOT_FOUND");
   CHECK(reason(world, get("networks/x/reservations/res-1")) == "NETWORK_NOT_FOUND");
   CHECK(reason(world, get("networks/net-1/reservations/net-1")) == "RESERVATION_NOT_FOUND");
-  CHECK(reason(world, get("networks/net-1/reservations/")) == "NOT_FOUND");
+  CHECK(reason(world, del("networks/net-1/reservations/")) == "METHOD_NOT_ALLOWED");
   const auto put = request(http::Method::put, "networks/net-1/reservations/res-1");
   CHECK(header_of(world.perform(put), "Allow") == "GET, HEAD, PATCH, DELETE, OPTIONS");
 }

@@ -21,7 +21,7 @@ TEST_CASE("a network is created, read, listed and deleted") {
       R"({"id":"net-1","cidr":"192.168.1.0/24","description":"Office network",)"
       R"("tags":["production","a b"],"status":"active",)"
       R"("created_at":"2024-01-15T10:30:00Z","updated_at":"2024-01-15T10:30:00Z",)"
-      R"("vrf":"default","parent_id":null,"children_count":0})";
+      R"("revision":1,"vrf":"default","parent_id":null,"children_count":0})";
   CHECK(created.status == 201);
   CHECK(created.content_type == "application/json");
   CHECK(header_of(created, "Location") == "/api/v1/networks/net-1");
@@ -51,7 +51,7 @@ TEST_CASE("an allocation is created, read, listed and released") {
       R"("hostname":"web-02","description":"","tags":["x"],"status":)";
   const std::string times =
       R"("allocated_at":"2024-01-15T10:35:00Z","expires_at":"2024-01-15T10:36:00Z","released_at":)";
-  const std::string active = head + "\"allocated\"," + times + "null,\"fence\":1}";
+  const std::string active = head + "\"allocated\"," + times + "null,\"fence\":1,\"revision\":2}";
   CHECK(created.status == 201);
   CHECK(header_of(created, "Location") == "/api/v1/allocations/alloc-1");
   CHECK(created.body == active);
@@ -66,7 +66,7 @@ TEST_CASE("an allocation is created, read, listed and released") {
   world.now += 1000;
   CHECK(world.perform(post("allocations/alloc-1/release")).status == 204);
   const std::string released =
-      head + "\"released\"," + times + "\"2024-01-15T10:35:01Z\",\"fence\":1}";
+      head + "\"released\"," + times + "\"2024-01-15T10:35:01Z\",\"fence\":1,\"revision\":3}";
   CHECK(world.perform(get("allocations")).body == "[]");
   CHECK(world.perform(get("allocations?all=false")).body == "[]");
   CHECK(world.perform(get("allocations?all=true")).body == "[" + released + "]");

@@ -140,6 +140,12 @@ class Teams {
         found.push_back(fmt::format("/addresses/10.0.{}.{}", i / 6, i % 6));
       return found;
     }
+    if (pattern.ends_with("{reservation_id}"))  // two drawn ids seldom belong together
+      alone_.state.visit_reservations(ipam::ReservationId(1), [&](const ipam::Reservation& one) {
+        found.push_back(fmt::format("/networks/{}/reservations/{}", ipam::to_string(one.network_id),
+                                    ipam::to_string(one.id)));
+        return false;
+      });
     for (int i = 0; i < 3; ++i) {
       std::string target = pattern;
       const std::string id = pattern.starts_with("/vrfs")      ? (i == 0 ? "red" : "blue")
@@ -225,6 +231,10 @@ class Teams {
     const auto known = [this](const std::string& id) {
       return to_both_.contains(id) ? id : std::string("an id of nobody");
     };
+    if (request.path.ends_with("/openapi.json")) {  // its ids are examples
+      CHECK(here.body == there.body);
+      return;
+    }
     CHECK(with_ids(body_of(here), to_alone) == with_ids(body_of(there), known));
   }
 

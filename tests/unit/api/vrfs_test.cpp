@@ -28,11 +28,11 @@ TEST_CASE("a VRF is created, changed and deleted, by its id or its name") {
   CHECK(header_of(created, "Location") == "/api/v1/vrfs/vrf-2");
   CHECK(created.body ==
         R"({"id":"vrf-2","name":"blue","description":"d","network_count":0,)"
-        R"("created_at":"2024-01-15T10:30:00Z","updated_at":"2024-01-15T10:30:00Z"})");
+        R"("created_at":"2024-01-15T10:30:00Z","updated_at":"2024-01-15T10:30:00Z","revision":1})");
   world.now += 1000;
   CHECK(world.perform(patch("vrfs/vrf-2", R"({"name":"red","description":null})")).body ==
         R"({"id":"vrf-2","name":"red","description":"","network_count":0,)"
-        R"("created_at":"2024-01-15T10:30:00Z","updated_at":"2024-01-15T10:30:01Z"})");
+        R"("created_at":"2024-01-15T10:30:00Z","updated_at":"2024-01-15T10:30:01Z","revision":2})");
   CHECK(reason(world, get("vrfs/blue")) == "VRF_NOT_FOUND");
   CHECK(text_at(world.perform(get("vrfs/red")), "id") == "vrf-2");
   CHECK(parsed(world.perform(get("vrfs"))).as_array().size() == 2);

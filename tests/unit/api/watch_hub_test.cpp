@@ -87,6 +87,8 @@ TEST_CASE("a watcher gets one event a revision, with all that it changed") {
         "id: 5\ndata: {\"revision\":5,\"changes\":[{\"type\":\"network_deleted\",\"id\":\"net-1\"},"
         "{\"type\":\"network_deleted\",\"id\":\"net-2\"}]}\n\n");
   hub.keep_alive([](ipam::TokenId) { return std::nullopt; });
+  CHECK(reader.take() == ": still here\n\nid: 7\n\n");
+  hub.keep_alive([](ipam::TokenId) { return std::nullopt; });
   CHECK(reader.take() == ": still here\n\n");
   CHECK(hub.watchers() == 1);
   hub.close();
@@ -163,7 +165,9 @@ TEST_CASE("a state that comes as a snapshot leaves a gap, which watchers are tol
   Reader ahead(hub.watch(Revision(60), Revision(1)));
   (void)behind.take();
   (void)ahead.take();
-  hub.restart(Revision(50));
+  hub.restart(Revision(55), Revision(50));
+  CHECK(hub.watch(Revision(50), Revision(55)).status == 200);
+  CHECK(hub.watch(Revision(49), Revision(55)).status == 410);
   CHECK(behind.take().find("REVISION_COMPACTED") != std::string::npos);
   CHECK(behind.ended());
   publish(hub, Revision(61), deleted(1));

@@ -83,7 +83,7 @@ const std::vector<Row> refused{
     {"Host malformed in 1.0", "GET / HTTP/1.0\r\nHost: a/b\r\n\r\n", 400},
     {"target is no path", "GET a HTTP/1.1\r\n" + host + "\r\n", 400},
     {"target with fragment", "GET /a#b HTTP/1.1\r\n" + host + "\r\n", 400},
-    {"target not ASCII", "GET /\xc3\xa4 HTTP/1.1\r\n" + host + "\r\n", 400},
+    {"target not UTF-8", "GET /\xe4 HTTP/1.1\r\n" + host + "\r\n", 400},
     {"asterisk for GET", "GET * HTTP/1.1\r\n" + host + "\r\n", 400},
     {"authority form", "CONNECT a:80 HTTP/1.1\r\n" + host + "\r\n", 400},
     {"other scheme", "GET ftp://a/ HTTP/1.1\r\n" + host + "\r\n", 400},

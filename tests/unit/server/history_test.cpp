@@ -64,14 +64,14 @@ class Node {
   std::size_t open_ = 0;
 };
 
-// Without what depends on the clock.
+// Without what depends on the clock, or on the entries that Raft has in the log for itself.
 std::string told(const http::Response& response) {
   const std::function<void(json::value&)> strip = [&](json::value& value) {
     if (auto* const array = value.if_array())
       for (json::value& element : *array) strip(element);
     auto* const object = value.if_object();
     if (object == nullptr) return;
-    for (const char* name : {"created_at", "updated_at", "allocated_at", "released_at"})
+    for (const char* name : {"created_at", "updated_at", "allocated_at", "released_at", "revision"})
       object->erase(name);
     for (auto& member : *object) strip(member.value());
   };

@@ -1,0 +1,22 @@
+// CORS (the Fetch standard, §3.2): pages of the origins that the operator names may use the API.
+// They bring a token where one is needed; cookies, and so a proxy's sign-in, are not allowed. Pure.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+
+#include "http/message.hpp"
+
+namespace api {
+
+using Origins = std::span<const std::string>;  // as "https://portal.example.com:8443"
+
+bool is_of_named_origin(Origins origins, const http::Request& request);
+// Where the request is a browser's question before another one. It has no token, and is told
+// nothing of routes. Without allow_origin() the answer allows nothing.
+std::optional<http::Response> answer_preflight(Origins origins, const http::Request& request);
+// Lets the page that asked read the answer, if its origin is named.
+void allow_origin(Origins origins, const http::Request& request, http::Response& response);
+
+}  // namespace api
