@@ -1,6 +1,6 @@
 # Three nodes of ipam and nginx in front of them.
 #   cd examples/cluster && docker-compose up -d
-#   curl http://localhost:8080/api/v1/health          # through nginx
+#   curl http://localhost:8080/api/v1/health          # through nginx; the page is at /
 #   curl http://localhost:8081/api/v1/cluster/status  # a node directly: 8081, 8082, 8083
 #   docker-compose down            # stops it; with -v the data goes too
 

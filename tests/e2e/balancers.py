@@ -2,6 +2,7 @@
 addresses are changed."""
 import glob
 import os
+import re
 import shutil
 import socket
 import struct
@@ -11,6 +12,7 @@ import yaml_shape
 from cluster import make_networks
 from harness import (ROOT, Client, Cluster, Load, Skip, check, check_equal, free_port, test,
                      verify_nothing_lost, wait_until)
+from netbox import ADDRESSES, PREFIXES, Netbox
 from retrying import RetryingLoad, verify_exactly_once
 
 
@@ -202,6 +204,28 @@ def own_pages_change_things_behind_the_examples(env):
             answer = Client(port).request('POST', '/networks', {'cidr': f'10.{number}.0.0/16'},
                                           {'Origin': origin})
             check_equal(answer.status, status, f'a page of {origin} behind {balancer.name}')
+
+
+@test()
+def both_apis_and_the_page_are_behind_the_examples(env):
+    cluster, names = one_port(env).start(), Names()
+    names.know(cluster.nodes)
+    for number, start in enumerate((start_nginx, start_haproxy)):
+        balancer, port = start(env, cluster, names)
+        wait_for_answer(balancer, port)
+        browser, box = Client(port, root='/'), Netbox(port)
+        page = browser.request('GET', '', None, {'Accept': 'text/html'})
+        files = re.findall(r'"(ui/[^"]+)"', page.body.decode())
+        check(page.status == 200 and files, f'the page behind {balancer.name}: {page!r}')
+        for file in files:
+            browser.get(file)
+        prefix = box.post(PREFIXES, {'prefix': f'10.{number}.0.0/24'})
+        made = box.post(f'{PREFIXES}{prefix["id"]}/available-ips/', [{'dns_name': 'a'}] * 3)
+        box(200, 'PUT', f'{ADDRESSES}{made[0]["id"]}/', made[0], {'Idempotency-Key': str(number)})
+        check_equal(box.all(f'{ADDRESSES}?parent={prefix["prefix"]}&limit=1'), made, 'by its links')
+        check_equal(Client(port).get(f'/networks/10.{number}.0.0%2F24').json()['id'],
+                    f'net-{prefix["id"]}', 'the same network')
+        balancer.stop()
 
 
 @test()
