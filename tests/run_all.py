@@ -282,6 +282,7 @@ def with_the_release_build(run, complete):
             run.side_by_side([
                 Step('kubernetes types', ['python3', 'tests/kubernetes/validate.py']),
                 Step('openapi validator', ['python3', 'tests/openapi/validate.py']),
+                Step('generated clients', ['python3', 'tests/openapi/clients.py']),
                 Step('web page', ['python3', 'tests/web/check.py'])])
             if run.wants('web page'):
                 say('== web page: mouse and people with a token, planner and others signed in by a '

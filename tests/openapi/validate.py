@@ -18,13 +18,13 @@ VALIDATOR = '@seriousme/openapi-schema-validator@2.11.0'
 INSTALL_SECONDS_MAX = 60
 
 
-def install(env):
-    """Empty, or why there is no validator."""
+def install(env, packages=(VALIDATOR,)):
+    """Empty, or why they are not there."""
     if not shutil.which('npm'):
         sys.exit('npm is missing: scripts/setup.sh test installs it')
     try:
         done = env.run(['npm', 'install', '--no-save', '--no-package-lock', '--no-audit',
-                        '--no-fund', '--prefix', env.directory, VALIDATOR], expect=None,
+                        '--no-fund', '--prefix', env.directory, *packages], expect=None,
                        seconds_max=INSTALL_SECONDS_MAX)
     except subprocess.TimeoutExpired:
         return f'the npm registry did not answer within {INSTALL_SECONDS_MAX} s'

@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""Two generators make clients of /openapi.json; a program for each is compiled strictly, and run.
+
+The tools come from npm, as that of validate.py does, and it is skipped in the same way.
+"""
+import os
+import re
+import shutil
+import sys
+
+from validate import ROOT, harness, install, start_server
+
+PACKAGES = ('openapi-typescript@7.13.0', 'openapi-fetch@0.17.0', '@hey-api/openapi-ts@0.95.0',
+            'typescript@5.9.3', '@types/node@20.19.0', 'eventsource-parser@3.0.6')
+PROGRAMS = ('with_openapi_typescript', 'with_hey_api')
+CAST = re.compile(r'\b(?:as|any)\b|@ts-(?:ignore|nocheck)|[\w)\]]!(?!=)')
+
+
+def generate_and_run(env):
+    def tool(name, *arguments):
+        env.run([env.path('node_modules', '.bin', name), *arguments], seconds_max=180)
+    _, client = start_server(env)
+    with open(env.path('openapi.json'), 'wb') as file:
+        file.write(client.get('/openapi.json').body)
+    tool('openapi-typescript', 'openapi.json', '-o', 'schema.ts')
+    tool('openapi-ts', '-i', './openapi.json', '-o', 'hey')
+    for name in PROGRAMS:
+        copy = shutil.copy(os.path.join(ROOT, 'tests', 'openapi', f'{name}.ts'), env.directory)
+        with open(copy, encoding='utf-8') as file:
+            harness.check_equal(CAST.findall(file.read()), [], f'casts in {name}.ts')
+    tool('tsc', '--strict', '--skipLibCheck', '--target', 'es2022', '--module', 'nodenext',
+         *(f'{name}.ts' for name in PROGRAMS))
+    for name in PROGRAMS:
+        done = env.run(['node', f'{name}.js', f'http://127.0.0.1:{client.port}/api/v1'])
+        harness.check_equal(done.stdout, 'released\n', f'the end of {name}')
+        print(f'{name}: created, listed by pages, watched, changed, released')
+
+
+def main():
+    binary = sys.argv[1] if len(sys.argv) > 1 else os.path.join(ROOT, 'ipam')
+    env = harness.Environment('clients', os.path.realpath(binary))
+    try:
+        if missing := install(env, PACKAGES):
+            print(f'skipped: {missing}')
+        else:
+            generate_and_run(env)
+    finally:
+        env.end_processes()
+        env.remove()
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,53 @@
+// The life of an allocation, through the types that openapi-typescript generates.
+import assert from 'node:assert/strict';
+
+import {EventSourceParserStream} from 'eventsource-parser/stream';
+import createClient from 'openapi-fetch';
+
+import type {components, paths} from './schema';
+
+type Change = paths['/watch']['get']['responses'][200]['content']['text/event-stream'];
+
+async function main(): Promise<void> {
+  const api = createClient<paths>({baseUrl: process.argv[2]});
+  const {data: network} = await api.POST('/networks', {body: {cidr: '10.1.0.0/24'}});
+  assert(network);
+  const {data: stream} = await api.GET('/watch', {parseAs: 'stream'});
+  assert(stream);
+  for (const hostname of ['a', 'b', 'c', 'd'])
+    await api.POST('/allocations', {body: {network_id: network.id, hostname}});
+  // @ts-expect-error: the types know the fields
+  assert.equal((await api.POST('/networks', {body: {cdir: ''}})).error?.reason, 'UNKNOWN_FIELD');
+
+  const listed: components['schemas']['Allocation'][] = [];
+  let cursor: string | undefined;
+  do {
+    const query = {network_id: network.id, hostname: ['a', 'b', 'd'], limit: 2, cursor};
+    const {data, response} = await api.GET('/allocations', {params: {query}});
+    assert(data);
+    listed.push(...data);
+    cursor = response.headers.get('Link')?.match(/cursor=([^>]+)/)?.[1];
+  } while (cursor);
+  assert.deepEqual(listed.map((one) => one.ip), ['10.1.0.1', '10.1.0.2', '10.1.0.4']);
+
+  const path = {id: listed[0].id};
+  const params = {path, header: {'If-Match': `"${listed[0].revision}"`}};
+  const change = () => api.PATCH('/allocations/{id}', {params, body: {description: 'Büro'}});
+  assert.equal((await change()).data?.description, 'Büro');
+  assert.equal((await change()).error?.reason, 'PRECONDITION_FAILED');
+  await api.POST('/allocations/{id}/release', {params: {path}});
+
+  // openapi-fetch gives the bytes of a stream, and the document the type of its events.
+  const seen: string[] = [];
+  const texts = stream.pipeThrough(new TextDecoderStream());
+  for await (const message of texts.pipeThrough(new EventSourceParserStream())) {
+    const event: Change = JSON.parse(message.data);
+    for (const {allocation} of event.changes)
+      if (allocation?.id === path.id) seen.push(`${allocation.status} ${allocation.description}`);
+    if (seen.length === 3) break;
+  }
+  assert.deepEqual(seen, ['allocated ', 'allocated Büro', 'released Büro']);
+  console.log((await api.GET('/allocations/{id}', {params: {path}})).data?.status);
+}
+
+main().then(() => process.exit(0));
