@@ -24,7 +24,7 @@ constexpr std::size_t whole_bytes_max = 8u << 20;
 // One piece of a larger file is one entry of the log, and holds up each node while it is applied.
 constexpr std::size_t piece_rows_max = 2000;
 constexpr std::size_t piece_bytes_max = 4u << 20;
-constexpr std::size_t read_bytes = 1u << 20;
+constexpr std::size_t read_bytes = 64u << 10;  // their rows take twenty times that
 constexpr std::uint64_t progress_rows = 100'000;
 
 struct Totals {

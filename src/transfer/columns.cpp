@@ -23,7 +23,6 @@ constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"mask", "mask netmask subnetmask networkmask masklength prefixlength prefixlen cidrmask"},
     {"ip", "ip ipaddress ipaddr address ipv4 ipv6 ipv4address ipv6address hostip hostaddress "
            "ipv4addr ipv6addr"},
-    // The same in German, French, Spanish, Italian, Portuguese and Dutch.
     // The same in German, French, Spanish, Italian, Portuguese and Dutch, where it means nothing
     // else: an "Adresse" is often a street.
     {"cidr", "subnetz präfix sousréseau préfixe subred prefijo sottorete prefisso subrede prefixo"},
@@ -95,6 +94,7 @@ std::string_view field_of(std::string_view column) {
 
 std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
   std::vector<std::string> fields;
+  fields.reserve(columns.size());
   for (const std::string& column : columns) {
     // The keys of metadata are the user's: their case stays.
     const bool is_metadata = column.starts_with("metadata.");

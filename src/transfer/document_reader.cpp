@@ -178,6 +178,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   const json::object* members = value->if_object();
   if (members == nullptr) return findings.refuse(position, "not a JSON object");
   std::vector<Field> fields;
+  fields.reserve(members->size());
   for (const auto& member : *members)
     if (!member.value().is_null() || findings.clears_empty())
       add_field(fields, std::string(member.key()), member.value());

@@ -57,10 +57,12 @@ class Record {
   // "" where it is missing or says that there is nothing. Columns must not contradict one another;
   // of "10.0.0.0" and "10.0.0.0/24" it is the second, which says more.
   std::string take(std::string_view name) {
-    std::string value = cleaned(trimmed(value_of(name)));
+    const std::string_view first = value_of(name);
+    std::string value = first.empty() ? std::string() : cleaned(trimmed(first));
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       if (fields_[i].name != name) continue;
       is_taken_[i] = true;
+      if (fields_[i].value == first) continue;
       std::string other = cleaned(trimmed(fields_[i].value));
       if (!value.empty() && other.starts_with(value + "/"))
         value = std::move(other);
@@ -165,7 +167,7 @@ class Record {
       return;
     // What an installation leaves as it was at first: "no", or 0 as spreadsheets write it.
     if (is_one_of(name, {"setting", "gateway"}) &&
-        (field.value.find_first_not_of("0.,eE+") == std::string::npos ||
+        (word_of(field.value).find_first_not_of("0.,e+") == std::string::npos ||
          is_one_of(word_of(field.value), {"no", "false", "default"})))
       return;
     if (name == "vlan")

@@ -35,6 +35,8 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 // Letters and digits of full width (U+FF01 to U+FF5E) as those of ASCII, and no marks that nobody
 // sees.
 std::string plain(std::string_view text) {
+  if (std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; }))
+    return std::string(text);
   std::string result;
   for (std::size_t at = 0; at < text.size();) {
     const std::string_view rest = text.substr(at);
