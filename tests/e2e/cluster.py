@@ -55,7 +55,7 @@ def make_networks(node, prefixes, clients=8):
 
 @test(300)
 def cluster_survives_a_killed_leader(env):
-    """Issue 2, item 3: real prefixes through a follower, 16 clients, the leader killed midway."""
+    """Real prefixes through a follower, 16 clients, the leader killed midway."""
     networks, allocations = (None, 20000) if env.full else (500, 4000)
     cluster = Cluster(env).form().start()
     prefixes = real_prefixes(env, networks)
@@ -82,7 +82,7 @@ def cluster_survives_a_killed_leader(env):
 
 @test(300)
 def cluster_survives_the_death_of_all(env):
-    """Issue 2, item 5: all three killed at once, again and again, under load."""
+    """All three killed at once, again and again, under load."""
     cluster = Cluster(env).form().start()
     ids = make_networks(cluster.leader(), [f'10.{number}.0.0/16' for number in range(20)])
     load = Load(cluster.nodes, ids, clients=12, seed=env.seed).start()

@@ -42,7 +42,7 @@ def networks(port):
 
 @test(1200)
 def cluster_script_detached(env):
-    """Issue 2, item 1: start, the guide's curl commands at each node, stop; the data stays."""
+    """Start, the guide's curl commands at each node, stop; the data stays."""
     variables = settings(env)
     started = script(env, variables, '--detach')
     check('curl' in started.stdout and 'stop' in started.stdout, started.stdout)

@@ -179,7 +179,6 @@ def replay_all(contest, cluster):
 
 @test(120)
 def last_addresses_go_to_64_clients_exactly_once(env):
-    """Issue 4, item 4."""
     kills, requests = (12, 24 * CLIENTS) if env.full else (3, 18 * CLIENTS)
     cluster = Cluster(env).form().start()
     network = cluster.nodes[0].post('/networks', {'cidr': NETWORK}).json()['id']

@@ -60,7 +60,6 @@ def expect_failed(node, load, word):
 
 @test(240)
 def disk_full_on_the_leader_and_on_a_follower(env):
-    """Issue 5, item 6."""
     cluster = Cluster(env)
     mount_small_disks(env, cluster)
     cluster.form().start()
@@ -125,7 +124,7 @@ def preload_io_error(env, cluster):
 
 @test(240)
 def io_error_ends_a_node_and_loses_nothing(env):
-    """Issue 5, item 6: of the log and of state.db, on the leader and on a follower."""
+    """Of the log and of state.db, on the leader and on a follower."""
     cluster = Cluster(env)
     fail = preload_io_error(env, cluster)
     cluster.form().start()

@@ -253,7 +253,7 @@ class Environment:
     def __init__(self, name, binary, full=False):
         self.name = name
         self.binary = binary
-        self.full = full  # the sizes of the issue rather than CI's
+        self.full = full  # the real sizes rather than CI's
         self.seconds = self.nodes = None  # what torture is asked for on the command line
         self.directory = tempfile.mkdtemp(prefix=f'ipam-{name}-')
         self.processes = []

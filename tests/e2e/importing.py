@@ -41,7 +41,7 @@ def latencies(client, paths):
 
 @test(120)
 def routing_table_is_imported(env):
-    """Issue 4, item 1: `ipam import --format prefixes` into three nodes, and what it then answers."""
+    """`ipam import --format prefixes` into three nodes, and what it then answers."""
     prefixes = routing_table(env)
     with open(env.path('prefixes.txt'), 'w', encoding='ascii') as file:
         file.write('\n'.join(prefixes) + '\n')
@@ -143,7 +143,7 @@ NETBOX = os.path.join(SHARED, 'data', 'netbox-demo-ipam.json')
 
 @test(60)
 def netbox_import_accounts_for_every_object(env):
-    """Issue 4, item 3: each VRF, prefix, address, range, tag and tenant of the file, one by one."""
+    """Each VRF, prefix, address, range, tag and tenant of the file, one by one."""
     if not os.path.exists(NETBOX):
         raise Skip('the demo data of NetBox is not here')
     with open(NETBOX, encoding='utf-8') as file:
@@ -238,7 +238,7 @@ def netbox_import_accounts_for_every_object(env):
 
 @test(60)
 def export_is_imported_again(env):
-    """Issue 4: what one server exports another imports, by CSV and by JSON, and exports the same."""
+    """What one server exports another imports, by CSV and by JSON, and exports the same."""
     server, client = start_server(env)
     for path, body in (('/vrfs', {'name': 'blue', 'description': 'a, "b"'}),
                        ('/networks', {'cidr': '10.0.0.0/8', 'tags': ['a;b', ' c ']}),

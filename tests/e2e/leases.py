@@ -163,7 +163,6 @@ def check_clocks_differ(cluster):
 
 @test(150)
 def leases_end_in_time_whoever_leads_and_whatever_the_clocks_say(env):
-    """Issue 4, item 5."""
     cluster = Cluster(env).form()
     start_with_clocks(cluster, CLOCKS)
     check_clocks_differ(cluster)

@@ -26,7 +26,6 @@ def load_until_log_is_cut(cluster, load, seconds_max):
 
 @test(300)
 def fourth_node_joins_under_load_and_the_leader_leaves(env):
-    """Issue 2, item 4."""
     if not env.full:  # a short log is cut soon
         env.variables['IPAM_LOG_ENTRIES_KEPT'] = '500'
     cluster = Cluster(env).form().start()

@@ -33,7 +33,6 @@ def restart(node, load):
 
 @test(180)
 def rolling_restart_fails_no_request(env):
-    """Issue 5, item 5."""
     cluster = Cluster(env).form().start()
     ids = make_networks(cluster.leader(), [f'10.{number}.0.0/16' for number in range(10)])
     load = RetryingLoad(cluster.nodes, ids).start()

@@ -108,7 +108,6 @@ def latency_of_pages(client, network, records, last):
 
 @test(120)
 def scale_of_allocations(env):
-    """Issue 4, item 2."""
     records = RECORDS if env.full else RECORDS // 100
     port = free_port()
     process, client, _ = start(env, port)

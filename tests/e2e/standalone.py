@@ -34,7 +34,7 @@ def complains(done, code, text):
 
 
 def tour(env):
-    """The commands of issue 2, item 6, verbatim, on an empty database; what they print."""
+    """The first commands of a user, on an empty database; what they print."""
     says(env.ipam('list'), 'No allocations found')
     says(env.ipam('network', 'list'), 'No networks found')
     shell = ['bash', '-c']

@@ -68,7 +68,6 @@ def all_audit_entries(node):
 
 @test(240)
 def watch_goes_on_at_another_node_and_sees_every_revision_once(env):
-    """Issue 4, item 6."""
     cluster = Cluster(env).form().start()
     ids = make_networks(cluster.leader(), [f'10.{number}.0.0/16' for number in range(8)])
     # The leader is watched first, so that a leader is killed under the watcher.

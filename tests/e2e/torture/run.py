@@ -21,7 +21,6 @@ FINAL_CLIENT = -1
 
 @test(900)
 def torture(env):
-    """Issue 3, level 3."""
     seconds = env.seconds or (SECONDS_FULL if env.full else SECONDS)
     check(seconds <= SECONDS_MAX, f'at most {SECONDS_MAX} seconds')
     plan = faults.draw_plan(env.seed, seconds)
