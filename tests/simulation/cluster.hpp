@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "host.hpp"
+#include "machines.hpp"
 
 namespace simulation {
 

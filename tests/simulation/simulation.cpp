@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "run.hpp"
 #include "violation.hpp"
 
 namespace simulation {
@@ -13,7 +14,6 @@ using raft::NodeId;
 
 namespace {
 
-Time faults_until(Time duration) { return duration / 10 * 9; }
 constexpr Time split_terms_for = 8 * second;
 
 // Limits are drawn too: small ones make rare paths common.
@@ -45,15 +45,6 @@ std::size_t draw_size(std::uint64_t seed) {
   return sizes[base::Random(seed ^ 0x73697a65).below(std::size(sizes))];
 }
 
-LinkQuality draw_quality(std::uint64_t seed) {
-  base::Random random(seed ^ 0x6c696e6b);
-  LinkQuality quality;
-  if (random.chance(60)) quality.loss_permille = static_cast<unsigned>(random.below(40));
-  if (random.chance(60)) quality.duplicate_permille = static_cast<unsigned>(random.below(30));
-  quality.delay_max = quality.delay_min + random.below(60 * millisecond);
-  return quality;
-}
-
 }  // namespace
 
 Simulation::Simulation(const SimulationOptions& options)
@@ -62,50 +53,24 @@ Simulation::Simulation(const SimulationOptions& options)
       workload_(world_, cluster_, options.seed),
       cluster_(world_, workload_, draw_options(options), draw_size(options.seed)),
       faults_(world_, cluster_, plan_faults(options.seed, faults_until(options.duration))) {
-  world_.network.quality = draw_quality(options.seed);
+  world_.network.quality = draw_quality(options.seed, 60 * millisecond);
   world_.trace.echo_to(options.trace_out);
 }
 
 Outcome Simulation::run() {
-  Outcome outcome;
-  try {
+  const auto begin = [this] {
     for (std::size_t i = 0; i < cluster_.size(); ++i) cluster_.host(cluster_.id_at(i)).start();
     workload_.start();
     faults_.start(options_.skipped_faults);
     world_.events.push(faults_until(options_.duration) - split_terms_for, EventKind::split_terms);
     world_.events.push(faults_until(options_.duration), EventKind::quiet);
-    loop();
-  } catch (const Violation& violation) {
-    outcome.failure = {violation.invariant, violation.what(), world_.trace.tail(40), world_.now};
-  }
-  outcome.statistics = world_.statistics;
-  outcome.statistics.membership_changes = world_.invariants.configurations_committed();
-  outcome.simulated = world_.now;
-  outcome.trace_hash = world_.trace.hash();
-  outcome.events = events_;
-  return outcome;
-}
-
-void Simulation::loop() {
-  while (stage_ != Stage::done) {
-    ASSERT(!world_.events.empty());
-    const Event event = world_.events.pop();
-    world_.now = event.at;
-    ++events_;
-    if (!deferred(event)) dispatch(event);
-  }
-}
-
-// A paused node gets what came meanwhile when it goes on, in order; messages only if its process
-// still is the one that they waited for.
-bool Simulation::deferred(const Event& event) {
-  if (!event.node || event.kind == EventKind::restart) return false;
-  const Host& host = cluster_.host(event.node);
-  if (host.paused_until <= world_.now) return false;
-  const bool message = event.kind == EventKind::deliver;
-  world_.events.push(host.paused_until, event.kind, event.node, event.a,
-                     message ? host.generation() : event.b);
-  return true;
+  };
+  const auto machine_of = [this](NodeId id) { return &cluster_.host(id); };
+  const auto step = [this](const Event& event) {
+    dispatch(event);
+    return stage_ != Stage::done;
+  };
+  return run_events(world_, begin, machine_of, step);
 }
 
 void Simulation::deliver(const Event& event) {
@@ -327,27 +292,13 @@ std::vector<std::size_t> minimise(
 
 std::vector<std::size_t> minimise_faults(const SimulationOptions& options,
                                          const std::string& invariant, std::size_t runs_max) {
-  SimulationOptions attempt = options;
-  attempt.trace_out = nullptr;
   const std::size_t count = plan_faults(options.seed, faults_until(options.duration)).size();
-  return minimise(count, runs_max, [&](const std::vector<bool>& skipped) {
-    attempt.skipped_faults = skipped;
-    const Outcome outcome = simulate(attempt);
-    return outcome.failure && outcome.failure->invariant == invariant;
-  });
+  return faults_needed(simulate, options, count, invariant, runs_max);
 }
 
 std::string describe_faults(std::uint64_t seed, Time duration,
                             const std::vector<std::size_t>& numbers) {
-  const auto plan = plan_faults(seed, faults_until(duration));
-  std::string text;
-  for (const std::size_t number : numbers) {
-    const Fault& fault = plan[number];
-    text += fmt::format("  #{} at {}.{:03} s {} for {} ms\n", number, fault.at / second,
-                        fault.at % second / millisecond, name_of(fault.kind),
-                        fault.duration / millisecond);
-  }
-  return text;
+  return describe_plan(plan_faults(seed, faults_until(duration)), numbers);
 }
 
 }  // namespace simulation

@@ -51,9 +51,7 @@ class Simulation {
     done
   };
 
-  void loop();
   void dispatch(const Event& event);
-  bool deferred(const Event& event);
   void deliver(const Event& event);
   void split_terms();
   void end_faults();
@@ -75,7 +73,6 @@ class Simulation {
   Time change_deadline_ = 0;  // until then the end of the faults waits for a change of members
   raft::NodeId dying_leader_;
   std::vector<raft::NodeId> absent_;  // until a leader is there without them
-  std::uint64_t events_ = 0;
 };
 
 Outcome simulate(const SimulationOptions& options);

@@ -42,20 +42,10 @@ NodeCluster::NodeCluster(NodeWorld& world, const NodeSettings& settings, std::si
 }
 
 SimulatedNode* NodeCluster::leader() {
-  SimulatedNode* best = nullptr;
-  for (const auto& node : nodes_)
-    if (node->running() && node->is_of_cluster() && node->core().is_leader() &&
-        (best == nullptr || node->core().term() > best->core().term()))
-      best = node.get();
-  return best;
+  return leader_among(nodes_, [](const SimulatedNode& one) { return one.is_of_cluster(); });
 }
 
-std::vector<NodeId> NodeCluster::running() const {
-  std::vector<NodeId> ids;
-  for (const auto& node : nodes_)
-    if (node->running()) ids.push_back(node->id());
-  return ids;
-}
+std::vector<NodeId> NodeCluster::running() const { return running_among(nodes_); }
 
 SimulatedNode* NodeCluster::add_node() {
   if (nodes_.size() >= nodes_max) return nullptr;
@@ -200,35 +190,12 @@ void NodeCluster::replace_damaged() {
 }
 
 bool NodeCluster::converged() {
-  SimulatedNode* const lead = leader();
-  if (lead == nullptr) return false;
-  const raft::RaftCore& core = lead->core();
-  if (core.configuration().joint || core.commit() < core.log().last_index()) return false;
-  for (const auto& [id, member] : core.configuration().members) {
-    SimulatedNode& other = node(id);
-    if (member.promote || !other.running()) return false;
-    if (other.core().term() != core.term() || other.core().leader() != core.id()) return false;
-    if (other.replica().applied() != core.log().last_index()) return false;
-  }
-  return true;
-}
-
-bool NodeCluster::removed_have_stopped() {
-  SimulatedNode* const lead = leader();
-  if (lead == nullptr) return false;
-  const auto& members = lead->core().configuration();
-  return std::none_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
-    if (!node->running() || members.contains(node->id())) return false;
-    // One whose own membership is not committed may yet be added, or was and will be cut back.
-    if (node->core().configuration_index() > node->core().commit()) return false;
-    // Where it knows none of today's members, nobody can tell it.
-    const auto& known = node->core().configuration();
-    return known.contains(node->id()) &&
-           std::ranges::any_of(known.members, [&](const auto& member) {
-             return !member.second.learner() && members.contains(member.first);
-           });
+  return have_converged(nodes_, leader(), [](SimulatedNode& one, const raft::LogPosition& last) {
+    return one.replica().applied() == last.index;
   });
 }
+
+bool NodeCluster::removed_have_stopped() { return have_removed_stopped(nodes_, leader()); }
 
 bool NodeCluster::recovering() const {
   return std::any_of(nodes_.begin(), nodes_.end(),
@@ -241,7 +208,6 @@ bool NodeCluster::damaged() const {
 }
 
 std::string NodeCluster::describe() const {
-  constexpr const char* roles[] = {"follows", "pre-candidate", "candidate", "leads"};
   std::string text;
   for (const auto& node : nodes_) {
     text += fmt::format("\n  node {}: ", node->id().value());
@@ -249,24 +215,7 @@ std::string NodeCluster::describe() const {
       text += node->was_removed() ? "stopped, removed" : node->damaged() ? "damaged" : "down";
       continue;
     }
-    const raft::RaftCore& core = node->core();
-    text += fmt::format("{} term={} leader={} commit={} log={}..{}/{} applied={} "
-                        "configuration at {}{}:",
-                        roles[static_cast<std::size_t>(core.role())], core.term().value(),
-                        core.leader().value(), core.commit().value(),
-                        core.log().first_index().value(), core.log().last().index.value(),
-                        core.log().last().term.value(), node->replica().applied().value(),
-                        core.configuration_index().value(),
-                        core.configuration().joint ? " joint" : "");
-    for (const auto& [id, member] : core.configuration().members)
-      text += fmt::format(" {}{}{}{}", id.value(), member.voter ? "v" : "",
-                          member.outgoing ? "o" : "", member.promote ? "p" : "");
-    for (const auto& progress : core.status().progress)
-      text += fmt::format("\n    {} {} match={}", progress.id.value(),
-                          progress.state == raft::Progress::State::probe       ? "probe"
-                          : progress.state == raft::Progress::State::replicate ? "replicate"
-                                                                               : "snapshot",
-                          progress.match.value());
+    text += describe_core(node->core(), node->replica().applied());
   }
   return text;
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "machines.hpp"
 #include "simulated_node.hpp"
 
 namespace simulation {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "run.hpp"
 #include "violation.hpp"
 
 namespace simulation {
@@ -12,8 +13,6 @@ namespace simulation {
 using raft::NodeId;
 
 namespace {
-
-Time faults_until(Time duration) { return duration / 10 * 9; }
 
 // Limits are drawn too: small ones make rare paths common.
 NodeSettings draw_settings(std::uint64_t seed) {
@@ -61,15 +60,6 @@ std::size_t draw_size(std::uint64_t seed) {
   return sizes[base::Random(seed ^ 0x73697a65).below(std::size(sizes))];
 }
 
-LinkQuality draw_quality(std::uint64_t seed) {
-  base::Random random(seed ^ 0x6c696e6b);
-  LinkQuality quality;
-  if (random.chance(60)) quality.loss_permille = static_cast<unsigned>(random.below(40));
-  if (random.chance(60)) quality.duplicate_permille = static_cast<unsigned>(random.below(30));
-  quality.delay_max = quality.delay_min + random.below(40 * millisecond);
-  return quality;
-}
-
 }  // namespace
 
 NodeSimulation::NodeSimulation(const SimulationOptions& options)
@@ -79,7 +69,7 @@ NodeSimulation::NodeSimulation(const SimulationOptions& options)
       workload_(world_, cluster_, options.seed),
       faults_(world_, cluster_, plan_node_faults(options.seed, faults_until(options.duration))),
       set_back_(world_, cluster_, workload_, options.seed) {
-  world_.network.quality = draw_quality(options.seed);
+  world_.network.quality = draw_quality(options.seed, 40 * millisecond);
   world_.trace.echo_to(options.trace_out);
   // The salts of write-ahead logs are SQLite's own random numbers.
   sqlite3_initialize();
@@ -87,47 +77,22 @@ NodeSimulation::NodeSimulation(const SimulationOptions& options)
 }
 
 Outcome NodeSimulation::run() {
-  Outcome outcome;
-  try {
+  const auto begin = [this] {
     faults_.set_clocks();
     for (std::size_t i = 0; i < cluster_.size(); ++i) cluster_.node(cluster_.id_at(i)).start();
     workload_.start();
     faults_.start(options_.skipped_faults);
     world_.events.push(faults_until(options_.duration), EventKind::quiet);
     world_.events.push(second, EventKind::operate);
-    loop();
-  } catch (const Violation& violation) {
-    outcome.failure = {violation.invariant, violation.what(), world_.trace.tail(40), world_.now};
-  }
-  outcome.statistics = world_.statistics;
-  outcome.statistics.membership_changes = world_.invariants.configurations_committed();
+  };
+  const auto machine_of = [this](NodeId id) { return &cluster_.node(id); };
+  const auto step = [this](const Event& event) {
+    dispatch(event);
+    return stage_ != Stage::done;
+  };
+  Outcome outcome = run_events(world_, begin, machine_of, step);
   outcome.statistics.updated = world_.oracle.version_in_force() == 2;
-  outcome.simulated = world_.now;
-  outcome.trace_hash = world_.trace.hash();
-  outcome.events = events_;
   return outcome;
-}
-
-void NodeSimulation::loop() {
-  while (stage_ != Stage::done) {
-    ASSERT(!world_.events.empty());
-    const Event event = world_.events.pop();
-    world_.now = event.at;
-    ++events_;
-    if (!deferred(event)) dispatch(event);
-  }
-}
-
-// A paused node gets what came meanwhile when it goes on, in order; messages only if its process
-// still is the one that they waited for.
-bool NodeSimulation::deferred(const Event& event) {
-  if (!event.node || event.kind == EventKind::restart) return false;
-  const SimulatedNode& node = cluster_.node(event.node);
-  if (node.paused_until <= world_.now) return false;
-  const bool message = event.kind == EventKind::deliver;
-  world_.events.push(node.paused_until, event.kind, event.node, event.a,
-                     message ? node.generation() : event.b);
-  return true;
 }
 
 void NodeSimulation::dispatch(const Event& event) {
@@ -259,27 +224,13 @@ Outcome simulate_nodes(const SimulationOptions& options) { return NodeSimulation
 std::vector<std::size_t> minimise_node_faults(const SimulationOptions& options,
                                               const std::string& invariant,
                                               std::size_t runs_max) {
-  SimulationOptions attempt = options;
-  attempt.trace_out = nullptr;
   const std::size_t count = plan_node_faults(options.seed, faults_until(options.duration)).size();
-  return minimise(count, runs_max, [&](const std::vector<bool>& skipped) {
-    attempt.skipped_faults = skipped;
-    const Outcome outcome = simulate_nodes(attempt);
-    return outcome.failure && outcome.failure->invariant == invariant;
-  });
+  return faults_needed(simulate_nodes, options, count, invariant, runs_max);
 }
 
 std::string describe_node_faults(std::uint64_t seed, Time duration,
                                  const std::vector<std::size_t>& numbers) {
-  const auto plan = plan_node_faults(seed, faults_until(duration));
-  std::string text;
-  for (const std::size_t number : numbers) {
-    const NodeFault& fault = plan[number];
-    text += fmt::format("  #{} at {}.{:03} s {} for {} ms\n", number, fault.at / second,
-                        fault.at % second / millisecond, name_of(fault.kind),
-                        fault.duration / millisecond);
-  }
-  return text;
+  return describe_plan(plan_node_faults(seed, faults_until(duration)), numbers);
 }
 
 }  // namespace simulation

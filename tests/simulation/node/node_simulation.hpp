@@ -20,8 +20,6 @@ class NodeSimulation {
     faults, electing, converging, serving, settling, set_back, coming_back, done
   };
 
-  void loop();
-  bool deferred(const Event& event);
   void dispatch(const Event& event);
   void dispatch(SimulatedNode& node, const Event& event);
   void deliver(const Event& event);
@@ -37,7 +35,6 @@ class NodeSimulation {
   SetBack set_back_;
   Stage stage_ = Stage::faults;
   Time stage_deadline_ = 0;
-  std::uint64_t events_ = 0;
 };
 
 // The last tenth of the duration is without faults. SimulationOptions::mutant is not used.

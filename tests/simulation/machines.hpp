@@ -1,0 +1,68 @@
+// What both simulators ask of all machines of a cluster, which are held by id - 1.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "raft/core/node.hpp"
+
+namespace simulation {
+
+template <class Machine>
+using Machines = std::vector<std::unique_ptr<Machine>>;
+
+template <class Machine>
+Machine* leader_among(const Machines<Machine>& machines, auto counts) {
+  Machine* best = nullptr;
+  for (const auto& one : machines)
+    if (one->running() && counts(*one) && one->core().is_leader() &&
+        (best == nullptr || one->core().term() > best->core().term()))
+      best = one.get();
+  return best;
+}
+
+template <class Machine>
+std::vector<raft::NodeId> running_among(const Machines<Machine>& machines) {
+  std::vector<raft::NodeId> ids;
+  for (const auto& one : machines)
+    if (one->running()) ids.push_back(one->id());
+  return ids;
+}
+
+// has_applied(machine, position): that entry is the last one that it has applied.
+template <class Machine>
+bool have_converged(const Machines<Machine>& machines, Machine* leader, auto has_applied) {
+  if (leader == nullptr) return false;
+  const raft::RaftCore& core = leader->core();
+  if (core.configuration().joint || core.commit() < core.log().last_index()) return false;
+  for (const auto& [id, member] : core.configuration().members) {
+    Machine& other = *machines[id.value() - 1];
+    if (member.promote || !other.running()) return false;
+    if (other.core().term() != core.term() || other.core().leader() != core.id()) return false;
+    if (!has_applied(other, core.log().last())) return false;
+  }
+  return true;
+}
+
+template <class Machine>
+bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
+  if (leader == nullptr) return false;
+  const raft::Configuration& members = leader->core().configuration();
+  return std::none_of(machines.begin(), machines.end(), [&](const auto& one) {
+    if (!one->running() || members.contains(one->id())) return false;
+    // One whose own membership is not committed may yet be added, or was and will be cut back.
+    if (one->core().configuration_index() > one->core().commit()) return false;
+    // Where it knows none of today's members, nobody can tell it.
+    const raft::Configuration& known = one->core().configuration();
+    return known.contains(one->id()) && std::ranges::any_of(known.members, [&](const auto& member) {
+             return !member.second.learner() && members.contains(member.first);
+           });
+  });
+}
+
+// For a person (cluster.cpp).
+std::string describe_core(const raft::RaftCore& core, raft::Index applied);
+
+}  // namespace simulation
