@@ -37,6 +37,8 @@ if cpp.get_id() != 'clang'
   # Coroutine frames and variant visits give g++ 12 false positives here.
   add_project_arguments('-Wno-maybe-uninitialized', '-Wno-stringop-overflow',
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
+  # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
+  add_project_arguments('-fpeel-loops', language: 'cpp')
 endif
 
 # Coverage of everything that a fuzzer reaches, not of its own file alone. What none of them reaches
@@ -94,7 +96,7 @@ include = include_directories('.', 'src', is_system: meson.is_subproject())
 # A build with sanitizers takes longer to compile than to test, so only those libraries are optimized
 # in it that the tests spend their time in.
 busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
-# What no request of a server goes through compiles in three quarters of the time so.
+# Code whose speed hardly counts compiles in three quarters of the time so.
 calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []
 
 subdir('src/base')
