@@ -38,8 +38,9 @@ def performance_document(env):
         results = json.load(file)
     check_equal(results['commit'], 'abc123', 'commit')
     check(results['machine']['fdatasync']['growing']['p50_us'] > 0, 'no time of an fdatasync')
-    check_equal(len(results['results']), 4, 'results of two places and two numbers of clients')
-    for result in results['results']:
+    check_equal([result['system'] for result in results['results']], ['ipam', 'bare'] * 4,
+                'results of two places and two numbers of clients')
+    for result in results['results'][::2]:
         check_equal(len(result['rates']), 2, 'rounds')
         for role in ('leader/io', 'leader/raft.db', 'leader/state.db', 'follower/io', 'generator'):
             check(result['cpu_us'][role] > 0, f'no processor time of {role}: {result}')

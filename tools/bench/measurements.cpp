@@ -15,12 +15,12 @@ constexpr std::uint32_t objects_read = 10'000;
 constexpr std::chrono::seconds idle_time{10};
 
 void measure_writes_at(const Settings& settings, Report& report, bool at_follower, Cluster& ipam,
-                       Cluster* etcd, Allocate& allocate) {
+                       Cluster* etcd, Allocate& allocate, BareServer& bare, Workload& same) {
   const std::string place = at_follower ? "a follower" : "the leader";
   report.begin_rounds(at_follower ? "writes at a follower" : "writes at the leader",
                       fmt::format("Durable writes at {}, {} nodes", place, settings.nodes));
   for (const std::size_t clients : settings.clients) {
-    Rounds ours, theirs;
+    Rounds ours, theirs, bares;
     EtcdPut put(clients);
     const auto round_of = [&](Rounds& rounds, Cluster& cluster, Workload& workload) {
       const std::size_t leader = cluster.leader();
@@ -31,8 +31,12 @@ void measure_writes_at(const Settings& settings, Report& report, bool at_followe
     for (std::size_t round = 0; round < settings.rounds; ++round) {
       round_of(ours, ipam, allocate);
       if (etcd) round_of(theirs, *etcd, put);
+      run_round(bares, load_of(settings, bare.port(), clients), same,
+                CpuMeter(BareServer::thread_name));
     }
     report.add("allocate, " + connections(clients), "ipam", ours);
+    report.add("the same bytes, " + connections(clients), "bare", bares);
+    report.add_ratio(ours, bares);
     if (!etcd) continue;
     report.add("put of 100 bytes, " + connections(clients), "etcd", theirs);
     report.add_ratio(ours, theirs);
@@ -85,9 +89,13 @@ void measure_writes(const Settings& settings, Report& report) {
                         ? nullptr
                         : start_etcd(settings.etcd, bed.folder.path(), settings.nodes);
   Allocate allocate(bed.network);
-  measure_writes_at(settings, report, false, bed.ipam, etcd.get(), allocate);
+  const char* const path = "/api/v1/allocations";
+  const std::string body = fmt::format(R"({{"network_id":"{}","hostname":"bench"}})", bed.network);
+  BareServer bare(ask_for(201, bed.ipam.port(0), "POST", path, body));
+  SameRequest same(request_bytes("POST", path, body), 200);
+  measure_writes_at(settings, report, false, bed.ipam, etcd.get(), allocate, bare, same);
   if (settings.nodes > 1)
-    measure_writes_at(settings, report, true, bed.ipam, etcd.get(), allocate);
+    measure_writes_at(settings, report, true, bed.ipam, etcd.get(), allocate, bare, same);
   fmt::print("{} addresses were handed out, none twice\n", allocate.addresses());
 }
 

@@ -89,8 +89,8 @@ def table(titles, rows):
 # ---- beside others ----
 def writes_of(results):
     rows = []
-    for place, clients, goal in (('the leader', 1, 5), ('the leader', 64, 10),
-                                 ('the leader', 256, 10), ('a follower', 64, 8)):
+    for place, clients, goal in (('the leader', 1, 0), ('the leader', 64, 40),
+                                 ('the leader', 256, 50), ('a follower', 64, 0)):
         connections = f'{clients} connection{"" if clients == 1 else "s"}'
         ours = results.get(f'writes at {place}', f'allocate, {connections}')
         theirs = results.get(f'writes at {place}', f'put of 100 bytes, {connections}', 'etcd')
@@ -99,12 +99,15 @@ def writes_of(results):
         ratios = [a / b for a, b in zip(ours['rates'], theirs['rates'])]
         ratio = statistics.median(ours['rates']) / statistics.median(theirs['rates'])
         slow, slower = (statistics.median(side['p99_ms']) for side in (ours, theirs))
-        rows.append((f'at {place}, {connections}', str(goal),
-                     marked(f'{ratio:.2f} ({min(ratios):.2f}–{max(ratios):.2f})', ratio >= goal),
+        bare = results.values(f'writes at {place}', f'the same bytes, {connections}', 'bare')
+        share = 100 * statistics.median(ours['rates']) / statistics.median(bare)
+        rows.append((f'at {place}, {connections}',
+                     marked(f'{share:.0f}', share >= goal) + (f' ({goal})' if goal else ''),
+                     f'{ratio:.2f} ({min(ratios):.2f}–{max(ratios):.2f})',
                      spread(ours['rates']), spread(theirs['rates']),
                      marked(number(slow), slow < slower), number(slower)))
-    return table(('allocations', 'times etcd: goal', 'measured', 'ipam/s', 'etcd/s', 'ipam p99 ms',
-                  'etcd p99 ms'), rows)
+    return table(('allocations', '% of the bare server (goal)', 'times etcd', 'ipam/s', 'etcd/s',
+                  'ipam p99 ms', 'etcd p99 ms'), rows)
 
 
 def reads_of(results):
