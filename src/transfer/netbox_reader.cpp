@@ -66,10 +66,17 @@ const json::object& own_fields(const json::object& fields) {
   return none;
 }
 
+using Prefixes = std::set<std::pair<std::string, ipam::Prefix>>;  // with the names of their VRFs
+
 class Converter {
  public:
-  Converter(const NetboxRecords& records, const NetboxRecord& record, Findings& findings)
-      : records_(records), record_(record), fields_(*record.fields), findings_(findings) {}
+  Converter(const NetboxRecords& records, const NetboxRecord& record, const Prefixes& prefixes,
+            Findings& findings)
+      : records_(records),
+        record_(record),
+        fields_(*record.fields),
+        prefixes_(prefixes),
+        findings_(findings) {}
 
   Object vrf() {
     VrfRow row{records_.vrf_name(fields_, record_.number), description_and_comments()};
@@ -120,8 +127,11 @@ class Converter {
     AllocationRow row;
     row.vrf = records_.vrf_of(fields_);
     // The length is that of an interface: addresses belong to no prefix there.
-    row.first = row.last = checked(read_interface(text("address"))).address;
+    const std::string address = text("address");
+    const Interface interface = checked(read_interface(address));
+    row.first = row.last = interface.address;
     row.metadata = metadata();
+    if (address.find('/') != std::string::npos) add_length(row, interface);
     const std::string name = text("dns_name");
     if (auto hostname = read_hostname(name))
       row.hostname = *std::move(hostname);
@@ -220,6 +230,20 @@ class Converter {
     return metadata;
   }
 
+  // Where it is not that of the address's prefix. Of one that the file does not have, all that is
+  // taken for granted is that it is wider than one address.
+  void add_length(AllocationRow& row, const Interface& interface) {
+    const int bits = ipam::bits_of(row.first.family);
+    const int length = interface.has_network ? interface.network.length : bits;
+    ipam::Prefix around{row.first, bits};
+    for (; around.length >= 0; --around.length) {
+      around.base.value &= around.mask();
+      if (prefixes_.contains({row.vrf, around})) break;
+    }
+    if (around.length >= 0 ? around.length != length : length == bits)
+      keep("prefix_length", std::to_string(length), row.metadata);
+  }
+
   void add_vlan(ipam::Metadata& metadata) {
     const json::value* value = find(fields_, "vlan");
     if (value == nullptr) return;
@@ -275,6 +299,7 @@ class Converter {
   const NetboxRecords& records_;
   const NetboxRecord& record_;
   const json::object& fields_;
+  const Prefixes& prefixes_;
   Findings& findings_;
   bool is_refused_ = false;
 };
@@ -295,12 +320,15 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
   const NetboxRecords records(document, findings);
   std::vector<Row> rows;
   std::map<std::string, std::size_t> row_of_prefix;
+  Prefixes prefixes;
   for (const auto& [model, convert] : conversions)
     for (const NetboxRecord& record : records.all()) {
       if (record.model != model) continue;
-      Converter converter(records, record, findings);
+      Converter converter(records, record, prefixes, findings);
       Object object = (converter.*convert)();
       if (converter.is_refused()) continue;
+      if (const auto* network = std::get_if<NetworkRow>(&object))
+        prefixes.emplace(network->vrf, network->prefix);
       // An aggregate that is a prefix, too, is one network: the prefix says what it is.
       if (const auto* network = std::get_if<NetworkRow>(&object); network && network->vrf.empty()) {
         const auto [known, is_new] =

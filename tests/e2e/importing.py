@@ -98,6 +98,16 @@ def write_hosts(path, rows):
 
 
 @test()
+def address_of_netbox_keeps_its_own_mask(env):
+    addresses = ['10.0.0.1/24', '10.0.0.2/32', '10.0.0.3/16']
+    _, client = start_server(env)
+    client.post('/import?format=netbox',
+                [{'prefix': '10.0.0.0/24'}, *({'address': one} for one in addresses)], 200)
+    check_equal([one.get('metadata') for one in client.get('/allocations').json()],
+                [None, {'prefix_length': '32'}, {'prefix_length': '16'}], 'what is kept')
+
+
+@test()
 def repeated_import_goes_on_where_it_stopped(env):
     write_hosts(env.path('hosts.csv'), 12_000)
     env.ipam('network', 'add', '10.0.0.0/8')
