@@ -1,7 +1,7 @@
 // What stands in logs and in state.db of older programs, byte by byte: each kind of command and
 // outcome with every field set and with none, and the digest of each change. A test that fails here
 // says that a new program reads old data wrongly, or differs from an old one that it runs beside.
-// Bytes are added for what is new; those that are here stay.
+// Bytes are added for what is new; those of a release stay.
 #include <doctest/doctest.h>
 
 #include "ipam/command.hpp"
