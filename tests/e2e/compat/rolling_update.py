@@ -97,7 +97,9 @@ class Clients:
         by_name = collections.Counter(one['hostname'] for one in listing)
         there = {one['hostname']: one for one in listing}
         for name, allocation in self.keyed.acknowledged.items():
-            check_equal((by_name[name], there.get(name)), (1, allocation), f'allocation of {name}')
+            # Of what the release has acknowledged, today's program shows more fields.
+            now = {field: there.get(name, {}).get(field) for field in allocation}
+            check_equal((by_name[name], now), (1, allocation), f'allocation of {name}')
         for node in nodes:
             check(node.get('/audit/verify').json()['intact'], f'node {node.id} is not intact')
         for node in nodes:
@@ -160,7 +162,9 @@ def node_of_today_joins_a_released_cluster(env: Any) -> None:
         and len(node.status()['members']) == len(nodes))
     node.post('/allocations', {'cidr': '10.0.0.0/16'})
     one_state(nodes)
-    check_equal(len(json.loads(same_on_all(nodes, '/allocations'))), 1, 'allocations')
+    [released] = json.loads(same_on_all(nodes[:-1], '/allocations'))
+    [today] = nodes[-1].get('/allocations').json()
+    check_equal({field: today[field] for field in released}, released, 'the allocation')
 
 
 @test()
