@@ -2,6 +2,8 @@
 // text finds.
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "api/handlers.hpp"
 #include "api/matching.hpp"
 #include "api/problems.hpp"
@@ -18,6 +20,8 @@ constexpr std::size_t search_bytes_max = 1024;  // the longest text that could b
 // So a search for what is not there does not hold up the node.
 constexpr std::uint64_t search_visits_max = 100'000;
 constexpr std::size_t bytes_per_visit = 256;
+constexpr std::uint64_t search_step_visits = 4000;
+constexpr std::size_t search_answer_bytes = 1 << 20;  // it ends with the object that reaches this
 
 struct WantedSearch {
   std::string text;
@@ -29,44 +33,61 @@ struct WantedSearch {
   std::optional<ipam::NetworkId> network;
   std::optional<ipam::ReservationId> reservation;
   std::optional<ipam::AllocationId> allocation;
+
+  // False: it is no id.
+  bool go_on_at(std::string_view id) {
+    vrf = ipam::parse_vrf_id(id);
+    network = ipam::parse_network_id(id);
+    reservation = ipam::parse_reservation_id(id);
+    allocation = ipam::parse_allocation_id(id);
+    return vrf || network || reservation || allocation;
+  }
 };
 
-// One answer in the making.
-class Search {
+// One answer in the making. What the caller may not see takes steps, and counts for nothing else.
+class Search : public ListReader {
  public:
-  Search(const ipam::StateMachine& state, const Caller& caller, std::uint64_t limit)
-      : state_(state), caller_(caller), left_(limit) {
+  explicit Search(WantedSearch wanted) : wanted_(std::move(wanted)), left_(wanted_.limit) {
     json_.begin_object();
     json_.key("results");
     json_.begin_array();
   }
 
-  // False, and the cursor stands before the object, where no more may be looked at.
+  Step next(const View& view) override;
+  void take(const ipam::HistoryAnswer&) override {}
+  ipam::Revision revision() const override { return revision_; }
+
+  // False, and the cursor stands before the object, where no more may be looked at in this step.
   bool may_visit(const auto& object) {
-    if (left_ == 0 || visits_ >= search_visits_max) {
+    const bool is_seen = may_see(object);
+    is_full_ = is_seen &&
+               (left_ == 0 || visits_ >= search_visits_max || body_.size() >= search_answer_bytes);
+    if (is_full_ || step_visits_ >= search_step_visits) {
       cursor_ = ipam::to_string(object.id);
       return false;
     }
-    ++visits_;
+    std::uint64_t visits = 1;
     if constexpr (requires { ipam::text_bytes(object); })
-      visits_ += ipam::text_bytes(object) / bytes_per_visit;
+      visits += ipam::text_bytes(object) / bytes_per_visit;
+    step_visits_ += visits;
+    if (is_seen) visits_ += visits;
     return true;
   }
 
   void found(const ipam::Network& network) {
-    if (!caller_.may_see(network.vrf)) return;
+    if (!may_see(network)) return;
     begin("network");
-    write_network(json_, network, state_.context(network));
+    write_network(json_, network, state_->context(network));
     json_.end_object();
   }
   void found(const ipam::Reservation& reservation) {
-    if (!caller_.network(state_, reservation.network_id)) return;
+    if (!may_see(reservation)) return;
     begin("reservation");
     write_reservation(json_, reservation);
     json_.end_object();
   }
   void found(const ipam::Allocation& allocation) {
-    if (!caller_.network(state_, allocation.network_id)) return;
+    if (!may_see(allocation)) return;
     begin("allocation");
     write_allocation(json_, allocation);
     json_.end_object();
@@ -92,8 +113,17 @@ class Search {
     json_.key(type);
   }
 
-  const ipam::StateMachine& state_;
-  const Caller& caller_;
+  bool may_see(const ipam::Vrf& vrf) const { return wanted_.caller.may_see(vrf.id); }
+  bool may_see(const ipam::Network& network) const { return wanted_.caller.may_see(network.vrf); }
+  bool may_see(const auto& held) const {
+    return !wanted_.caller.is_limited() || wanted_.caller.network(*state_, held.network_id);
+  }
+
+  WantedSearch wanted_;
+  const ipam::StateMachine* state_ = nullptr;  // of this step
+  ipam::Revision revision_;
+  std::uint64_t step_visits_ = 0;
+  bool is_full_ = false;
   std::string body_;
   JsonWriter json_{body_};
   std::uint64_t left_;
@@ -135,8 +165,7 @@ void search_all(Search& search, const ipam::StateMachine& state, const WantedSea
     state.visit_allocations(wanted.allocation.value_or(ipam::AllocationId(1)), visit);
 }
 
-http::Response render_search(const ipam::StateMachine& state, const WantedSearch& wanted) {
-  Search search(state, wanted.caller, wanted.limit);
+void search_step(Search& search, const ipam::StateMachine& state, const WantedSearch& wanted) {
   if (const auto address = ipam::parse_address(wanted.text)) {
     search_address(search, state, wanted, *address);
   } else if (const auto prefix = ipam::parse_prefix(wanted.text)) {
@@ -158,7 +187,16 @@ http::Response render_search(const ipam::StateMachine& state, const WantedSearch
     const TextMatch match(wanted.text);
     search_all(search, state, wanted, [&](const auto& object) { return match.in(object); });
   }
-  return search.response();
+}
+
+ListReader::Step Search::next(const View& view) {
+  state_ = &view.state;
+  revision_ = view.applied;
+  step_visits_ = 0;
+  search_step(*this, view.state, wanted_);
+  if (is_full_ || is_at_end()) return response();
+  wanted_.go_on_at(std::exchange(cursor_, {}));
+  return Yield{};
 }
 
 }  // namespace
@@ -177,17 +215,9 @@ Body search(const Call& call) {
   if (!limit) return Answer{limit.error()};
   wanted.limit = *limit;
   wanted.caller = call.caller;
-  if (const std::string* cursor = call.query.find("cursor")) {
-    wanted.vrf = ipam::parse_vrf_id(*cursor);
-    wanted.network = ipam::parse_network_id(*cursor);
-    wanted.reservation = ipam::parse_reservation_id(*cursor);
-    wanted.allocation = ipam::parse_allocation_id(*cursor);
-    if (!wanted.vrf && !wanted.network && !wanted.reservation && !wanted.allocation)
-      return invalid("cursor must be the next_cursor of an answer");
-  }
-  return Read{call.consistency, [wanted](const ipam::StateMachine& state) {
-                return render_search(state, wanted);
-              }};
+  if (const std::string* cursor = call.query.find("cursor"); cursor && !wanted.go_on_at(*cursor))
+    return invalid("cursor must be the next_cursor of an answer");
+  return ReadList{call.consistency, std::make_shared<Search>(std::move(wanted))};
 }
 
 }  // namespace api

@@ -89,6 +89,8 @@ class Teams {
         std::vector<std::string> queries{""};
         for (const std::string_view parameter : route.parameters) {
           if (parameter == "vrf") queries.insert(queries.end(), {"vrf=blue", "vrf=red"});
+          if (parameter == "q" && route.pattern == "/search")
+            queries.insert(queries.end(), {"q=web&limit=1", "q=10.0.0.1&limit=1"});
           if (parameter == "since") queries.push_back("since=0");
           for (const char* name : {"stats", "free", "count"})
             if (parameter == name) queries.push_back(std::string(name) + "=true");
