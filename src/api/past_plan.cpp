@@ -30,16 +30,20 @@ std::shared_ptr<PastPlans::Plan> PastPlans::get(ipam::Revision at, std::string_v
   };
   forget_those_gone();
   if (const auto known = plans_.find(at); known != plans_.end()) return known->second.lock();
-  const auto has_room = [&] {
-    base::Share share{past_plans_max, plans_.size()};
-    for (const auto& [revision, plan] : plans_) share.own += plan.lock()->client == client;
-    return share.has_room_for(1);
-  };
-  while (!has_room() && !kept_.empty()) {
+  // Those that are only kept count for nobody: they go where the room is needed.
+  base::Share share{past_plans_max};
+  for (const auto& [revision, known] : plans_) {
+    const long users = known.use_count();
+    const std::shared_ptr<Plan> plan = known.lock();
+    if (users == std::ranges::count(kept_, plan)) continue;
+    ++share.taken;
+    share.own += plan->client == client;
+  }
+  if (!share.has_room_for(1)) return nullptr;
+  while (plans_.size() >= past_plans_max) {
     kept_.erase(kept_.begin());
     forget_those_gone();
   }
-  if (!has_room()) return nullptr;
   auto plan = std::make_shared<Plan>(at);
   plan->client = client;
   plans_.emplace(at, plan);

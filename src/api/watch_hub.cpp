@@ -133,7 +133,7 @@ void WatchHub::publish(ipam::Revision revision, const ipam::SharedChanges& chang
   shared_->published = revision;
   touched_.publish(revision, *changes, places);
   if (std::any_of(changes->begin(), changes->end(), is_shown))
-    shared_->ring.add(revision, changes, std::move(places));
+    shared_->ring.add(revision, changes, std::move(places), !shared_->watchers.empty());
 }
 
 void WatchHub::deliver() {

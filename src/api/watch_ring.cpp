@@ -1,14 +1,23 @@
 #include "api/watch_ring.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "api/watch_event.hpp"
 #include "base/assert.hpp"
 
 namespace api {
+namespace {
+
+// A large event takes its readers a while, in which the next ones must not push it out: the ring
+// has so many times its room then. The texts have as much.
+constexpr std::size_t large_event_bytes = 1 << 20;
+constexpr std::size_t ring_stretch = 4;
+
+}  // namespace
 
 void WatchRing::add(ipam::Revision revision, ipam::SharedChanges changes,
-                    std::vector<ipam::VrfId> places) {
+                    std::vector<ipam::VrfId> places, bool is_watched) {
   ASSERT(events_.empty() || events_.rbegin()->first < revision);
   Event event{std::move(changes), std::move(places), {}, {}, sizeof(Event)};
   std::string_view name;
@@ -28,16 +37,18 @@ void WatchRing::add(ipam::Revision revision, ipam::SharedChanges changes,
   writer.revisions.push_back(revision);
   writer.bytes += event.bytes;
   bytes_ += event.bytes;
-  if (writer.bytes > bytes_max_ / 2) busiest_ = name;
+  large_events_ += event.bytes >= large_event_bytes;
+  const std::size_t room = bytes_max_ * (is_watched && large_events_ > 0 ? ring_stretch : 1);
+  if (writer.bytes > room / 2) busiest_ = name;
   events_.emplace_hint(events_.end(), revision, std::move(event));
 
   // The newest event stays however large it is, and so does the newest of the busiest writer: it
   // takes no more than half of the room from the others.
-  while (bytes_ > bytes_max_ && events_.size() > 1) {
+  while (bytes_ > room && events_.size() > 1) {
     const auto busiest = writers_.find(busiest_);
-    const bool has_half = busiest != writers_.end() && busiest->second.bytes > bytes_max_ / 2;
+    const bool has_half = busiest != writers_.end() && busiest->second.bytes > room / 2;
     if (has_half && busiest->second.revisions.size() > 1) drop_oldest_of(busiest);
-    else if (has_half && bytes_ - busiest->second.bytes <= bytes_max_ / 2) break;
+    else if (has_half && bytes_ - busiest->second.bytes <= room / 2) break;
     else drop_oldest_of(events_.begin()->second.writer);
   }
 }
@@ -49,6 +60,8 @@ void WatchRing::drop_oldest_of(Writers::iterator writer) {
   compacted_ = std::max(compacted_, revision);
   for (const ipam::VrfId vrf : event->second.vrfs)
     compacted_in_[vrf] = std::max(compacted_in_[vrf], revision);
+  large_events_ -= event->second.bytes >= large_event_bytes;
+  for (const auto& [vrfs, text] : event->second.texts) text_bytes_ -= text.size();
   bytes_ -= event->second.bytes;
   writer->second.bytes -= event->second.bytes;
   writer->second.revisions.pop_front();
@@ -60,7 +73,7 @@ void WatchRing::restart(ipam::Revision revision) {
   events_.clear();
   writers_.clear();
   compacted_in_.clear();
-  bytes_ = 0;
+  bytes_ = text_bytes_ = large_events_ = 0;
   begin_ = compacted_ = revision;
 }
 
@@ -85,6 +98,11 @@ WatchRing::Found WatchRing::after(ipam::Revision revision, const Caller& caller)
       if (vrfs == seen) return {revision, text};
     std::string text = event_text(revision, *event.changes, event.places, caller);
     text.shrink_to_fit();
+    text_bytes_ += text.size();
+    for (auto old = events_.begin();
+         old != events_.end() && text_bytes_ > ring_stretch * bytes_max_; ++old)
+      for (const auto& gone : std::exchange(old->second.texts, {}))
+        text_bytes_ -= gone.second.size();
     return {revision, event.texts.emplace_back(std::move(seen), std::move(text)).second};
   }
   return {revision, {}};

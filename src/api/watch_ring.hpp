@@ -19,7 +19,8 @@ class WatchRing {
       : bytes_max_(bytes_max), begin_(revision), compacted_(revision) {}
 
   // REQUIRES: the revisions rise, and one of the changes is shown.
-  void add(ipam::Revision revision, ipam::SharedChanges changes, std::vector<ipam::VrfId> places);
+  void add(ipam::Revision revision, ipam::SharedChanges changes, std::vector<ipam::VrfId> places,
+           bool is_watched);
   void restart(ipam::Revision revision);
 
   // Every event after it that the caller may see is here.
@@ -54,6 +55,8 @@ class WatchRing {
   Writers writers_;
   std::string busiest_;  // the last writer that had more than half
   std::size_t bytes_ = 0;
+  std::size_t text_bytes_ = 0;
+  std::size_t large_events_ = 0;
   ipam::Revision begin_;
   ipam::Revision compacted_;
   std::map<ipam::VrfId, ipam::Revision> compacted_in_;

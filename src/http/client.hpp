@@ -46,6 +46,7 @@ class Burden {
   Burden(Burden&&) noexcept = default;
   ~Burden();
 
+  std::size_t records() const { return records_; }
   bool is_timed() const { return account_ && records_ >= burden_timed_min; }
 
  private:

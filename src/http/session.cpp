@@ -38,7 +38,7 @@ asio::awaitable<void> turn_to_receive(Client client, std::size_t bytes,
     auto resume = [executor, handler = std::move(handler)]() mutable {
       asio::post(executor, std::move(handler));
     };
-    client.in_turn(Lane::writes, std::move(resume), bytes);
+    client.in_turn(Lane::reads, std::move(resume), bytes);
   };
   return asio::async_initiate<const asio::use_awaitable_t<>, void()>(std::move(start),
                                                                      asio::use_awaitable);
@@ -304,6 +304,7 @@ asio::awaitable<bool> Session::stream(std::shared_ptr<BodySource> source,
   const bool ends_with_connection = !chunked && !bytes;
   if (ends_with_connection) reset_on_close(true);
   source_ = source;
+  account_->watches += source->is_of_events();
   if (context_->stopping) cancel_source();
   bool whole = false;
   while (true) {
@@ -322,6 +323,7 @@ asio::awaitable<bool> Session::stream(std::shared_ptr<BodySource> source,
     if (!written || piece.after != BodySource::After::more) break;
   }
   if (!whole) source->cancel();
+  account_->watches -= source->is_of_events();
   source_.reset();
   if (ends_with_connection && whole) reset_on_close(false);
   else if (ends_with_connection) stream_.close();

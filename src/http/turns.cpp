@@ -98,7 +98,8 @@ void Turns::perform(Account& account, Account::Queue& lane, Account::Waiting& wo
 }
 
 void Turns::charge(Account& account, Account::Queue& lane, Time cost, Time now) const {
-  const std::size_t rests = std::min(account.requests / requests_per_rest, rests_max);
+  const std::size_t idle = &lane == &queue_of(account, Lane::events) ? 0 : account.watches;
+  const std::size_t rests = std::min((account.requests - idle) / requests_per_rest, rests_max);
   lane.had += cost;
   account.rests_until =
       std::max(account.rests_until, now + leapt_) + cost * static_cast<std::int64_t>(rests);

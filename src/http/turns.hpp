@@ -37,6 +37,7 @@ struct Account {
 
   // ---- kept by its sessions ----
   std::size_t requests = 0;  // under way
+  std::size_t watches = 0;   // of those: they count only where events are sent
   std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
   // Its body may go beyond the share, so that of many at once one gets whole.

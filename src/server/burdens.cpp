@@ -49,11 +49,15 @@ struct RecordsOf {
 
 // What is still to be prepared has no rows yet: of those, a file may have one in 16 bytes.
 std::size_t records_of(const auto& write, std::size_t body_bytes, const ipam::StateMachine& state) {
-  return std::max(std::visit(RecordsOf{state}, write.command.body),
+  return std::max(burden_of(write.command, state),
                   body_bytes / (write.prepare ? 16 : body_bytes_per_record));
 }
 
 }  // namespace
+
+std::size_t burden_of(const ipam::Command& command, const ipam::StateMachine& state) {
+  return std::min(std::visit(RecordsOf{state}, command.body), http::burden_max);
+}
 
 std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
                       const ipam::StateMachine& state) {

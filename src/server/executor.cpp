@@ -92,12 +92,11 @@ double seconds_since(std::chrono::steady_clock::time_point began) {
 // What was read is told to nobody whose token went meanwhile: at the latest by the read barrier
 // this node has heard of it. A write was checked where it was applied.
 Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
-                       http::Client client, http::Burden burden)
+                       http::Client client)
     : executor_(&executor),
       route_(action.route),
       done_(std::move(done)),
-      client_(std::move(client)),
-      burden_(std::move(burden)) {
+      client_(std::move(client)) {
   const bool is_write = std::holds_alternative<api::Write>(action.body) ||
                         std::holds_alternative<api::IssueToken>(action.body) ||
                         is_of_cluster(action.body);
@@ -109,7 +108,7 @@ void Executor::Reply::operator()(http::Response response) {
   executor_->metrics_.on_answered(route_, response.status, seconds_since(began_));
   if (!response.header("X-Ipam-Revision"))  // a list is of its own
     response.headers.push_back(executor_->revision_header());
-  executor_->keep_until_stored(std::move(burden_));
+  executor_->keep_until_stored(*std::move(burden_));
   executor_->deliver(std::move(done_), std::move(response));
 }
 
@@ -139,8 +138,8 @@ void Executor::deliver(Done done, http::Response response) {
 
 void Executor::perform(api::Action action, Done done, const http::Client& client,
                        std::size_t body_bytes) {
-  const std::size_t records = burden_of(action.body, body_bytes, replica_.state_machine());
-  Reply reply(*this, action, std::move(done), client, client.bear(http::Lane::writes, records));
+  Reply reply(*this, action, std::move(done), client);
+  reply.bear(burden_of(action.body, body_bytes, replica_.state_machine()));
   if (raft::Index(action.min_revision) > replica_.applied())
     return perform_when_applied(std::move(action), std::move(reply));
   perform_for(action.token, std::move(action.body), std::move(reply));
@@ -154,13 +153,17 @@ void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
     bool over = false;
   };
   const raft::Index revision(action.min_revision);
+  const std::size_t records = reply.burden();
+  reply.bear(0);  // to wait is no work
   auto wait = std::make_shared<Wait>(Wait{asio::steady_timer(io_, min_revision_timeout),
                                           std::move(reply), std::move(action)});
-  auto proceed = [this, wait](bool ok) {
+  auto proceed = [this, wait, records](bool ok) {
     if (std::exchange(wait->over, true)) return;
     wait->timer.cancel();
     if (!ok) return wait->reply(api::problem_shutting_down());
-    perform_for(wait->action.token, std::move(wait->action.body), std::move(wait->reply));
+    line_up(records, std::move(wait->reply), [this, wait](Reply now) {
+      perform_for(wait->action.token, std::move(wait->action.body), std::move(now));
+    });
   };
   const IndexWaiters::Ticket ticket = replica_.when_applied(revision, std::move(proceed));
   wait->timer.async_wait([this, wait, ticket](const std::error_code& ec) {
@@ -233,6 +236,16 @@ void Executor::in_turn(http::Lane lane, Reply&& reply, Then then) {
 }
 
 template <class Then>
+void Executor::line_up(std::size_t records, Reply&& reply, Then then) {
+  reply.bear(0);
+  in_turn(records > 0 ? http::Lane::writes : http::Lane::reads, std::move(reply),
+          [records, then = std::move(then)](Reply now) mutable {
+            now.bear(records);
+            then(std::move(now));
+          });
+}
+
+template <class Then>
 void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then then) {
   if (consistency == api::Consistency::stale) return then(std::move(reply));
   if (is_over()) return reply(api::problem_shutting_down());
@@ -251,7 +264,14 @@ void Executor::prepare(Action&& action, Reply&& reply) {
                action = std::move(action)](Reply answered) mutable {
     if (auto refusal = look(replica_.state_machine(), replica_.command_version(), action.command))
       return answered(*std::move(refusal));
-    perform(std::move(action), std::move(answered));
+    const std::size_t records = burden_of(action.command, replica_.state_machine());
+    if (records <= std::max(answered.burden(), http::burden_timed_min))
+      return perform(std::move(action), std::move(answered));
+    // More than its request showed: it lines up again as what it is.
+    auto again = [this, prepared = std::move(action)](Reply now) mutable {
+      perform(std::move(prepared), std::move(now));
+    };
+    line_up(records, std::move(answered), std::move(again));
   };
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(then));
 }

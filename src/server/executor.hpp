@@ -66,10 +66,11 @@ class Executor {
   // What is to be done with an answer before its client gets it. Called once.
   class Reply {
    public:
-    Reply(Executor& executor, const api::Action& action, Done done, http::Client client,
-          http::Burden burden);
+    Reply(Executor& executor, const api::Action& action, Done done, http::Client client);
     void operator()(http::Response response);
     const http::Client& client() const { return client_; }
+    std::size_t burden() const { return burden_->records(); }
+    void bear(std::size_t records) { burden_.emplace(client_.bear(http::Lane::writes, records)); }
 
    private:
     Executor* executor_;
@@ -78,7 +79,7 @@ class Executor {
     std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
     Done done_;
     http::Client client_;
-    http::Burden burden_;
+    std::optional<http::Burden> burden_{std::in_place};  // never empty
   };
   struct Delivery {
     Done done;
@@ -109,6 +110,9 @@ class Executor {
   void after_barrier(api::Consistency consistency, Reply&& reply, Then then);
   template <class Then>
   static void in_turn(http::Lane lane, Reply&& reply, Then then);
+  // The same for a request that goes on with this burden.
+  template <class Then>
+  static void line_up(std::size_t records, Reply&& reply, Then then);
   template <class Action>
   void prepare(Action&& action, Reply&& reply);
   void survey(api::Write&& write, Reply&& reply);

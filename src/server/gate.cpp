@@ -24,7 +24,8 @@ std::int64_t steady_ms() {
 }  // namespace
 
 http::Sender Gate::sender_of(const http::Request& request) const {
-  return api::sender_of(options_.sign_in, request, identify(request));
+  return api::sender_of(options_.sign_in, request,
+                        netbox::is_open(request) ? api::Denial::no_token : identify(request));
 }
 
 void Gate::perform(const http::Request& request, Executor::Done done) {

@@ -254,6 +254,16 @@ TEST_CASE("a token of some VRFs watches those, and a network that leaves them is
   CHECK(touched.take().find(R"("networks":["net-2"])") != std::string::npos);
 }
 
+TEST_CASE("an event that is larger than the ring is not pushed out while it is read") {
+  WatchHub hub(Revision(0), 1 << 20);
+  Reader reader(hub.watch(Revision(0), Revision(0)));
+  ipam::AllocationPut large;
+  large.allocation.description = std::string(2 << 20, 'd');
+  publish(hub, Revision(1), ipam::share({large}));
+  publish(hub, Revision(2), deleted(1));
+  CHECK(ids_in(reader.take()) == std::vector<std::uint64_t>{1, 2});
+}
+
 TEST_CASE("however much one team writes, another one goes on where it was") {
   WatchHub hub(Revision(0), 20'000);
   const auto write = [&hub](std::uint64_t revision, const char* user, std::uint64_t vrf) {

@@ -67,9 +67,11 @@ TEST_CASE("many requests at once get a quarter while another client wants some, 
   CHECK(thread.part_of("red") > 0.87);
 }
 
-TEST_CASE("who asks one thing after the other never rests") {
+TEST_CASE("who asks one thing after the other never rests, however many watches wait") {
   Thread thread;
   thread.load("blue", 1, 5ms);
+  thread.turns.account("blue")->requests += 20;
+  thread.turns.account("blue")->watches = 20;
   thread.run_for(1s, "green");
   CHECK(thread.part_of("blue") > 0.99);
 }
