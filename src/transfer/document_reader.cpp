@@ -23,7 +23,8 @@ bool has_room(const std::string& text, std::string_view more, Findings& findings
   return false;
 }
 
-// Comments as configurations have them become blanks: "#", "//", and "/*" to "*/".
+// Comments as configurations have them become blanks: "#", "//", and "/*" to "*/". Boost.JSON
+// 1.81, if it is to pass over them itself, leaves its text at a slash that begins none.
 void blank_comments(std::string& text) {
   bool in_string = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -47,7 +48,6 @@ void blank_comments(std::string& text) {
 base::Result<json::value, std::string> parse_next(std::string_view text, std::size_t& begin) {
   json::parse_options options;
   options.max_depth = nesting_max;
-  options.allow_comments = true;
   options.allow_trailing_commas = true;
   json::parser parser({}, options);
   boost::system::error_code ec;
@@ -83,6 +83,12 @@ void DocumentReader::finish(Findings& findings) {
 base::Result<json::value, std::string> parse_document(std::string_view text) {
   std::size_t begin = 0;
   auto parsed = parse_next(text, begin);
+  if (!parsed || begin < text.size()) {
+    std::string plain(text);
+    blank_comments(plain);
+    begin = 0;
+    parsed = parse_next(plain, begin);
+  }
   if (parsed && begin < text.size())
     return base::fail(fmt::format("no valid JSON at byte {}: more follows its end", begin));
   return parsed;
