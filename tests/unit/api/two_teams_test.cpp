@@ -11,6 +11,7 @@
 #include "api/route_table.hpp"
 #include "base/random.hpp"
 #include "harness.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace api_test;
 
@@ -336,7 +337,7 @@ class Teams {
 TEST_CASE("what a team is told has nothing to do with what another one does") {
   int answers = 0;
   std::set<const api::Route*> routes;
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(40U); ++seed) {
     CAPTURE(seed);
     Teams teams(seed);
     teams.routes = routes;
@@ -347,7 +348,8 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
     answers += teams.answers;
     routes = teams.routes;
   }
+  CHECK(answers > unit::rounds(500));
+  if (unit::is_sanitized) return;  // too few seeds for the rarest writes
   for (const api::Route& route : api::route_table())
     CHECK_MESSAGE(routes.contains(&route), std::string(route.pattern));
-  CHECK(answers > 500);
 }

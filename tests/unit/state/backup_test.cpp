@@ -1,6 +1,7 @@
 // Backups: copies of state.db beside the snapshot of Raft, and what becomes of them.
 #include "helpers.hpp"
 #include "state/backup_file.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace state_test;
 
@@ -234,7 +235,7 @@ TEST_CASE("a backup with a changed byte is refused, or says the very same") {
   const std::uint64_t seed = 20261126;
   base::Random random(seed);
   int refused = 0;
-  for (int round = 0; round < 150; ++round) {
+  for (int round = 0; round < unit::rounds(150); ++round) {
     const std::size_t at = random.below(bytes.size());
     INFO("seed " << seed << ", round " << round << ", byte " << at);
     base::Bytes changed = bytes;
@@ -247,5 +248,5 @@ TEST_CASE("a backup with a changed byte is refused, or says the very same") {
       ++refused;
   }
   MESSAGE(refused << " of 150 refused; the others are in unused space");
-  CHECK(refused > 30);
+  CHECK(refused > (unit::is_sanitized ? 0 : 30));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "helpers.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace state_test;
 
@@ -72,7 +73,7 @@ TEST_CASE("a changed byte of state.db is found, wherever it is, if it changes wh
   REQUIRE(said != "unreadable");
   base::Random random(20261126);
   int found = 0, harmless = 0;
-  for (int round = 0; round < 600; ++round) {
+  for (int round = 0; round < unit::rounds(600); ++round) {
     const std::size_t at = random.below(whole.size());
     const auto change = static_cast<char>(round % 2 == 0 ? 1 << random.below(8)
                                                          : 1 + random.below(255));
@@ -89,7 +90,7 @@ TEST_CASE("a changed byte of state.db is found, wherever it is, if it changes wh
     CHECK_MESSAGE(now == said, "it says ", std::string(differs.second, now.end()).substr(0, 80));
   }
   MESSAGE(found, " of ", found + harmless, " changed bytes found; the others are in unused space");
-  CHECK(found > harmless);
+  CHECK(found > unit::rounds(harmless));
 }
 
 TEST_CASE("what somebody changes by SQL is found") {

@@ -7,6 +7,7 @@
 #include "transfer/document_reader.hpp"
 #include "transfer/fields.hpp"
 #include "transfer/plan.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -69,13 +70,13 @@ TEST_CASE("json: objects are taken as they come, however many there are") {
   Reader reader(Format::json);
   const std::string line = "{\"cidr\":\"11.0.0.0/8\"}\n" + std::string(1 << 20, ' ') + "\n";
   std::size_t rows = 0;
-  for (std::size_t bytes = 0; bytes <= document_bytes_max; bytes += line.size()) {
+  for (std::size_t bytes = 0; bytes <= unit::rounds(document_bytes_max); bytes += line.size()) {
     reader.feed(line);
     rows += reader.take_rows().size();
   }
   reader.finish();
   CHECK(reader.findings().errors().empty());
-  CHECK(rows + reader.take_rows().size() == document_bytes_max / line.size() + 1);
+  CHECK(rows + reader.take_rows().size() == unit::rounds(document_bytes_max) / line.size() + 1);
 }
 
 TEST_CASE("what a json must not be") {
