@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -38,20 +39,28 @@ class WatchRing {
     std::size_t bytes = 0;
   };
   using Writers = std::map<std::string, Writer, std::less<>>;
+  // Most are of one VRF, and take no memory for their places: it is long cold when they go.
   struct Event {
-    ipam::SharedChanges changes;
-    std::vector<ipam::VrfId> places;  // of each change
-    std::vector<ipam::VrfId> vrfs;    // that something is shown of, ascending
+    ipam::Revision revision;
+    ipam::SharedChanges changes;  // none once it is dropped
     Writers::iterator writer;
-    std::size_t bytes = 0;  // without the texts
+    std::size_t bytes = 0;                 // without the texts
+    ipam::VrfId only_vrf = {};             // of all that is shown, the audit log aside; or else:
+    std::vector<ipam::VrfId> places = {};  // of each change
+    std::vector<ipam::VrfId> several_vrfs = {};
     // By the VRFs that they tell of; none: of all.
     std::vector<std::pair<std::vector<ipam::VrfId>, std::string>> texts = {};
+
+    void place(std::vector<ipam::VrfId> of_changes);
+    std::span<const ipam::VrfId> vrfs() const;  // that something is shown of, ascending
+    std::string text_for(const Caller& caller) const;
   };
 
   void drop_oldest_of(Writers::iterator writer);
 
   const std::size_t bytes_max_;
-  std::map<ipam::Revision, Event> events_;
+  std::deque<Event> events_;  // the first is not dropped, and no more than half of them are
+  std::size_t dropped_ = 0;
   Writers writers_;
   std::string busiest_;  // the last writer that had more than half
   std::size_t bytes_ = 0;
