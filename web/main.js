@@ -152,7 +152,6 @@ async function showSheet(wanted, ip) {
     await openSheet();
     if (shown !== wanted) return undefined;
   }
-  document.body.classList.toggle('aside', ip !== '');
   return sheet?.show(wanted.vrf, ip);
 }
 

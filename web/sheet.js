@@ -35,7 +35,7 @@ export class Sheet {
     const isNew = ip !== this.ip || vrf !== this.vrf;
     this.vrf = vrf;
     this.ip = ip;
-    this.element.hidden = ip === '';
+    if (!ip) this.setOpen(false);
     if (isNew) this.isEdited = false;
     if (!ip || this.isEdited) return; // what somebody types stays
     const {data} = await read(`addresses/${ip}`, {vrf});
@@ -49,7 +49,14 @@ export class Sheet {
     this.body);
     fill(this.body, data.allocation ? this.holder(data.allocation) : this.nobody(data),
         history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)));
+    this.setOpen(true); // not sooner: all beside it would be laid out for an empty one, too
     if (isNew) this.element.focus();
+  }
+
+  /** @param {boolean} isOpen */
+  setOpen(isOpen) {
+    this.element.hidden = !isOpen;
+    document.body.classList.toggle('aside', isOpen);
   }
 
   /** @param {any} allocation */
