@@ -182,6 +182,12 @@ api 8083 "/addresses/$first" >/dev/null
 second=$(allocate 8080)
 [ "$first" != "$second" ] || fail "one address twice: $first"
 say "written at node1 ($first) and through nginx ($second), read at node3"
+page=$(curl -fsS -m 10 -H 'Accept: text/html' http://localhost:8080/)
+[[ $page == *"<title>"* ]] || fail "no page through nginx"
+url=$(curl -fsS -m 10 -H 'Origin: http://localhost:8080' --json '{}' \
+  http://localhost:8080/api/ipam/prefixes/1/available-ips/ | field url)
+curl -fsS -m 10 "$url" >/dev/null
+say "through nginx also the page, and NetBox's API: $url"
 
 leader=$(api 8082 /cluster/status | field leader_id)
 other=808$((leader % 3 + 1))
