@@ -90,7 +90,7 @@ TEST_CASE("a changed byte of state.db is found, wherever it is, if it changes wh
     CHECK_MESSAGE(now == said, "it says ", std::string(differs.second, now.end()).substr(0, 80));
   }
   MESSAGE(found, " of ", found + harmless, " changed bytes found; the others are in unused space");
-  CHECK(found > unit::rounds(harmless));
+  CHECK(found > harmless);
 }
 
 TEST_CASE("what somebody changes by SQL is found") {
