@@ -32,14 +32,13 @@ def filler(node):
 
 def fill(node, left_mib=0):
     """Takes what is free on the node's disk, but for so much."""
-    with open(filler(node), 'ab') as file:
+    with open(filler(node), 'ab', buffering=0) as file:
         while True:
             free = shutil.disk_usage(node.directory).free - (left_mib << 20)
             if free <= 0:
                 return
             try:
                 file.write(bytes(min(free, 1 << 20)))
-                file.flush()
             except OSError:
                 return
 
