@@ -28,6 +28,18 @@ await flow('who has no token is asked for it; what it may not do is said', async
   await page.getByRole('cell', {name: 'viewer'}).first().waitFor();
 }, {storageState: {cookies: [], origins: []}});
 
+await flow('a token of one VRF begins there, and sees its changes as they come', async (page) => {
+  await api('vrfs', {name: 'team'});
+  await api('networks', {cidr: '10.14.0.0/24', vrf: 'team'});
+  const {secret} = await api('tokens', {name: 'team', role: 'viewer', vrfs: ['team']});
+  await page.getByLabel('Token').fill(secret);
+  await page.keyboard.press('Enter');
+  await row(page, '10.14.0.0/24').waitFor();
+  await page.getByText('live', {exact: true}).waitFor();
+  await api('networks', {cidr: '10.14.1.0/24', vrf: 'team'});
+  await row(page, '10.14.1.0/24').waitFor();
+}, {storageState: {cookies: [], origins: []}});
+
 if (servers.ways.proxy) {
   await signInBy('proxy');
   await flow('whom a proxy has signed in needs no token, and is named', async (page) => {
