@@ -121,7 +121,15 @@ async function show(changes) {
   planned = reading.catch(() => {
     if (isOther) shown = {...shown, vrf: ''}; // it has to be read yet
   });
-  await reading;
+  try {
+    await reading;
+  } catch (error) {
+    // A token that may not see the default VRF begins in the first one that it may.
+    const isHidden = vrf === 'default' && error instanceof Refusal && error.status === 404;
+    const [first] = isHidden ? (await read('vrfs')).data : [];
+    if (!first) throw error;
+    return location.replace(linkTo({vrf: first.name, view: 'net', cidr: ''}));
+  }
   if (shown !== wanted) return undefined; // somebody has gone on
   const isNetwork = !['activity', 'system'].includes(view);
   return Promise.all([isMoved && showView(wanted, changes), showSheet(wanted, isNetwork ? sel : '')])
