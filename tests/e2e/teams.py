@@ -9,6 +9,7 @@ import multiprocessing
 import os
 import queue
 import re
+import select
 import socket
 import statistics
 import threading
@@ -249,10 +250,16 @@ def what_one_team_holds_is_not_missed_by_the_other(env):
     wait_until('watches that were closed count no longer',
                lambda: red.stream('/watch').status == 200, 10)
 
-    held = []
-    for team in [red, Team(red.port, 'wrong')] * 8:
-        with contextlib.suppress(OSError):
-            held.append(team.send('POST', '/transactions', b' ' * (4 << 20), BODY_BYTES_MAX))
-    blue.post('/transactions', transaction('net-2', 400, comments='c' * 16_000), 200)
-    check_equal([connection.recv(12)[9:] for connection in held[-2:]], [b'503'] * 2,
-                'the last bodies of red and of the stranger')
+    # Each may hold 16 MiB, red its first body beside them. Bodies are read side by side, so it is
+    # not always the last ones that are refused.
+    held = {red: [], Team(red.port, 'wrong'): []}
+    for team in [*held] * 12:
+        held[team].append(team.send('POST', '/transactions', b' ' * (4 << 20), BODY_BYTES_MAX))
+    for connections, kept_max in zip(held.values(), (5, 4)):
+        def answered():
+            return select.select(connections, [], [], 0)[0]
+        wait_until('what is beyond the share is refused',
+                   lambda: len(connections) - len(answered()) <= kept_max, 10)
+        check_equal({connection.recv(12)[9:] for connection in answered()}, {b'503'}, 'refusals')
+    # As large as those of red.
+    blue.post('/transactions', transaction('net-2', 260, comments='c' * 16_000), 200)
