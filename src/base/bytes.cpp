@@ -3,16 +3,13 @@
 namespace base {
 
 void ByteWriter::varint(std::uint64_t v) {
-  char groups[10];
-  std::size_t size = 0;
-  for (; v >= 0x80; v >>= 7) groups[size++] = static_cast<char>(v | 0x80);
-  groups[size++] = static_cast<char>(v);
-  out_.append(groups, size);
+  for (; v >= 0x80; v >>= 7) u8(static_cast<std::uint8_t>(v | 0x80));
+  u8(static_cast<std::uint8_t>(v));
 }
 
 void ByteWriter::string(BytesView v) {
   varint(v.size());
-  raw(v);
+  if (!v.empty()) raw(v);
 }
 
 bool ByteReader::boolean() {
@@ -27,6 +24,7 @@ std::uint64_t ByteReader::varint() {
     const std::uint8_t byte = u8();
     if (!ok_) return 0;
     if (shift == 63 && byte > 1) break;  // would not fit into 64 bits
+    if (shift > 0 && byte == 0) break;   // longer than it need be
     v |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
     if ((byte & 0x80) == 0) return v;
   }

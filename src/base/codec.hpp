@@ -10,7 +10,8 @@
 //
 // A type with a form of its own has a put() and a get() in its own namespace, declared before the
 // first use: they are found by the type of their argument. get() takes a value as it is by default,
-// and leaves anything in it where the decoder has failed. Pure.
+// and leaves anything in it where the decoder has failed. It takes only what put() can have written:
+// one value is one string of bytes. Pure.
 #pragma once
 
 #include <algorithm>
@@ -172,7 +173,6 @@ void get(Decoder& in, std::vector<T>& values) {
   for (std::size_t left = count; left > 0 && in.ok(); --left) get(in, values.emplace_back());
 }
 
-// Keys that are not in order, or twice, are taken, though they would be written otherwise.
 template <class Key, class T>
 void put(Encoder& out, const std::map<Key, T>& values) {
   out.varint(values.size());
@@ -186,6 +186,7 @@ void get(Decoder& in, std::map<Key, T>& values) {
   for (std::size_t left = in.count(2); left > 0 && in.ok(); --left) {
     Key key;
     get(in, key);
+    if (!values.empty() && !(values.rbegin()->first < key)) return in.fail();
     get(in, values[std::move(key)]);
   }
 }
@@ -229,6 +230,7 @@ void get(Decoder& in, Boxed<T>& value) {
   T read;
   get(in, read);
   value.set(std::move(read));
+  if (!value) in.fail();  // a default is written as absent
 }
 
 // ---- one of several; which one it is stands in a byte that the format chooses ----

@@ -43,6 +43,12 @@ void put(base::Encoder& out, const VrfReference& vrf) {
 }
 void get(base::Decoder& in, VrfReference& vrf) { get_alternative(in, in.u8(), vrf); }
 
+// Where the default one is not written.
+static void get_other_vrf(base::Decoder& in, VrfReference& vrf) {
+  get(in, vrf);
+  if (vrf == VrfReference(vrf_default)) in.fail();
+}
+
 // Whether it is the id, and that or the name.
 void put(base::Encoder& out, const TokenReference& token) {
   out.boolean(token.index() == 0);
@@ -66,11 +72,14 @@ void get(base::Decoder& in, CreateNetwork& command) {
   const std::uint8_t first = ahead.u8();
   if (ahead.ok() && (first == vrf_before_prefix || first == extras_before_prefix)) {
     in = ahead;
-    get(in, command.vrf);
-    if (first == extras_before_prefix) {
+    if (first == vrf_before_prefix) {
+      get_other_vrf(in, command.vrf);
+    } else {
+      get(in, command.vrf);
       NetworkExtras extras;
       get(in, extras);
       command.extras = std::move(extras);
+      if (!command.extras) in.fail();
     }
   }
   get_fields(in, command);
@@ -93,7 +102,7 @@ void get(base::Decoder& in, Allocate& command) {
   const bool by_id =
       reference == NetworkReference::by_id || reference == NetworkReference::by_id_in_vrf;
   get_alternative(in, by_id ? 0 : 1, command.network);
-  if (reference >= NetworkReference::by_prefix_in_vrf) get(in, command.vrf);
+  if (reference >= NetworkReference::by_prefix_in_vrf) get_other_vrf(in, command.vrf);
   get_fields(in, command);
 }
 
@@ -156,12 +165,10 @@ bool may_be_operation(const CommandBody& body) {
          !std::holds_alternative<RevokeToken>(body) && !std::holds_alternative<TouchTokens>(body);
 }
 
-namespace {
-
-std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
-                                  std::size_t bytes_expected) {
+std::optional<base::Bytes> encode(const Command& command, CommandVersion version) {
+  constexpr std::size_t bytes_mostly = 128;  // at most, of those that come in numbers
   base::Bytes bytes;
-  bytes.reserve(bytes_expected);
+  bytes.reserve(bytes_mostly);
   base::Encoder out(bytes, version);
   out.u8(version);
   out.u8(kind_of(command.body) | (command.precondition ? has_precondition : std::uint8_t{0}) |
@@ -173,13 +180,6 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   put_alternative(out, command.body);
   if (!out.ok()) return std::nullopt;
   return bytes;
-}
-
-}  // namespace
-
-std::optional<base::Bytes> encode(const Command& command, CommandVersion version) {
-  constexpr std::size_t bytes_mostly = 128;  // at most, of those that come in numbers
-  return encode(command, version, bytes_mostly);
 }
 
 std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVersion latest) {
@@ -194,9 +194,7 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   if (kind & has_precondition) get(in, command.precondition.emplace());
   if (kind & has_token) get(in, command.token);
   get_alternative(in, (kind & ~(has_precondition | has_token)) - std::size_t{1}, command.body);
-  if (!in.at_end()) return std::nullopt;
-  // One command is one string of bytes: a varint that is longer than it need be is refused.
-  if (encode(command, version, bytes.size()) != bytes) return std::nullopt;
+  if (!in.at_end() || ((kind & has_token) && !command.token)) return std::nullopt;
   return VersionedCommand{std::move(command), version};
 }
 

@@ -323,7 +323,9 @@ TEST_CASE("changed bytes decode to a command that encodes to just these bytes, o
   for (int round = 0; round < 50'000; ++round) {
     CAPTURE(round);
     base::Bytes bytes = *encode(random_command(random), command_version_latest);
-    bytes[random.below(bytes.size())] = static_cast<char>(random.next());
+    // Often small numbers, which make defaults of what was written because it is none.
+    const std::uint64_t value = random.below(round % 2 == 0 ? 256 : 3);
+    bytes[random.below(bytes.size())] = static_cast<char>(value);
     const auto decoded = decode_command(bytes);
     if (!decoded) continue;
     ++accepted;
