@@ -100,7 +100,7 @@ Statement::Value Statement::value(int column) const {
   const auto type = static_cast<Type>(sqlite3_value_type(value));
   switch (type) {
     case Type::integer: return {type, sqlite3_value_int64(value)};
-    case Type::text: return {type, 0, bytes(sqlite3_value_text(value))};
+    case Type::text:  // its bytes: all our files are UTF-8
     case Type::blob: return {type, 0, bytes(sqlite3_value_blob(value))};
     case Type::real:
     case Type::null: break;
@@ -225,6 +225,10 @@ std::string Connection::text(std::string_view sql) {
 void Connection::interrupt() { sqlite3_interrupt(handle()); }
 
 std::int64_t Connection::changes() const { return sqlite3_changes64(handle()); }
+
+std::uint64_t Connection::last_key() const {
+  return static_cast<std::uint64_t>(sqlite3_last_insert_rowid(handle()));
+}
 
 bool Connection::read_only() const { return sqlite3_db_readonly(handle(), "main") == 1; }
 

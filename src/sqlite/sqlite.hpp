@@ -126,6 +126,7 @@ class Connection {
   // Makes a statement that runs on another thread throw Error. The one call that any thread may do.
   void interrupt();
   std::int64_t changes() const;  // rows of the last INSERT, UPDATE or DELETE
+  std::uint64_t last_key() const;  // of the row that was inserted last
   bool read_only() const;
   // Pages in the write-ahead log, as of the last commit.
   int wal_pages() const;

@@ -361,9 +361,12 @@ void Database::write_allocation(const ipam::Allocation& allocation) {
   if (id <= last_allocation_) {
     put(update_allocation_, allocation);
     if (connection_.changes() == 1) return;
+    new_allocations_.flush();
+    put(new_allocations_, allocation);
+    return new_allocations_.flush();
   }
   put(new_allocations_, allocation);
-  last_allocation_ = std::max(last_allocation_, id);
+  last_allocation_ = id;
 }
 
 void Database::flush() {

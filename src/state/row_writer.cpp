@@ -2,8 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
+#include "state/row_checksum.hpp"
+
 namespace state {
 namespace {
+
+constexpr std::size_t rows_per_statement = 16;  // more hardly gain anything
 
 // OR FAIL: an error ends the transaction anyway. With the default, by which SQLite takes back the
 // rows before the one that failed, it would keep a journal of each statement.
@@ -20,21 +26,43 @@ sqlite::Statement prepare_insert(sqlite::Connection& connection, std::string_vie
 }  // namespace
 
 RowWriter::RowWriter(sqlite::Connection& connection, std::string_view table, int columns)
-    : insert_one_(prepare_insert(connection, table, columns, 1)),
+    : connection_(connection),
+      columns_(static_cast<std::size_t>(columns)),
+      cells_(columns_ * rows_per_statement),
+      insert_one_(prepare_insert(connection, table, columns, 1)),
       insert_many_(prepare_insert(connection, table, columns, rows_per_statement)) {}
 
+void RowWriter::set_number(Type type, std::int64_t integer) {
+  Cell& cell = cells_[filled_++];
+  if (cell.type == type && cell.integer == integer) return;
+  cell.type = type;
+  cell.integer = integer;
+  insert_many_.bind(static_cast<int>(filled_), sqlite::Statement::Value{type, integer});
+}
+
+void RowWriter::set_bytes(Type type, std::string_view bytes) {
+  Cell& cell = cells_[filled_++];
+  if (cell.type == type && cell.bytes == bytes) return;
+  cell.type = type;
+  cell.bytes = bytes;
+  insert_many_.bind(static_cast<int>(filled_), {type, 0, cell.bytes});
+}
+
 void RowWriter::flush() {
-  const bool is_full = waiting_.size() == rows_per_statement;
-  int position = 0;
-  waiting_.for_each([&](const Row& row) {
-    sqlite::Statement& statement = is_full ? insert_many_ : insert_one_;
-    for (int i = 0; i < row.columns(); ++i) statement.bind(++position, row.value(i));
-    if (is_full) return;
-    statement.run_bound();
-    position = 0;
-  });
-  if (is_full) insert_many_.run_bound();
-  waiting_.clear();
+  const std::size_t filled = std::exchange(filled_, 0);
+  if (filled == 0) return;
+  if (filled == cells_.size()) {
+    insert_many_.run_bound();
+  } else {
+    for (std::size_t i = 0; i < filled; ++i) {
+      const Cell& cell = cells_[i];
+      const std::size_t column = i % columns_ + 1;
+      insert_one_.bind(static_cast<int>(column), {cell.type, cell.integer, cell.bytes});
+      if (column == columns_) insert_one_.run_bound();
+    }
+  }
+  if (connection_.last_key() != last_key_)
+    throw Damage(fmt::format("a table has rows beyond its newest one, {}", last_key_));
 }
 
 }  // namespace state

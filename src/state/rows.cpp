@@ -29,22 +29,27 @@ std::optional<ipam::TimeMs> optional_time(const Row& row, int column) {
 }
 
 Extended read_extended(std::string_view table, const Row& row, int column) {
-  if (row.is_null(column)) return {};
   auto extended = extended_from_json(row.text(column));
   if (!extended) damaged(table, row, "metadata");
   return *std::move(extended);
 }
 
 // NULL where there is nothing.
-std::optional<std::string> extended_text(Extended extended) {
-  std::erase_if(extended.fields, [](const auto& field) { return field.second.empty(); });
+std::optional<std::string> extended_text(
+    const ipam::Metadata& metadata,
+    std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
+  Extended extended{metadata, {}};
+  for (const auto& [name, text] : fields)
+    if (!text.empty()) extended.fields.emplace(name, text);
   if (extended.empty()) return std::nullopt;
   return extended_to_json(extended);
 }
 
-ipam::AllocationExtras read_extras(const Row& row) {
+base::Boxed<ipam::AllocationExtras> read_extras(const Row& row) {
+  if (row.is_null(12) && row.is_null(13)) return {};
   ipam::AllocationExtras extras;
   if (!row.is_null(12)) extras.owner = row.text(12);
+  if (row.is_null(13)) return extras;
   Extended extended = read_extended("allocations", row, 13);
   extras.metadata = std::move(extended.metadata);
   extras.name = std::move(extended.fields["name"]);
@@ -69,6 +74,7 @@ ipam::NetworkExtras read_network_extras(const Row& row) {
     if (!extras.gateway) damaged("networks", row, "gateway");
   }
   if (!row.is_null(12)) extras.threshold_percent = static_cast<std::uint32_t>(row.number(12));
+  if (row.is_null(13)) return extras;
   Extended extended = read_extended("networks", row, 13);
   extras.metadata = std::move(extended.metadata);
   extras.is_pool = extended.fields.contains("pool");
@@ -99,7 +105,7 @@ void put_network(Target& target, const ipam::Network& network) {
   if (extras.gateway) gateway = ipam::to_string(*extras.gateway);
   if (extras.threshold_percent > 0) threshold = extras.threshold_percent;
   const std::optional<std::string> metadata = extended_text(
-      {extras.metadata, {{"comments", extras.comments}, {"pool", extras.is_pool ? "true" : ""}}});
+      extras.metadata, {{"comments", extras.comments}, {"pool", extras.is_pool ? "true" : ""}});
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,
           network.revision.value(), std::int64_t{network.quarantine_seconds},
@@ -116,7 +122,7 @@ void put_allocation(Target& target, const ipam::Allocation& allocation) {
     const ipam::AllocationExtras& extras = *allocation.extras;
     if (!extras.owner.empty()) owner = extras.owner;
     metadata = extended_text(
-        {extras.metadata, {{"comments", extras.comments}, {"name", extras.name}}});
+        extras.metadata, {{"comments", extras.comments}, {"name", extras.name}});
   }
   put_row(target, "allocations", allocation.id.value(), allocation.network_id.value(),
           ipam::to_string(allocation.first), end, allocation.hostname,
