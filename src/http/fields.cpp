@@ -135,26 +135,4 @@ bool Framing::finish(unsigned minor_version) {
   return true;
 }
 
-void HeaderPool::add(std::vector<Header>& headers, const FieldLine& field) {
-  if (free_.empty()) {
-    headers.push_back({std::string(field.name), std::string(field.value)});
-    return;
-  }
-  Header& header = headers.emplace_back(std::move(free_.back()));
-  free_.pop_back();
-  header.name.assign(field.name);
-  header.value.assign(field.value);
-}
-
-void HeaderPool::recycle(std::vector<Header>& headers) {
-  // From the back, so that the first field of the next message gets the memory of the first.
-  while (!headers.empty()) {
-    Header& last = headers.back();
-    const std::size_t bytes = last.name.capacity() + last.value.capacity();
-    if (free_.size() < headers_kept && bytes <= field_bytes_kept)
-      free_.push_back(std::move(last));
-    headers.pop_back();
-  }
-}
-
 }  // namespace http

@@ -62,16 +62,4 @@ class Framing {
   ParseError error_;
 };
 
-// The fields of one message after the other: reuses the memory of the strings.
-class HeaderPool {
- public:
-  void add(std::vector<Header>& headers, const FieldLine& field);
-  void recycle(std::vector<Header>& headers);
-
- private:
-  static constexpr std::size_t headers_kept = 32;
-  static constexpr std::size_t field_bytes_kept = 512;  // name and value
-  std::vector<Header> free_;
-};
-
 }  // namespace http

@@ -38,7 +38,7 @@ bool RequestParser::between_requests() const {
 }
 
 void RequestParser::reset() {
-  pool_.recycle(request_.headers);
+  request_.headers.clear();
   if (request_.body.capacity() > small_body_bytes) drop_body();
   request_.body.clear();
   in_.shrink();
@@ -141,7 +141,7 @@ RequestParser::Step RequestParser::take_field() {
   FieldLine field;
   if (const char* reason = parse_field_line(line.text, field)) return fail(400, reason);
   if (!note_field(field)) return Step::error;
-  pool_.add(request_.headers, field);
+  request_.headers.push_back({std::string(field.name), std::string(field.value)});
   return Step::request;
 }
 

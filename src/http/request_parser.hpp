@@ -78,7 +78,6 @@ class RequestParser {
   Limits limits_;
   InputBuffer in_;
   ChunkDecoder chunks_;
-  HeaderPool pool_;
   Request request_;
   ParseError error_;
   Framing framing_;
