@@ -40,7 +40,8 @@ std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
     const ipam::NetworkId id = network_of(change);
     if (!id) continue;
     if (const auto* gone = std::get_if<ipam::NetworkDeleted>(&change)) earlier[id] = gone->left;
-    if (const auto was = earlier.find(id); was != earlier.end()) places[i] = was->second;
+    if (const auto* put = std::get_if<ipam::NetworkPut>(&change)) places[i] = put->network.vrf;
+    else if (const auto was = earlier.find(id); was != earlier.end()) places[i] = was->second;
     else if (const ipam::Network* const network = after.network(id)) places[i] = network->vrf;
     if (const ipam::VrfId left = vrf_left_by(change)) earlier[id] = left;
   }

@@ -167,16 +167,19 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
 }  // namespace
 
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
-  std::set<std::pair<std::string, std::string>> made;
-  const auto key_of = [](const NetworkRow& row) {
-    return std::pair(row.vrf, ipam::to_string(row.prefix));
+  const auto is_implied = [](const transfer::Row& row) {
+    const auto* network = std::get_if<NetworkRow>(&row.object);
+    return network != nullptr && network->is_implied;
   };
+  if (std::ranges::none_of(plan.rows, is_implied)) return;
+  decltype(plan.implied) made;
+  const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
   for (const transfer::Row& row : plan.rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
       if (!network->is_implied) made.insert(key_of(*network));
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
-    const auto* network = std::get_if<NetworkRow>(&row.object);
-    if (network == nullptr || !network->is_implied) return false;
+    if (!is_implied(row)) return false;
+    const auto* network = &std::get<NetworkRow>(row.object);
     if (!made.insert(key_of(*network)).second) return true;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
     if (vrf == nullptr || state.network(network->prefix, vrf->id) == nullptr) return false;

@@ -72,6 +72,8 @@ const VrfState* AddressPlan::vrf(const VrfReference& reference) const {
 }
 
 const NetworkState* AddressPlan::network(NetworkId id) const {
+  // One that was just made is asked for most, and lies deepest.
+  if (!networks_.empty() && networks_.rbegin()->first == id) return &networks_.rbegin()->second;
   const auto it = networks_.find(id);
   return it == networks_.end() ? nullptr : &it->second;
 }
@@ -96,7 +98,7 @@ NetworkContext AddressPlan::context(const Network& network) const {
   context.vrf = vrfs_.at(network.vrf).vrf.name;
   if (const NetworkState* parent = parent_of(network.vrf, network.prefix))
     context.parent_id = parent->network.id;
-  context.children_count = networks_.at(network.id).children_count;
+  context.children_count = this->network(network.id)->children_count;
   return context;
 }
 
@@ -236,9 +238,9 @@ void AddressPlan::remove_vrf(VrfId id) {
 
 const Network& AddressPlan::add_network(Network network) {
   const NetworkId id = network.id;
-  const auto [it, is_new] = networks_.try_emplace(id, std::move(network));
-  ASSERT(is_new);
-  NetworkState& state = it->second;
+  const std::size_t count = networks_.size();
+  NetworkState& state = networks_.try_emplace(networks_.end(), id, std::move(network))->second;
+  ASSERT(networks_.size() > count);
   const Prefix& prefix = state.network.prefix;
   PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
   NetworkState* const parent = tree.parent_of(prefix);

@@ -155,13 +155,14 @@ class BTree {
     Node* node = nullptr;  // nullptr: there was room
   };
 
+  // Both look at the end first: ids and addresses are mostly handed out in order.
   static std::size_t child_of(const Inner& inner, const Key& key) {
+    if (inner.keys.empty() || inner.keys.back() <= key) return inner.keys.size();
     return static_cast<std::size_t>(std::upper_bound(inner.keys.begin(), inner.keys.end(), key) -
                                     inner.keys.begin());
   }
   static std::size_t place_in(const Leaf& leaf, const Key& key) {
     const auto is_below = [](const T& item, const Key& wanted) { return KeyOf()(item) < wanted; };
-    // Ids and addresses are mostly handed out in order.
     if (is_below(leaf.items.back(), key)) return leaf.items.size();
     return static_cast<std::size_t>(
         std::lower_bound(leaf.items.begin(), leaf.items.end(), key, is_below) -

@@ -34,7 +34,8 @@ StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 
 void Decision::audit(std::string action, std::string resource, std::string details) {
   if (TRIAL_DECISION(version)) details += " (as of version 2)";
-  AuditEntry entry;
+  AuditEntry& entry =
+      std::get<AuditAppended>(changes.emplace_back(std::in_place_type<AuditAppended>)).entry;
   entry.id = AuditId(counters.next_audit++);
   entry.timestamp = counters.now;
   entry.action = std::move(action);
@@ -44,7 +45,6 @@ void Decision::audit(std::string action, std::string resource, std::string detai
   entry.revision = revision;
   entry.previous_hash = counters.audit_hash;
   entry.hash = counters.audit_hash = chain_hash(entry);
-  changes.push_back(AuditAppended{std::move(entry)});
 }
 
 Outcome Decision::decide(const RecordEvent& command) {

@@ -56,6 +56,13 @@ std::size_t rank_of(const Object& object) {
 }
 
 void arrange(std::vector<Row>& rows) {
+  const auto is_before = [](const Row& a, const Row& b) {
+    return rank_of(a.object) < rank_of(b.object);
+  };
+  const auto is_range = [](const Row& row) {
+    return std::holds_alternative<ReservationRow>(row.object);
+  };
+  if (std::ranges::none_of(rows, is_range) && std::ranges::is_sorted(rows, is_before)) return;
   Networks networks;
   for (const Row& row : rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
@@ -69,9 +76,7 @@ void arrange(std::vector<Row>& rows) {
     else
       arranged.push_back(std::move(row));
   }
-  base::stable_sort(arranged, [](const Row& a, const Row& b) {
-    return rank_of(a.object) < rank_of(b.object);
-  });
+  base::stable_sort(arranged, is_before);
   rows = std::move(arranged);
 }
 
