@@ -45,8 +45,10 @@ endif
 # compiles in three quarters of the time without.
 not_fuzzed = []
 if get_option('fuzz')
-  add_project_arguments('-fsanitize=fuzzer-no-link', language: 'cpp')
-  not_fuzzed = ['-fno-sanitize=fuzzer-no-link']
+  add_project_arguments('-fsanitize=fuzzer-no-link',
+    '-fsanitize-coverage-ignorelist=' + meson.project_source_root() / 'tests/fuzz/without_coverage.txt',
+    language: 'cpp')
+  not_fuzzed = ['-fno-sanitize=fuzzer-no-link', '-Wno-unused-command-line-argument']
 endif
 
 # The release binary is one file to copy: everything but glibc is linked in. A library leaves that to
@@ -96,8 +98,9 @@ include = include_directories('.', 'src', is_system: meson.is_subproject())
 # A build with sanitizers takes longer to compile than to test, so only those libraries are optimized
 # in it that the tests spend their time in.
 busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
-# Code whose speed hardly counts compiles in three quarters of the time so.
-calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []
+# Code whose speed hardly counts compiles in half of the time so. It is linked last: of an inline
+# function the first copy is taken.
+calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=g'] : []
 
 subdir('src/base')
 subdir('src/sqlite')

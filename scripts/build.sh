@@ -45,7 +45,8 @@ elif [ ${#tests[@]} -gt 0 ] &&
   ! grep -q '"name": "tests", "value": true' "$build/meson-info/intro-buildoptions.json"; then
   meson setup --reconfigure "$build" "${tests[@]}" >/dev/null
 fi
-ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+# Or ccache would preprocess each source once more.
+CCACHE_DEPEND=1 ninja -C "$build" -j "$(nproc)" "${targets[@]}"
 
 if [ -x "$build/src/server/ipam" ]; then
   if [ -e ipam ] && [ ! -L ipam ]; then

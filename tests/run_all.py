@@ -18,6 +18,7 @@ import time
 
 from steps import JOBS, LOGS, ROOT, SANITIZER_OPTIONS, Run, Step, execute, say, shell
 
+NINJA = ['ninja', '-j', str(JOBS), '-C']
 FUZZ_SECONDS = 10
 # They wait more than they compute.
 E2E_JOBS = 3 * JOBS
@@ -115,7 +116,7 @@ def end_to_end(run, kind='e2e', binary=None, among=None, selection=None):
             elif word == 'FAILED':
                 run.failed.append(f'{kind} {name}')
         elif not re.fullmatch(r'\d+ passed, \d+ failed.*', line):
-            say(f'   | {line}')
+            run.explain(f'   | {line}')
     process.wait()
     for name in set(names) - reported:
         run.record(f'{kind} {name}', False, 0, 'did not run', shell([*base, name]))
@@ -185,7 +186,7 @@ def build_address_sanitized(run):
     paths = {executable_of(build, test) for test in introspect(build, '--tests')}
     paths |= {os.path.relpath(target['filename'][0], os.path.join(ROOT, build))
               for target in fuzzers}
-    return run.build(f'build {build}', ['ninja', '-C', build, *sorted(paths), 'src/server/ipam',
+    return run.build(f'build {build}', [*NINJA, build, *sorted(paths), 'src/server/ipam',
                                         'tools/trace_hash'], in_background=True)
 
 
@@ -254,7 +255,7 @@ def build_thread_sanitized(run):
         return False
     targets = sorted({executable_of(build, test) for test in introspect(build, '--tests')
                       if is_threaded(test)})
-    return run.build(f'build {build}', ['ninja', '-C', build, *targets, 'src/server/ipam',
+    return run.build(f'build {build}', [*NINJA, build, *targets, 'src/server/ipam',
                                         'tests/race_canary'], in_background=True)
 
 

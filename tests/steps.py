@@ -74,6 +74,7 @@ class Run:
         self.passed = 0
         self.failed: list[str] = []
         self.parts: list[tuple[str, float]] = []
+        self._explanations: list[str] = []
         self._lock = threading.Lock()
 
     def wants(self, name: str) -> bool:
@@ -85,6 +86,12 @@ class Run:
         yield
         self.parts.append((name, time.monotonic() - started))
 
+    def explain(self, line: str) -> None:
+        """A line about a failure. The first ones are repeated at the end, which is all that is kept
+        of a long output."""
+        say(line)
+        self._explanations.append(line)
+
     def record(self, name: str, ok: bool, seconds: float, log: str = '', replay: str = '') -> None:
         with self._lock:
             say(f'== {name} … {"ok" if ok else "FAILED"} ({seconds:.0f} s)')
@@ -93,9 +100,9 @@ class Run:
                 return
             self.failed.append(name)
             for line in log.rstrip().split('\n')[-TAIL_LINES:]:
-                say(f'   | {line}')
+                self.explain(f'   | {line}')
             if replay:
-                say(f'   again: {replay}')
+                self.explain(f'   again: {replay}')
 
     def step(self, step: Step, in_background: bool = False) -> None:
         ended = execute(step.name, [*(IN_BACKGROUND if in_background else []), *step.command])
@@ -134,6 +141,7 @@ class Run:
             say(f'{seconds:7.0f}  {name}')
         say(f'{time.monotonic() - started:7.0f}  all; logs in {os.path.relpath(LOGS, ROOT)}')
         if self.failed:
+            say('\n'.join(self._explanations[:2 * TAIL_LINES]))
             say('failed: ' + ', '.join(self.failed))
         say(f'{self.passed} passed, {len(self.failed)} failed')
         return 1 if self.failed or not self.passed else 0

@@ -20,10 +20,10 @@ server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp'
   'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
   'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',
   'recover_command.cpp', 'restore_command.cpp', 'serve.cpp', 'unmade_database.cpp',
-  dependencies: [base, ipam, state, http, api, page, cli, server_config, server_node, raft_node,
-    netbox, metrics, boost_json, asio], cpp_args: not_fuzzed)
+  dependencies: [base, ipam, state, http, api, page, server_node, raft_node, metrics, netbox, cli,
+    server_config, boost_json, asio], cpp_args: not_fuzzed)
 server = declare_dependency(link_with: server_lib,
-  dependencies: [base, ipam, state, http, api, netbox, cli, server_config, server_node, raft_node])
+  dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
 ipam_binary = executable('ipam', 'main.cpp', dependencies: [server, boost_options, allocator],
-  override_options: calm_options, install: true)
+  install: true)

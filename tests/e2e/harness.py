@@ -292,6 +292,8 @@ class Environment:
 
     def end_processes(self):
         for process in reversed(self.processes):
+            if os.path.basename(process.popen.args[0]) == 'nginx':
+                process.stop()  # a kill would leave its workers
             process.kill()
         for closer in self.closers:
             closer()

@@ -25,4 +25,4 @@ node_simulation_mutants = declare_dependency(link_with: node_simulation_mutants_
 test('simulated disk', executable('test_simulated_disk', 'simulated_disk_test.cpp',
   dependencies: [unit, node_simulation]))
 test('simulation of nodes', executable('test_node_simulation', 'node_simulation_test.cpp',
-  dependencies: [unit, node_simulation]), timeout: 300)
+  dependencies: [unit, node_simulation]), timeout: 300, priority: 1)

@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/unit/rounds.hpp"
+
 using namespace simulation;
 
 namespace {
@@ -19,7 +21,7 @@ Outcome run(std::uint64_t seed, Time duration) {
 
 TEST_CASE("twenty clusters of whole nodes keep every invariant and live after the faults") {
   Statistics sum;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= (unit::is_sanitized ? 5 : 20); ++seed) {
     INFO("replay: build/tools/simulate --level node --seed " << seed << " --trace");
     const Outcome outcome = run(seed, 120 * second);
     if (outcome.failure)
@@ -37,7 +39,8 @@ TEST_CASE("twenty clusters of whole nodes keep every invariant and live after th
     sum.set_back += outcome.statistics.set_back;
     sum.gone_apart += outcome.statistics.gone_apart;
   }
-  // What the run is worth: enough must have happened in it.
+  if (unit::is_sanitized) return;
+  // What the run of all twenty is worth: enough must have happened in it.
   CHECK(sum.elections >= 100);
   CHECK(sum.crashes >= 150);
   CHECK(sum.membership_changes >= 50);

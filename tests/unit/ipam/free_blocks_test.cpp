@@ -6,6 +6,7 @@
 
 #include "base/random.hpp"
 #include "ipam/free_blocks.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -138,7 +139,7 @@ class RandomNetwork {
 }  // namespace
 
 TEST_CASE("free blocks are those in which nothing is, whatever is in the network") {
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(400u); ++seed) {
     for (const char* cidr : {"10.0.0.0/24", "255.255.255.0/24", "2001:db8::/120",
                              "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ff00/120"}) {
       CAPTURE(seed);

@@ -7,5 +7,5 @@ test('ipam', executable('test_ipam',
 # Beside naive models, which go through everything for each question: that wants an optimizer.
 test('ipam models', executable('test_ipam_models',
   'address_set_test.cpp', 'btree_test.cpp', 'prefix_tree_test.cpp', 'state_machine_random_test.cpp',
-  override_options: get_option('b_sanitize') == 'none' ? ['optimization=2'] : unit_options,
+  override_options: get_option('b_sanitize') == 'none' ? ['optimization=1'] : unit_options,
   dependencies: [unit, ipam]), timeout: 900)
