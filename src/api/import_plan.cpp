@@ -204,13 +204,18 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
 }
 
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const auto names_network = [](const transfer::Row& row) {
+    const auto* allocation = std::get_if<AllocationRow>(&row.object);
+    return allocation != nullptr && allocation->has_network;
+  };
+  if (std::ranges::none_of(plan.rows, names_network)) return;
   std::set<std::pair<std::string, std::string>> made;
   for (const transfer::Row& row : plan.rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
       made.emplace(network->vrf, ipam::to_string(network->prefix));
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
-    const auto* allocation = std::get_if<AllocationRow>(&row.object);
-    if (allocation == nullptr || !allocation->has_network) return false;
+    if (!names_network(row)) return false;
+    const auto* allocation = &std::get<AllocationRow>(row.object);
     const std::string named = ipam::to_string(allocation->network);
     if (made.contains({allocation->vrf, named})) return false;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
