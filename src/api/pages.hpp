@@ -14,7 +14,7 @@
 namespace api {
 
 inline constexpr std::uint64_t page_limit_default = 100;
-inline constexpr std::uint64_t page_limit_max = 10000;
+inline constexpr std::uint64_t page_limit_max = 10000;  // bounds the memory of one answer
 // A larger page is not kept, but sent in pieces.
 inline constexpr std::size_t page_bytes_kept = 256 << 10;
 

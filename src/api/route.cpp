@@ -394,6 +394,7 @@ const Route* find_route(const http::Request& request) { return find(request).rou
 
 Action route(const http::Request& request, const Identity& identity) {
   const auto [found, placeholders] = find(request);
+  // 401 comes before all else, also for a route that does not exist.
   if (const auto* denial = std::get_if<Denial>(&identity))
     return {0, Answer{denied(*denial)}, found};
   if (const auto* forbidden = std::get_if<Forbidden>(&identity))

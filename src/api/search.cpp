@@ -14,7 +14,7 @@ namespace api {
 namespace {
 
 constexpr std::uint64_t search_limit_default = 100;
-constexpr std::uint64_t search_limit_max = 1000;
+constexpr std::uint64_t search_limit_max = 1000;  // bounds the memory of one answer
 constexpr std::size_t search_bytes_max = 1024;  // the longest text that could be found
 // Objects that one request looks at, one with much text counted as several; then it gives a cursor.
 // So a search for what is not there does not hold up the node.

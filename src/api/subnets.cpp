@@ -11,7 +11,7 @@ namespace api {
 
 namespace {
 
-constexpr std::uint64_t free_blocks_max = 10'000;
+constexpr std::uint64_t free_blocks_max = 10'000;  // bounds the memory of one answer
 constexpr std::uint64_t free_blocks_default = 100;
 
 http::Response render_free_blocks(const ipam::StateMachine& state, const Caller& caller,

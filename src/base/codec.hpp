@@ -10,8 +10,8 @@
 //
 // A type with a form of its own has a put() and a get() in its own namespace, declared before the
 // first use: they are found by the type of their argument. get() takes a value as it is by default,
-// and leaves anything in it where the decoder has failed. It takes only what put() can have written:
-// one value is one string of bytes. Pure.
+// and leaves anything in it where the decoder has failed. It takes only what put() can have
+// written: one value is one string of bytes. Pure.
 #pragma once
 
 #include <algorithm>

@@ -16,18 +16,20 @@ struct Limits {
   // A newcomer beyond takes the place of the connection that has been idle longest.
   std::size_t connections_max = 4096;
   // Of all, from one IPv4 address or IPv6 /64; closed beyond. Enough for a proxy in front of us;
-  // and no single machine has more than a quarter of all.
+  // and no single machine has more than a quarter of all. An answer would cost what the limit is to
+  // save. Raise it where more share an address, and neither tokens nor a proxy tell them apart.
   std::size_t connections_per_address_max = 1024;
   // All bodies together that are larger than small_body_bytes; 503 beyond a client's share.
   std::size_t request_bytes_max = 256u << 20;
   // All answers together that their clients do not take at once; beyond, the one is cut that has
-  // waited longest, of the client that has most.
+  // waited longest, of the client that has most. What it asked for is done, so there is no other
+  // answer to give; the newest are the most likely to be read.
   std::size_t answer_bytes_max = 256u << 20;
   // Of TLS: two round trips, however slow; cut.
   std::chrono::milliseconds handshake_timeout{10000};
   // The head of a request from its first byte on, and each share of its body (paced_bytes); 408.
   std::chrono::milliseconds request_timeout{15000};
-  std::chrono::milliseconds idle_timeout{75000};    // keep-alive without a request: just closed
+  std::chrono::milliseconds idle_timeout{75000};    // closed; proxies give up theirs at 60 s
   std::chrono::milliseconds write_timeout{30000};   // the client must take its share of the answer
   std::chrono::milliseconds linger_timeout{5000};   // waiting for the client to close, after ours
   // Of bodies and answers, on average over each request_timeout or write_timeout: half of what the

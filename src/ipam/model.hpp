@@ -431,7 +431,7 @@ inline constexpr std::size_t metadata_value_bytes_max = 256;
 inline constexpr std::size_t exclude_max = 256;      // addresses or ranges
 inline constexpr std::uint64_t scattered_max = 1000;  // records that one command makes
 inline constexpr std::size_t operations_max = 10'000;   // of a transaction
-inline constexpr std::size_t references_max = 8;        // of one operation
+inline constexpr std::size_t references_max = 8;        // of one operation: it has fewer fields
 inline constexpr std::size_t resets_max = 1000;         // of one row of an import
 // Records that one transaction makes: scattered allocations make many each.
 inline constexpr std::uint64_t transaction_records_max = 20'000;

@@ -2,6 +2,7 @@
 // all that there is to tell of them, and nobody needs to ask again. Learned address by address and
 // kept as a bit each, for networks are read side by side; bounded by forgetting everything. A part
 // of Replica, on the io thread.
+// Rejected: to know it of all addresses at once, by reading all that has ended at each start.
 #pragma once
 
 #include <bitset>
