@@ -56,8 +56,8 @@ def performance_document(env):
                     if result['work'] == 'allocate, 64 connections')
     check(f'| an allocation at the leader | {number(measured)} |' in text, text)
     runs = text.partition('<!-- runs: begin -->')[2].partition('<!-- runs: end -->')[0]
-    check_equal(re.findall(r'^\| `(.*?)` \| (\w+) \|', runs, re.M),
-                [('writes --clients 1,64 --seconds 1 --rounds 2', 'abc123')], 'runs')
+    check_equal(re.findall(r'^(?:Of \w+|`.*`)', runs, re.M),
+                ['Of abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
     drawn = sorted(os.listdir(env.path('plots')))
     check_equal(drawn, ['latency-1.svg', 'latency-64.svg'], 'plots')
     for name in drawn:

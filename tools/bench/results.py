@@ -122,26 +122,26 @@ def reads_of(results):
             rows.append((f'of {kind}',
                          marked(spread(leader), statistics.median(leader) >= 40000),
                          marked(spread(follower), statistics.median(follower) >= 25000),
-                         marked(f'{part:.0f} %', part >= 75), spread(stale), spread(bare)))
+                         marked(f'{part:.0f} %', part >= 75), spread(stale)))
     return table(('reads a second', 'linearizable at the leader: 40,000', 'at a follower: 25,000',
-                  'stale: 75 % of the bare server', 'stale', 'bare server'), rows)
+                  'stale: 75 % of the bare server', 'stale'), rows)
 
 
 # ---- the other goals ----
 class Goals:
-    """Rows of the table: what is wanted, what was measured, by which run."""
+    """Rows of the table: what is wanted, and what was measured."""
 
     def __init__(self, results):
         self.results = results
         self.rows = []
 
-    def add(self, goal, what, values, is_met, unit=''):
+    def add(self, goal, values, is_met, unit=''):
         """A goal for one number: `is_met` gets the values of all tries."""
         measured = marked(spread(values, unit), is_met(values)) if values else 'not measured'
-        self.rows.append((goal, measured, what))
+        self.rows.append((goal, measured))
 
     def value(self, goal, what, work, is_met, unit=''):
-        self.add(goal, what, self.results.values(what, work), is_met, unit)
+        self.add(goal, self.results.values(what, work), is_met, unit)
 
     def steady(self, goal, column, most):
         """A goal for the last minute of each round beside its second one."""
@@ -151,7 +151,7 @@ class Goals:
                 column_at = series['columns'].index(column)
                 rows = series['rows']
                 ratios.append(rows[-1][column_at] / rows[min(1, len(rows) - 1)][column_at])
-        self.add(goal, 'steady', ratios, median_at_most(most), ' times')
+        self.add(goal, ratios, median_at_most(most), ' times')
 
 
 def median_at_least(least):
@@ -166,7 +166,7 @@ def goals_of(results):
     goals = Goals(results)
     batches = [results.values('batches', f'transaction, {clients}')
                for clients in ('1 connection', '4 connections', '16 connections')]
-    goals.add('transactions of 1,000 allocations: 200,000 addresses/s', 'batches',
+    goals.add('transactions of 1,000 allocations: 200,000 addresses/s',
               max(batches, key=statistics.median) if all(batches) else [],
               median_at_least(200000), '/s')
     goals.value('import of 1 million prefixes: 15 s', 'import', 'the whole command',
@@ -195,19 +195,16 @@ def goals_of(results):
     for what in ('allocations', 'networks'):
         goals.value(f'latency with ever more {what}: 20 % more', 'growth',
                     f'p50 of the last to the first, {what}', median_at_most(20), ' %')
-    return table(('goal', 'measured', 'run'), goals.rows)
+    return table(('goal', 'measured'), goals.rows)
 
 
 # ---- where the time goes, and on what it was measured ----
 def costs_of(results):
     """Processor time by threads of what clients ask for most."""
     works = [('an allocation at the leader', 'writes at the leader', 'allocate, 64 connections'),
-             ('… at a follower', 'writes at a follower', 'allocate, 64 connections'),
-             ('an allocation, 1 connection', 'writes at the leader', 'allocate, 1 connection'),
-             ('an allocation of a transaction', 'batches', 'transaction, 4 connections'),
-             ('a linearizable read', 'reads of an allocation by its id',
-              'linearizable at leader, 64'),
-             ('a stale read', 'reads of an allocation by its id', 'stale at leader, 64')]
+             ('… 256 connections', 'writes at the leader', 'allocate, 256 connections'),
+             ('… 1 connection', 'writes at the leader', 'allocate, 1 connection'),
+             ('… in a transaction', 'batches', 'transaction, 4 connections')]
     columns = [f'{role}{thread}' for role in ('leader', 'follower')
                for thread in ('/io', '/raft.db', '/state.db')]
     rows = []
@@ -221,18 +218,21 @@ def costs_of(results):
 
 
 def runs_of(results):
-    """A table for each machine."""
-    machines = {}
+    """A paragraph for each machine and commit."""
+    places = {}
     for run in results.runs:
         machine = run['machine']
-        name = (f'{machine["cores"]} cores of {machine["processor"]}, '
-                f'{int(machine["memory"].split()[0]) / 2**20:.0f} GiB, {machine["kernel"]}')
-        machines.setdefault(name, []).append(
-            (f'`{measured_by(run["command"])}`', run['commit'] or 'unknown',
-             number(machine['fdatasync']['overwritten']['p50_us'])))
-    titles = ('build/tools/bench …', 'commit', 'µs of an fdatasync')
-    return '\n'.join(f'On {name}:\n\n{table(titles, dict.fromkeys(rows))}'
-                     for name, rows in machines.items())
+        name = (f'{run["commit"] or "an unknown commit"} on {machine["cores"]} cores of '
+                f'{machine["processor"]}, {int(machine["memory"].split()[0]) / 2**20:.0f} GiB, '
+                f'{machine["kernel"]}')
+        places.setdefault(name, []).append(run)
+    paragraphs = []
+    for name, runs in places.items():
+        syncs = [run['machine']['fdatasync']['overwritten']['p50_us'] for run in runs]
+        commands = dict.fromkeys(f'`{measured_by(run["command"])}`' for run in runs)
+        paragraphs.append(f'Of {name}; an fdatasync takes {spread(syncs, " µs")}.\n'
+                          + ',\n'.join(commands) + '.\n')
+    return '\n'.join(paragraphs)
 
 
 def nodes_of(results):
