@@ -98,7 +98,7 @@ include = include_directories('.', 'src', is_system: meson.is_subproject())
 # A build with sanitizers takes longer to compile than to test, so only those libraries are optimized
 # in it that the tests spend their time in.
 busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
-# Code whose speed hardly counts compiles in half of the time so. It is linked last: of an inline
+# Code whose speed hardly counts compiles sooner so. It is linked last: of an inline
 # function the first copy is taken.
 calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=g'] : []
 

@@ -361,6 +361,7 @@ void Database::write_allocation(const ipam::Allocation& allocation) {
   if (id <= last_allocation_) {
     put(update_allocation_, allocation);
     if (connection_.changes() == 1) return;
+    // A key below the greatest has to be written alone (row_writer.hpp).
     new_allocations_.flush();
     put(new_allocations_, allocation);
     return new_allocations_.flush();
