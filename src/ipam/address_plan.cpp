@@ -98,7 +98,9 @@ NetworkContext AddressPlan::context(const Network& network) const {
   context.vrf = vrfs_.at(network.vrf).vrf.name;
   if (const NetworkState* parent = parent_of(network.vrf, network.prefix))
     context.parent_id = parent->network.id;
-  context.children_count = this->network(network.id)->children_count;
+  const NetworkState* const state = this->network(network.id);
+  ASSERT(state != nullptr);
+  context.children_count = state->children_count;
   return context;
 }
 
