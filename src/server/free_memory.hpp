@@ -1,7 +1,13 @@
 // Gives memory that something large took, a look back in time or a big answer, back to the machine.
 #pragma once
 
+#include <cstddef>
+#include <optional>
+
 namespace server {
+
+// What is allocated and not freed. Known with tcmalloc only.
+std::optional<std::size_t> memory_in_use();
 
 // A part of what is free, a few milliseconds' worth: to be called once a second. With an allocator
 // other than tcmalloc it does nothing.

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "metrics/text_format.hpp"
+#include "server/free_memory.hpp"
 
 namespace server {
 namespace {
@@ -282,6 +283,9 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_plan(page, readings, fullest);
   write_disk(page, readings);
   write_process(page);
+  if (const auto used = memory_in_use())
+    page.single("ipam_memory_used_bytes", Type::gauge,
+                "Memory in use, without what the allocator keeps for later", std::uint64_t{*used});
   return text;
 }
 

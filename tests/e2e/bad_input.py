@@ -6,7 +6,7 @@ import shutil
 import socket
 import threading
 
-from harness import (Client, Cluster, check, check_equal, resident_bytes, test, verify_nothing_lost,
+from harness import (Client, Cluster, Skip, check, check_equal, metric, test, verify_nothing_lost,
                      wait_until, Load)
 from standalone import start_server
 
@@ -165,7 +165,7 @@ def check_raw_problem(answer, status, reason, request):
 
 @test()
 def nothing_is_left_of_a_wait_for_a_revision_that_never_comes(env):
-    server, client = start_server(env)
+    _, client = start_server(env)
     operations = [{'op': 'network.create', 'cidr': f'10.{i >> 8}.{i & 255}.0/24',
                    'description': 'd' * 900} for i in range(1000)]
     body = json.dumps({'operations': operations}).encode()
@@ -176,24 +176,26 @@ def nothing_is_left_of_a_wait_for_a_revision_that_never_comes(env):
             answers.append(waiting.request('POST', '/transactions', body,
                                            {**JSON, 'X-Ipam-Min-Revision': str(10**15)}))
 
-    # What the first ones need is kept for the next; what is left of each would be more and more. On a
-    # busy machine not all of the very first are there at the same time: a second round is, too.
-    resident = []
-    for _ in range(4):
-        answers = []
-        threads = [threading.Thread(target=wait, args=(answers,)) for _ in range(WAITING)]
-        for thread in threads:
-            thread.start()
-        for thread in threads:
-            thread.join()
-        check_equal([answer.status for answer in answers], [503] * WAITING, 'statuses')
-        check_equal(answers[0].json()['reason'], 'READ_TIMEOUT', 'reason')
-        check('nothing was done' in answers[0].json()['detail'], answers[0])
-        resident.append(resident_bytes(server))
-    grown = resident[-1] - resident[1]
-    check(grown < WAITING * len(body) / 2, f'{grown} bytes of {2 * WAITING} requests are left')
+    def grown():
+        """Resident memory would not tell: the allocator keeps and gives back as it sees fit."""
+        return int(metric(client, 'ipam_memory_used_bytes') - at_first)
+
+    at_first = metric(client, 'ipam_memory_used_bytes')
+    if not at_first:
+        raise Skip('this binary is built without tcmalloc')
+    answers = []
+    threads = [threading.Thread(target=wait, args=(answers,)) for _ in range(WAITING)]
+    for thread in threads:
+        thread.start()
+    wait_until('those that wait take memory', lambda: grown() > WAITING * len(body) / 2)
+    for thread in threads:
+        thread.join()
+    check_equal([answer.status for answer in answers], [503] * WAITING, 'statuses')
+    check_equal(answers[0].json()['reason'], 'READ_TIMEOUT', 'reason')
+    check('nothing was done' in answers[0].json()['detail'], answers[0])
+    wait_until('less is left than one of them took', lambda: grown() < len(body))
     check_equal(snapshot(client), before, 'all as it was')
-    env.notes.append(f'grown by {grown >> 10} KiB after {2 * WAITING} requests of '
+    env.notes.append(f'grown by {grown() >> 10} KiB after {WAITING} requests of '
                      f'{len(body) >> 10} KiB')
 
 

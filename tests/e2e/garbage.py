@@ -20,7 +20,7 @@ import time
 
 from attackers import ADDRESSES, FLOOD_SECONDS_MAX, FORMS, SECOND_REQUEST, statuses_of
 from bad_input import raw
-from harness import ROOT, Cluster, check, check_equal, test, wait_until
+from harness import ROOT, Cluster, check, check_equal, metric, test, wait_until
 from standalone import start_server
 
 THROUGHPUT_PART_MIN = 0.8
@@ -144,13 +144,6 @@ def peak_bytes(process):
     with open(f'/proc/{process.popen.pid}/status', encoding='ascii') as file:
         line = next(line for line in file if line.startswith('VmHWM'))
     return int(line.split()[1]) * 1024
-
-
-def metric(client, name):
-    """The sum over all labels."""
-    lines = client.get('/metrics').body.decode().split('\n')
-    return sum(float(line.rpartition(' ')[2]) for line in lines
-               if line.startswith((name + '{', name + ' ')))
 
 
 def make_list(client):

@@ -61,6 +61,13 @@ def resident_bytes(process):
     return int(line.split()[1]) * 1024
 
 
+def metric(client, name):
+    """The sum over all labels."""
+    lines = client.get('/metrics').body.decode().split('\n')
+    return sum(float(line.rpartition(' ')[2]) for line in lines
+               if line.startswith((name + '{', name + ' ')))
+
+
 def p50_p99(milliseconds):
     cuts = statistics.quantiles(milliseconds, n=100)
     return f'{cuts[49]:.2f}/{cuts[98]:.2f}'
