@@ -30,10 +30,6 @@ constexpr sqlite::Format format{
 // no commit waits for a long deletion. Rows up to the compacted index do not count, deleted or not.
 constexpr std::uint64_t deleted_rows_max = 64;
 
-// A checkpoint is due at this part of Tuning::wal_pages_max, that is at 4 MiB: the next commit may
-// wait for it, and of the log's last page there are many copies, of which one is copied back.
-constexpr int checkpoint_part = 4;
-
 // What is kept of the memory of a row between two transactions.
 constexpr std::size_t row_memory_max = 2 * row_bytes_max;
 
@@ -341,8 +337,7 @@ std::optional<sqlite::Space> LogStore::space() const {
 
 void LogStore::checkpoint_if_due() {
   Implementation& self = *implementation_;
-  if (self.connection.wal_pages() >= self.files.tuning().wal_pages_max / checkpoint_part)
-    checkpoint();
+  if (self.connection.wal_pages() >= self.files.tuning().wal_pages_max) checkpoint();
 }
 
 void LogStore::checkpoint() {

@@ -38,11 +38,10 @@ enum class FileKind : std::uint8_t { missing, regular, other };
 // Sizes that bound how long one piece of work takes. They change nothing but how often things
 // happen; the simulator draws small ones, so that what is rare is common there.
 struct Tuning {
-  // What a commit may leave in the write-ahead log before its owner checkpoints. Large enough that
-  // a busy page is copied back once for many commits, small enough that copying is no long pause.
-  int wal_pages_max = 4096;  // 16 MiB
+  // What a commit may leave in the write-ahead log before its owner checkpoints (README.md).
+  int wal_pages_max = 256;  // 1 MiB
   // Of a copy of a database in one go, between which its thread serves others.
-  int backup_pages_per_step = 256;  // 1 MiB: about a millisecond
+  int backup_pages_per_step = 256;  // 1 MiB: a few milliseconds
 };
 
 // Of a disk.

@@ -241,6 +241,13 @@ void Connection::checkpoint() {
   handle_->wal_pages = 0;
 }
 
+void Connection::sync() {
+  sqlite3_file* file = nullptr;
+  int code = sqlite3_file_control(handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
+  if (code == SQLITE_OK) code = file->pMethods->xSync(file, SQLITE_SYNC_NORMAL);
+  if (code != SQLITE_OK) throw Error(code, sqlite3_errstr(code));
+}
+
 sqlite3* Connection::handle() const { return handle_->connection; }
 
 }  // namespace sqlite

@@ -133,6 +133,8 @@ class Connection {
   // Copies the write-ahead log into the database file; the next commit starts the log over. The
   // log file is not cut: fsync of a file that does not grow is cheaper.
   void checkpoint();
+  // Brings to the disk what has been written to the file so far, also within a transaction.
+  void sync();
   sqlite3* handle() const;
 
  private:

@@ -10,9 +10,9 @@ SnapshotCopy::SnapshotCopy(sqlite::FileSystem& files, Database& source, std::fil
     : files_(files), path_(std::move(path)) {
   sqlite::remove_database(files_, path_);
   target_.emplace(path_, sqlite::OpenMode::create, files_.vfs());
-  // A crash leaves a file that is deleted at the next start: no journal, one fsync at the end.
+  // A crash leaves a file that is deleted at the next start: it needs no journal.
   target_->execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=OFF; "
-                   "PRAGMA synchronous=OFF; PRAGMA cache_size=-4096");
+                   "PRAGMA synchronous=OFF; PRAGMA cache_size=-256");
   backup_ = sqlite3_backup_init(target_->handle(), "main", source.connection().handle(), "main");
   if (backup_ == nullptr)
     sqlite::throw_error(target_->handle(), sqlite3_errcode(target_->handle()));
@@ -33,6 +33,7 @@ bool SnapshotCopy::step() {
   const int code = sqlite3_backup_step(backup_, files_.tuning().backup_pages_per_step);
   if (code == SQLITE_DONE) return true;
   if (code != SQLITE_OK) throw sqlite::Error(code, sqlite3_errstr(code));
+  target_->sync();  // why: src/sqlite/README.md
   return false;
 }
 

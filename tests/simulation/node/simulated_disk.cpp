@@ -97,6 +97,7 @@ int SimulatedDisk::sync(Inode& inode) {
   if (const int error = admit(true, inode.name)) return error;
   if (cut_now()) return EIO;  // lose_power() draws what was written
   if (lies_about(inode)) return 0;
+  largest_sync_ = std::max(largest_sync_, inode.dirty_list.size() * sector_bytes);
   const bool fails = failing_sync_ > 0 && --failing_sync_ == 0;
   for (const std::size_t sector : inode.dirty_list) {
     if (!fails || random_.chance(50)) write_back(inode, sector);

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/random.hpp"
@@ -92,6 +93,8 @@ class SimulatedDisk {
   // How many calls failed because of a fault (not for being off).
   std::uint64_t errors() const { return errors_; }
   std::uint64_t calls() const { return calls_; }
+  // The most bytes that one sync had to write since this was last asked.
+  std::size_t take_largest_sync() { return std::exchange(largest_sync_, 0); }
   bool has(const std::string& name) const { return entries_.contains(name); }
 
  private:
@@ -120,6 +123,7 @@ class SimulatedDisk {
   std::string failing_file_;  // empty: any
   std::uint64_t power_calls_ = 0, failing_call_ = 0, failing_sync_ = 0;  // 0: none
   std::uint64_t errors_ = 0, calls_ = 0;
+  std::size_t largest_sync_ = 0;
 };
 
 }  // namespace simulation

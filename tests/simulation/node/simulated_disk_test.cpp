@@ -6,6 +6,8 @@
 
 #include "raft/storage/log_store.hpp"
 #include "simulated_files.hpp"
+#include "state/receiver.hpp"
+#include "state/snapshot.hpp"
 
 using namespace simulation;
 
@@ -124,7 +126,7 @@ TEST_CASE("a log survives a power cut after any call of a write: with the batch 
       CAPTURE(call);
       CAPTURE(seed);
       SimulatedDisk disk(seed);
-      SimulatedFiles files(disk, "sim", {.wal_pages_max = 4, .backup_pages_per_step = 4});
+      SimulatedFiles files(disk, "sim", {.wal_pages_max = 1, .backup_pages_per_step = 4});
       std::unique_ptr<raft::LogStore> store = make_log(files);
       for (std::uint64_t index = 1; index <= 5; ++index) {
         store->persist(batch(index, 1));
@@ -236,4 +238,33 @@ TEST_CASE("that entries were lost is remembered across a power cut") {
       disk.lose_power();
     }
   }
+}
+
+TEST_CASE("state.db and its copies reach the disk in pieces, behind which the log waits little") {
+  constexpr std::size_t piece_max = 3 << 19, chunk = 100'000;
+  SimulatedDisk disk(1);
+  SimulatedFiles files(disk, "sim");
+  const auto database = state::Database::open(files, "state.db").value();
+  for (std::uint64_t index = 1; index <= 200; ++index) {
+    const ipam::Vrf vrf{.id = ipam::VrfId(1 + index),
+                        .name = std::to_string(index),
+                        .description = std::string(chunk, 'd')};
+    database->append(database->counters(), {index, 1, {}}, {ipam::VrfPut{vrf}});
+    database->commit();
+    database->checkpoint_if_large();
+  }
+  CHECK(disk.take_largest_sync() < piece_max);
+
+  state::SnapshotCopy copy(files, *database, "snapshot.db");
+  while (!copy.step()) continue;
+  const std::uint64_t bytes = copy.finish();
+  REQUIRE(bytes > 10 * piece_max);
+  CHECK(disk.take_largest_sync() < piece_max);
+
+  const auto made = files.open("snapshot.db", sqlite::FileMode::read);
+  state::Receiver receiver(files, "incoming.db", bytes);
+  for (std::uint64_t at = 0; at < bytes; at += chunk)
+    REQUIRE(receiver.write(at, made->read_at(at, chunk)));
+  files.open("incoming.db", sqlite::FileMode::write)->sync();
+  CHECK(disk.take_largest_sync() < piece_max);
 }
