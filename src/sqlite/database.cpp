@@ -96,6 +96,7 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
 }  // namespace
 
 std::string check_structure(Connection& connection) {
+  connection.read_ahead();
   return connection.text("PRAGMA quick_check(1)");
 }
 

@@ -241,11 +241,34 @@ void Connection::checkpoint() {
   handle_->wal_pages = 0;
 }
 
-void Connection::sync() {
-  sqlite3_file* file = nullptr;
-  int code = sqlite3_file_control(handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
-  if (code == SQLITE_OK) code = file->pMethods->xSync(file, SQLITE_SYNC_NORMAL);
+namespace {
+
+void require_ok(int code) {
   if (code != SQLITE_OK) throw Error(code, sqlite3_errstr(code));
+}
+
+// SQLite's own: to close a second descriptor would drop its locks.
+sqlite3_file& main_file(sqlite3* connection) {
+  sqlite3_file* file = nullptr;
+  require_ok(sqlite3_file_control(connection, "main", SQLITE_FCNTL_FILE_POINTER, &file));
+  return *file;
+}
+
+}  // namespace
+
+void Connection::sync() {
+  sqlite3_file& file = main_file(handle());
+  require_ok(file.pMethods->xSync(&file, SQLITE_SYNC_NORMAL));
+}
+
+void Connection::read_ahead() {
+  constexpr int piece_bytes = 64 << 10;  // the largest page: a VFS need not take more
+  sqlite3_file& file = main_file(handle());
+  sqlite3_int64 size = 0;
+  require_ok(file.pMethods->xFileSize(&file, &size));
+  std::string piece(piece_bytes, '\0');
+  for (sqlite3_int64 at = 0; at + piece_bytes <= size; at += piece_bytes)
+    require_ok(file.pMethods->xRead(&file, piece.data(), piece_bytes, at));
 }
 
 sqlite3* Connection::handle() const { return handle_->connection; }

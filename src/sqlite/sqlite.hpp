@@ -135,6 +135,9 @@ class Connection {
   void checkpoint();
   // Brings to the disk what has been written to the file so far, also within a transaction.
   void sync();
+  // Reads the file from end to end, into the system's cache. A walk through one table skips the
+  // pages of the others, and would fetch its own from the disk one by one.
+  void read_ahead();
   sqlite3* handle() const;
 
  private:
