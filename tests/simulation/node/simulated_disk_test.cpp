@@ -246,9 +246,10 @@ TEST_CASE("state.db and its copies reach the disk in pieces, behind which the lo
   SimulatedFiles files(disk, "sim");
   const auto database = state::Database::open(files, "state.db").value();
   for (std::uint64_t index = 1; index <= 200; ++index) {
-    const ipam::Vrf vrf{.id = ipam::VrfId(1 + index),
-                        .name = std::to_string(index),
-                        .description = std::string(chunk, 'd')};
+    ipam::Vrf vrf;
+    vrf.id = ipam::VrfId(1 + index);
+    vrf.name = std::to_string(index);
+    vrf.description.assign(chunk, 'd');
     database->append(database->counters(), {index, 1, {}}, {ipam::VrfPut{vrf}});
     database->commit();
     database->checkpoint_if_large();
