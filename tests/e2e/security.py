@@ -74,11 +74,15 @@ def tokens_on_a_cluster(env):
     expect(404, three, blue, 'POST', '/networks', {'cidr': '10.9.0.0/16'})
     check_equal(len(expect(200, two, blue, 'GET', '/networks').json()), 1, 'networks of blue')
 
-    # Wrong ones, until they are held up; who has a right one is not.
-    reasons = [ask(three, f'wrong-{i}', 'GET', '/networks').reason() for i in range(15)]
-    check(reasons[-1] == 'TOO_MANY_ATTEMPTS' and 'UNAUTHENTICATED' in reasons, f'{reasons}')
-    answer = ask(three, 'wrong', 'GET', '/networks')
-    check_equal((answer.status, answer.headers['retry-after']), (429, '60'), 'a wrong token')
+    # Wrong ones, until they are held up; who has a right one is not. Ten count in a minute of the
+    # node's clock, and the next minute may begin among them.
+    expect(401, three, 'wrong', 'GET', '/networks')
+    for i in range(2 * 10):
+        answer = ask(three, f'wrong-{i}', 'GET', '/networks')
+        if answer.reason() != 'UNAUTHENTICATED':
+            break
+    check_equal((answer.status, answer.reason(), answer.headers.get('retry-after')),
+                (429, 'TOO_MANY_ATTEMPTS', '60'), 'a wrong token')
     expect(200, three, viewer, 'GET', '/networks')
 
     # All of it is there after a restart of every node, but the secret of the directory is another.
