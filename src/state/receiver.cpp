@@ -37,7 +37,6 @@ bool Receiver::write(std::uint64_t offset, base::BytesView data) {
   if (offset != received_bytes_) return false;
   file_->write_at(offset, data);
   received_bytes_ += data.size();
-  if (received_bytes_ % bytes_per_sync < data.size()) file_->sync();
   return true;
 }
 

@@ -27,8 +27,6 @@ class Receiver {
   void replace(const std::filesystem::path& state_file);
 
  private:
-  static constexpr std::uint64_t bytes_per_sync = 1 << 20;  // why: src/sqlite/README.md
-
   sqlite::FileSystem& files_;
   std::filesystem::path path_;
   std::unique_ptr<sqlite::File> file_;  // until check()

@@ -6,7 +6,6 @@
 
 #include "raft/storage/log_store.hpp"
 #include "simulated_files.hpp"
-#include "state/receiver.hpp"
 #include "state/snapshot.hpp"
 
 using namespace simulation;
@@ -241,7 +240,7 @@ TEST_CASE("that entries were lost is remembered across a power cut") {
 }
 
 TEST_CASE("state.db and its copies reach the disk in pieces, behind which the log waits little") {
-  constexpr std::size_t piece_max = 3 << 19, chunk = 100'000;
+  constexpr std::size_t piece_max = 3 << 19;
   SimulatedDisk disk(1);
   SimulatedFiles files(disk, "sim");
   const auto database = state::Database::open(files, "state.db").value();
@@ -249,7 +248,7 @@ TEST_CASE("state.db and its copies reach the disk in pieces, behind which the lo
     ipam::Vrf vrf;
     vrf.id = ipam::VrfId(1 + index);
     vrf.name = std::to_string(index);
-    vrf.description.assign(chunk, 'd');
+    vrf.description.assign(100'000, 'd');
     database->append(database->counters(), {index, 1, {}}, {ipam::VrfPut{vrf}});
     database->commit();
     database->checkpoint_if_large();
@@ -258,14 +257,6 @@ TEST_CASE("state.db and its copies reach the disk in pieces, behind which the lo
 
   state::SnapshotCopy copy(files, *database, "snapshot.db");
   while (!copy.step()) continue;
-  const std::uint64_t bytes = copy.finish();
-  REQUIRE(bytes > 10 * piece_max);
-  CHECK(disk.take_largest_sync() < piece_max);
-
-  const auto made = files.open("snapshot.db", sqlite::FileMode::read);
-  state::Receiver receiver(files, "incoming.db", bytes);
-  for (std::uint64_t at = 0; at < bytes; at += chunk)
-    REQUIRE(receiver.write(at, made->read_at(at, chunk)));
-  files.open("incoming.db", sqlite::FileMode::write)->sync();
+  REQUIRE(copy.finish() > 10 * piece_max);
   CHECK(disk.take_largest_sync() < piece_max);
 }
