@@ -1,6 +1,7 @@
 #include "raft/node/member_clocks.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "base/mutant.hpp"
