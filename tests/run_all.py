@@ -54,6 +54,14 @@ def checks_of_the_tree(run):
     ], in_background=True)
 
 
+def sources_by_themselves(run):
+    name = 'sources by themselves'
+    run.side_by_side([Step(name, ['python3', 'tests/style/alone.py', 'raft/', 'src/base/',
+                                  'src/net/', 'src/sqlite/'])])
+    if run.wants(name):
+        say(f'== {name}: those of the Raft library; tests/style/alone.py reads all')
+
+
 # ---- the release build ----
 def introspect(build, what):
     output = subprocess.run(['meson', 'introspect', build, what], cwd=ROOT, capture_output=True,
@@ -313,6 +321,8 @@ def all_parts(run, built, complete):
             if succeeded:
                 test(run)
     if built and complete:
+        with run.part('sources by themselves'):
+            sources_by_themselves(run)
         with run.part('speed'):
             speed(run)
 

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Each source compiles by itself, as it must in a subproject and with `scripts/build.sh --single`:
+in a group, what one file includes or declares serves the next one too.
+
+`alone.py PATH…` reads the sources whose path begins so; without any, all of them.
+"""
+import concurrent.futures
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+from test_style import ROOT
+
+OUTPUTS = re.compile(r'^\S*ccache | -(?:o|MF|MQ) \S+| -MD')
+
+
+def commands_in(build):
+    """By source; of one that is compiled twice, the first."""
+    subprocess.run(['meson', 'setup', build, '-Dtests=true'], cwd=ROOT, check=True,
+                   stdout=subprocess.DEVNULL)
+    with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:
+        return {os.path.relpath(os.path.join(build, entry['file']), ROOT):
+                OUTPUTS.sub('', entry['command']) for entry in reversed(json.load(file))}
+
+
+def main():
+    beginnings = tuple(sys.argv[1:]) or ('raft/', 'src/', 'tests/', 'tools/')
+    with tempfile.TemporaryDirectory() as build:
+        commands = commands_in(build)
+        paths = sorted(path for path in commands if path.startswith(beginnings))
+
+        def fails(path):
+            return subprocess.run(f'{commands[path]} -fsyntax-only -fdiagnostics-color=never',
+                                  shell=True, cwd=build).returncode != 0
+        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+            failed = [path for path, bad in zip(paths, pool.map(fails, paths)) if bad]
+    print(f'{len(failed)} of {len(paths)} sources do not compile by themselves')
+    if failed:
+        print('again: tests/style/alone.py', *failed)
+    return 1 if failed or not paths else 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())
