@@ -1,4 +1,5 @@
-// Gives memory that something large took, a look back in time or a big answer, back to the machine.
+// The allocator's memory: how much is in use, and the return to the machine of what something large
+// took, a look back in time or a big answer.
 #pragma once
 
 #include <cstddef>

@@ -10,7 +10,8 @@ SnapshotCopy::SnapshotCopy(sqlite::FileSystem& files, Database& source, std::fil
     : files_(files), path_(std::move(path)) {
   sqlite::remove_database(files_, path_);
   target_.emplace(path_, sqlite::OpenMode::create, files_.vfs());
-  // A crash leaves a file that is deleted at the next start: it needs no journal.
+  // A crash leaves a file that is deleted at the next start: it needs no journal. The cache is
+  // small, as what it holds is written in one piece at the end.
   target_->execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=OFF; "
                    "PRAGMA synchronous=OFF; PRAGMA cache_size=-256");
   backup_ = sqlite3_backup_init(target_->handle(), "main", source.connection().handle(), "main");

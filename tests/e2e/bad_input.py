@@ -180,9 +180,10 @@ def nothing_is_left_of_a_wait_for_a_revision_that_never_comes(env):
         """Resident memory would not tell: the allocator keeps and gives back as it sees fit."""
         return int(metric(client, 'ipam_memory_used_bytes') - at_first)
 
+    with open(env.binary, 'rb') as file:
+        if b'TCMALLOC_RELEASE_RATE' not in file.read():
+            raise Skip('this binary is built without tcmalloc')
     at_first = metric(client, 'ipam_memory_used_bytes')
-    if not at_first:
-        raise Skip('this binary is built without tcmalloc')
     answers = []
     threads = [threading.Thread(target=wait, args=(answers,)) for _ in range(WAITING)]
     for thread in threads:

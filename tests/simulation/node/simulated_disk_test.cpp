@@ -240,7 +240,7 @@ TEST_CASE("that entries were lost is remembered across a power cut") {
 }
 
 TEST_CASE("state.db and its copies reach the disk in pieces, behind which the log waits little") {
-  constexpr std::size_t piece_max = 3 << 19;
+  const auto about_a_piece = doctest::Approx(1 << 20).epsilon(0.3);
   SimulatedDisk disk(1);
   SimulatedFiles files(disk, "sim");
   const auto database = state::Database::open(files, "state.db").value();
@@ -253,10 +253,10 @@ TEST_CASE("state.db and its copies reach the disk in pieces, behind which the lo
     database->commit();
     database->checkpoint_if_large();
   }
-  CHECK(disk.take_largest_sync() < piece_max);
+  CHECK(disk.take_largest_sync() == about_a_piece);
 
   state::SnapshotCopy copy(files, *database, "snapshot.db");
   while (!copy.step()) continue;
-  REQUIRE(copy.finish() > 10 * piece_max);
-  CHECK(disk.take_largest_sync() < piece_max);
+  REQUIRE(copy.finish() > (16u << 20));
+  CHECK(disk.take_largest_sync() == about_a_piece);
 }
