@@ -30,7 +30,7 @@ Complaint check_utf8_and_size(std::string_view field, std::string_view text,
 
 }  // namespace
 
-std::string quoted(std::string_view text) {
+std::string Quoted::operator()(std::string_view text) const {
   if (text.size() <= quoted_bytes_max) return fmt::format("\"{}\"", text);
   std::size_t size = quoted_bytes_max;
   while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;

@@ -14,7 +14,10 @@ namespace api {
 inline constexpr std::size_t quoted_bytes_max = 100;
 
 // The text in quotes for an error's detail, cut at quoted_bytes_max.
-std::string quoted(std::string_view text);
+// An object: a function of this name would lose to std::quoted wherever that is declared.
+inline constexpr struct Quoted {
+  std::string operator()(std::string_view text) const;
+} quoted;
 
 // Digits alone (no sign, no space); nullopt also where it does not fit 64 bits.
 std::optional<std::uint64_t> parse_whole_number(std::string_view text);

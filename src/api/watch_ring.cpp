@@ -34,7 +34,7 @@ void WatchRing::Event::place(std::vector<ipam::VrfId> of_changes) {
     if (has_place((*changes)[i])) all.insert({of_changes[i], vrf_left_by((*changes)[i])});
   all.erase(ipam::VrfId());
   only_vrf = {};
-  several_vrfs.assign(all.begin(), all.end());
+  several_vrfs = std::vector(all.begin(), all.end());
   places = std::move(of_changes);
 }
 
