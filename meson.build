@@ -39,6 +39,11 @@ if cpp.get_id() != 'clang'
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
   # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
   add_project_arguments('-fpeel-loops', language: 'cpp')
+  # Passes of -O2 that take a fifth of the compiler's time and give this code next to nothing.
+  add_project_arguments('-fno-code-hoisting', '-fno-crossjumping', '-fno-devirtualize-speculatively',
+    '-fno-expensive-optimizations', '-fno-gcse', '-fno-ipa-icf', '-fno-ipa-modref', '-fno-ipa-sra',
+    '-fno-partial-inlining', '-fno-rerun-cse-after-loop', '-fno-schedule-insns2', '-fno-thread-jumps',
+    '-fno-tree-pre', '-fno-tree-tail-merge', '-fno-tree-vectorize', language: 'cpp')
 endif
 
 # Coverage of everything that a fuzzer reaches, not of its own file alone. What none of them reaches
@@ -67,10 +72,12 @@ openssl = dependency('openssl', version: '>=3.0', static: portable)
 # it is compiled into every file after all.
 fmt_version = cpp.has_header('fmt/format.h') ? cpp.compute_int('FMT_VERSION',
   prefix: '#include <fmt/core.h>') : 0
+fmt_arguments = []
 if fmt_version >= 90000 and fmt_version < 100000
   fmt = declare_dependency(link_with: static_library('fmt', 'src/base/fmt_library.cpp'))
 elif fmt_version > 0
-  fmt = declare_dependency(compile_args: '-DFMT_HEADER_ONLY')
+  fmt_arguments = ['-DFMT_HEADER_ONLY']
+  fmt = declare_dependency(compile_args: fmt_arguments)
 else
   fmt = dependency('fmt', fallback: ['fmt', 'fmt_dep'])
 endif
@@ -86,7 +93,8 @@ if cpp.get_id() == 'clang'
   # Asio 1.22 recognises coroutines under clang only when told.
   asio_arguments += ['-DASIO_HAS_CO_AWAIT=1', '-DASIO_HAS_STD_COROUTINE=1']
 endif
-if cpp.has_header('asio.hpp')
+has_asio = cpp.has_header('asio.hpp')
+if has_asio
   asio = declare_dependency(compile_args: asio_arguments, dependencies: threads)
 else
   asio = declare_dependency(compile_args: asio_arguments,
@@ -102,6 +110,7 @@ busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
 # function the first copy is taken.
 calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=g'] : []
 
+subdir('src/precompiled')
 subdir('src/base')
 subdir('src/sqlite')
 subdir('src/net')

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-groups=(-Dunity=on -Dunity_size=32)
+groups=(-Dunity=on -Dunity_size=100)
 case ${1:-} in
   --single) groups=(); shift ;;
   -h | --help)
@@ -45,8 +45,9 @@ elif [ ${#tests[@]} -gt 0 ] &&
   ! grep -q '"name": "tests", "value": true' "$build/meson-info/intro-buildoptions.json"; then
   meson setup --reconfigure "$build" "${tests[@]}" >/dev/null
 fi
-# Or ccache would preprocess each source once more.
-CCACHE_DEPEND=1 ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+# Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
+export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
+ninja -C "$build" -j "$(nproc)" "${targets[@]}"
 
 if [ -x "$build/src/server/ipam" ]; then
   if [ -e ipam ] && [ ! -L ipam ]; then

@@ -22,6 +22,8 @@ SANITIZER_OPTIONS = {
     'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1',
     'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1',
 }
+# For clang and clang-tidy, which run in the background: it saves them a seventh of their time.
+HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}
 
 
 def say(line: str) -> None:
@@ -105,7 +107,8 @@ class Run:
                 self.explain(f'   again: {replay}')
 
     def step(self, step: Step, in_background: bool = False) -> None:
-        ended = execute(step.name, [*(IN_BACKGROUND if in_background else []), *step.command])
+        ended = execute(step.name, [*(IN_BACKGROUND if in_background else []), *step.command],
+                        HUGE_PAGES if in_background else None)
         if ended.ok and ended.output.startswith('skipped: '):
             say(f'== {step.name} … {ended.output.strip()} ({ended.seconds:.0f} s)')
             return
@@ -124,7 +127,7 @@ class Run:
         """It takes minutes: on a terminal, ninja shows how far it is."""
         say(f'== {name} …')
         if in_background:
-            ended = execute(name, [*IN_BACKGROUND, *command])
+            ended = execute(name, [*IN_BACKGROUND, *command], HUGE_PAGES)
         elif sys.stdout.isatty():
             started = time.monotonic()
             ok = subprocess.run(command, cwd=ROOT).returncode == 0

@@ -2,4 +2,4 @@ base_lib = static_library('base', 'assert.cpp', 'bytes.cpp', 'crc32c.cpp', 'hmac
   'sha256.cpp', 'utf8.cpp',
   include_directories: include, dependencies: [fmt, openssl], override_options: busy_options)
 base = declare_dependency(link_with: base_lib, include_directories: include,
-  dependencies: [fmt, openssl])
+  dependencies: [fmt, openssl, precompiled])

@@ -1,3 +1,12 @@
+# The longest first, so that the others are compiled beside it.
+server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp', 'burdens.cpp',
+  'directory_lock.cpp', 'embedded.cpp', 'executor.cpp', 'free_memory.cpp', 'fullest_networks.cpp',
+  'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
+  'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',
+  'recover_command.cpp', 'restore_command.cpp', 'serve.cpp', 'unmade_database.cpp',
+  dependencies: [base, ipam, state, http, api, page, raft_node, metrics, netbox, cli, boost_json,
+    asio], cpp_args: not_fuzzed)
+
 # Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
 server_config_sources = ['cluster_commands.cpp', 'cluster_config.cpp', 'cluster_secret.cpp',
   'duplicate_keys.cpp', 'explain.cpp', 'ignored_variables.cpp', 'new_file.cpp', 'options.cpp',
@@ -15,13 +24,6 @@ server_node_lib = static_library('server_node', server_node_sources,
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
-server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp', 'burdens.cpp',
-  'directory_lock.cpp', 'embedded.cpp', 'executor.cpp', 'free_memory.cpp', 'fullest_networks.cpp',
-  'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
-  'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',
-  'recover_command.cpp', 'restore_command.cpp', 'serve.cpp', 'unmade_database.cpp',
-  dependencies: [base, ipam, state, http, api, page, server_node, raft_node, metrics, netbox, cli,
-    server_config, boost_json, asio], cpp_args: not_fuzzed)
 server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
