@@ -136,10 +136,9 @@ class Record {
       reading_.resets.emplace_back("metadata");
       return metadata;
     }
-    for (const Field& field : fields_) {
-      const bool is_entry = field.name.starts_with(metadata_prefix) ||
-                            is_one_of(field.name, {"", "mac", "vlan"});
-      if (!field.clears || !is_entry) continue;
+    for (std::size_t i = 0; i < fields_.size(); ++i) {
+      const Field& field = fields_[i];
+      if (!field.clears || is_taken_[i] || !would_be_kept(field.name)) continue;
       const std::string key = key_of(field);
       if (!metadata.contains(key)) reading_.resets.push_back(std::string(metadata_prefix) + key);
     }
@@ -154,6 +153,11 @@ class Record {
   void ignore(std::string kind) { reading_.ignored.push_back(std::move(kind)); }
 
  private:
+  // As metadata, if it had a value. Where a row is placed, a value would make it another row.
+  static bool would_be_kept(std::string_view name) {
+    return !is_one_of(name, {shown_field, "expires_at", "metadata", "type", "cidr", "mask", "ip",
+                             "end_ip", "range", "start", "end"});
+  }
   // Of an entry of metadata.
   static std::string key_of(const Field& field) {
     return is_one_of(field.name, {"mac", "vlan"}) ? field.name : metadata_key(field.label);

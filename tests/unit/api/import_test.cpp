@@ -256,6 +256,11 @@ TEST_CASE("a row gives a field that a new object has, too; with clear_empty also
                   "cidr,status,gateway,Site,description\n10.0.0.0/24,,,,\n") ==
         boost::json::parse(R"({"description":["Old",""],"gateway":["10.0.0.1",""],
                                "metadata.site":["Berlin",""]})"));
+  // What is a field of an allocation is metadata of a network.
+  CHECK(fields_of("format=csv", "cidr,Owner\n10.0.0.0/24,netops\n") ==
+        boost::json::parse(R"({"metadata.owner":["","netops"]})"));
+  CHECK(fields_of("format=csv&clear_empty=true", "cidr,Owner\n10.0.0.0/24,\n") ==
+        boost::json::parse(R"({"metadata.owner":["netops",""]})"));
   CHECK(fields_of("format=json&clear_empty=true",
                   R"({"cidr":"10.0.0.0/24","tags":[],"metadata":{},"comments":null})") ==
         boost::json::parse(R"({"tags":["a",""],"metadata.rack":["r1",""]})"));

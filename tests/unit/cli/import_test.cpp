@@ -266,8 +266,8 @@ TEST_CASE("import sends what a file gives though it is what a new object has, or
         "\n");
   CHECK(sent_with({"--clear-empty", "-"}) ==
         R"({"type":"network","cidr":"10.0.0.0/24","pool":"false","description":"",)"
-        R"("metadata":{"site":""}})" "\n"
+        R"("metadata":{"hostname":"","site":""}})" "\n"
         R"({"type":"allocation","ip":"10.0.0.5","description":"x","hostname":"",)"
-        R"("metadata":{"site":"Bonn"}})" "\n");
+        R"("metadata":{"pool":"","site":"Bonn"}})" "\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=update&clear_empty=true");
 }
