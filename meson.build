@@ -39,11 +39,6 @@ if cpp.get_id() != 'clang'
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
   # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
   add_project_arguments('-fpeel-loops', language: 'cpp')
-  # Passes of -O2 that take a fifth of the compiler's time and give this code next to nothing.
-  add_project_arguments('-fno-code-hoisting', '-fno-crossjumping', '-fno-devirtualize-speculatively',
-    '-fno-expensive-optimizations', '-fno-gcse', '-fno-ipa-icf', '-fno-ipa-modref', '-fno-ipa-sra',
-    '-fno-partial-inlining', '-fno-rerun-cse-after-loop', '-fno-schedule-insns2', '-fno-thread-jumps',
-    '-fno-tree-pre', '-fno-tree-tail-merge', '-fno-tree-vectorize', language: 'cpp')
 endif
 
 # Coverage of everything that a fuzzer reaches, not of its own file alone. What none of them reaches
@@ -102,13 +97,6 @@ else
 endif
 
 include = include_directories('.', 'src', is_system: meson.is_subproject())
-
-# A build with sanitizers takes longer to compile than to test, so only those libraries are optimized
-# in it that the tests spend their time in.
-busy_options = get_option('b_sanitize') == 'none' ? [] : ['optimization=1']
-# Code whose speed hardly counts compiles sooner so. It is linked last: of an inline
-# function the first copy is taken.
-calm_options = get_option('optimization') in ['2', '3'] ? ['optimization=g'] : []
 
 subdir('src/precompiled')
 subdir('src/base')

@@ -1,10 +1,10 @@
-executable('simulate', 'simulate.cpp', dependencies: [node_simulation_mutants, fmt])
-executable('trace_hash', 'trace_hash.cpp', dependencies: [node_simulation, fmt])
-executable('mutants', 'mutants.cpp', dependencies: [node_simulation_mutants, fmt])
+executable('simulate', 'simulate.cpp', dependencies: [calm, node_simulation_mutants, fmt])
+executable('trace_hash', 'trace_hash.cpp', dependencies: [calm, node_simulation, fmt])
+executable('mutants', 'mutants.cpp', dependencies: [calm, node_simulation_mutants, fmt])
 executable('bench', 'bench/main.cpp', 'bench/bare_server.cpp', 'bench/clusters.cpp',
   'bench/cpu_times.cpp', 'bench/engine.cpp', 'bench/entries.cpp', 'bench/failover.cpp',
   'bench/fixture.cpp', 'bench/growth.cpp', 'bench/guard.cpp', 'bench/http_load.cpp',
   'bench/machine.cpp', 'bench/measurements.cpp', 'bench/processes.cpp', 'bench/rejoin.cpp',
   'bench/report.cpp', 'bench/size.cpp', 'bench/steady.cpp', 'bench/workloads.cpp',
   include_directories: include_directories('.'),
-  dependencies: [ipam, http, cli, asio, boost_json, fmt])
+  dependencies: [usual, ipam, http, cli, asio, boost_json, fmt])

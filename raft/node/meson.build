@@ -4,10 +4,10 @@ raft_driver_sources = files('clock_watch.cpp', 'digests.cpp', 'driver.cpp', 'for
   'recovery.cpp', 'removal_check.cpp', 'replicated_clock.cpp', 'role_text.cpp',
   'snapshot_transfer.cpp', 'timekeeping.cpp')
 raft_driver_lib = static_library('raft_driver', raft_driver_sources,
-  dependencies: [base, raft_core], override_options: busy_options)
+  dependencies: [busy, base, raft_core])
 raft_driver = declare_dependency(link_with: raft_driver_lib, dependencies: [base, raft_core])
 
 raft_node_lib = static_library('raft_node', 'node.cpp', 'storage_thread.cpp',
-  dependencies: [base, raft_driver, raft_storage, raft_transport, asio])
+  dependencies: [usual, base, raft_driver, raft_storage, raft_transport, asio])
 raft_node = declare_dependency(link_with: raft_node_lib,
   dependencies: [base, raft_driver, raft_storage, raft_transport, asio])

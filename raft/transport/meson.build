@@ -4,6 +4,6 @@ raft_transport_sources = ['address.cpp', 'codec.cpp', 'connection.cpp', 'dialer.
   'handshake.cpp', 'introduction.cpp', 'listener.cpp', 'name_lookup.cpp', 'peer.cpp', 'refusal.cpp',
   'transport.cpp']
 raft_transport_lib = static_library('raft_transport', raft_transport_sources,
-  dependencies: [base, net, raft_core, asio])
+  dependencies: [usual, base, net, raft_core, asio])
 raft_transport = declare_dependency(link_with: raft_transport_lib,
   dependencies: [base, net, raft_core, asio])

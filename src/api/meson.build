@@ -10,6 +10,6 @@ api_sources = files('addresses.cpp', 'allocation_filter.cpp', 'allocation_list.c
   'transactions.cpp', 'vrfs.cpp', 'touched_watch.cpp', 'watch.cpp', 'watch_event.cpp',
   'watch_hub.cpp', 'watch_ring.cpp', 'change_places.cpp')
 api_lib = static_library('api', api_sources,
-  dependencies: [base, ipam, transfer, http, boost_json])
+  dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,
   dependencies: [base, ipam, transfer, http, boost_json])

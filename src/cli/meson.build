@@ -5,7 +5,7 @@ cli_sources = ['allocation_commands.cpp', 'allocation_options.cpp', 'arguments.c
   'output.cpp', 'plan_commands.cpp', 'reference_commands.cpp', 'report_commands.cpp', 'reservation_commands.cpp',
   'run.cpp', 'search_commands.cpp', 'target.cpp', 'token_commands.cpp',
   'transaction_commands.cpp', 'vrf_commands.cpp', 'watch_command.cpp']
-cli_lib = static_library('cli', cli_sources, override_options: calm_options,
-  dependencies: [base, ipam, transfer, net, http, api, boost_json, boost_options])
+cli_lib = static_library('cli', cli_sources,
+  dependencies: [calm, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,
   dependencies: [base, ipam, transfer, net, http, api, boost_json, boost_options])

@@ -28,6 +28,5 @@ ipam_sources = files(
   'vrf_decisions.cpp',
   'withheld.cpp',
 )
-ipam_lib = static_library('ipam_core', ipam_sources, dependencies: base,
-  override_options: busy_options)
+ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [engine, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

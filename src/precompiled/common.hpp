@@ -1,7 +1,6 @@
 // What nearly every group of sources would read anew, read once for the whole build: meson.build
 // beside this says when. No source includes it, or relies on it (tests/style/alone.py).
-#ifndef IPAM_PRECOMPILED_COMMON_HPP
-#define IPAM_PRECOMPILED_COMMON_HPP
+#pragma once
 
 #include <fmt/format.h>
 
@@ -36,6 +35,4 @@
 #include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 #include <boost/json.hpp>
-#endif
-
 #endif

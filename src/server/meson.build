@@ -4,15 +4,15 @@ server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp'
   'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
   'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',
   'recover_command.cpp', 'restore_command.cpp', 'serve.cpp', 'unmade_database.cpp',
-  dependencies: [base, ipam, state, http, api, page, raft_node, metrics, netbox, cli, boost_json,
-    asio], cpp_args: not_fuzzed)
+  dependencies: [usual, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
+    boost_json, asio], cpp_args: not_fuzzed)
 
 # Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
 server_config_sources = ['cluster_commands.cpp', 'cluster_config.cpp', 'cluster_secret.cpp',
   'duplicate_keys.cpp', 'explain.cpp', 'ignored_variables.cpp', 'new_file.cpp', 'options.cpp',
   'proxy_settings.cpp', 'secret.cpp', 'settings.cpp']
 server_config_lib = static_library('server_config', server_config_sources,
-  override_options: calm_options, dependencies: [base, cli, boost_json])
+  dependencies: [calm, base, cli, boost_json])
 server_config = declare_dependency(link_with: server_config_lib,
   dependencies: [base, cli, boost_json])
 
@@ -20,12 +20,12 @@ server_config = declare_dependency(link_with: server_config_lib,
 server_node_sources = files('audit_records.cpp', 'no_history.cpp', 'node_files.cpp',
   'replica.cpp', 'restoration.cpp', 'set_aside.cpp')
 server_node_lib = static_library('server_node', server_node_sources,
-  dependencies: [base, ipam, state, raft_driver, raft_storage])
+  dependencies: [usual, base, ipam, state, raft_driver, raft_storage])
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
 server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
-ipam_binary = executable('ipam', 'main.cpp', dependencies: [server, boost_options, allocator],
+ipam_binary = executable('ipam', 'main.cpp', dependencies: [calm, server, boost_options, allocator],
   install: true)

@@ -1,6 +1,6 @@
 sqlite_wrapper_sources = files('database.cpp', 'files.cpp', 'posix_file_system.cpp', 'sqlite.cpp',
   'structure_check.cpp')
 sqlite_wrapper_lib = static_library('sqlite_wrapper', sqlite_wrapper_sources,
-  dependencies: [base, sqlite, threads], override_options: busy_options)
+  dependencies: [busy, base, sqlite, threads])
 sqlite_wrapper = declare_dependency(link_with: sqlite_wrapper_lib,
   dependencies: [base, sqlite, threads])

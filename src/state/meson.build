@@ -3,6 +3,6 @@ state_sources = files('audit_query.cpp', 'backup_file.cpp', 'database.cpp',
   'row_checksum.cpp', 'row_writer.cpp', 'rows.cpp', 'snapshot.cpp', 'state_store.cpp', 'tags.cpp',
   'task_queue.cpp', 'verification.cpp', 'versions.cpp', 'worker.cpp', 'worker_copies.cpp')
 state_lib = static_library('state', state_sources,
-  dependencies: [base, ipam, sqlite_wrapper, threads], override_options: busy_options)
+  dependencies: [busy, base, ipam, sqlite_wrapper, threads])
 state = declare_dependency(link_with: state_lib,
   dependencies: [base, ipam, sqlite_wrapper, threads])

@@ -24,7 +24,7 @@ if get_option('fuzz')
   sanitized = '-fsanitize=fuzzer'
   executable('fuzz_canary', 'fuzz_canary.cpp', cpp_args: sanitized, link_args: sanitized)
   foreach fuzzer : fuzzers
-    executable('fuzz_' + fuzzer[0], 'fuzz_' + fuzzer[0] + '.cpp', dependencies: fuzzer[1],
+    executable('fuzz_' + fuzzer[0], 'fuzz_' + fuzzer[0] + '.cpp', dependencies: [usual, fuzzer[1]],
       cpp_args: sanitized, link_args: sanitized)
   endforeach
 endif

@@ -1,8 +1,9 @@
 test('http parsers', executable('test_http_parsers', 'message_test.cpp', 'request_parser_test.cpp',
   'response_test.cpp', 'parser_property_test.cpp', 'turns_test.cpp',
-  override_options: unit_options, dependencies: [unit, http]))
+  dependencies: [calm, unit, http]))
 test('http session', executable('test_http_session', 'session_test.cpp', 'server_test.cpp',
   'stream_test.cpp', 'tls_test.cpp', 'limits_test.cpp',
-  override_options: unit_options, dependencies: [unit, http, net]))
+  dependencies: [calm, unit, http, net]))
 # For wrk: `bench_http_server PORT` answers a fixed 200-byte JSON until it is killed.
-executable('bench_http_server', 'bench_server.cpp', dependencies: [http], build_by_default: false)
+executable('bench_http_server', 'bench_server.cpp', dependencies: [usual, http],
+  build_by_default: false)

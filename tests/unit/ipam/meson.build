@@ -3,9 +3,8 @@ test('ipam', executable('test_ipam',
   'idempotency_test.cpp', 'import_test.cpp', 'model_test.cpp', 'moving_hosts_test.cpp', 'occupancy_test.cpp',
   'packed_allocation_test.cpp', 'placement_test.cpp', 'reservation_test.cpp', 'reshape_test.cpp', 'state_machine_test.cpp',
   'stored_bytes_test.cpp', 'token_test.cpp', 'transaction_test.cpp', 'undo_journal_test.cpp',
-  override_options: unit_options, dependencies: [unit, ipam]), timeout: 900)
-# Beside naive models, which go through everything for each question: that wants an optimizer.
+  dependencies: [calm, unit, ipam]), timeout: 900)
+# Beside naive models, which go through everything for each question.
 test('ipam models', executable('test_ipam_models',
   'address_set_test.cpp', 'btree_test.cpp', 'prefix_tree_test.cpp', 'state_machine_random_test.cpp',
-  override_options: get_option('b_sanitize') == 'none' ? ['optimization=1'] : unit_options,
-  dependencies: [unit, ipam]), timeout: 900)
+  dependencies: [calm, unit, ipam]), timeout: 900)

@@ -1,2 +1,2 @@
 test('metrics', executable('test_metrics', 'text_format_test.cpp',
-  override_options: unit_options, dependencies: [unit, metrics]))
+  dependencies: [calm, unit, metrics]))

@@ -1,4 +1,4 @@
 test('raft node', executable('test_raft_node', 'driver_test.cpp', 'forwarding_test.cpp',
   'histories_test.cpp', 'member_clocks_test.cpp', 'replicated_clock_test.cpp',
   'snapshot_transfer_test.cpp', 'time_test.cpp',
-  override_options: unit_options, dependencies: [unit, raft_driver]))
+  dependencies: [calm, unit, raft_driver]))

@@ -2,4 +2,4 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'plan_test.cpp', 'reader_test.cpp', 'spreadsheet_test.cpp', 'table_reader_test.cpp',
   'text_reader_test.cpp',
   'values_test.cpp', 'writer_test.cpp', 'zone_test.cpp',
-  override_options: unit_options, dependencies: [unit, transfer]))
+  dependencies: [calm, unit, transfer]))
