@@ -5,10 +5,11 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-Usage: scripts/setup.sh [build|test]
+Usage: scripts/setup.sh [build|short|test]
 
   build   what it takes to build ipam (the default)
-  test    that, and what scripts/test.sh needs: clang, nginx, haproxy, wrk, zsh, …
+  short   that, and what scripts/test.sh needs: linters, nginx, faketime, …
+  test    that, and what scripts/test.sh --all needs: sanitizers, Chromium, haproxy, wrk, zsh, …
 
 Only packages that are missing are installed, with apt-get; that needs root or sudo.
 IPAM_SKIP_SETUP=1 skips the check, for a system where you installed them by other means.
@@ -17,9 +18,9 @@ TEXT
 
 profile=${1:-build}
 case $profile in
-  build | test) ;;
+  build | short | test) ;;
   -h | --help) usage; exit 0 ;;
-  *) echo "setup: unknown profile '$profile'; one of: build, test" >&2; exit 2 ;;
+  *) echo "setup: unknown profile '$profile'; one of: build, short, test" >&2; exit 2 ;;
 esac
 [ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
 
@@ -35,10 +36,13 @@ packages=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boo
   "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
   libgoogle-perftools-dev zlib1g-dev
   libfmt-dev doctest-dev curl python3)
+if [ "$profile" != build ]; then
+  packages+=(clang-19 clang-tidy-19 shellcheck flake8 mypy nginx sqlite3 iproute2 faketime prometheus
+    openssl)
+fi
 if [ "$profile" = test ]; then
-  packages+=(clang-19 libclang-rt-19-dev llvm-19 nginx haproxy bind9-utils wrk sqlite3 iproute2 faketime
-    prometheus openssl zsh fish groff man-db systemd dpkg-dev lintian
-    clang-tidy-19 shellcheck flake8 mypy chromium python3-pynetbox ansible)
+  packages+=(libclang-rt-19-dev llvm-19 haproxy bind9-utils wrk zsh fish groff man-db systemd dpkg-dev
+    lintian chromium python3-pynetbox ansible)
   command -v npm >/dev/null || packages+=(nodejs npm)
 fi
 
@@ -86,7 +90,7 @@ cleanup() {
 }
 trap cleanup EXIT
 # The tests run nginx and haproxy themselves: the packages shall not start them as services now.
-if [ "$profile" = test ] && [ ! -e "$policy" ]; then
+if [ "$profile" != build ] && [ ! -e "$policy" ]; then
   printf '#!/bin/sh\nexit 101\n' | "${sudo[@]}" tee "$policy" >/dev/null
   "${sudo[@]}" chmod 755 "$policy"
   made_policy=1

@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 case " $* " in
   *" --help "* | *" -h "*) ;;
+  "  ") scripts/setup.sh short ;;
   *) scripts/setup.sh test ;;
 esac
 exec python3 tests/run_all.py "$@"

@@ -50,14 +50,16 @@ def checks_of_the_tree(run):
         Step('table of limits', ['python3', 'tests/style/test_limits.py']),
         Step('links', ['python3', 'tests/style/test_links.py']),
         Step('names', ['python3', 'tests/style/test_names.py']),
-        Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py']),
     ], in_background=True)
 
 
-def sources_by_themselves(run):
+def longer_checks(run):
     name = 'sources by themselves'
-    run.side_by_side([Step(name, ['python3', 'tests/style/alone.py', 'raft/', 'src/base/',
-                                  'src/net/', 'src/sqlite/'])])
+    run.side_by_side([
+        Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py']),
+        Step(name, ['python3', 'tests/style/alone.py', 'raft/', 'src/base/', 'src/net/',
+                    'src/sqlite/']),
+    ], in_background=True)
     if run.wants(name):
         say(f'== {name}: those of the Raft library; tests/style/alone.py reads all')
 
@@ -302,8 +304,8 @@ def with_the_release_build(run, complete):
 
 
 def all_parts(run, built, complete):
-    """In the background, linters and then the builds of the sanitizers take what the tests leave
-    of the machine: most of them wait."""
+    """In the background, linters, the builds of the sanitizers and the longer checks take what
+    the tests leave of the machine: most of them wait."""
     sanitizers = [(name, build, test) for pattern, name, build, test in (
         ('asan|fuzz', 'address sanitizer', build_address_sanitized, address_sanitized),
         ('tsan', 'thread sanitizer', build_thread_sanitized, thread_sanitized))
@@ -311,6 +313,7 @@ def all_parts(run, built, complete):
     with concurrent.futures.ThreadPoolExecutor(1) as background:
         checks = background.submit(checks_of_the_tree, run)
         builds = [background.submit(build, run) for _, build, _ in sanitizers]
+        last_checks = background.submit(longer_checks, run) if complete else checks
         if built:
             with_the_release_build(run, complete)
         with run.part('style, linters: what is left'):
@@ -320,9 +323,10 @@ def all_parts(run, built, complete):
                 succeeded = build.result()
             if succeeded:
                 test(run)
+        if complete:
+            with run.part('sources by themselves: what is left'):
+                last_checks.result()
     if built and complete:
-        with run.part('sources by themselves'):
-            sources_by_themselves(run)
         with run.part('speed'):
             speed(run)
 
@@ -348,8 +352,8 @@ def main():
 
     all_parts(run, built, complete)
     if not complete:
-        say('== not run: schemas, mutants, speed, sanitizers, fuzzers, other end-to-end tests: '
-            'scripts/test.sh --all runs them')
+        say('== not run: schemas, mutants, speed, sanitizers, fuzzers, torture and its checker, '
+            'other end-to-end tests: scripts/test.sh --all runs them')
     return run.end(started)
 
 

@@ -4,13 +4,14 @@ Most of its time goes into what the files include, so many are read as one sourc
 them. Where that does not compile, as where two files have a name in common, so are its halves.
 """
 import json
+import math
 import os
 import re
 import shlex
 import subprocess
 
 TOOL = 'clang-tidy-19'
-GROUP_MAX = 50
+GROUP_MAX = 100
 # With this name, clang-analyzer-* would count the files that a source includes as its code, too.
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
@@ -39,7 +40,8 @@ def compile_flags(root, build):
 def groups_of(files, flags):
     """(files, the flags of all that is compiled)"""
     every = tuple(dict.fromkeys(flag for own in flags.values() for flag in own))
-    return [(files[first:first + GROUP_MAX], every) for first in range(0, len(files), GROUP_MAX)]
+    size = math.ceil(len(files) / math.ceil(len(files) / GROUP_MAX))
+    return [(files[first:first + size], every) for first in range(0, len(files), size)]
 
 
 def together(root, files):

@@ -7,4 +7,4 @@ test('ipam', executable('test_ipam',
 # Beside naive models, which go through everything for each question.
 test('ipam models', executable('test_ipam_models',
   'address_set_test.cpp', 'btree_test.cpp', 'prefix_tree_test.cpp', 'state_machine_random_test.cpp',
-  dependencies: [calm, unit, ipam]), timeout: 900)
+  dependencies: [calm, unit, ipam]), timeout: 900, priority: 1)
