@@ -1,4 +1,4 @@
-// Requests to /api/v1 of the server that the page came from.
+// Requests to the server that the page came from: to /api/v1, and for the code of screens.
 
 /**
  * @typedef {{data: any, etag: string | null, next: string | null}} Answer
@@ -257,5 +257,32 @@ async function readEvents(body, changed) {
       const data = /^data: (.*)$/m.exec(event);
       if (data && !event.startsWith('event:')) changed(JSON.parse(data[1]));
     }
+  }
+}
+
+/**
+ * @typedef {{activity: typeof import('./activity.js'), import: typeof import('./import.js'),
+ *   past: typeof import('./past.js'), planner: typeof import('./planner.js'),
+ *   reservations: typeof import('./reservations.js'), sheet: typeof import('./sheet.js'),
+ *   system: typeof import('./system.js')}} Screens
+ */
+
+/** How often the code of a screen did not come. @type {Map<string, number>} */
+const losses = new Map();
+
+/**
+ * The code of a screen. A browser never asks again for a module that it did not get, as when its
+ * node died: it is asked for under another URL then.
+ * @template {keyof Screens} Name
+ * @param {Name} name
+ * @returns {Promise<Screens[Name]>}
+ */
+export async function screenOf(name) {
+  const lost = losses.get(name) ?? 0;
+  try {
+    return await import(`./${name}.js${lost ? `?${lost}` : ''}`);
+  } catch (error) {
+    losses.set(name, lost + 1);
+    throw error;
   }
 }

@@ -1,6 +1,7 @@
 // The page: a bar, the plan, a network, and the sheet of an address. What is shown stands in the
 // page's own address, so that a link shows a colleague the same.
-import {Refusal, onTokenWanted, read, readAt, requests, setToken, token, watch} from './api.js';
+import {Refusal, onTokenWanted, read, readAt, requests, screenOf, setToken, token,
+  watch} from './api.js';
 import * as dialogs from './dialogs.js';
 import {copy, fill, icon, linked, make, say} from './elements.js';
 import {NetworkPane} from './network.js';
@@ -142,15 +143,15 @@ async function show(changes) {
  */
 async function showView(wanted, changes) {
   if (wanted.view === 'activity')
-    return (await import('./activity.js')).showActivity(element('network'), wanted,
+    return (await screenOf('activity')).showActivity(element('network'), wanted,
         (more) => go(more));
   if (wanted.view === 'system')
-    return (await import('./system.js')).showSystem(element('network'));
+    return (await screenOf('system')).showSystem(element('network'));
   return showNetwork(wanted, changes);
 }
 
 async function openSheet() {
-  const {Sheet} = await import('./sheet.js');
+  const {Sheet} = await screenOf('sheet');
   sheet ??= new Sheet({close: () => go({sel: ''}), changed});
 }
 
@@ -174,7 +175,7 @@ async function showNetwork(wanted, changes) {
     tree.chosen = '';
     if (changes instanceof Set) return tree.refresh(changes);
     tree.draw();
-    return (await import('./import.js')).showStart(element('network'),
+    return (await screenOf('import')).showStart(element('network'),
         {isEmpty: tree.rows.length === 0, makeNetwork: () => makeNetwork(''), changed});
   }
   const {data} = await read('networks', {vrf, contains: cidr, stats: 'true'});
@@ -203,15 +204,15 @@ async function showNetwork(wanted, changes) {
  */
 async function showPart(part, network, view) {
   if (view === 'plan')
-    return (await import('./planner.js')).showPlanner(part, network, {
+    return (await screenOf('planner')).showPlanner(part, network, {
       draft: () => place().draft,
       change: (draft) => go({draft}),
       applied: async () => {
         choose(network.cidr);
         await changed();
       }});
-  if (view === 'history') return (await import('./activity.js')).showHistory(part, network.id);
-  return (await import('./reservations.js')).showReservations(part, network, {changed,
+  if (view === 'history') return (await screenOf('activity')).showHistory(part, network.id);
+  return (await screenOf('reservations')).showReservations(part, network, {changed,
     reserve: () => pane.reserve('')});
 }
 
@@ -349,7 +350,7 @@ document.addEventListener('dragover', (event) => event.preventDefault());
 document.addEventListener('drop', async (event) => {
   event.preventDefault();
   const file = event.dataTransfer?.files[0];
-  if (file) await (await import('./import.js')).importFile(file, changed);
+  if (file) await (await screenOf('import')).importFile(file, changed);
 });
 
 // ---- what others do ----

@@ -2,7 +2,7 @@
 // a cell is more than one address it shows how much is taken, and opens into a map of its own;
 // where it is one, it has its last number and opens the address.
 import {formatAddress, formatPrefix, parseAddress, prefixOf} from './addresses.js';
-import {isPast, read} from './api.js';
+import {isPast, read, screenOf} from './api.js';
 import {fill, hostName, make} from './elements.js';
 
 const cellsWanted = 1024;
@@ -92,7 +92,7 @@ export class AddressMap {
     const [first, last] = this.path.at(-1) ?? [];
     const network = this.network;
     const data = isPast() ?
-      await (await import('./past.js')).mapOf(network, first, last, cellsWanted) :
+      await (await screenOf('past')).mapOf(network, first, last, cellsWanted) :
       (await read(`networks/${network.id}/map`, {first, last, cells: cellsWanted})).data;
     if (network !== this.network) return;
     this.element.hidden = !data;

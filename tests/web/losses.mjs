@@ -1,4 +1,4 @@
-// What goes wrong: a leader that dies between click and answer.
+// What goes wrong: a leader that dies between click and answer, code that does not come.
 import {spawn} from 'node:child_process';
 import {api, check, flow, heading, way} from './browser.mjs';
 
@@ -42,5 +42,14 @@ await flow('the node of the page dies between click and answer: one allocation, 
   await page.getByText('The first answer was lost').waitFor();
   await checkOnce('same-node');
 }, {hash: '#/vrf/default/net/10.12.0.0/24', start: first.url});
+
+await flow('the code of a screen that did not come is asked for again', async (page) => {
+  await page.route('**/sheet.js', (route) => route.abort());
+  const lost = page.waitForEvent('requestfailed', (request) => request.url().endsWith('sheet.js'));
+  await page.reload();
+  await lost;
+  await allocate(page, '10.12.0.3', 'second-try');
+  await heading(page, '10.12.0.3');
+}, {hash: '#/vrf/default/net/10.12.0.0/24', isAlone: true});
 
 for (const node of restarted) node.kill('SIGKILL');
