@@ -10,7 +10,8 @@ import sys
 
 from validate import ROOT, harness, install, start_server
 
-PACKAGES = ('openapi-typescript@7.13.0', 'openapi-fetch@0.17.0', '@hey-api/openapi-ts@0.95.0',
+# Versions that run on Node.js 18, which Debian 12 has.
+PACKAGES = ('openapi-typescript@7.13.0', 'openapi-fetch@0.17.0', '@hey-api/openapi-ts@0.85.2',
             'typescript@5.9.3', '@types/node@20.19.0', 'eventsource-parser@3.0.6')
 PROGRAMS = ('with_openapi_typescript', 'with_hey_api')
 CAST = re.compile(r'\b(?:as|any)\b|@ts-(?:ignore|nocheck)|[\w)\]]!(?!=)')

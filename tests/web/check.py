@@ -21,7 +21,8 @@ sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
 import sign_in  # noqa: E402
 
-PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.66.1',
+# Versions that run on Node.js 18, which Debian 12 has.
+PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',
             'axe-core@4.14.1')
 INSTALL_SECONDS_MAX = 90
 TYPES = {'compilerOptions': {
