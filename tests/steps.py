@@ -22,7 +22,7 @@ SANITIZER_OPTIONS = {
     'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1',
     'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1',
 }
-# For clang and clang-tidy, which run in the background: it saves them a seventh of their time.
+# For clang and clang-tidy, which run in the background. It saves clang a seventh of its time.
 HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}
 
 
