@@ -24,7 +24,7 @@ FUZZ_SECONDS = 10
 E2E_JOBS = 3 * JOBS
 
 # Those that start threads: without a second one there is no race to be found.
-TSAN_TESTS = ('raft transport', 'state', 'http session', 'server files')
+TSAN_TESTS = ('raft transport', 'state', 'http', 'server')
 # Real processes with the sanitizers in them: those end-to-end tests that reach most of the code.
 ASAN_E2E = ('standalone_cli_without_a_server', 'bad_requests', 'cluster_survives_a_killed_leader')
 # All threads of a node together, under load.
@@ -187,9 +187,11 @@ def build_address_sanitized(run):
     build = 'build-asan'
     # What is found ends the process in any case (SANITIZER_OPTIONS): code to go on afterwards would
     # only take the compiler's time.
+    arguments = ['-g1', '-fno-omit-frame-pointer', '-fno-sanitize-recover=all',
+                 '-D_GLIBCXX_ASSERTIONS',
+                 f'-fsanitize-ignorelist={ROOT}/tests/ubsan_ignorelist.txt']
     if not configure(run, build, ['-Db_sanitize=address,undefined', '-Dfuzz=true',
-                                  '-Dcpp_args=-g1 -fno-omit-frame-pointer '
-                                  '-fno-sanitize-recover=all']):
+                                  f'-Dcpp_args={shell(arguments)}']):
         return False
     fuzzers = [target for target in introspect(build, '--targets')
                if target['type'] == 'executable' and target['name'].startswith('fuzz_')]

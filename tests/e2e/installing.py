@@ -57,7 +57,7 @@ def counter_is_a_project_of_its_own(env):
         file.write(text.replace('../../..', ROOT))
     # A warning is an error to this user; one in our code is not.
     configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
-                          '-Dunity=subprojects', '-Dunity_size=12',
+                          '-Dunity=subprojects', '-Dunity_size=100',
                           '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
     built = env.run(['ninja', '-C', 'build'], cwd=project, seconds_max=800).stdout

@@ -21,7 +21,5 @@ node_simulation_mutants = declare_dependency(link_with: node_simulation_mutants_
   dependencies: [simulation_mutants, base, sqlite, threads],
   include_directories: include_directories('..'))
 
-test('simulated disk', executable('test_simulated_disk', 'simulated_disk_test.cpp',
-  dependencies: [calm, unit, node_simulation]))
 test('simulation of nodes', executable('test_node_simulation', 'node_simulation_test.cpp',
-  dependencies: [calm, unit, node_simulation]), timeout: 300, priority: 1)
+  'simulated_disk_test.cpp', dependencies: [calm, unit, node_simulation]), timeout: 300, priority: 1)

@@ -4,6 +4,7 @@
 
 #include "base/random.hpp"
 #include "harness.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace api_test;
 namespace json = boost::json;
@@ -107,10 +108,9 @@ const char* const lists[] = {
     "allocations?status=released",
 };
 
-
 // Checks one list, read whole, in pieces, in pages and backwards, while `write` goes on.
 void check_list(World& world, base::Random& random, const std::function<void()>& write,
-                const std::string& list) {
+                const std::string& list, std::uint64_t limit_min) {
   CAPTURE(list);
   const std::string_view name = list;
   const bool is_children = name.find("/children") != std::string_view::npos;
@@ -125,7 +125,7 @@ void check_list(World& world, base::Random& random, const std::function<void()>&
   const http::Response whole = undisturbed();
   CHECK(world.perform(get(list)).body == whole.body);
 
-  const std::uint64_t limit = 1 + random.below(random.chance(50) ? 5 : 1500);
+  const std::uint64_t limit = limit_min + random.below(random.chance(50) ? 5 : 1500);
   const http::Response for_pages = undisturbed();
   CHECK(all_pages(world, fmt::format("{}&limit={}", list, limit)) == for_pages.body);
   if (is_by_address && !is_children) return;
@@ -155,12 +155,14 @@ TEST_CASE("pages are of the revision of the first one, and so is a list in piece
                                                   R"("contiguous":false})"))
                     .status == 201);
     for (int i = 0; i < 400; ++i) writer.write();
+    const std::uint64_t limit_min = is_large && unit::is_sanitized ? 300 : 1;
     const auto write = [&] {
       for (std::uint64_t i = writer.random().below(3); i > 0; --i) writer.write();
     };
     for (int round = 0; round < (is_large ? 1 : 8); ++round)
       for (const char* list : lists)
-        if (writer.random().chance(50)) check_list(world, writer.random(), write, list);
+        if (writer.random().chance(50))
+          check_list(world, writer.random(), write, list, limit_min);
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/random.hpp"
 #include "harness.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace api_test;
 using http::Method;
@@ -71,7 +72,7 @@ TEST_CASE("random requests get documented answers and never an exception") {
   World world;
   world.status.cluster_mode = true;
   int successes = 0;
-  for (int round = 0; round < 30000; ++round) {
+  for (int round = 0; round < unit::rounds(30000); ++round) {
     constexpr Method methods[] = {Method::get,    Method::get,   Method::post,
                                   Method::post,   Method::post,  Method::delete_,
                                   Method::options, Method::patch, Method::head};
@@ -91,5 +92,5 @@ TEST_CASE("random requests get documented answers and never an exception") {
     if (!response.body.empty()) REQUIRE(parsed(response).kind() != boost::json::kind::null);
     if (response.status >= 400) REQUIRE(text_at(response, "detail") != "");
   }
-  CHECK(successes > 3000);
+  CHECK(successes > unit::rounds(3000));
 }

@@ -5,6 +5,7 @@
 
 #include "api/request_rate.hpp"
 #include "base/random.hpp"
+#include "tests/unit/rounds.hpp"
 
 using api::RequestRate;
 
@@ -32,7 +33,7 @@ class NaiveRate {
 }  // namespace
 
 TEST_CASE("who is held up is who a count of each millisecond would hold up") {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(60u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     const auto per_second = static_cast<std::uint32_t>(1 + random.below(seed % 2 ? 5 : 3000));

@@ -3,6 +3,7 @@
 
 #include "api/route_table.hpp"
 #include "harness.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace api_test;
 using http::Method;
@@ -380,12 +381,13 @@ TEST_CASE("consistency and the least revision are handed to the shell") {
 }
 
 TEST_CASE("a list of 20,000 objects is whole") {
+  constexpr std::size_t count = unit::rounds(20000u);
   World world;
   add_network(world, "10.0.0.0/8");
-  for (int i = 0; i < 20000; ++i) {
+  for (std::size_t i = 0; i < count; ++i) {
     const auto status = world.perform(post("allocations", R"({"network_id":"net-1"})")).status;
     REQUIRE(status == 201);
   }
-  CHECK(parsed(world.perform(get("allocations"))).as_array().size() == 20000);
-  CHECK(parsed(world.perform(get("allocations?all=true"))).as_array().size() == 20000);
+  CHECK(parsed(world.perform(get("allocations"))).as_array().size() == count);
+  CHECK(parsed(world.perform(get("allocations?all=true"))).as_array().size() == count);
 }

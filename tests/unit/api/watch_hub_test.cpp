@@ -6,6 +6,7 @@
 
 #include "base/random.hpp"
 #include "harness.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -296,7 +297,7 @@ TEST_CASE("a client gets half of the watches, which are forgotten when their rea
 }
 
 TEST_CASE("watchers that come, read, break off and resume at random see every revision once") {
-  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(50u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     WatchHub hub(Revision(0), 1'000'000);

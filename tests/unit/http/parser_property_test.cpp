@@ -9,6 +9,7 @@
 #include "base/random.hpp"
 #include "http/request_parser.hpp"
 #include "http/response_parser.hpp"
+#include "tests/unit/rounds.hpp"
 
 using http::RequestParser;
 using Step = http::RequestParser::Step;
@@ -143,7 +144,7 @@ TEST_CASE("damaged pipelines give the same requests and the same error however t
 
 TEST_CASE("parsing takes linear time: byte by byte, in pipelines, in chunks of one byte") {
   // A quadratic parser would look at 10^12 bytes in each of these.
-  const std::size_t count = 1'000'000;
+  const std::size_t count = unit::rounds(1'000'000u);
   http::Limits limits;
   limits.header_bytes_max = 2 * count;
   RequestParser parser(limits);

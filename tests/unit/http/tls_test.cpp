@@ -14,7 +14,7 @@ using test::Client;
 using test::get;
 using test::Pki;
 using test::TestServer;
-using Step = net::TlsEngine::Step;
+using TlsStep = net::TlsEngine::Step;
 
 namespace {
 
@@ -25,15 +25,15 @@ class TlsClient {
       : wire_(port, receive_buffer_bytes), engine_(std::move(context), "localhost"),
         parser_(limits()) {
     while (true) {
-      const Step step = engine_.handshake();
-      if (!send_output() || step == Step::failed) return;
-      secured_ = step == Step::done;
+      const TlsStep step = engine_.handshake();
+      if (!send_output() || step == TlsStep::failed) return;
+      secured_ = step == TlsStep::done;
       if (secured_ || !feed()) return;
     }
   }
   bool secured() const { return secured_; }
   bool send(std::string_view bytes) {
-    return engine_.write(bytes) == Step::done && send_output();
+    return engine_.write(bytes) == TlsStep::done && send_output();
   }
   http::Response receive() {
     parser_.expect(http::Method::get);
@@ -61,10 +61,12 @@ class TlsClient {
     std::array<char, 20000> room{};
     while (true) {
       std::size_t size = 0;
-      const Step step = engine_.read(room, size);
-      if (step == Step::done) return std::string(room.data(), size);
-      end_ = step == Step::closed ? "closed" : step == Step::failed ? engine_.failure() : "cut off";
-      if (step != Step::need_input || !feed()) return "";
+      const TlsStep step = engine_.read(room, size);
+      if (step == TlsStep::done) return std::string(room.data(), size);
+      end_ = step == TlsStep::closed ? "closed"
+             : step == TlsStep::failed ? engine_.failure()
+                                       : "cut off";
+      if (step != TlsStep::need_input || !feed()) return "";
     }
   }
   const std::string& end() const { return end_; }

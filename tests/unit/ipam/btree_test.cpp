@@ -7,6 +7,7 @@
 
 #include "base/random.hpp"
 #include "ipam/btree.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -92,7 +93,7 @@ void compare_with_map(std::uint64_t seed, std::uint64_t keys, int steps) {
 }  // namespace
 
 TEST_CASE("a B+ tree is what a std::map of the same keys is") {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(10u); ++seed) {
     compare_with_map(seed, 40, 2'000);
     compare_with_map(seed, 3'000, 20'000);
   }

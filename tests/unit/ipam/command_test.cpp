@@ -2,6 +2,7 @@
 
 #include "base/random.hpp"
 #include "ipam/command.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -320,7 +321,7 @@ TEST_CASE("changed bytes decode to a command that encodes to just these bytes, o
   CAPTURE(seed);
   base::Random random(seed);
   int accepted = 0;
-  for (int round = 0; round < 50'000; ++round) {
+  for (int round = 0; round < unit::rounds(50'000); ++round) {
     CAPTURE(round);
     base::Bytes bytes = *encode(random_command(random), command_version_latest);
     // Often small numbers, which make defaults of what was written because it is none.

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "ipam/model.hpp"
+#include "tests/unit/rounds.hpp"
 
 TEST_CASE("ids are shown and read with their kind") {
   CHECK(ipam::to_string(ipam::NetworkId(1)) == "net-1");
@@ -62,7 +63,7 @@ TEST_CASE("every day of four centuries follows the one before") {
     return month == 4 || month == 6 || month == 9 || month == 11 ? 30 : 31;
   };
   int year = 1970, month = 1, day = 1;
-  for (std::int64_t n = 0; n < 146097 + 366; ++n) {
+  for (std::int64_t n = 0; n < unit::rounds(146097 + 366); ++n) {
     CHECK(ipam::to_rfc3339(n * 86'400'000) ==
           fmt::format("{:04}-{:02}-{:02}T00:00:00Z", year, month, day));
     CHECK(ipam::parse_rfc3339(ipam::to_rfc3339(n * 86'400'000)) == n * 86'400'000);

@@ -10,16 +10,12 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "error_of.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {
 
 using namespace ipam;
-
-std::optional<ErrorCode> error_of(const Outcome& outcome) {
-  const auto* error = std::get_if<Error>(&outcome);
-  return error != nullptr ? std::optional(error->code) : std::nullopt;
-}
 
 // A prefix of one VRF.
 struct Place {

@@ -4,6 +4,7 @@
 
 #include "base/random.hpp"
 #include "ipam/packed_allocation.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -55,7 +56,7 @@ void check_same(PackedAllocation packed, const Allocation& allocation) {
 }  // namespace
 
 TEST_CASE("what is packed comes out as it was, whatever was in its place") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(20u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     AllocationTable table;

@@ -6,7 +6,9 @@
 #include <set>
 
 #include "base/random.hpp"
+#include "error_of.hpp"
 #include "ipam/state_machine.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -40,11 +42,6 @@ struct Plan {
 std::string ip_of(const Outcome& outcome) {
   if (const auto* error = std::get_if<Error>(&outcome)) return error->detail;
   return to_string(std::get<Allocation>(outcome).first);
-}
-
-std::optional<ErrorCode> error_of(const Outcome& outcome) {
-  const auto* error = std::get_if<Error>(&outcome);
-  return error != nullptr ? std::optional(error->code) : std::nullopt;
 }
 
 Address at(std::string_view text) { return *parse_address(text); }
@@ -144,7 +141,7 @@ void place_at_random(std::uint64_t seed, const char* cidr, const char* child) {
 }  // namespace
 
 TEST_CASE("every placement is one that the request allows, and none is overlooked") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(20u); ++seed) {
     place_at_random(seed, "10.0.0.0/26", "10.0.0.32/29");
     place_at_random(seed, "2001:db8::/122", "2001:db8::10/125");
   }

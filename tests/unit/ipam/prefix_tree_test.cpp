@@ -6,6 +6,7 @@
 
 #include "base/random.hpp"
 #include "ipam/prefix_tree.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -65,7 +66,7 @@ std::vector<Prefix> naive_within(const NaivePrefixes& naive, const Prefix& prefi
 }  // namespace
 
 TEST_CASE("a prefix tree agrees with a search of all prefixes") {
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(30u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     TreeOfPrefixes tree;

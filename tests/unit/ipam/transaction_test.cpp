@@ -3,6 +3,7 @@
 
 #include "base/random.hpp"
 #include "ipam/state_machine.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -95,7 +96,7 @@ Tried one_by_one(base::Random& random, StateMachine& machine, Revision revision,
 TEST_CASE("a transaction does what its operations do one by one, or nothing") {
   int committed = 0;
   int refused = 0;
-  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(150u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     Pair pair;
@@ -135,8 +136,8 @@ TEST_CASE("a transaction does what its operations do one by one, or nothing") {
       REQUIRE(pair.by_one.digest() == pair.at_once.digest());
     }
   }
-  CHECK(committed > 200);
-  CHECK(refused > 200);
+  CHECK(committed > unit::rounds(200));
+  CHECK(refused > unit::rounds(200));
 }
 
 TEST_CASE("an operation refers to the results of earlier ones") {

@@ -6,6 +6,7 @@
 
 #include "base/random.hpp"
 #include "ipam/address_plan.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -304,7 +305,7 @@ class RandomPlan {
 
 TEST_CASE("random changes that are taken back leave the plan as it was, however they nest") {
   int resized_count = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(60u); ++seed) {
     CAPTURE(seed);
     RandomPlan random(seed);
     for (int round = 0; round < 40; ++round) {
@@ -313,7 +314,7 @@ TEST_CASE("random changes that are taken back leave the plan as it was, however 
     }
     resized_count += random.resized_count;
   }
-  CHECK(resized_count > 200);
+  CHECK(resized_count > unit::rounds(200));
 }
 
 TEST_CASE("a closed journal keeps nothing, a commit ends the outermost one") {

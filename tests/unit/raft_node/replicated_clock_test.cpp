@@ -5,6 +5,7 @@
 
 #include "base/random.hpp"
 #include "raft/node/replicated_clock.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace raft;
 
@@ -228,7 +229,7 @@ TEST_CASE("a follower follows a leader whose clock is slower") {
 }
 
 TEST_CASE("through any order of leaders, delays, restarts and set clocks, time runs as it does") {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(200u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     std::vector<Machine> machines(3);

@@ -1,12 +1,7 @@
-test('server config', executable('test_server_config', 'cluster_commands_test.cpp',
-  'cluster_config_test.cpp', 'cluster_secret_test.cpp', 'explain_test.cpp', 'guide_test.cpp',
-  'ignored_variables_test.cpp', 'options_test.cpp', 'proxy_settings_test.cpp', 'settings_test.cpp',
-  dependencies: [calm, unit, server_config]))
-test('server files', executable('test_server_files', 'backup_performer_test.cpp',
-  'directory_lock_test.cpp', 'history_test.cpp', 'index_waiters_test.cpp',
-  'machine_servers_test.cpp', 'no_history_test.cpp', 'node_files_test.cpp',
-  'restoration_test.cpp', 'unmade_database_test.cpp',
-  dependencies: [calm, unit, server]))
-test('server metrics', executable('test_server_metrics', 'metrics_test.cpp',
-  'peer_watch_test.cpp',
-  dependencies: [calm, unit, server]))
+test('server', executable('test_server', 'backup_performer_test.cpp', 'cluster_commands_test.cpp',
+  'cluster_config_test.cpp', 'cluster_secret_test.cpp', 'directory_lock_test.cpp',
+  'explain_test.cpp', 'guide_test.cpp', 'history_test.cpp', 'ignored_variables_test.cpp',
+  'index_waiters_test.cpp', 'machine_servers_test.cpp', 'metrics_test.cpp', 'no_history_test.cpp',
+  'node_files_test.cpp', 'options_test.cpp', 'peer_watch_test.cpp', 'proxy_settings_test.cpp',
+  'restoration_test.cpp', 'settings_test.cpp', 'unmade_database_test.cpp',
+  dependencies: [calm, unit, server]), timeout: 120)

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/random.hpp"
+#include "tests/unit/rounds.hpp"
 
 namespace {
 
@@ -92,7 +93,7 @@ TEST_CASE("it forgets everything rather than grow") {
 
 TEST_CASE("it never knows of no history where there is one, whatever ends while it asks") {
   std::size_t hits = 0;
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(200u); ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
     NoHistory known(1 + random.below(8));
@@ -128,5 +129,5 @@ TEST_CASE("it never knows of no history where there is one, whatever ends while 
       CHECK_FALSE(has_history[ip]);
     }
   }
-  CHECK(hits > 1000);  // of 200,000 questions
+  CHECK(hits > unit::rounds(1000));  // of 200,000 questions
 }

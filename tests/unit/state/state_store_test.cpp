@@ -5,8 +5,9 @@
 #include <set>
 
 #include "helpers.hpp"
-#include "tests/unit/history_model.hpp"
 #include "state/tags.hpp"
+#include "tests/unit/history_model.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace state_test;
 
@@ -22,7 +23,7 @@ TEST_CASE("a new store is empty and at position 0") {
 }
 
 TEST_CASE("what the change stream wrote gives an equal state machine, closed or killed") {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(10u); ++seed) {
     CAPTURE(seed);
     TemporaryDirectory directory;
     Loop loop;
@@ -128,9 +129,9 @@ TEST_CASE("the audit log filtered is what its entries say") {
   Loop loop;
   auto store = open(directory.path(), loop);
   Node node(8, store->take_loaded());
-  for (int i = 0; i < 1500; ++i) {
+  for (int i = 0; i < unit::rounds(1500); ++i) {
     node.apply_random(*store);
-    if (i == 700) {  // the same after a restart
+    if (i == unit::rounds(700)) {  // the same after a restart
       store.reset();
       store = open(directory.path(), loop);
     }

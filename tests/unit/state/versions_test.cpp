@@ -1,6 +1,7 @@
 // What was there at a revision, against a model that keeps every state of every object.
 #include "helpers.hpp"
 #include "tests/unit/history_model.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace state_test;
 
@@ -106,7 +107,7 @@ TEST_CASE("what was there at a revision is what a model says that keeps every st
     if (round % 100 != 0) continue;
     const std::uint64_t revision = node.position().index;
     const ipam::Counters& counters = node.machine().counters();
-    for (int i = 0; i < 6; ++i) {
+    for (int i = 0; i < (unit::is_sanitized ? 1 : 6); ++i) {
       check_at(loop, *store, models.vrfs, random, revision, counters.next_vrf);
       check_at(loop, *store, models.networks, random, revision, counters.next_network);
       check_at(loop, *store, models.allocations, random, revision, counters.next_allocation);

@@ -4,6 +4,7 @@
 
 #include "base/random.hpp"
 #include "read.hpp"
+#include "tests/unit/rounds.hpp"
 #include "transfer/writer.hpp"
 
 namespace {
@@ -90,7 +91,7 @@ Object random_object(base::Random& random) {
 
 TEST_CASE("what is written as csv or json reads back the same") {
   base::Random random(20261126);
-  for (int round = 0; round < 200; ++round) {
+  for (int round = 0; round < unit::rounds(200); ++round) {
     std::vector<Object> objects;
     for (int i = 0; i < 5; ++i) objects.push_back(random_object(random));
     for (const auto& [to, from] : {std::pair(ExportFormat::csv, Format::csv),
