@@ -1,6 +1,8 @@
 // mutants: puts every known bug into the code, one after the other, and runs seeds until an
 // invariant notices it. Prints a row for each; fails where one survives or dies of anything else.
-//   build/tools/mutants [--level core|node] [--seeds N] [--minutes N] [--jobs N] [NAME…]
+//   build/tools/mutants [--level core|node] [--seeds N] [--minutes N] [--jobs N] [--known FILE]
+//                       [NAME…]
+// FILE has the name of a mutant and a seed in each line: that one is tried before the others.
 #include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,7 +11,10 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
+#include <map>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -27,6 +32,7 @@ struct Arguments {
   std::uint64_t jobs = 1;  // so many seeds at a time
   bool nodes = false;  // --level node
   std::vector<std::string> mutants;
+  std::map<std::string, std::uint64_t> known;  // seeds, by mutant
 };
 
 struct Verdict {
@@ -34,6 +40,21 @@ struct Verdict {
   std::uint64_t seeds = 0;
   double wall_s = 0;
 };
+
+std::map<std::string, std::uint64_t> read_known(const char* path) {
+  std::ifstream file(path);
+  if (!file) {
+    fmt::print(stderr, "cannot read {}\n", path);
+    std::exit(2);
+  }
+  std::map<std::string, std::uint64_t> known;
+  for (std::string line; std::getline(file, line);) {
+    std::string mutant;
+    std::uint64_t seed = 0;
+    if (std::istringstream(line) >> mutant >> seed) known[mutant] = seed;
+  }
+  return known;
+}
 
 Arguments parse(int count, char** words) {
   Arguments arguments;
@@ -49,6 +70,8 @@ Arguments parse(int count, char** words) {
         arguments.minutes = static_cast<unsigned>(value);
     } else if (word == "--level" && i + 1 < count) {
       arguments.nodes = std::string(words[++i]) == "node";
+    } else if (word == "--known" && i + 1 < count) {
+      arguments.known = read_known(words[++i]);
     } else {
       arguments.mutants.push_back(word);
     }
@@ -104,6 +127,10 @@ std::string wait_for(const RunningSeed& run) {
 Verdict judge(const std::string& mutant, const Arguments& arguments) {
   const auto begin = std::chrono::steady_clock::now();
   Verdict verdict;
+  if (const auto known = arguments.known.find(mutant); known != arguments.known.end()) {
+    const std::string invariant = wait_for(start(mutant, known->second, arguments));
+    if (invariant != "-") verdict = {invariant, known->second};
+  }
   while (verdict.invariant.empty() && verdict.seeds < arguments.seeds) {
     std::vector<RunningSeed> runs;
     for (std::uint64_t job = 1; job <= arguments.jobs; ++job)

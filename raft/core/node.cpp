@@ -188,4 +188,8 @@ CoreStatus RaftCore::status() const {
   return status;
 }
 
+const Configuration& RaftCore::configuration_at(Index index) const {
+  return MUTANT(snapshot_has_latest_configuration) ? membership_.current() : membership_.at(index);
+}
+
 }  // namespace raft

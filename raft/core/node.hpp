@@ -17,7 +17,6 @@
 #include "base/result.hpp"
 #include "raft/core/log.hpp"
 #include "raft/core/membership.hpp"
-#include "raft/core/mutant.hpp"
 #include "raft/core/progress.hpp"
 #include "raft/core/read_index.hpp"
 #include "raft/core/ready.hpp"
@@ -180,10 +179,7 @@ class RaftCore {
   const Configuration& configuration() const { return membership_.current(); }
   Index configuration_index() const { return membership_.current_index(); }
   const LogPosition& configuration_position() const { return membership_.current_position(); }
-  const Configuration& configuration_at(Index index) const {
-    return MUTANT(snapshot_has_latest_configuration) ? membership_.current()
-                                                     : membership_.at(index);
-  }
+  const Configuration& configuration_at(Index index) const;
   // The leader's record of `peer`, which the messages of a snapshot transfer name. 0: none.
   std::uint64_t progress_id(NodeId peer) const;
   // On a leader: a quorum is there without `peer`, which is a member.

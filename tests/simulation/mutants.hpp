@@ -34,7 +34,8 @@ inline bool put_in(std::string_view name, SimulationOptions& options) {
   options.mutant = Mutant::none;
   base::active_node_mutant = base::NodeMutant::none;
   const auto at = std::ranges::find(base::node_mutant_names, name);
-  if (at != base::node_mutant_names.end()) {
+  options.has_node_mutant = at != base::node_mutant_names.end();
+  if (options.has_node_mutant) {
     base::active_node_mutant =
         static_cast<base::NodeMutant>(1 + (at - base::node_mutant_names.begin()));
     return true;

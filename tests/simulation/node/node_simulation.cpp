@@ -66,7 +66,7 @@ NodeSimulation::NodeSimulation(const SimulationOptions& options)
     : options_(options),
       world_(options.seed, founding_configuration(draw_size(options.seed))),
       cluster_(world_, draw_settings(options.seed), draw_size(options.seed)),
-      workload_(world_, cluster_, options.seed),
+      workload_(world_, cluster_, options.seed, options.has_node_mutant),
       faults_(world_, cluster_, plan_node_faults(options.seed, faults_until(options.duration))),
       set_back_(world_, cluster_, workload_, options.seed) {
   world_.network.quality = draw_quality(options.seed, 40 * millisecond);

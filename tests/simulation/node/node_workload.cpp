@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/mutant.hpp"
 #include "violation.hpp"
 
 namespace simulation {
@@ -14,20 +13,13 @@ namespace {
 
 constexpr Time operation_timeout = 6 * second;
 
-// Each mutant is found by the seeds that found it before there were commands of version 2.
-bool is_of_mutant() {
-#ifdef RAFT_MUTANTS
-  return base::active_node_mutant != base::NodeMutant::none;
-#else
-  return false;
-#endif
-}
-
 }  // namespace
 
-NodeWorkload::NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed)
+NodeWorkload::NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed,
+                           bool has_mutant)
     : world_(world), cluster_(cluster), second_(seed ^ 0x7365636f6e64) {
-  if (second_.chance(50) && !is_of_mutant()) second_percent_ = 5 + second_.below(30);
+  // Commands of version 2 would only change the seeds that find a mutant.
+  if (second_.chance(50) && !has_mutant) second_percent_ = 5 + second_.below(30);
   base::Random random(seed ^ 0x776f726b);
   clients_ = 1 + random.below(6);
   think_max_ = (20 + random.below(600)) * millisecond;

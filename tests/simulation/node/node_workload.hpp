@@ -10,7 +10,7 @@ namespace simulation {
 
 class NodeWorkload {
  public:
-  NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed);
+  NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed, bool has_mutant);
 
   void start();
   void step(std::uint64_t client);
