@@ -127,16 +127,10 @@ using Change = std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppe
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
-inline SharedChanges share(std::vector<Change> changes) {
-  return std::make_shared<const std::vector<Change>>(std::move(changes));
-}
+SharedChanges share(std::vector<Change> changes);
 
 // A VRF or a network is made, changed or deleted.
-inline bool changes_plan(const Change& change) {
-  return std::holds_alternative<NetworkPut>(change) ||
-         std::holds_alternative<NetworkDeleted>(change) ||
-         std::holds_alternative<VrfPut>(change) || std::holds_alternative<VrfDeleted>(change);
-}
+bool changes_plan(const Change& change);
 
 struct ReleaseReport {
   NetworkId id;
@@ -173,9 +167,6 @@ struct Outcomes {
 
   friend bool operator==(const Outcomes& a, const Outcomes& b);
 };
-inline bool operator==(const Outcomes& a, const Outcomes& b) {
-  return a.of_operations == b.of_operations;
-}
 
 struct Applied {
   Outcome outcome;

@@ -198,4 +198,10 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   return VersionedCommand{std::move(command), version};
 }
 
+bool operator==(const Transaction& a, const Transaction& b) { return a.operations == b.operations; }
+
+bool operator==(const Import& a, const Import& b) {
+  return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms;
+}
+
 }  // namespace ipam

@@ -432,12 +432,6 @@ struct Operation {
   static void fields(auto& it, auto visit) { visit(it.body, it.references); }
   friend bool operator==(const Operation&, const Operation&) = default;
 };
-inline bool operator==(const Transaction& a, const Transaction& b) {
-  return a.operations == b.operations;
-}
-inline bool operator==(const Import& a, const Import& b) {
-  return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms;
-}
 bool may_be_operation(const CommandBody& body);
 
 // Exactly once: a command whose key the state already knows gives the stored outcome again. Without

@@ -4,6 +4,7 @@ ipam_sources = files(
   'address_set.cpp',
   'allocation_decisions.cpp',
   'audit_chain.cpp',
+  'change.cpp',
   'command.cpp',
   'free_blocks.cpp',
   'holdings.cpp',
