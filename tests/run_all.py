@@ -42,9 +42,9 @@ HASH_SEEDS = range(1, 11)
 
 
 # ---- without a build ----
-def checks_of_the_tree(run):
+def checks_of_the_tree(run, complete):
     run.side_by_side([
-        Step('linters', ['python3', 'tests/style/lint.py']),
+        Step('linters', ['python3', 'tests/style/lint.py', *([] if complete else ['--changed'])]),
         Step('style', ['python3', 'tests/style/test_style.py']),
         Step('coverage of the API', ['python3', 'tests/style/test_coverage.py']),
         Step('table of limits', ['python3', 'tests/style/test_limits.py']),
@@ -71,7 +71,7 @@ def introspect(build, what):
     return json.loads(output)
 
 
-def meson_tests(run, kind, build, wanted=lambda test: True, slower=1):
+def meson_tests(run, kind, build, wanted=lambda test: True, slower=1, env=None):
     """Runs the tests of a build directory whose executables are built; one line each."""
     names = [test['name'] for test in introspect(build, '--tests')
              if wanted(test) and run.wants(f'{kind} {test["name"]}')]
@@ -81,7 +81,7 @@ def meson_tests(run, kind, build, wanted=lambda test: True, slower=1):
     if os.path.exists(log):
         os.remove(log)
     execute(f'{kind} tests', ['meson', 'test', '-C', build, '--no-rebuild', '--num-processes',
-                              str(JOBS), '--timeout-multiplier', str(slower), *names])
+                              str(JOBS), '--timeout-multiplier', str(slower), *names], env)
     results = {}
     if os.path.exists(log):
         with open(log, encoding='utf-8') as file:
@@ -136,13 +136,13 @@ def simulations(run):
     """A selection: seeds without a violation, and mutants that must be killed. The unit tests have
     run the seeds before these. Longer runs: tests/simulation/README.md."""
     jobs = ['--jobs', str(JOBS)]
+    mutants = ['build/tools/mutants', *jobs, '--known', 'tests/simulation/killing_seeds.txt']
     run.side_by_side([
         Step('simulate core', ['build/tools/simulate', '--seeds', '301-500', *jobs]),
         Step('simulate nodes',
              ['build/tools/simulate', '--level', 'node', '--seeds', '21-40', *jobs]),
-        Step('mutants core', ['build/tools/mutants', '--seeds', '500', *jobs]),
-        Step('mutants nodes',
-             ['build/tools/mutants', '--level', 'node', '--seeds', '100', *jobs, *NODE_MUTANTS]),
+        Step('mutants core', [*mutants, '--seeds', '500']),
+        Step('mutants nodes', [*mutants, '--level', 'node', '--seeds', '100', *NODE_MUTANTS]),
     ], jobs=1)
 
 
@@ -287,7 +287,7 @@ def thread_sanitized(run):
 # ---- the order ----
 def with_the_release_build(run, complete):
     with run.part('unit tests, golden traces, simulations'):
-        meson_tests(run, 'test', 'build')
+        meson_tests(run, 'test', 'build', env=None if complete else {'IPAM_TEST_SHORT': '1'})
     with run.part('end to end'):
         end_to_end(run, selection=None if complete else 'short')
     if complete:
@@ -313,7 +313,7 @@ def all_parts(run, built, complete):
         ('tsan', 'thread sanitizer', build_thread_sanitized, thread_sanitized))
         if complete and (run.only is None or re.search(pattern, run.only.pattern))]
     with concurrent.futures.ThreadPoolExecutor(1) as background:
-        checks = background.submit(checks_of_the_tree, run)
+        checks = background.submit(checks_of_the_tree, run, complete)
         builds = [background.submit(build, run) for _, build, _ in sanitizers]
         last_checks = background.submit(longer_checks, run) if complete else checks
         if built:
@@ -355,7 +355,8 @@ def main():
     all_parts(run, built, complete)
     if not complete:
         say('== not run: schemas, mutants, speed, sanitizers, fuzzers, torture and its checker, '
-            'other end-to-end tests: scripts/test.sh --all runs them')
+            'other end-to-end tests, nine tenths of the rounds of long random unit tests, '
+            'clang-tidy on files that are as upstream has them: scripts/test.sh --all runs them')
     return run.end(started)
 
 

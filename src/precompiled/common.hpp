@@ -27,6 +27,7 @@
 #include <vector>
 
 // Clang loads only what a source uses. g++ would instantiate the templates of these in every group.
+// Ours save a group a quarter of its time, and a change of one of them builds all groups anew.
 #ifdef __clang__
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -35,4 +36,40 @@
 #include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 #include <boost/json.hpp>
+
+#include "api/action.hpp"
+#include "ipam/state_machine.hpp"
+#include "raft/node/host_loop.hpp"
+
+// Never called: what most groups do with these types is instantiated here, once.
+namespace precompiled {
+
+template <class Type>
+void copy_and_move(Type& one, std::vector<Type>& many, std::optional<Type>& maybe) {
+  Type copy = one;
+  one = copy;
+  many.push_back(one);
+  many.push_back(std::move(one));
+  one = std::move(copy);
+  maybe = one;
+  many = std::vector<Type>(many);
+  if constexpr (requires { one == copy; }) (void)(one == *maybe);
+}
+
+inline void instantiate() {
+  (void)&copy_and_move<std::string>;
+  (void)&copy_and_move<std::uint64_t>;
+  (void)&copy_and_move<ipam::Allocation>;
+  (void)&copy_and_move<ipam::Applied>;
+  (void)&copy_and_move<ipam::AuditEntry>;
+  (void)&copy_and_move<ipam::Change>;
+  (void)&copy_and_move<ipam::Command>;
+  (void)&copy_and_move<ipam::Network>;
+  (void)&copy_and_move<ipam::Outcome>;
+  (void)&copy_and_move<raft::Configuration>;
+  (void)&copy_and_move<raft::Entry>;
+  (void)&copy_and_move<raft::Message>;
+}
+
+}  // namespace precompiled
 #endif

@@ -15,6 +15,10 @@ sanitizers = get_option('b_sanitize')
 usual_arguments = level == 'plain' ? [] : ['-O' + level]
 calm_arguments = level in ['2', '3'] ? ['-Og'] : usual_arguments
 busy_arguments = sanitizers == 'none' ? [] : ['-O1']
+if is_clang and sanitizers != 'none'
+  # Inlined as with -O1, but machine code is made as with -O0: that saves a quarter of the time.
+  busy_arguments += ['-mllvm=-fast-isel', '-mllvm=-optimize-regalloc=false']
+endif
 if not is_clang
   # They take a fifth of its time, and save a request none.
   usual_arguments += ['-fno-code-hoisting', '-fno-crossjumping', '-fno-devirtualize-speculatively',
@@ -26,9 +30,9 @@ endif
 headers = {}
 if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 0 and has_asio
   # All that changes the meaning of the header, or what is made of it.
-  options = ['-std=' + get_option('cpp_std'), '-I' + meson.project_source_root() / 'src',
-    '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments, get_option('debug') ? '-g' : [],
-    sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,
+  options = ['-std=' + get_option('cpp_std'), '-I' + meson.project_source_root(),
+    '-I' + meson.project_source_root() / 'src', '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments,
+    get_option('debug') ? '-g' : [], sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,
     is_clang ? ['-fpch-instantiate-templates', asio_arguments] : '-fpeel-loops',
     get_option('cpp_args')]
   # One is enough for clang. g++ optimizes a source as its header was, whatever the options say.

@@ -34,7 +34,7 @@ std::string killer_of(Mutant mutant, std::uint64_t seeds_max, std::uint64_t& see
 
 TEST_CASE("three hundred clusters keep every invariant under faults and live after them") {
   Statistics sum;
-  for (std::uint64_t seed = 1; seed <= unit::rounds(300u); ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::of_clusters(300u); ++seed) {
     INFO("replay: build/tools/simulate --seed " << seed << " --minutes 2 --trace");
     const Outcome outcome = run(seed, 120 * second);
     if (outcome.failure)
@@ -48,12 +48,12 @@ TEST_CASE("three hundred clusters keep every invariant under faults and live aft
     sum.writes += outcome.statistics.writes;
   }
   // What the run is worth: enough must have happened in it.
-  CHECK(sum.elections >= unit::rounds(500u));
-  CHECK(sum.crashes >= unit::rounds(500u));
-  CHECK(sum.membership_changes >= unit::rounds(200u));
-  CHECK(sum.snapshots >= unit::rounds(100u));
-  CHECK(sum.reads >= unit::rounds(1000u));
-  CHECK(sum.writes >= unit::rounds(1000u));
+  CHECK(sum.elections >= unit::of_clusters(500u));
+  CHECK(sum.crashes >= unit::of_clusters(500u));
+  CHECK(sum.membership_changes >= unit::of_clusters(200u));
+  CHECK(sum.snapshots >= unit::of_clusters(100u));
+  CHECK(sum.reads >= unit::of_clusters(1000u));
+  CHECK(sum.writes >= unit::of_clusters(1000u));
 }
 
 TEST_CASE("the same seed gives the same trace, another seed another one") {

@@ -2,7 +2,9 @@
 """The usual linters on all files but those of files-without-lint.txt, which were there before them.
 
 `lint.py` checks itself, too: each linter must find the mistake in its canary. `lint.py FILE…` reads
-these files alone, listed or not. Prints one line a finding, in the linter's words.
+these files alone, listed or not. With `--changed`, clang-tidy, which takes minutes, reads only the
+files that differ from the upstream branch, or all where there is none. Prints one line a finding,
+in the linter's words.
 """
 import concurrent.futures
 import os
@@ -122,13 +124,30 @@ def broken_canaries():
         yield f'canary {path}: expected {expected}, found {own or lines}'
 
 
+def as_upstream_has_them():
+    """The files that no commit, edit or new file of this clone has touched."""
+    def names(*command):
+        return set(subprocess.run(['git', *command], cwd=ROOT, capture_output=True, text=True,
+                                  check=True).stdout.split('\0'))
+    try:
+        return (names('ls-tree', '-rz', '--name-only', '@{upstream}')
+                - names('diff', '-z', '--name-only', '@{upstream}'))
+    except (OSError, subprocess.CalledProcessError):  # no git, no clone, no upstream
+        return set()
+
+
 def main():
     started = time.monotonic()
-    named = [os.path.relpath(path, ROOT) for path in sys.argv[1:]]
+    only_changed = sys.argv[1:] == ['--changed']
+    named = [] if only_changed else [os.path.relpath(path, ROOT) for path in sys.argv[1:]]
     with open(os.path.join(ROOT, LISTED), encoding='utf-8') as file:
         listed = set(file.read().split('\n'))
     files = named or [path for path in files_of_tree()
                       if path not in listed and language_of(ROOT, path)]
+    if only_changed:
+        same = as_upstream_has_them()
+        if '.clang-tidy' in same:
+            files = [path for path in files if path not in same or language_of(ROOT, path) != 'c++']
     found = findings(ROOT, files, lambda: (BUILD, clang_tidy.compile_flags(ROOT, BUILD)))
     broken = [] if named else list(broken_canaries())
     for line in broken:

@@ -1,7 +1,9 @@
-// How much of a random test runs: all of it, or a tenth in a build with a sanitizer, where it takes
-// ten times as long. There the question is how memory and threads are used; that the answers are
-// right, the build without one has shown, with the same seeds.
+// How much of a long random test runs: all of it, or a tenth. A tenth with a sanitizer, where it
+// takes ten times as long and the question is how memory and threads are used; and where
+// IPAM_TEST_SHORT is set, as by scripts/test.sh without --all.
 #pragma once
+
+#include <cstdlib>
 
 #ifdef __has_feature  // clang
 #if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
@@ -19,8 +21,16 @@ inline constexpr bool is_sanitized = true;
 inline constexpr bool is_sanitized = false;
 #endif
 
+inline const bool is_short = is_sanitized || std::getenv("IPAM_TEST_SHORT") != nullptr;
+
 template <class Number>
-constexpr Number rounds(Number all) {
+Number rounds(Number all) {
+  return is_short ? all / 10 : all;
+}
+
+// Simulated clusters are what a short run is for: only a sanitizer makes them fewer.
+template <class Number>
+constexpr Number of_clusters(Number all) {
   return is_sanitized ? all / 10 : all;
 }
 

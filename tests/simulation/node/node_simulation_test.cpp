@@ -21,7 +21,7 @@ Outcome run(std::uint64_t seed, Time duration) {
 
 TEST_CASE("twenty clusters of whole nodes keep every invariant and live after the faults") {
   Statistics sum;
-  for (std::uint64_t seed = 1; seed <= unit::rounds(20u); ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::of_clusters(20u); ++seed) {
     INFO("replay: build/tools/simulate --level node --seed " << seed << " --trace");
     const Outcome outcome = run(seed, 120 * second);
     if (outcome.failure)

@@ -155,7 +155,7 @@ TEST_CASE("pages are of the revision of the first one, and so is a list in piece
                                                   R"("contiguous":false})"))
                     .status == 201);
     for (int i = 0; i < 400; ++i) writer.write();
-    const std::uint64_t limit_min = is_large && unit::is_sanitized ? 300 : 1;
+    const std::uint64_t limit_min = is_large && unit::is_short ? 300 : 1;
     const auto write = [&] {
       for (std::uint64_t i = writer.random().below(3); i > 0; --i) writer.write();
     };

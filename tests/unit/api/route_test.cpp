@@ -381,7 +381,7 @@ TEST_CASE("consistency and the least revision are handed to the shell") {
 }
 
 TEST_CASE("a list of 20,000 objects is whole") {
-  constexpr std::size_t count = unit::rounds(20000u);
+  const std::size_t count = unit::rounds(20000u);
   World world;
   add_network(world, "10.0.0.0/8");
   for (std::size_t i = 0; i < count; ++i) {

@@ -349,7 +349,7 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
     routes = teams.routes;
   }
   CHECK(answers > unit::rounds(500));
-  if (unit::is_sanitized) return;  // too few seeds for the rarest writes
+  if (unit::is_short) return;  // too few seeds for the rarest writes
   for (const api::Route& route : api::route_table())
     CHECK_MESSAGE(routes.contains(&route), std::string(route.pattern));
 }

@@ -273,12 +273,13 @@ TEST_CASE("taking everything leaves nothing, and giving it back leaves one run")
 }
 
 TEST_CASE("the longest run is found behind very many short ones") {
-  AddressSet set(0, 2'000'000);
-  for (U128 address = 1; address < 1'000'000; address += 2) set.take(address, address);
-  CHECK(set.run_count() == 500'001);
-  CHECK((set.first_fit(2) == U128{1'000'000}));
-  CHECK((set.first_fit(1'000'001) == U128{1'000'000}));
-  CHECK_FALSE(set.first_fit(1'000'002));
+  const U128 half = unit::rounds(1'000'000);
+  AddressSet set(0, 2 * half);
+  for (U128 address = 1; address < half; address += 2) set.take(address, address);
+  CHECK(set.run_count() == static_cast<std::size_t>(half / 2 + 1));
+  CHECK((set.first_fit(2) == half));
+  CHECK((set.first_fit(half + 1) == half));
+  CHECK_FALSE(set.first_fit(half + 2));
   set.check_invariants();
 }
 

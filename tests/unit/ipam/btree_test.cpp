@@ -97,7 +97,7 @@ TEST_CASE("a B+ tree is what a std::map of the same keys is") {
     compare_with_map(seed, 40, 2'000);
     compare_with_map(seed, 3'000, 20'000);
   }
-  compare_with_map(11, 100'000, 60'000);
+  compare_with_map(11, 100'000, unit::rounds(60'000));
 }
 
 TEST_CASE("a B+ tree of ascending keys is full, and empty when they went in that order") {

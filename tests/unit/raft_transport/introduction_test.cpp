@@ -11,7 +11,7 @@ using namespace raft;
 
 namespace {
 
-using Role = Introduction::Role;
+using Side = Introduction::Role;
 
 const base::Bytes secret(32, 's'), other_secret(32, 't');
 
@@ -28,10 +28,10 @@ Handshake handshake(std::uint64_t id, const Credentials& credentials, char nonce
 
 // Node 1 dials, node 2 accepts.
 Introduction dialer(const Credentials& credentials, char nonce = 'd') {
-  return {Role::dialer, handshake(1, credentials, nonce), credentials, NodeId{2}};
+  return {Side::dialer, handshake(1, credentials, nonce), credentials, NodeId{2}};
 }
 Introduction acceptor(const Credentials& credentials, char nonce = 'a') {
-  return {Role::acceptor, handshake(2, credentials, nonce), credentials, NodeId{}};
+  return {Side::acceptor, handshake(2, credentials, nonce), credentials, NodeId{}};
 }
 
 std::string payload_of(base::BytesView frame) {
@@ -130,7 +130,7 @@ TEST_CASE("a proof holds for its own connection, direction and nodes alone") {
     CHECK(refused(again, RefusalReason::wrong_node));  // its own id
   }
   SUBCASE("used for another node") {
-    Introduction three(Role::acceptor, handshake(3, both, 'a'), both, NodeId{});
+    Introduction three(Side::acceptor, handshake(3, both, 'a'), both, NodeId{});
     three.receive(wire[0]);
     three.receive(wire[2]);
     CHECK(refused(three, RefusalReason::wrong_secret));
@@ -192,7 +192,7 @@ TEST_CASE("a downgrade is refused where proof is required, and only there") {
 
 TEST_CASE("a dialer proves nothing to a node that it did not mean") {
   const Credentials both{secret, true};
-  Introduction one(Role::dialer, handshake(1, both, 'd'), both, NodeId{3});
+  Introduction one(Side::dialer, handshake(1, both, 'd'), both, NodeId{3});
   Introduction two = acceptor(both);
   CHECK(talk(one, two).size() == 2);
   CHECK(refused(one, RefusalReason::wrong_node));

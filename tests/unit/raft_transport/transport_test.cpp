@@ -48,7 +48,7 @@ struct Fixture {
 }  // namespace
 
 TEST_CASE_FIXTURE(Fixture, "two nodes exchange messages in order and without loss") {
-  constexpr std::uint64_t count = unit::rounds(100000u);
+  const std::uint64_t count = unit::rounds(100000u);
   TestNode one(io, logger, 1), two(io, logger, 2);
   introduce({&one, &two});
   REQUIRE(connect(io, one, two));
@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(Fixture, "two nodes exchange messages in order and without los
 }
 
 TEST_CASE_FIXTURE(Fixture, "three nodes exchange messages in order and without loss") {
-  constexpr std::uint64_t count = unit::rounds(20000u);
+  const std::uint64_t count = unit::rounds(20000u);
   TestNode one(io, logger, 1), two(io, logger, 2), three(io, logger, 3);
   const std::vector<TestNode*> nodes{&one, &two, &three};
   introduce(nodes);
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(Fixture, "three nodes exchange messages in order and without l
 }
 
 TEST_CASE_FIXTURE(Fixture, "entries of a kilobyte move in bulk") {
-  constexpr std::uint64_t count = unit::rounds(100000u);
+  const std::uint64_t count = unit::rounds(100000u);
   TestNode one(io, logger, 1), two(io, logger, 2);
   introduce({&one, &two});
   REQUIRE(connect(io, one, two));

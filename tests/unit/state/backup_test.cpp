@@ -248,5 +248,5 @@ TEST_CASE("a backup with a changed byte is refused, or says the very same") {
       ++refused;
   }
   MESSAGE(refused << " of 150 refused; the others are in unused space");
-  CHECK(refused > (unit::is_sanitized ? 0 : 30));
+  CHECK(refused > (unit::is_short ? 0 : 30));
 }

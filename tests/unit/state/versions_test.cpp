@@ -107,7 +107,7 @@ TEST_CASE("what was there at a revision is what a model says that keeps every st
     if (round % 100 != 0) continue;
     const std::uint64_t revision = node.position().index;
     const ipam::Counters& counters = node.machine().counters();
-    for (int i = 0; i < (unit::is_sanitized ? 1 : 6); ++i) {
+    for (int i = 0; i < (unit::is_short ? 1 : 6); ++i) {
       check_at(loop, *store, models.vrfs, random, revision, counters.next_vrf);
       check_at(loop, *store, models.networks, random, revision, counters.next_network);
       check_at(loop, *store, models.allocations, random, revision, counters.next_allocation);
