@@ -261,18 +261,18 @@ async function readEvents(body, changed) {
 }
 
 /**
- * @typedef {{activity: typeof import('./activity.js'), import: typeof import('./import.js'),
- *   past: typeof import('./past.js'), planner: typeof import('./planner.js'),
- *   reservations: typeof import('./reservations.js'), sheet: typeof import('./sheet.js'),
- *   system: typeof import('./system.js')}} Screens
+ * @typedef {{activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
+ *   import: typeof import('./import.js'), past: typeof import('./past.js'),
+ *   planner: typeof import('./planner.js'), reservations: typeof import('./reservations.js'),
+ *   sheet: typeof import('./sheet.js'), system: typeof import('./system.js')}} Screens
  */
 
 /** How often the code of a screen did not come. @type {Map<string, number>} */
 const losses = new Map();
 
 /**
- * The code of a screen. A browser never asks again for a module that it did not get, as when its
- * node died: it is asked for under another URL then.
+ * The code of a screen, or a part of it. A browser never asks again for a module that it did not
+ * get, as when its node died: it is asked for under another URL then.
  * @template {keyof Screens} Name
  * @param {Name} name
  * @returns {Promise<Screens[Name]>}

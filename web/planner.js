@@ -2,12 +2,12 @@
 // it is applied at once. The draft stands in the page's address, so the back button undoes.
 import {contains, formatAddress, formatPrefix, lastOf, shortNumber, sizeOf}
   from './addresses.js';
-import {read, write} from './api.js';
+import {read, screenOf, write} from './api.js';
 import {ask} from './dialogs.js';
-import {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
-  rowsOf,
-  textOf} from './draft.js';
 import {fill, make} from './elements.js';
+
+const {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
+  rowsOf, textOf} = await screenOf('draft');
 
 const rowsMax = 300;
 

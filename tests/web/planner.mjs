@@ -36,6 +36,17 @@ await flow('there is no room for more than there is', async (page) => {
   await page.getByText('there is no room for 2 × /24').waitFor();
 }, {hash});
 
+await flow('a part of the planner that did not come is asked for again', async (page) => {
+  await page.route('**/draft.js', (route) => route.abort());
+  const lost = page.waitForEvent('requestfailed', (request) => request.url().endsWith('draft.js'));
+  await page.evaluate((next) => { location.hash = next; }, hash);
+  await lost;
+  await page.goBack();
+  await heading(page, '10.4.0.0/22');
+  await page.goForward();
+  await button(page, 'Divide 10.4.3.0/24').waitFor();
+}, {hash: '#/vrf/default/net/10.4.0.0/22', isAlone: true});
+
 await flow('a note stays that is typed before the last step was read', async (page) => {
   await button(page, 'Divide 10.4.3.0/24').waitFor();
   let goOn;
