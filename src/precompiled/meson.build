@@ -15,10 +15,6 @@ sanitizers = get_option('b_sanitize')
 usual_arguments = level == 'plain' ? [] : ['-O' + level]
 calm_arguments = level in ['2', '3'] ? ['-Og'] : usual_arguments
 busy_arguments = sanitizers == 'none' ? [] : ['-O1']
-if is_clang and sanitizers != 'none'
-  # Inlined as with -O1, but machine code is made as with -O0: that saves a quarter of the time.
-  busy_arguments += ['-mllvm=-fast-isel', '-mllvm=-optimize-regalloc=false']
-endif
 if not is_clang
   # They take a fifth of its time, and save a request none.
   usual_arguments += ['-fno-code-hoisting', '-fno-crossjumping', '-fno-devirtualize-speculatively',

@@ -28,7 +28,7 @@
 #include "recovery.hpp"
 #include "server/replica.hpp"
 #include "simulated_files.hpp"
-#include "world.hpp"
+#include "tests/simulation/world.hpp"
 
 namespace simulation {
 
