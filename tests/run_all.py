@@ -90,7 +90,8 @@ def meson_tests(run, kind, build, wanted=lambda test: True, slower=1, env=None):
                 results[result['name'].split(' / ')[-1]] = result
     for name in names:
         result = results.get(name)
-        replay = shell(['meson', 'test', '-C', build, '-v', name])
+        replay = shell([*(f'{key}={value}' for key, value in (env or {}).items()),
+                        'meson', 'test', '-C', build, '-v', name])
         if result is None:
             run.record(f'{kind} {name}', False, 0, 'did not run; see build-logs', replay)
             continue

@@ -27,7 +27,7 @@
 #include <vector>
 
 // Clang loads only what a source uses. g++ would instantiate the templates of these in every group.
-// Ours save a group a quarter of its time, and a change of one of them builds all groups anew.
+// Ours save a group about a fifth of its time; a change of one of them builds all groups anew.
 #ifdef __clang__
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
