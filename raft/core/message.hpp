@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <string>
 #include <type_traits>
-#include <variant>
 #include <vector>
 
 #include "base/fields.hpp"
+#include "base/variant.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/types.hpp"
 
@@ -263,18 +263,18 @@ struct MemberClock {
 
 // The place in this list is sent: new ones come last.
 using MessageBody =
-    std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
-                 HeartbeatResponse, InstallSnapshot, TimeoutNow, ReadIndexRequest,
-                 ReadIndexResponse, NotMember, ForwardProposals, ForwardRefused, SnapshotChunk,
-                 SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
-                 StateDigest, StateDiverged, LeaderTime, SilentMembers,
-                 HistoryNews, MemberClock>;
+    base::Variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
+                  HeartbeatResponse, InstallSnapshot, TimeoutNow, ReadIndexRequest,
+                  ReadIndexResponse, NotMember, ForwardProposals, ForwardRefused, SnapshotChunk,
+                  SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
+                  StateDigest, StateDiverged, LeaderTime, SilentMembers,
+                  HistoryNews, MemberClock>;
 
 // The first version of the protocol (Handshake::protocol_max) that knows a message. Programs before
 // end a connection over one that they do not know: they are sent none.
-constexpr std::uint16_t protocol_since(const MessageBody& body) {
+inline std::uint16_t protocol_since(const MessageBody& body) {
   constexpr std::size_t last_of_first = 19;
-  static_assert(std::is_same_v<std::variant_alternative_t<last_of_first, MessageBody>, LeaderTime>);
+  static_assert(MessageBody::index_of<LeaderTime> == last_of_first);
   return body.index() <= last_of_first ? 1 : 3;
 }
 

@@ -9,10 +9,10 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <variant>
 #include <utility>
 #include <vector>
 
+#include "base/variant.hpp"
 #include "raft/core/message.hpp"
 
 namespace raft {
@@ -35,7 +35,7 @@ struct WriteChunk {
 };
 struct DropReceived {};
 using SnapshotWork =
-    std::variant<MakeSnapshot, ReadSnapshot, DropSnapshot, BeginReceive, WriteChunk, DropReceived>;
+    base::Variant<MakeSnapshot, ReadSnapshot, DropSnapshot, BeginReceive, WriteChunk, DropReceived>;
 
 struct SnapshotProgress {
   NodeId peer;

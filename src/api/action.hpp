@@ -11,12 +11,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "api/caller.hpp"
 #include "api/list_reader.hpp"
 #include "base/result.hpp"
+#include "base/variant.hpp"
 #include "http/message.hpp"
 #include "ipam/change.hpp"
 #include "ipam/command.hpp"
@@ -180,8 +180,8 @@ struct CutLog {
 };
 
 using Body =
-    std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
-                 ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken>;
+    base::Variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
+                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken>;
 
 struct Route;
 struct Action {

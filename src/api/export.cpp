@@ -6,10 +6,10 @@
 
 #include <algorithm>
 #include <tuple>
-#include <variant>
 
 #include "api/handlers.hpp"
 #include "api/problems.hpp"
+#include "base/variant.hpp"
 #include "transfer/writer.hpp"
 #include "transfer/zone.hpp"
 
@@ -46,7 +46,7 @@ struct Selection {
   }
 };
 
-using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter>;
+using AnyWriter = base::Variant<transfer::Writer, transfer::ZoneWriter>;
 
 class ExportSource final : public http::BodySource {
  public:
@@ -65,7 +65,7 @@ class ExportSource final : public http::BodySource {
       piece.after = !write_networks(piece.bytes) ? After::more
                     : has_moved()                ? After::broken
                                                  : After::end;
-      auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_);
+      auto* const zone = base::get_if<transfer::ZoneWriter>(&writer_);
       if (zone && piece.after == After::end) zone->end(piece.bytes);
     }
     done(std::move(piece));
@@ -74,7 +74,7 @@ class ExportSource final : public http::BodySource {
 
  private:
   void begin(std::string& out) {
-    std::visit([&](auto& writer) { writer.begin(out); }, writer_);
+    base::visit([&](auto& writer) { writer.begin(out); }, writer_);
     if (selection_.network || selection_.within) return;
     state_.for_each_vrf([&](const ipam::Vrf& vrf) {
       // The default one is there already wherever this file is imported.
@@ -166,7 +166,7 @@ class ExportSource final : public http::BodySource {
   }
 
   void write(std::string& out, const transfer::Object& object) {
-    std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
+    base::visit([&](auto& writer) { writer.write(out, object); }, writer_);
   }
 
   std::string vrf_name(const ipam::Network& network) const {

@@ -99,12 +99,12 @@ void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piec
 }
 
 http::Response render_import(const ipam::Outcome& outcome, const Piece& piece) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
+  if (const auto* error = base::get_if<ipam::Error>(&outcome)) {
     if (!error->operation) return problem(*error);
     return problem_with_file(problem_of(error->code),
                              {{piece.position_of(*error, piece.plan.rows.size()), error->detail}});
   }
-  const auto* report = std::get_if<ipam::ImportReport>(&outcome);
+  const auto* report = base::get_if<ipam::ImportReport>(&outcome);
   ASSERT(report);
   std::string body;
   JsonWriter json(body);
@@ -117,7 +117,7 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
                                        ipam::CommandVersion version, const Caller& caller,
                                        ipam::Command& command) {
   if (piece.clears_empty && version < rows_have_terms) return problem_too_new();
-  const auto on_conflict = std::get<ipam::Import>(command.body).on_conflict;
+  const auto on_conflict = base::as<ipam::Import>(command.body).on_conflict;
   drop_known(piece.plan, state, caller);
   refuse_strays(piece.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !piece.plan.refused.empty()) {

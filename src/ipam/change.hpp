@@ -4,9 +4,9 @@
 
 #include <memory>
 #include <utility>
-#include <variant>
 #include <vector>
 
+#include "base/variant.hpp"
 #include "ipam/errors.hpp"
 #include "ipam/model.hpp"
 
@@ -120,10 +120,11 @@ struct ReservationDeleted {
   friend bool operator==(const ReservationDeleted&, const ReservationDeleted&) = default;
 };
 
-using Change = std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
-                            OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted,
-                            LastHeldPut, LastHeldForgotten, ThresholdCrossed, ReservationPut,
-                            ReservationDeleted, TokenPut, TokenRevoked>;
+using Change =
+    base::Variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
+                  OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
+                  LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
+                  TokenRevoked>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -159,9 +160,9 @@ struct ImportReport {
 
   friend bool operator==(const ImportReport&, const ImportReport&) = default;
 };
-using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
-                             std::vector<Allocation>, Outcomes, ImportReport, VrfView,
-                             std::vector<NetworkView>, Reservation, Token, ReleaseReport>;
+using Outcome = base::Variant<Error, NetworkView, Allocation, std::monostate,
+                              std::vector<Allocation>, Outcomes, ImportReport, VrfView,
+                              std::vector<NetworkView>, Reservation, Token, ReleaseReport>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

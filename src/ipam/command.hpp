@@ -7,16 +7,16 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/variant.hpp"
 #include "ipam/model.hpp"
 
 namespace ipam {
 
 // By its id or by its name.
-using VrfReference = std::variant<VrfId, std::string>;
+using VrfReference = base::Variant<VrfId, std::string>;
 
 struct CreateVrf {
   std::string name;
@@ -45,7 +45,7 @@ struct DeleteVrf {
 };
 
 // By its id or by its name.
-using TokenReference = std::variant<TokenId, std::string>;
+using TokenReference = base::Variant<TokenId, std::string>;
 
 struct CreateToken {
   std::string name;
@@ -222,7 +222,7 @@ struct AllocateOptions {
 };
 
 struct Allocate {
-  std::variant<NetworkId, Prefix> network;  // by id or by its exact CIDR
+  base::Variant<NetworkId, Prefix> network;  // by id or by its exact CIDR
   std::uint64_t count = 1;                  // > 1: one contiguous block as one record
   std::string hostname;
   std::string description;
@@ -396,12 +396,12 @@ struct Import {
   friend bool operator==(const Import& a, const Import& b);
 };
 
-using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
-                                 RecordEvent, UpdateAllocation, RenewLease, Transaction, Import,
-                                 CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
-                                 CreateReservation, UpdateReservation, DeleteReservation,
-                                 SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
-                                 TouchTokens, AdvanceClock, ReleaseNetwork>;
+using CommandBody = base::Variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
+                                  RecordEvent, UpdateAllocation, RenewLease, Transaction, Import,
+                                  CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
+                                  CreateReservation, UpdateReservation, DeleteReservation,
+                                  SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
+                                  TouchTokens, AdvanceClock, ReleaseNetwork>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, vrf = 5 };

@@ -7,9 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "base/variant.hpp"
 #include "ipam/model.hpp"
 
 namespace ipam {
@@ -93,7 +93,7 @@ struct PieceAt {
 // The revision that was the last one at a time: by the audit log, in which every change of data is;
 // and how far back it is known what was there.
 struct RevisionQuery {
-  std::variant<Revision, TimeMs> at;
+  base::Variant<Revision, TimeMs> at;
 };
 struct KnownRevision {
   Revision revision;
@@ -102,11 +102,11 @@ struct KnownRevision {
 };
 
 using HistoryQuery =
-    std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
-                 AtQuery<Network>, AtQuery<Allocation>, RevisionQuery>;
+    base::Variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
+                  AtQuery<Network>, AtQuery<Allocation>, RevisionQuery>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
-    std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
-                 PieceAt<Network>, PieceAt<Allocation>, KnownRevision>;
+    base::Variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
+                  PieceAt<Network>, PieceAt<Allocation>, KnownRevision>;
 
 }  // namespace ipam

@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
-#include <variant>
 
 #include "base/log.hpp"
 #include "base/unique_function.hpp"
+#include "base/variant.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/host.hpp"
 #include "server/audit_records.hpp"
@@ -34,7 +34,7 @@ struct Decided {
   ipam::Outcome outcome;
   bool replayed = false;  // ipam::Applied
 };
-using WriteResult = std::variant<Decided, WriteFailure>;
+using WriteResult = base::Variant<Decided, WriteFailure>;
 
 struct ReplicaEvents {
   // The process is to stop; `reason` is a sentence, `failed` whether something is broken.

@@ -7,16 +7,16 @@
 #include <cstdlib>
 #include <cstring>
 #include <utility>
-#include <variant>
 
 #include "api/action.hpp"
+#include "base/variant.hpp"
 
 namespace server {
 namespace {
 
 bool changes_something(const http::Request& request) {
   const api::Body body = api::route(request).body;
-  return std::holds_alternative<api::Write>(body) || std::holds_alternative<api::IssueToken>(body);
+  return base::holds<api::Write>(body) || base::holds<api::IssueToken>(body);
 }
 
 }  // namespace

@@ -87,11 +87,11 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
 
 ipam::KnownRevision query_revision(sqlite::Connection& connection,
                                    const ipam::RevisionQuery& query) {
-  const auto* const time = std::get_if<ipam::TimeMs>(&query.at);
+  const auto* const time = base::get_if<ipam::TimeMs>(&query.at);
   const std::int64_t next =
       time ? first_entry_since(connection, *time + 1)
            : first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND revision <= ?",
-                             std::get<ipam::Revision>(query.at).value());
+                             base::as<ipam::Revision>(query.at).value());
   ipam::KnownRevision known;
   sqlite::Statement row = connection.prepare("SELECT revision, timestamp FROM audit WHERE id=?");
   row.start(next - 1);
@@ -99,7 +99,7 @@ ipam::KnownRevision query_revision(sqlite::Connection& connection,
     known.revision = ipam::Revision(row.number(0));
     known.time = row.integer(1);
   }
-  if (!time) known.revision = std::get<ipam::Revision>(query.at);
+  if (!time) known.revision = base::as<ipam::Revision>(query.at);
   return known;
 }
 

@@ -53,7 +53,7 @@ void Worker::or_poison(Work work) {
 }
 
 void Worker::perform(Task task, Moment now) {
-  std::visit([&](auto&& body) { perform_one(std::move(body), now); }, std::move(task));
+  base::visit([&](auto&& body) { perform_one(std::move(body), now); }, std::move(task));
 }
 
 void Worker::perform_one(Append append, Moment now) {

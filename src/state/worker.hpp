@@ -7,8 +7,8 @@
 #include <chrono>
 #include <deque>
 #include <optional>
-#include <variant>
 
+#include "base/variant.hpp"
 #include "state/database.hpp"
 #include "state/receiver.hpp"
 #include "state/snapshot.hpp"
@@ -45,7 +45,7 @@ class Worker {
     std::function<void(Worker&)> run;
     std::function<void(Worker&, const std::string& reason)> failed;
   };
-  using Task = std::variant<Append, Job>;
+  using Task = base::Variant<Append, Job>;
 
   Worker(sqlite::FileSystem& files, std::filesystem::path directory,
          std::unique_ptr<Database> database, Post post, OnFailure on_failure);

@@ -159,20 +159,20 @@ void Oracle::record(Index index, const char* action, NodeId node, std::string de
 void Oracle::note(Index index, const std::vector<ipam::Change>& changes) {
   std::set<ipam::NetworkId> deleted_networks;
   for (const ipam::Change& change : changes) {
-    if (const auto* audit = std::get_if<ipam::AuditAppended>(&change)) {
+    if (const auto* audit = base::get_if<ipam::AuditAppended>(&change)) {
       if (audit->entry.id.value() != audit_.size() + 1)
         throw Violation("history_matches_oracle",
                         fmt::format("audit entry {} follows {}", audit->entry.id.value(),
                                     audit_.size()));
       audit_.push_back(audit->entry);
-    } else if (const auto* network = std::get_if<ipam::NetworkPut>(&change)) {
+    } else if (const auto* network = base::get_if<ipam::NetworkPut>(&change)) {
       follow_network(network->network);
-    } else if (const auto* deleted = std::get_if<ipam::NetworkDeleted>(&change)) {
+    } else if (const auto* deleted = base::get_if<ipam::NetworkDeleted>(&change)) {
       networks_.erase(deleted->id);
       deleted_networks.insert(deleted->id);
-    } else if (const auto* waits = std::get_if<ipam::QuarantinePut>(&change)) {
+    } else if (const auto* waits = base::get_if<ipam::QuarantinePut>(&change)) {
       follow_quarantine(waits->quarantine);
-    } else if (const auto* put = std::get_if<ipam::AllocationPut>(&change)) {
+    } else if (const auto* put = base::get_if<ipam::AllocationPut>(&change)) {
       const std::size_t at = put->allocation.id.value() - 1;
       if (allocations_.size() <= at) allocations_.resize(at + 1);
       allocations_[at].push_back(put->allocation);

@@ -39,12 +39,12 @@ TEST_CASE("when the time is moved on, what runs goes on for as long as it would 
   const Applied first = plan.allocate(began, 60, "key");  // 10.0.0.3
 
   const Applied advanced = plan.apply(began + 10'000, AdvanceClock{began + 2 * hour_ms});
-  CHECK(std::holds_alternative<std::monostate>(advanced.outcome));
+  CHECK(base::holds<std::monostate>(advanced.outcome));
   const TimeMs by = 2 * hour_ms - 10'000;
   CHECK(plan.machine.counters().now == began + 2 * hour_ms);
   CHECK(plan.machine.allocation(AllocationId(1))->expires_at == began + 60'000 + by);
   CHECK(plan.machine.quarantine_of(*parse_address("10.0.0.2"))->ends_at == began + 30'000 + by);
-  const auto& entry = std::get<AuditAppended>(advanced.changes[3]).entry;
+  const auto& entry = base::as<AuditAppended>(advanced.changes[3]).entry;
   CHECK(entry.action == "clock_advanced");
   CHECK(entry.timestamp == began + 2 * hour_ms);
   CHECK(entry.details ==

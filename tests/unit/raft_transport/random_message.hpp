@@ -31,11 +31,11 @@ inline SnapshotMeta random_meta(base::Random& random) {
   return meta;
 }
 
-template <std::size_t I = 0>
-MessageBody default_body(std::size_t which) {
-  if constexpr (I + 1 < std::variant_size_v<MessageBody>)
-    if (which != I) return default_body<I + 1>(which);
-  return MessageBody(std::in_place_index<I>);
+inline MessageBody default_body(std::size_t which) {
+  return [which]<class... Body>(base::Variant<Body...> body) {
+    ((MessageBody::index_of<Body> == which ? (void)body.template emplace<Body>() : void()), ...);
+    return body;
+  }(MessageBody());
 }
 
 struct Fill {
@@ -123,12 +123,12 @@ struct Fill {
 inline Message random_message(base::Random& random, std::size_t which) {
   Message message{NodeId{1 + random.below(10)}, NodeId{random.next() | 1},
                   Term{random_number(random)}, default_body(which)};
-  std::visit(Fill{random}, message.body);
+  base::visit(Fill{random}, message.body);
   return message;
 }
 
 inline Message random_message(base::Random& random) {
-  return random_message(random, random.below(std::variant_size_v<MessageBody>));
+  return random_message(random, random.below(MessageBody::size));
 }
 
 }  // namespace raft::test
