@@ -26,6 +26,15 @@ ELSEWHERE = {
 
 
 @test()
+def engine_is_measured_to_the_end(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    printed = env.run([BENCH, 'engine', '--records', '10000', '--probes', '1000']).stdout
+    check_equal(re.findall(r'(\d+) networks', printed), ['100', '1000', '10000'], 'networks')
+    check_equal(printed.count('state machine\n'), 2, 'families')
+
+
+@test()
 def performance_document(env):
     if not os.path.exists(BENCH):
         raise Skip('build/tools/bench is not built')

@@ -19,6 +19,7 @@ namespace {
 
 constexpr ipam::TimeMs growth_time_ms = 1'700'000'000'000;
 constexpr std::uint64_t records_first = 10'000;
+constexpr std::uint64_t networks_first = 100;  // fewer /28 have no room for the probes of a turn
 constexpr std::uint64_t networks_most = 1'000'000;
 constexpr std::size_t probes_per_turn = 100;
 constexpr std::size_t turns = 200;
@@ -94,7 +95,8 @@ void measure_engine_growth(std::uint64_t records) {
   fmt::print("growth: networks, and allocations in any of them\n");
   Plan plan;
   std::uint64_t made = 0;
-  for (std::uint64_t count = 10; count <= std::min(records, networks_most); count *= 10) {
+  const std::uint64_t last = std::min(records, networks_most);
+  for (std::uint64_t count = networks_first; count <= last; count *= 10) {
     const std::int64_t began = thread_ns();
     const std::uint64_t more = count - made;
     for (; made < count; ++made) plan.create(made, 28);
