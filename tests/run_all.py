@@ -53,15 +53,9 @@ def checks_of_the_tree(run, complete):
     ], in_background=True)
 
 
-def longer_checks(run):
-    name = 'sources by themselves'
-    run.side_by_side([
-        Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py']),
-        Step(name, ['python3', 'tests/style/alone.py', 'raft/', 'src/base/', 'src/net/',
-                    'src/sqlite/']),
-    ], in_background=True)
-    if run.wants(name):
-        say(f'== {name}: those of the Raft library; tests/style/alone.py reads all')
+def history_checker(run):
+    run.side_by_side([Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py'])],
+                     in_background=True)
 
 
 # ---- the release build ----
@@ -307,16 +301,16 @@ def with_the_release_build(run, complete):
 
 
 def all_parts(run, built, complete):
-    """In the background, linters, the builds of the sanitizers and the longer checks take what
-    the tests leave of the machine: most of them wait."""
+    """In the background, linters and the builds of the sanitizers take what the tests leave of the
+    machine: most of them wait. Last come those that leave nothing."""
     sanitizers = [(name, build, test) for pattern, name, build, test in (
-        ('asan|fuzz', 'address sanitizer', build_address_sanitized, address_sanitized),
-        ('tsan', 'thread sanitizer', build_thread_sanitized, thread_sanitized))
+        ('tsan', 'thread sanitizer', build_thread_sanitized, thread_sanitized),
+        ('asan|fuzz', 'address sanitizer', build_address_sanitized, address_sanitized))
         if complete and (run.only is None or re.search(pattern, run.only.pattern))]
     with concurrent.futures.ThreadPoolExecutor(1) as background:
         checks = background.submit(checks_of_the_tree, run, complete)
         builds = [background.submit(build, run) for _, build, _ in sanitizers]
-        last_checks = background.submit(longer_checks, run) if complete else checks
+        last_checks = background.submit(history_checker, run) if complete else checks
         if built:
             with_the_release_build(run, complete)
         with run.part('style, linters: what is left'):
@@ -326,9 +320,7 @@ def all_parts(run, built, complete):
                 succeeded = build.result()
             if succeeded:
                 test(run)
-        if complete:
-            with run.part('sources by themselves: what is left'):
-                last_checks.result()
+        last_checks.result()
     if built and complete:
         with run.part('speed'):
             speed(run)

@@ -43,7 +43,8 @@ def meson_installs_what_the_package_has(env):
 
 @test(900)
 def counter_is_a_project_of_its_own(env):
-    """examples/counter elsewhere, on ipam as it is committed, and three of it."""
+    """examples/counter elsewhere, on ipam as it is committed, and three of it. Each source of the
+    library is compiled by itself here: none may rely on what another one of its group includes."""
     if not os.path.exists(os.path.join(ROOT, '.git')):
         raise Skip('this is no clone: there is nothing to wrap')
     project = env.path('counter')
@@ -57,10 +58,10 @@ def counter_is_a_project_of_its_own(env):
         file.write(text.replace('../../..', ROOT))
     # A warning is an error to this user; one in our code is not.
     configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
-                          '-Dunity=subprojects', '-Dunity_size=100',
                           '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
-    built = env.run(['ninja', '-C', 'build'], cwd=project, seconds_max=800).stdout
+    built = env.run(['nice', 'ninja', '-C', 'build', '-j', str(os.cpu_count())], cwd=project,
+                    seconds_max=800).stdout
     check('tests/' not in built and 'src/ipam/' not in built, f'builds too much:\n{built}')
     env.notes.append(f'{re.findall(r"/([0-9]+)]", built)[-1]} steps')
 
