@@ -199,10 +199,11 @@ def build_address_sanitized(run):
 
 def address_sanitized(run):
     build = 'build-asan'
-    with run.part('address sanitizer'):
-        meson_tests(run, 'asan', build, slower=10)
-        trace_hashes(run, build)
+    with run.part('address sanitizer'), concurrent.futures.ThreadPoolExecutor(1) as beside:
+        hashes = beside.submit(trace_hashes, run, build)
         end_to_end(run, 'asan e2e', binary=f'{build}/src/server/ipam', among=ASAN_E2E)
+        meson_tests(run, 'asan', build, slower=10)
+        hashes.result()
     with run.part('fuzzers'):
         fuzz(run)
 

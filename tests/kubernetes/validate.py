@@ -8,6 +8,7 @@ checked then.
 """
 import glob
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -23,20 +24,21 @@ CANARIES = (('maxUnavailable: 1', 'maxUnavailble: 1'), ('containerPort: 8080', '
 
 SCRIPT = r'''
 const fs = require('fs'), yaml = require('js-yaml');
-let types = '', wrong = 0;
-yaml.loadAll(fs.readFileSync(process.argv[2], 'utf8')).forEach((object, i) => {
-  const {apiVersion, kind} = object;
-  types += `import {I${kind} as Kind${i}} from 'kubernetes-models/${apiVersion}';\n` +
-    `export const object${i}: Kind${i} = ${JSON.stringify(object, null, 1)};\n`;
-  try {
-    new (require('kubernetes-models/' + apiVersion)[kind])(object).validate();
-  } catch (error) {
-    console.log(`${apiVersion} ${kind}: ${error.message}`);
-    wrong = 1;
-  }
-});
-fs.writeFileSync('objects.ts', types);
-process.exitCode = wrong;
+for (const name of process.argv.slice(2)) {
+  let types = '';
+  yaml.loadAll(fs.readFileSync(`${name}.yaml`, 'utf8')).forEach((object, i) => {
+    const {apiVersion, kind} = object;
+    types += `import {I${kind} as Kind${i}} from 'kubernetes-models/${apiVersion}';\n` +
+      `export const object${i}: Kind${i} = ${JSON.stringify(object, null, 1)};\n`;
+    try {
+      new (require('kubernetes-models/' + apiVersion)[kind])(object).validate();
+    } catch (error) {
+      console.log(`${name}.yaml: ${apiVersion} ${kind}: ${error.message}`);
+      process.exitCode = 1;
+    }
+  });
+  fs.writeFileSync(`${name}.ts`, types);
+}
 '''
 
 
@@ -53,18 +55,25 @@ def install(folder):
     return '' if done.returncode == 0 else f'npm cannot install it: {done.stderr.strip()[-300:]}'
 
 
-def complaints(folder, text):
-    """What the two say of a file; empty where it is right."""
-    with open(os.path.join(folder, 'objects.yaml'), 'w', encoding='utf-8') as file:
-        file.write(text)
-    said = ''
-    for command in (['node', 'check.js', 'objects.yaml'],
+def complaints(folder, texts):
+    """What the two say of each text; empty where it is right. All at once: most of their time goes
+    into reading the types."""
+    names = [f'objects{number}' for number in range(len(texts))]
+    for name, text in zip(names, texts):
+        with open(os.path.join(folder, f'{name}.yaml'), 'w', encoding='utf-8') as file:
+            file.write(text)
+    said = dict.fromkeys(names, '')
+    for command in (['node', 'check.js', *names],
                     ['node_modules/.bin/tsc', '--noEmit', '--strict', '--skipLibCheck',
-                     '--moduleResolution', 'node', '--module', 'commonjs', 'objects.ts']):
+                     '--moduleResolution', 'node', '--module', 'commonjs',
+                     *(f'{name}.ts' for name in names)]):
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
-        if done.returncode != 0:
-            said += done.stdout + done.stderr
-    return said
+        found = re.findall(r'^(objects\d+)\.(.*\n(?: .*\n)*)', done.stdout, re.MULTILINE)
+        if done.returncode != 0 and (done.stderr or not found):
+            sys.exit(f'{command[0]} failed:\n{done.stdout}{done.stderr}')
+        for name, complaint in found:
+            said[name] += f'{name}.{complaint}'
+    return list(said.values())
 
 
 def main():
@@ -75,19 +84,22 @@ def main():
             return
         with open(os.path.join(folder, 'check.js'), 'w', encoding='utf-8') as file:
             file.write(SCRIPT)
-        for path in sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml'))):
+        paths = sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml')))
+        texts = []
+        for path in paths:
             with open(path, encoding='utf-8') as file:
-                text = file.read()
-            said = complaints(folder, text)
-            if said:
-                sys.exit(f'{path}:\n{said}')
-            print(f'{os.path.basename(path)}: accepted')
-        for old, new in CANARIES:
-            if old not in text:
-                sys.exit(f'canary: {old!r} is not in {path}')
-            if not complaints(folder, text.replace(old, new)):
-                sys.exit(f'canary: {new!r} was accepted')
-        print(f'{len(CANARIES)} canaries: refused, as they must')
+                texts.append(file.read())
+        said = complaints(folder, texts + [texts[-1].replace(old, new) for old, new in CANARIES])
+    for path, complaint in zip(paths, said):
+        if complaint:
+            sys.exit(f'{path}:\n{complaint}')
+        print(f'{os.path.basename(path)}: accepted')
+    for (old, new), complaint in zip(CANARIES, said[len(paths):]):
+        if old not in texts[-1]:
+            sys.exit(f'canary: {old!r} is not in {paths[-1]}')
+        if not complaint:
+            sys.exit(f'canary: {new!r} was accepted')
+    print(f'{len(CANARIES)} canaries: refused, as they must')
 
 
 if __name__ == '__main__':
