@@ -124,6 +124,7 @@ class Variant {
     (void)((index_ == index_of<T> && (static_cast<T*>(value)->~T(), true)) || ...);
   }
 
+  // NOLINTNEXTLINE(bugprone-sizeof-expression): a value may be a pointer
   alignas(T...) std::byte bytes_[std::max({sizeof(T)...})];
   std::uint8_t index_ = 0;
 };
