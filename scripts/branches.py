@@ -29,7 +29,7 @@ for (name, line, column, end_line, end_column), (true, false) in sorted(counts.i
     text = sources[name][line - 1]
     condition = text[column - 1:end_column - 1] if line == end_line else text[column - 1:]
     before = text[:column - 1]
-    if '= default' in text or 'MUTANT(' in condition:
+    if '= default' in text or 'MUTANT' in condition or name.endswith('mutant.hpp'):
         continue
     if 'MUTANT(' in before and true == false == 0:
         continue

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Branch coverage of raft/core by its unit tests, the golden scripts and the simulation, without
-# mutants. Fails below the percentage given (default 95), and names the branches never taken. What
+# Branch coverage of raft/core by its unit tests, the scenarios and the simulation, with no mutant
+# active. Fails below the percentage given (default 95), and names the branches never taken. What
 # counts as a branch: scripts/branches.py.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -10,14 +10,15 @@ esac
 wanted=${1:-95}
 build=build-coverage
 mkdir -p build-logs
-tests=(tests/unit/raft_core/test_raft_{configuration,core,log,members,membership,progress,read_index}
-  tests/golden/golden_runner tests/simulation/test_simulation tests/unit/raft_node/test_raft_node)
+tests=(tests/unit/raft_core/test_raft_core tests/unit/raft_node/test_raft_node
+  tests/simulation/test_scenarios tests/simulation/test_simulation)
 
 command -v llvm-cov-19 > /dev/null || scripts/setup.sh test
 if [[ ! -e $build/build.ninja ]]; then
   CC=clang-19 CXX=clang++-19 CXX_LD=${CXX_LD:-mold} meson setup "$build" \
     -Dtests=true -Dportable=false -Dbuildtype=plain -Doptimization=1 > build-logs/coverage.log \
-    '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping' \
+    -Dunity=on -Dunity_size=100 \
+    '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping -DRAFT_MUTANTS' \
     '-Dcpp_link_args=-fprofile-instr-generate'
 fi
 ninja -C "$build" "${tests[@]}" >> build-logs/coverage.log
@@ -26,7 +27,7 @@ profiles=() objects=()
 for test in "${tests[@]}"; do
   profile=$build/$(basename "$test").profraw
   arguments=()
-  [[ $test == */golden_runner ]] && arguments=(tests/golden/*.txt)
+  [[ $test == */test_scenarios ]] && arguments=('--test-case=golden traces*,every scenario passes*')
   LLVM_PROFILE_FILE=$profile "$build/$test" "${arguments[@]}" > "$build/test.log" 2>&1 ||
     { tail -n 40 "$build/test.log"; echo "failed: $test"; exit 1; }
   profiles+=("$profile")
