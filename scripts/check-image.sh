@@ -9,7 +9,7 @@ Usage: scripts/check-image.sh [--keep] [--ccache] [WORK_DIR]
 
 Builds the image as `docker build` would, starts examples/cluster/docker-compose.yml with it (three nodes
 and nginx), writes at one node and reads at another, kills the leader and goes on, stops all of them,
-and installs the Debian package of the image's binary in a plain Debian. Half an hour on two cores,
+and installs the Debian package of the image's binary in a plain Debian. Ten minutes on two cores,
 and 10 GB in WORK_DIR (default: a new folder in /tmp), which is removed at the end unless --keep.
 
 Needs root on Debian 12, ports 8080 to 8083, and a network for packages; no Docker and no registry:
