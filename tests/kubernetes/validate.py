@@ -17,6 +17,7 @@ import tempfile
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PACKAGES = ('kubernetes-models@4.5.1', 'js-yaml@4.3.2', 'typescript@5.9.3')
 INSTALL_SECONDS_MAX = 120
+COMPLAINT = re.compile(r'^(objects\d+)\.(.*\n(?: .*\n)*)', re.MULTILINE)
 # Each makes a file that must be refused: what is replaced, and by what.
 CANARIES = (('maxUnavailable: 1', 'maxUnavailble: 1'), ('containerPort: 8080', 'containerPort: x'),
             ('periodSeconds: 2', 'periodSecond: 2'), ('serviceName: ipam-raft', 'paused: true'),
@@ -68,8 +69,8 @@ def complaints(folder, texts):
                      '--moduleResolution', 'node', '--module', 'commonjs',
                      *(f'{name}.ts' for name in names)]):
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
-        found = re.findall(r'^(objects\d+)\.(.*\n(?: .*\n)*)', done.stdout, re.MULTILINE)
-        if done.returncode != 0 and (done.stderr or not found):
+        found = COMPLAINT.findall(done.stdout)
+        if done.returncode != 0 and (done.stderr or not found or COMPLAINT.sub('', done.stdout)):
             sys.exit(f'{command[0]} failed:\n{done.stdout}{done.stderr}')
         for name, complaint in found:
             said[name] += f'{name}.{complaint}'
