@@ -473,7 +473,7 @@ struct Command {
 using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
 // The latest that this program knows.
-inline constexpr CommandVersion command_version_latest = 2;
+inline constexpr CommandVersion command_version_latest = 3;
 
 struct VersionedCommand {
   Command command;
