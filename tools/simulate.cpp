@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include "coverage_report.hpp"
 #include "mutants.hpp"
 #include "node/node_simulation.hpp"
 #include "scenario.hpp"
@@ -30,6 +31,7 @@ struct Arguments {
   std::uint64_t first = 1, last = 1;
   bool single = false;
   bool trace = false;
+  bool coverage = false;  // print the coverage counters, and fail if one is zero
   bool nodes = false;  // --level node
   unsigned jobs = 1;
   unsigned minutes = 0;  // 0: 10, and 2 of whole nodes
@@ -46,12 +48,15 @@ struct Totals {
   Time simulated = 0;
   std::uint64_t seeds = 0, rich_seeds = 0, violations = 0;
   std::vector<std::uint64_t> failed_seeds;
+  base::coverage::Counts reached{};        // how often each situation occurred
+  base::coverage::Counts seeds_reaching{};  // in how many seeds it occurred
 };
 
 [[noreturn]] void usage(const char* problem) {
   fmt::print(stderr,
              "{}\nusage: simulate --seed N | --seeds A-B [--level core|node] [--jobs N] [--trace]\n"
              "                [--minutes N] [--mutant NAME] [--list-mutants] [--faults 1,2,...]\n"
+             "                [--coverage]\n"
              "       simulate --scenario FILE [--update] [--mutant NAME]\n",
              problem);
   std::exit(2);
@@ -85,6 +90,10 @@ Arguments parse(int count, char** words) {
     const std::string word = words[i];
     if (word == "--trace") {
       arguments.trace = true;
+      continue;
+    }
+    if (word == "--coverage") {
+      arguments.coverage = true;
       continue;
     }
     if (word == "--update") {
@@ -191,12 +200,15 @@ void work(const Arguments& arguments, std::uint64_t first, int out) {
     const SimulationOptions options = options_of(arguments, seed);
     std::string line = fmt::format("begin {}\n", seed);
     if (write(out, line.data(), line.size()) < 0) return;
+    base::coverage::counts = {};
     const Outcome outcome = arguments.nodes ? simulate_nodes(options) : simulate(options);
     const Statistics& s = outcome.statistics;
-    line = fmt::format("end {} {} {} {} {} {} {} {} {} {:016x} {}\n", seed, outcome.simulated,
+    line = fmt::format("end {} {} {} {} {} {} {} {} {} {:016x} {}", seed, outcome.simulated,
                        s.elections, s.crashes, s.membership_changes, s.snapshots, s.reads, s.writes,
                        outcome.failure ? outcome.failure->invariant : "-", outcome.trace_hash,
                        outcome.events);
+    for (const std::uint64_t count : base::coverage::counts) line += fmt::format(" {}", count);
+    line += '\n';
     // The finding first: minimising it may hit an assertion.
     if (write(out, line.data(), line.size()) < 0) return;
     if (outcome.failure) report(arguments, options, *outcome.failure);
@@ -249,6 +261,10 @@ void take_line(Worker& worker, const Arguments& arguments, const std::string& li
   sum.snapshots += value(6), sum.reads += value(7), sum.writes += value(8);
   totals.rich_seeds +=
       value(3) >= 5 && value(4) >= 5 && value(5) >= 2 && value(6) >= 1;
+  for (std::size_t i = 0; i < totals.reached.size(); ++i) {
+    totals.reached[i] += value(12 + i);
+    totals.seeds_reaching[i] += value(12 + i) > 0;
+  }
   if (words.at(9) != "-") {
     ++totals.violations;
     totals.failed_seeds.push_back(value(1));
@@ -320,6 +336,18 @@ Totals run(const Arguments& arguments) {
   return totals;
 }
 
+// Returns false if --coverage was given and a required counter is zero.
+bool report_coverage(const Arguments& arguments, const Totals& totals) {
+  for (std::size_t i = 0; arguments.coverage && i < totals.reached.size(); ++i)
+    if (is_required(base::coverage::table[i], arguments.nodes))
+      fmt::print("{:44} {:>9} times in {:>5} seeds\n", base::coverage::table[i].name,
+                 totals.reached[i], totals.seeds_reaching[i]);
+  const std::string names = unreached(totals.reached, arguments.nodes);
+  if (!names.empty() && (arguments.coverage || !arguments.single))
+    fmt::print("never reached: {}\n", names);
+  return names.empty() || !arguments.coverage;
+}
+
 // A directed scenario prints each step and what it causes.
 int run_scenario_file(const Arguments& arguments) {
   std::ifstream in(arguments.scenario);
@@ -359,6 +387,7 @@ int main(int count, char** words) {
       std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   const double simulated = static_cast<double>(totals.simulated) / second;
   const Statistics& s = totals.statistics;
+  const bool is_covered = report_coverage(arguments, totals);
   if (!totals.failed_seeds.empty()) {
     fmt::print("failed seeds:");
     for (const auto seed : totals.failed_seeds) fmt::print(" {}", seed);
@@ -372,5 +401,5 @@ int main(int count, char** words) {
              "crashes={} membership_changes={} snapshots={} reads={} writes={} violations={}\n",
              totals.seeds, simulated / 3600, wall, simulated / wall, s.elections, s.crashes,
              s.membership_changes, s.snapshots, s.reads, s.writes, totals.violations);
-  return totals.violations == 0 ? 0 : 1;
+  return totals.violations == 0 && is_covered ? 0 : 1;
 }

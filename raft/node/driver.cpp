@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/coverage.hpp"
 #include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
@@ -558,6 +559,7 @@ void Driver::on_snapshot_read(std::uint64_t offset, std::optional<base::SharedBy
 
 void Driver::on_snapshot_installed() {
   ASSERT(installing_);
+  COVER(snapshot_installed);
   installing_ = false;
   receiver_.reset();
   applied_ = core_.log().compacted().index;

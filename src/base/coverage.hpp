@@ -1,0 +1,61 @@
+// Named counters for rare situations that the simulators must reach. An invariant proves nothing
+// about a situation that never occurs, so the simulation tests fail if a counter stays at zero.
+//
+// To add a counter, add a row to the table and put COVER(name) or COVER_IF(name, condition) where
+// the situation occurs. The macros count only in the build with RAFT_MUTANTS. In every other build
+// they generate no code and do not evaluate the condition. Simulator code calls count() directly.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+// The second column names the simulators that must reach the situation: `node` or `both`.
+#define COVERAGE_LIST(X)                                                                          \
+  /* Snapshots */                                                                                 \
+  X(snapshot_installed, node)                                                                     \
+  /* End of the table */
+
+namespace base::coverage {
+
+enum class Level : std::uint8_t { node, both };
+
+enum class Situation : std::uint8_t {
+#define X(name, level) name,
+  COVERAGE_LIST(X)
+#undef X
+};
+
+struct Row {
+  std::string_view name;
+  Level level;
+};
+
+inline constexpr std::array table = {
+#define X(name, level) Row{#name, Level::level},
+    COVERAGE_LIST(X)
+#undef X
+};
+
+// One count for each row of the table.
+using Counts = std::array<std::uint64_t, table.size()>;
+
+// The counts belong to the process, because a simulator runs one cluster at a time on one thread.
+inline Counts counts{};
+
+inline void count(Situation situation, bool occurred = true) {
+  if (occurred) ++counts[static_cast<std::size_t>(situation)];
+}
+
+}  // namespace base::coverage
+
+#ifdef RAFT_MUTANTS
+#define COVER_IF(name, condition) \
+  ::base::coverage::count(::base::coverage::Situation::name, (condition))
+#else
+// The compiler still checks the name and the condition.
+#define COVER_IF(name, condition) \
+  static_cast<void>(sizeof(::base::coverage::Situation::name) + sizeof(!(condition)))
+#endif
+#define COVER(name) COVER_IF(name, true)
