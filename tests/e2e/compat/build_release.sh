@@ -7,8 +7,8 @@ if [ $# -ne 1 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
   cat <<'TEXT'
 Usage: tests/e2e/compat/build_release.sh COMMIT
 
-Builds ipam as of COMMIT, one of those in tests/e2e/compat/releases, in build-released/, where
-tests/e2e/run.py looks for it. The clone must have that commit.
+Builds ipam as of COMMIT, one of those in tests/e2e/compat/releases, in build-released/COMMIT/,
+where tests/e2e/run.py looks for it. The clone must have that commit.
 TEXT
   [ $# -eq 1 ] && exit 0 || exit 2
 fi
@@ -17,9 +17,10 @@ if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
   echo "build_release: this clone has no commit $commit; 'git fetch --unshallow' gets it" >&2
   exit 1
 fi
-rm -rf build-released
-mkdir -p build-released/source
-git archive "$commit" | tar -x -C build-released/source
-build-released/source/scripts/build.sh build src/server/ipam
-ln -sfn source/build/src/server/ipam build-released/ipam
-echo "build-released/ipam is that of $commit"
+folder=build-released/$commit
+rm -rf "$folder"
+mkdir -p "$folder/source"
+git archive "$commit" | tar -x -C "$folder/source"
+"$folder/source/scripts/build.sh" build src/server/ipam
+ln -sfn source/build/src/server/ipam "$folder/ipam"
+echo "built $folder/ipam"

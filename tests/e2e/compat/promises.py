@@ -7,7 +7,7 @@ release refused and today's program does.
 import json
 import os
 import tarfile
-from typing import Any, Dict, Iterator, List
+from typing import Any, Callable, Dict, Iterator, List
 
 from harness import check, check_equal, test, wait_until
 
@@ -26,6 +26,17 @@ def releases() -> List[str]:
     found = sorted(os.listdir(RELEASES))
     check(found, f'{RELEASES} is empty')
     return [os.path.join(RELEASES, name) for name in found]
+
+
+def for_each_release(seconds_max: int = 120) -> Callable[[Callable[[Any, str], None]], None]:
+    """Registers the test NAME_COMMIT for each release. The function gets the release's folder."""
+    def register(function: Callable[[Any, str], None]) -> None:
+        for release in releases():
+            def run(env: Any, release: str = release) -> None:
+                function(env, release)
+            run.__name__ = f'{function.__name__}_{os.path.basename(release)}'
+            test(seconds_max)(run)
+    return register
 
 
 def read_json(path: str) -> Any:
@@ -76,12 +87,11 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
     client.close()
 
 
-@test()
-def released_requests_are_answered_as_they_were(env: Any) -> None:
-    for release in releases():
-        server = stored.Alone(env, os.path.basename(release)).start().wait_healthy()
-        check_promises(release, 'requests', request_breaks(server, release))
-        check_equal(server.process.stop(), 0, 'exit code')
+@for_each_release()
+def released_requests_are_answered_as_they_were(env: Any, release: str) -> None:
+    server = stored.Alone(env, os.path.basename(release)).start().wait_healthy()
+    check_promises(release, 'requests', request_breaks(server, release))
+    check_equal(server.process.stop(), 0, 'exit code')
 
 
 def command_breaks(env: Any, release: str) -> Iterator[Difference]:
@@ -91,10 +101,9 @@ def command_breaks(env: Any, release: str) -> Iterator[Difference]:
                                              f'{row["line"]} (line {number})')
 
 
-@test(300)
-def released_commands_do_what_they_did(env: Any) -> None:
-    for release in releases():
-        check_promises(release, 'commands', command_breaks(env, release))
+@for_each_release(300)
+def released_commands_do_what_they_did(env: Any, release: str) -> None:
+    check_promises(release, 'commands', command_breaks(env, release))
 
 
 # ---- what it stored ----
@@ -141,13 +150,12 @@ def backup_breaks(env: Any, facts: Any) -> Iterator[Difference]:
         yield from differences(facts['backup'][name], restored[name], f'restored backup.{name}')
 
 
-@test()
-def released_data_of_a_server_opens_whole(env: Any) -> None:
+@for_each_release()
+def released_data_of_a_server_opens_whole(env: Any, release: str) -> None:
     """Also after starts that were killed while they opened it."""
-    for release in releases():
-        facts = unpacked(env, release)
-        check_promises(release, 'server', alone_breaks(env, facts))
-        check_promises(release, 'backup', backup_breaks(env, facts))
+    facts = unpacked(env, release)
+    check_promises(release, 'server', alone_breaks(env, facts))
+    check_promises(release, 'backup', backup_breaks(env, facts))
 
 
 def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
@@ -164,17 +172,15 @@ def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
         for status in (node.status() for node in cluster.nodes)}) == 1)
 
 
-@test()
-def released_data_of_a_cluster_opens_whole(env: Any) -> None:
-    for release in releases():
-        facts = unpacked(env, release)
-        check_promises(release, 'cluster', cluster_breaks(env, facts))
+@for_each_release()
+def released_data_of_a_cluster_opens_whole(env: Any, release: str) -> None:
+    facts = unpacked(env, release)
+    check_promises(release, 'cluster', cluster_breaks(env, facts))
 
 
-@test()
-def released_log_leads_to_the_same_state(env: Any) -> None:
+@for_each_release()
+def released_log_leads_to_the_same_state(env: Any, release: str) -> None:
     """Every command of an old log is decided as it was then: a node comes to the digest that it had
     also where nothing is left but the log."""
-    for release in releases():
-        facts = unpacked(env, release)
-        check_promises(release, 'log', differences(facts['states'], stored.states_of(env), ''))
+    facts = unpacked(env, release)
+    check_promises(release, 'log', differences(facts['states'], stored.states_of(env), ''))

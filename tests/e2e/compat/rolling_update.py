@@ -1,6 +1,6 @@
 """Nodes of a release and of today's program in one cluster, as in the course of a rolling update.
 
-They need the binary of the release (run.py --released), which build_release.sh makes.
+They need the binary of each release, which build_release.sh puts in build-released/COMMIT/.
 """
 import collections
 import json
@@ -10,20 +10,24 @@ import shutil
 from typing import Any, Dict, List
 
 from cluster import make_networks
-from harness import Cluster, Node, Skip, check, check_equal, same_on_all, test, wait_until
+from harness import Cluster, Node, Skip, check, check_equal, same_on_all, wait_until
 from retrying import RetryingLoad
 from torture import check as checker
 from torture import final_checks
 from torture.workload import Workload
 
+from compat.promises import for_each_release
+
 KEYED_CLIENTS, OTHER_CLIENTS = 6, 6
 WRITES_UNDER_EACH_LEADER = 100  # with a key; the others come on top
 
 
-def released_program(env: Any) -> str:
-    if not os.access(env.released, os.X_OK):
-        raise Skip(f'{env.released} is not there; tests/e2e/compat/build_release.sh makes it')
-    return str(env.released)
+def released_program(env: Any, release: str) -> str:
+    commit = os.path.basename(release)
+    program = os.path.join(env.released, commit, 'ipam')
+    if not os.access(program, os.X_OK):
+        raise Skip(f'{program} is missing; run tests/e2e/compat/build_release.sh {commit}')
+    return str(program)
 
 
 def install(env: Any, program: str) -> None:
@@ -116,10 +120,10 @@ def one_state(nodes: List[Any]) -> None:
     wait_until('all nodes have one state', agreed)
 
 
-@test(300)
-def rolling_update_loses_nothing(env: Any) -> None:
+@for_each_release(300)
+def rolling_update_loses_nothing(env: Any, release: str) -> None:
     """In any order, with a step back, and with leaders of both kinds."""
-    released, today = released_program(env), env.binary
+    released, today = released_program(env, release), env.binary
     install(env, released)
     cluster = MixedCluster(env)
     cluster.form()
@@ -153,9 +157,9 @@ def add_node(env: Any, members: str, newcomer: str) -> tuple[Any, Any]:
     return cluster, node
 
 
-@test()
-def node_of_today_joins_a_released_cluster(env: Any) -> None:
-    cluster, node = add_node(env, released_program(env), env.binary)
+@for_each_release()
+def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
+    cluster, node = add_node(env, released_program(env, release), env.binary)
     nodes = [*cluster.nodes, node]
     wait_until('it votes', lambda: all(
         member['voter'] for member in node.status()['members'] if member['node_id'] == node.id)
@@ -167,11 +171,11 @@ def node_of_today_joins_a_released_cluster(env: Any) -> None:
     check_equal({field: today[field] for field in released}, released, 'the allocation')
 
 
-@test()
-def released_node_is_refused_by_a_cluster_of_today(env: Any) -> None:
+@for_each_release()
+def released_node_is_refused_by_a_cluster_of_today(env: Any, release: str) -> None:
     """It does not know the commands in use; with today's program it joins."""
-    cluster, node = add_node(env, env.binary, released_program(env))
-    refusal = 'whose program knows commands up to version 1, and this cluster uses version 2'
+    cluster, node = add_node(env, env.binary, released_program(env, release))
+    refusal = ', and this cluster uses version 3'
     for one in cluster.nodes:
         wait_until(f'node {one.id} says why', lambda one=one: refusal in one.process.log())
     cluster.nodes[0].post('/allocations', {'cidr': '10.0.0.0/16'})
