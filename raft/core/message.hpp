@@ -261,6 +261,19 @@ struct MemberClock {
   }
 };
 
+// Follows HistoryNews once the sender has found that the two histories have diverged.
+struct ForkEvidence {
+  std::uint64_t client_record = 0;  // the number of its latest record of a client write; 0: none
+  bool is_rolled_back = false;      // it has found that its own disk was rolled back
+
+  static void fields(auto& it, auto visit) { visit(it.client_record, it.is_rolled_back); }
+};
+
+// The sender leads, but has been unable to commit for a while (raft/node/commit_watch.hpp).
+struct CommitStalled {
+  static void fields(auto&, auto) {}
+};
+
 // The place in this list is sent: new ones come last.
 using MessageBody =
     base::Variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
@@ -268,13 +281,16 @@ using MessageBody =
                   ReadIndexResponse, NotMember, ForwardProposals, ForwardRefused, SnapshotChunk,
                   SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
                   StateDigest, StateDiverged, LeaderTime, SilentMembers,
-                  HistoryNews, MemberClock>;
+                  HistoryNews, MemberClock, ForkEvidence, CommitStalled>;
 
 // The first version of the protocol (Handshake::protocol_max) that knows a message. Programs before
 // end a connection over one that they do not know: they are sent none.
 inline std::uint16_t protocol_since(const MessageBody& body) {
   constexpr std::size_t last_of_first = 19;
   static_assert(MessageBody::index_of<LeaderTime> == last_of_first);
+  constexpr std::size_t last_of_third = 22;
+  static_assert(MessageBody::index_of<MemberClock> == last_of_third);
+  if (body.index() > last_of_third) return 4;
   return body.index() <= last_of_first ? 1 : 3;
 }
 

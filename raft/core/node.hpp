@@ -129,9 +129,10 @@ class RaftCore {
   // The connection from `peer` broke: if it led, an election may start early (pre-vote keeps that
   // safe).
   void on_peer_disconnected(NodeId peer);
-  // Neither votes nor leads from now on: it was set back to an older copy of its disk, and has gone
-  // on from there.
+  // The node neither votes nor leads until take_part(), because its history has diverged from that
+  // of another node.
   void stand_aside();
+  void take_part() { stands_aside_ = false; }
   // A member whose log goes on from this node's had that committed. Where this log ends before, the
   // disk may be an older copy: as DurableState::lost.
   void on_committed_elsewhere(const LogPosition& position);
@@ -157,7 +158,10 @@ class RaftCore {
   Index contradiction() const { return contradiction_; }
 
   // ---- queries ----
+  // The log lacks entries that this node once acknowledged or that another node has committed.
+  bool lacks_entries() const { return !up_to_date(log_.last(), lost_); }
   NodeId id() const { return options_.id; }
+  const ProcessInfo& process() const { return options_.process; }
   Role role() const;
   bool is_leader() const { return role() == Role::leader; }
   Term term() const { return term_; }

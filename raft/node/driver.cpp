@@ -31,11 +31,11 @@ Driver::Driver(const DriverOptions& options, DurableState durable)
               options.snapshot_chunk_bytes),
       receiver_(options.core.id),
       histories_(options.core.id, options.history_interval_ticks),
+      commit_watch_(options.proposal_timeout_ticks, options.core.election_timeout_ticks),
       applied_(core_.applied()),
       next_read_context_(options.origin + 1) {
-  if (!options.stands_aside) return;
-  histories_.stand_aside();
-  core_.stand_aside();
+  histories_.restore(options.stands_aside, options.undecided_forks);
+  follow_verdicts();
 }
 
 void Driver::tick(const ClockReading& now) {
@@ -44,6 +44,8 @@ void Driver::tick(const ClockReading& now) {
   time_.advance(now, output_.messages);
   core_.tick();
   histories_.tick(core_.configuration());
+  follow_verdicts();
+  commit_watch_.tick(core_, output_.messages);
   writing_ticks_ = writing_ ? writing_ticks_ + 1 : 0;
   if (writing_ticks_ >= options_.disk_stall_ticks)
     hand_over(HandOverCause::disk_stalled);
@@ -136,6 +138,10 @@ void Driver::receive(Message message) {
   if (message.to != core_.id()) return;
   if (const auto* news = base::get_if<HistoryNews>(&message.body))
     return hear_history(message, *news);
+  if (const auto* evidence = base::get_if<ForkEvidence>(&message.body)) {
+    histories_.receive(message.from, message.sender.run, *evidence);
+    return follow_verdicts();
+  }
   if (histories_.is_open(message.from, message.sender.run))
     handle_driver_message(message);
   else
@@ -145,28 +151,41 @@ void Driver::receive(Message message) {
 // ---- histories ----
 
 void Driver::hear_history(const Message& message, const HistoryNews& news) {
-  histories_.receive(message.from, message.sender.run, news);
+  histories_.receive(message.from, message.sender.run, news, message.sender.incarnation);
   if (histories_.is_open(message.from, message.sender.run) && !NODE_MUTANT(less_does_not_wait))
     core_.on_committed_elsewhere(news.committed);
-  if (!histories_.is_set_back() || NODE_MUTANT(set_back_goes_on)) return;
-  core_.stand_aside();
-  if (news.takes_back && histories_.is_set_back_from(message.from))
+  follow_verdicts();
+  const bool is_taken_back = news.takes_back || NODE_MUTANT(sets_aside_without_quorum);
+  if (is_taken_back && histories_.verdict_on(message.from) == Verdict::rolled_back_here)
     output_.taken_back_by = message.from;
 }
 
+void Driver::follow_verdicts() {
+  if (histories_.stands_aside())
+    core_.stand_aside();
+  else
+    core_.take_part();
+}
+
 void Driver::tell_history() {
+  follow_verdicts();
   const Index commit = core_.commit();
   for (auto& [to, news] : histories_.take_news()) {
     news.committed = {commit, core_.log().term_at(commit).value_or(Term())};
-    news.takes_back = core_.can_do_without(to);
+    news.takes_back =
+        histories_.verdict_on(to) == Verdict::rolled_back_there && core_.can_do_without(to);
     output_.messages.push_back({core_.id(), to, Term(), news});
+    if (const auto evidence = histories_.evidence_for(to))
+      output_.messages.push_back({core_.id(), to, Term(), *evidence});
   }
+  output_.undecided_forks = histories_.take_undecided();
   output_.lookups = histories_.take_lookups();
   output_.forks = histories_.take_forks();
 }
 
 bool Driver::may_send(const Message& message) const {
-  return base::holds<HistoryNews>(message.body) || histories_.is_open(message.to);
+  return base::holds<HistoryNews>(message.body) || base::holds<ForkEvidence>(message.body) ||
+         histories_.is_open(message.to);
 }
 
 void Driver::handle_driver_message(Message& message) {
@@ -210,22 +229,15 @@ void Driver::handle_driver_message(Message& message) {
     time_.hear(message.term, *time);
   } else if (const auto* clock = base::get_if<MemberClock>(&message.body)) {
     time_.hear(message.from, *clock);
+  } else if (base::holds<CommitStalled>(message.body)) {
+    if (message.from == core_.leader()) commit_watch_.on_leader_stalled();
   } else {
     if (const auto* append = base::get_if<AppendEntries>(&message.body)) {
       if (host_behind_ && !append->entries.empty()) return;  // as if it were lost: it comes again
-      hear_stamp(message.term, *append);
+      // Before anything else can be stamped here: a node may lead as soon as it holds an entry.
+      if (message.term >= core_.term()) time_.hear(*append);
     }
     core_.step(message);
-  }
-}
-
-// Before anything else can be stamped here: a node may lead as soon as it holds an entry.
-void Driver::hear_stamp(Term term, const AppendEntries& append) {
-  if (term < core_.term()) return;
-  for (auto entry = append.entries.rbegin(); entry != append.entries.rend(); ++entry) {
-    if (entry->kind != EntryKind::command) continue;
-    if (const auto envelope = open_envelope(*entry->data)) time_.hear(envelope->timestamp_ms);
-    return;
   }
 }
 
@@ -246,6 +258,17 @@ void Driver::on_not_sent(const Message& message) {
 
 void Driver::on_state_time(std::int64_t timestamp_ms) { time_.on_state_time(timestamp_ms); }
 
+std::optional<TimeStep> Driver::wanted_time_step(const ClockReading& now) {
+  time_.advance(now, output_.messages);
+  return time_.wanted_step(now);
+}
+
+bool Driver::step_time(const Proposal& proposal, std::int64_t by_ms, const ClockReading& now) {
+  const auto position = append({proposal}, now);
+  if (position.ok()) time_.step(by_ms, position->index);
+  return position.ok();
+}
+
 // ---- proposals ----
 
 base::Result<LogPosition, Refusal> Driver::append(const std::vector<Proposal>& proposals,
@@ -262,7 +285,7 @@ void Driver::route_proposals(const ClockReading& now) {
   append_forwarded(now);
   proposals_.leader_is(core_.leader(), options_.core.election_timeout_ticks / 2);
   bool moving = true;
-  if (core_.is_leader() && !time_.can_stamp()) return;  // for a moment, after a start of all
+  if (core_.is_leader() && !time_.can_stamp()) return;  // for a moment after the election
   while (moving && proposals_.has_queued() && core_.leader()) {
     auto proposals = proposals_.take_queued(options_.proposals_per_message_max,
                                             options_.proposal_bytes_per_message_max);
@@ -488,7 +511,7 @@ void Driver::apply(const Entry& entry) {
     applied.id = envelope->id;
     applied.timestamp_ms = envelope->timestamp_ms;
     applied.content = envelope->command;
-    time_.rise_to(applied.timestamp_ms);
+    time_.on_applied(entry.index, applied.timestamp_ms);
   }
   applied_ = entry.index;
   proposals_.applied(entry.index, applied.id);

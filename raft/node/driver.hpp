@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "raft/core/node.hpp"
+#include "raft/node/commit_watch.hpp"
 #include "raft/node/digests.hpp"
 #include "raft/node/forwarded.hpp"
 #include "raft/node/histories.hpp"
@@ -55,6 +56,8 @@ struct DriverOptions {
   // It is cut to the half when it takes more memory, whoever needs it.
   std::uint64_t log_bytes_max = 512u << 20;
   std::uint64_t tick_ms = 50;  // for what people are told
+  // What Host::on_undecided_forks last reported in an earlier process.
+  std::set<NodeId> undecided_forks = {};
 };
 
 struct AppliedEntry {
@@ -104,12 +107,14 @@ struct Output {
   std::vector<Fork> forks;
   // This node was set back, and this one leads others that would catch it up if it had no data.
   NodeId taken_back_by;
+  // For Host::on_undecided_forks, if the set has changed.
+  std::optional<std::set<NodeId>> undecided_forks;
 
   bool empty() const {
     return !persist && messages.empty() && applied.empty() && reads.empty() &&
            failed_proposals.empty() && member_changes.empty() && snapshot_work.empty() &&
            !install && !became_leader && !removed && !diverged && lookups.empty() &&
-           forks.empty() && !taken_back_by;
+           forks.empty() && !taken_back_by && !undecided_forks;
   }
 };
 
@@ -143,8 +148,16 @@ class Driver {
   // The latest record of the host's state machine, and one that Output::lookups asked for.
   void on_latest_record(const Record& latest) { histories_.on_latest(latest); }
   void on_record(const Record& record) { histories_.on_record(record); }
-  // The latest timestamp that the host's state holds; also from its files, or a snapshot.
+  // See Host::latest_client_record. It is needed only while Histories::has_diverged().
+  void on_client_record(std::optional<std::uint64_t> number) {
+    histories_.on_client_record(number);
+  }
+  // The time of the host's state, also after it was loaded from files or from a snapshot.
   void on_state_time(std::int64_t timestamp_ms);
+  // See Host::time_step_command. step_time() appends the command ahead of all waiting proposals,
+  // and returns false if the log refused it.
+  std::optional<TimeStep> wanted_time_step(const ClockReading& now);
+  bool step_time(const Proposal& proposal, std::int64_t by_ms, const ClockReading& now);
 
   // ---- completions ----
   void on_persisted();
@@ -174,6 +187,7 @@ class Driver {
   const Timekeeping& timekeeping() const { return time_; }
   const RaftCore& core() const { return core_; }
   const Histories& histories() const { return histories_; }
+  bool is_commit_stalled() const { return commit_watch_.is_stalled(); }
   // Handed out in Output::applied (or by an installed snapshot).
   Index applied() const { return applied_; }
   // What has to be applied here before the latest read is answered, as the leader said; 0: none
@@ -196,7 +210,6 @@ class Driver {
     std::uint64_t retry_tick = 0;
   };
 
-  void hear_stamp(Term term, const AppendEntries& append);
   void route_proposals(const ClockReading& now);
   bool append_own(std::vector<Proposal> proposals, const ClockReading& now);
   void forward_own(std::vector<Proposal> proposals);
@@ -215,6 +228,7 @@ class Driver {
   void advance_snapshots();
   void handle_driver_message(Message& message);
   void hear_history(const Message& message, const HistoryNews& news);
+  void follow_verdicts();
   void tell_history();
   void judge_digests();
   void check_digest(const StateDiverged& verdict);
@@ -230,6 +244,7 @@ class Driver {
   SnapshotReceiver receiver_;
   Digests digests_;
   Histories histories_;
+  CommitWatch commit_watch_;
   Index applied_;
   Index state_durable_;
   std::uint64_t now_ticks_ = 0;

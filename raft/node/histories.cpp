@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/coverage.hpp"
 #include "base/mutant.hpp"
 #include "raft/core/time_text.hpp"
 
@@ -14,10 +15,6 @@ namespace {
 // Those that a few searches at a time need, of which each halves what is left.
 constexpr std::size_t records_max = 512;
 
-bool is_later(const Record& one, const Record& two) {
-  return one.time_ms > two.time_ms || (one.time_ms == two.time_ms && one.hash > two.hash);
-}
-
 }  // namespace
 
 std::string Fork::describe() const {
@@ -26,25 +23,46 @@ std::string Fork::describe() const {
                        time_text(last.time_ms));
   };
   const std::string both = fmt::format(
-      "Records that only this node has: {}; that only node {} has: {}.", range(own_first, own_last),
-      other.value(), range(other_first, other_last));
-  if (is_here)
-    return fmt::format("this node was set back to an older copy of its disk and went on from "
-                       "there: its history differs from that of node {}. {}",
+      "Records that only this node has: {}. Records that only node {} has: {}.",
+      range(own_first, own_last), other.value(), range(other_first, other_last));
+  if (is_undecided)
+    return fmt::format("the histories of this node and node {} have diverged, and nothing shows "
+                       "which of them was rolled back to an old disk snapshot. {}",
                        other.value(), both);
-  return fmt::format("node {} was set back to an older copy of its disk and went on from there: "
-                     "its history differs from that of this node. {}",
-                     other.value(), both);
+  const std::string peer = fmt::format("node {}", other.value());
+  return fmt::format("{} was rolled back to an old disk snapshot and continued from there, so its "
+                     "history has diverged from that of {}. {}",
+                     is_here ? "this node" : peer, is_here ? peer : "this node", both);
 }
 
 // ---- inputs ----
 
-void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news) {
+void Histories::restore(bool is_set_back, std::set<NodeId> undecided) {
+  set_back_ = is_set_back;
+  undecided_ = reported_undecided_ = std::move(undecided);
+}
+
+void Histories::on_client_record(std::optional<std::uint64_t> number) {
+  if (std::exchange(client_record_, number) == number) return;
+  for (auto& [id, other] : others_) judge(id, other);
+}
+
+void Histories::receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence) {
+  Other& other = others_[from];
+  if (other.run != run) return;
+  other.evidence = evidence;
+  judge(from, other);
+}
+
+void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news,
+                        std::uint64_t incarnation) {
   Other& other = others_[from];
   if (other.run != run) {
-    const std::uint64_t seen = other.seen;
+    // A new data directory is not expected to hold what the previous one held.
+    const std::uint64_t seen = other.incarnation == incarnation ? other.seen : 0;
     other = Other();
     other.run = run;
+    other.incarnation = incarnation;
     other.seen = seen;
   }
   other.was_seen = news.seen;
@@ -71,9 +89,15 @@ void Histories::tick(const Configuration& members) {
   for (const auto& [id, member] : members.members) {
     if (id == self_) continue;
     Other& other = others_[id];
-    const bool is_settled = (other.same && other.agrees) || other.fork;
+    const bool is_settled = (other.same && other.agrees) || other.verdict != Verdict::none;
     if (is_settled && ticks_ % interval_ != 0) continue;
     other.is_due = other.looks_again = true;
+  }
+  for (auto& [id, other] : others_) {
+    if (!other.fork_found_tick) continue;
+    // The other node needs this node's evidence even if it is not a member here.
+    if (other.verdict == Verdict::none || ticks_ % interval_ == 0) other.is_due = true;
+    judge(id, other);
   }
 }
 
@@ -110,6 +134,8 @@ void Histories::review(NodeId id, Other& other) {
   const bool no_data = latest_.number == 0 || other.heard[0].number == 0;
   other.same = !other.different && (other.same || no_data || other.same_up_to > 0);
   if (other.same != was_same) other.is_due = true;
+  // While this node's latest record is not known, every history looks the same.
+  if (other.same && latest_.number != 0) undecided_.erase(id);
   if (other.question > latest_.number) {
     other.question = 0;  // the latest one says it
     other.is_due = true;
@@ -122,23 +148,63 @@ void Histories::review(NodeId id, Other& other) {
   note_fork(id, other);
 }
 
-// Who no longer has what it was seen to have was set back. Where nobody has seen it, the dates
-// tell: the history that began when disks were set back has the later record.
-bool Histories::is_here(const Record& ours, const Record& theirs, const Other& other) {
-  if (NODE_MUTANT(only_dates_tell)) return is_later(ours, theirs);
-  if (other.was_seen >= ours.number) return true;
-  return other.seen < ours.number && is_later(ours, theirs);
+void Histories::note_fork(NodeId id, Other& other) {
+  if (!other.different || next_question(other) != 0) return;
+  // Data of another cluster altogether, which handshakes refuse by name.
+  if (other.different->second.number == 1) return;
+  if (!other.fork_found_tick) {
+    other.fork_found_tick = ticks_;
+    other.is_due = true;
+  }
+  judge(id, other);
 }
 
-void Histories::note_fork(NodeId id, Other& other) {
-  if (!other.different || other.fork || next_question(other) != 0) return;
+// ---- deciding ----
+
+// Both nodes weigh the same facts, so their verdicts mirror each other. Missing evidence gets one
+// interval to arrive; nodes before protocol 4 send none. An undecided fork waits as long, because
+// the other node may learn from a third one that it was rolled back.
+Verdict Histories::weigh(const Other& other) const {
   const auto& [ours, theirs] = *other.different;
-  // Data of another cluster altogether, which handshakes refuse by name.
-  if (theirs.number == 1) return;
-  other.fork = Fork{id, ours, theirs, latest_, other.heard[0], is_here(ours, theirs, other)};
-  set_back_ = set_back_ || other.fork->is_here;
-  new_forks_.push_back(*other.fork);
+  if (NODE_MUTANT(only_dates_tell))
+    return ours.time_ms > theirs.time_ms ? Verdict::rolled_back_here : Verdict::rolled_back_there;
+  const bool has_evidence = client_record_ && other.evidence;
+  const bool may_wait =
+      other.verdict == Verdict::none && ticks_ < *other.fork_found_tick + interval_;
+  if (!has_evidence && may_wait) return Verdict::none;
+  bool is_here = set_back_ || other.was_seen >= ours.number;
+  bool is_there = other.seen >= ours.number || (other.evidence && other.evidence->is_rolled_back);
+  COVER_IF(fork_decided_by_lost_record, other.was_seen >= ours.number);
+  if (has_evidence) {
+    const bool writes_here = *client_record_ >= ours.number;
+    const bool writes_there = other.evidence->client_record >= ours.number;
+    COVER_IF(fork_decided_by_client_writes, !is_here && !is_there && writes_here != writes_there);
+    is_here = is_here || (writes_there && !writes_here);
+    is_there = is_there || (writes_here && !writes_there);
+  }
+  if (is_here == is_there) return may_wait ? Verdict::none : Verdict::undecided;
+  return is_here ? Verdict::rolled_back_here : Verdict::rolled_back_there;
+}
+
+// The verdict is revised whenever the evidence changes: a client write may have been in flight.
+void Histories::judge(NodeId id, Other& other) {
+  if (!other.fork_found_tick) return;
+  const Verdict verdict = weigh(other);
+  if (std::exchange(other.verdict, verdict) == verdict) return;
+  COVER_IF(fork_undecided, verdict == Verdict::undecided);
+  if (verdict == Verdict::undecided)
+    undecided_.insert(id);
+  else
+    undecided_.erase(id);
+  new_forks_.push_back(fork_with(id, other));
   other.is_due = true;
+  if (verdict != Verdict::rolled_back_here || std::exchange(set_back_, true)) return;
+  for (auto& [peer, its] : others_) its.is_due = its.is_due || its.fork_found_tick.has_value();
+}
+
+Fork Histories::fork_with(NodeId id, const Other& other) const {
+  return {id, other.different->first, other.different->second, latest_, other.heard[0],
+          other.verdict == Verdict::rolled_back_here, other.verdict == Verdict::undecided};
 }
 
 // ---- output ----
@@ -151,7 +217,7 @@ std::vector<std::pair<NodeId, HistoryNews>> Histories::take_news() {
     news.latest = latest_;
     news.answer = std::exchange(other.answer, Record());
     // So that it finds the difference too, who may not look for one: this node is no member to it.
-    if (other.fork && news.answer.number == 0) news.answer = other.fork->own_first;
+    if (other.fork_found_tick && news.answer.number == 0) news.answer = other.different->first;
     news.question = next_question(other);
     if (std::exchange(other.looks_again, false) && other.same) news.question = latest_.number;
     news.seen = other.seen;
@@ -161,11 +227,23 @@ std::vector<std::pair<NodeId, HistoryNews>> Histories::take_news() {
   return all;
 }
 
+std::optional<ForkEvidence> Histories::evidence_for(NodeId id) const {
+  const auto other = others_.find(id);
+  if (other == others_.end() || !other->second.fork_found_tick || !client_record_)
+    return std::nullopt;
+  return ForkEvidence{*client_record_, set_back_};
+}
+
+std::optional<std::set<NodeId>> Histories::take_undecided() {
+  if (undecided_ == reported_undecided_) return std::nullopt;
+  return reported_undecided_ = undecided_;
+}
+
 // ---- queries ----
 
 bool Histories::is_open(NodeId id, std::uint64_t run) const {
   if (NODE_MUTANT(histories_not_compared) || NODE_MUTANT(foreign_data_is_let_in)) return true;
-  if (set_back_ && !NODE_MUTANT(set_back_goes_on)) return false;
+  if (stands_aside()) return false;
   if (run == 0) return true;
   const auto other = others_.find(id);
   return other != others_.end() && other->second.run == run && other->second.same &&
@@ -177,19 +255,25 @@ bool Histories::is_open(NodeId id) const {
   return is_open(id, other == others_.end() ? 0 : other->second.run);
 }
 
-bool Histories::is_set_back_from(NodeId id) const {
+bool Histories::stands_aside() const {
+  return (set_back_ && !NODE_MUTANT(set_back_goes_on)) ||
+         (!undecided_.empty() && !NODE_MUTANT(undecided_goes_on));
+}
+
+bool Histories::has_diverged() const {
+  return std::ranges::any_of(
+      others_, [](const auto& other) { return other.second.fork_found_tick.has_value(); });
+}
+
+Verdict Histories::verdict_on(NodeId id) const {
   const auto other = others_.find(id);
-  return other != others_.end() && other->second.fork && other->second.fork->is_here;
+  return other == others_.end() ? Verdict::none : other->second.verdict;
 }
 
 std::vector<Fork> Histories::forks() const {
   std::vector<Fork> all;
-  for (const auto& [id, other] : others_) {
-    if (!other.fork) continue;
-    all.push_back(*other.fork);
-    all.back().own_last = latest_;
-    all.back().other_last = other.heard[0];
-  }
+  for (const auto& [id, other] : others_)
+    if (other.verdict != Verdict::none) all.push_back(fork_with(id, other));
   return all;
 }
 

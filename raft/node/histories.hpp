@@ -2,7 +2,12 @@
 // term are the same one. That holds as long as no node votes twice in a term, and nodes that were
 // set back to an older copy of their disks do. So before two nodes speak of entries, they compare
 // the records of their state machines (Record in raft/core/types.hpp): the latest that both have
-// and, where it differs, by halving, the first one that does. Pure; owned by Driver.
+// and, where it differs, by halving, the first one that does.
+//
+// If the histories have diverged, a side counts as rolled back if it lacks a record that it was
+// seen to hold, or if only the other side has client writes since the fork. If that applies to both
+// sides or to neither, the fork is undecided and both sides stop. Timestamps decide nothing,
+// because a machine that boots from an old disk image can have any clock. Pure; owned by Driver.
 #pragma once
 
 #include <array>
@@ -17,6 +22,13 @@
 
 namespace raft {
 
+enum class Verdict : std::uint8_t {
+  none,  // the histories have not diverged, or evidence is still arriving
+  rolled_back_here,
+  rolled_back_there,
+  undecided,
+};
+
 // Two nodes with different histories.
 struct Fork {
   NodeId other;
@@ -25,6 +37,8 @@ struct Fork {
   Record own_last, other_last;
   // This node was set back, and the other one was not.
   bool is_here = false;
+  // Nothing shows which of the two was rolled back.
+  bool is_undecided = false;
 
   // One sentence or two for the log and for who asks why nothing is written.
   std::string describe() const;
@@ -40,19 +54,27 @@ class Histories {
   void on_latest(const Record& latest) { latest_ = latest; }
   // One of this node's that take_lookups() asked for.
   void on_record(const Record& own);
-  void receive(NodeId from, std::uint64_t run, const HistoryNews& news);
+  // See Host::latest_client_record.
+  void on_client_record(std::optional<std::uint64_t> number);
+  void receive(NodeId from, std::uint64_t run, const HistoryNews& news,
+               std::uint64_t incarnation = 0);
+  void receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence);
   // Something else came from a process, which is_open() does not let pass. One that was not heard
   // before is told at once: it may know what this node lost, and not be a member to it.
   void on_closed(NodeId from, std::uint64_t run);
   void tick(const Configuration& members);
-  // This node was set back, as was found before it was started.
-  void stand_aside() { set_back_ = true; }
+  // Restores what an earlier process of this node had found.
+  void restore(bool is_set_back, std::set<NodeId> undecided);
 
   // ---- output ----
   std::set<std::uint64_t> take_lookups() { return std::exchange(lookups_, {}); }
   // To whom something is to be said, and what. What the core knows is for the driver to add.
   std::vector<std::pair<NodeId, HistoryNews>> take_news();
-  // Those that were found since the last call.
+  // What is sent after the news, if the histories have diverged.
+  std::optional<ForkEvidence> evidence_for(NodeId other) const;
+  // undecided(), if it has changed since the last call.
+  std::optional<std::set<NodeId>> take_undecided();
+  // The forks that got a verdict, or a different one, since the last call.
   std::vector<Fork> take_forks() { return std::exchange(new_forks_, {}); }
 
   // ---- queries ---- Whether messages of this process may pass, both ways. Programs that say
@@ -61,12 +83,19 @@ class Histories {
   bool is_open(NodeId other) const;  // to the latest process that was heard; also where none was
   // This node was set back, and has written or followed since.
   bool is_set_back() const { return set_back_; }
-  bool is_set_back_from(NodeId other) const;  // as the history of `other` shows
-  std::vector<Fork> forks() const;
+  // The nodes with which a fork is undecided. A node stays here until it shows the same history or
+  // no data, or until new evidence decides the fork.
+  const std::set<NodeId>& undecided() const { return undecided_; }
+  // This node must not vote, lead or accept entries.
+  bool stands_aside() const;
+  // A fork was found, with or without a verdict.
+  bool has_diverged() const;
+  Verdict verdict_on(NodeId other) const;
+  std::vector<Fork> forks() const;  // those with a verdict
 
  private:
   struct Other {
-    std::uint64_t run = 0;
+    std::uint64_t run = 0, incarnation = 0;
     // What it said last: its latest record, and the one that it was asked for.
     std::array<Record, 2> heard;
     std::uint64_t question = 0;  // of the other one; 0: none, or answered
@@ -77,7 +106,9 @@ class Histories {
     std::uint64_t seen = 0, was_seen = 0;
     std::optional<std::pair<Record, Record>> different;  // the earliest known: this node's, its own
     bool same = false;
-    std::optional<Fork> fork;
+    std::optional<std::uint64_t> fork_found_tick;  // `different` is the first record that differs
+    std::optional<ForkEvidence> evidence;
+    Verdict verdict = Verdict::none;
     bool is_due = false;       // there is something to say
     bool looks_again = false;  // though the histories were the same
   };
@@ -85,7 +116,9 @@ class Histories {
   const Record* own(std::uint64_t number);
   void review(NodeId id, Other& other);
   void note_fork(NodeId id, Other& other);
-  static bool is_here(const Record& ours, const Record& theirs, const Other& other);
+  Verdict weigh(const Other& other) const;
+  void judge(NodeId id, Other& other);
+  Fork fork_with(NodeId id, const Other& other) const;
   std::uint64_t next_question(const Other& other) const;
 
   const NodeId self_;
@@ -96,7 +129,9 @@ class Histories {
   std::set<std::uint64_t> lookups_;
   std::map<NodeId, Other> others_;
   std::vector<Fork> new_forks_;
+  std::optional<std::uint64_t> client_record_;
   bool set_back_ = false;
+  std::set<NodeId> undecided_, reported_undecided_;
 };
 
 }  // namespace raft

@@ -27,8 +27,16 @@ class Host {
   // within the call, and is not where there is no such record.
   virtual Record latest_record() const { return {}; }
   virtual void find_record(std::uint64_t, std::function<void(const Record&)>) {}
+  // The number of the latest record that a client's write created, or 0. It is requested only after
+  // histories have diverged. The host may return nullopt while it is still looking.
+  virtual std::optional<std::uint64_t> latest_client_record() { return latest_record().number; }
   // The latest timestamp of a command that the state contains; 0: of none.
   virtual std::int64_t time_ms() const { return 0; }
+  // This node is the only member, and its wall clock differs from replicated time. The host may
+  // return a command that adds `by_ms` to time_ms() and to its deadlines. The command is appended
+  // at once, and later entries are stamped with the new time. With nullptr, time is corrected as in
+  // a cluster.
+  virtual base::SharedBytes time_step_command(const TimeStep&) { return nullptr; }
   // So much that was applied is not written yet that nothing more should come for the moment.
   virtual bool is_behind() const { return false; }
   // All entries of one turn were applied.
@@ -42,6 +50,10 @@ class Host {
   // given to the next one (DriverOptions::stands_aside): it might meet only such as were set back
   // with it.
   virtual void on_stands_aside() {}
+  // The histories of these nodes have diverged from this node's, and nothing shows which side was
+  // rolled back. This node takes part in nothing until the set is empty again. The host stores the
+  // set and passes it to the next process (DriverOptions::undecided_forks).
+  virtual void on_undecided_forks(const std::set<NodeId>&) {}
   // This node's disk was set back to an older copy, and it has gone on from there. The others have
   // a quorum: if the node starts again without its data, they catch it up.
   virtual void on_set_back(const std::string& reason) { on_failure(reason); }
@@ -75,6 +87,8 @@ class Proposer {
   // On a leader whose time is behind that of a majority of the nodes' clocks: how late it is. The
   // host may propose to move the time on, and with it the ends of whatever runs.
   virtual std::optional<std::int64_t> time_to_advance_to() { return std::nullopt; }
+  // The clocks of this node's machine, if the proposer has any.
+  virtual std::optional<ClockReading> machine_clocks() { return std::nullopt; }
 };
 
 }  // namespace raft

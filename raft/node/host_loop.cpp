@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdlib>
 #include <utility>
 
 #include "base/mutant.hpp"
@@ -93,7 +94,21 @@ void HostLoop::turn() {
   driver_.on_state_time(host_.time_ms());
   driver_.on_latest_record(host_.latest_record());
   driver_.on_host_behind(host_.is_behind());
-  perform(driver_.take_output(shell_.clocks()));
+  if (driver_.histories().has_diverged()) driver_.on_client_record(host_.latest_client_record());
+  const ClockReading now = shell_.clocks();
+  follow_wall_clock(now);
+  perform(driver_.take_output(now));
+}
+
+void HostLoop::follow_wall_clock(const ClockReading& now) {
+  const auto step = driver_.wanted_time_step(now);
+  base::SharedBytes command = step ? host_.time_step_command(*step) : nullptr;
+  if (!command) return;
+  if (!driver_.step_time({{origin_, next_sequence_++}, std::move(command)}, step->by_ms, now))
+    return;
+  logger_.info("raft", "the clock of this machine was set {} by {:.1f} s; new records use it",
+               step->by_ms > 0 ? "forward" : "back",
+               static_cast<double>(std::abs(step->by_ms)) / 1000);
 }
 
 void HostLoop::perform(Output output) {
@@ -113,7 +128,12 @@ void HostLoop::perform(Output output) {
     if (!driver_.wants_digest(entry.position.index)) continue;
     if (const auto digest = host_.digest()) driver_.on_digest(entry.position.index, *digest);
   }
-  if (!output.applied.empty()) host_.on_applied_batch();
+  if (!output.applied.empty()) {
+    driver_.on_state_time(host_.time_ms());
+    // A new leader may have been waiting for these entries before it stamps its own.
+    if (core().is_leader() && !driver_.timekeeping().can_stamp()) shell_.schedule_turn();
+    host_.on_applied_batch();
+  }
   tell_role(output);
   answer(output);
   for (SnapshotWork& work : output.snapshot_work) perform(work);
@@ -151,9 +171,10 @@ void HostLoop::compare_histories(const Output& output) {
     logger_.warning("raft", "{}", fork.describe());
     if (fork.is_here) host_.on_stands_aside();
   }
+  if (output.undecided_forks) host_.on_undecided_forks(*output.undecided_forks);
   if (output.taken_back_by)
-    host_.on_set_back(fmt::format("the others are a quorum: this node sets its data aside, and "
-                                  "node {} catches it up",
+    host_.on_set_back(fmt::format("the other nodes are a quorum, so this node sets its data aside "
+                                  "and receives the current data from node {}",
                                   output.taken_back_by.value()));
 }
 

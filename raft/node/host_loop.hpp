@@ -68,6 +68,8 @@ class HostLoop {
   // See Histories.
   bool is_set_back() const { return driver_.histories().is_set_back(); }
   std::vector<Fork> forks() const { return driver_.histories().forks(); }
+  const std::set<NodeId>& undecided_forks() const { return driver_.histories().undecided(); }
+  bool is_commit_stalled() const { return driver_.is_commit_stalled(); }
   bool knows_time() const { return driver_.timekeeping().knows(); }
   std::int64_t time_ms() { return driver_.time_ms(shell_.clocks()); }
   std::optional<std::int64_t> time_to_advance_to() {
@@ -79,6 +81,7 @@ class HostLoop {
   }
 
  private:
+  void follow_wall_clock(const ClockReading& now);
   void perform(Output output);
   void perform(SnapshotWork& work);
   void tell_role(const Output& output);

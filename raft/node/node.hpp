@@ -75,6 +75,7 @@ class Node : public Proposer, private HostLoop::Shell {
   bool stopping() const override { return stopping_; }
   std::int64_t time_ms() override { return loop_.time_ms(); }
   std::optional<std::int64_t> time_to_advance_to() override { return loop_.time_to_advance_to(); }
+  std::optional<ClockReading> machine_clocks() override { return clocks(); }
   // How far the wall clock of a member is ahead of replicated time; nullopt: not known here.
   std::optional<std::int64_t> clock_offset_ms(NodeId id) { return loop_.clock_offset_ms(id); }
   // Proposals of this node's clients that have no outcome yet.
@@ -85,6 +86,10 @@ class Node : public Proposer, private HostLoop::Shell {
   // nothing. Which nodes have another history than this one.
   bool is_set_back() const { return loop_.is_set_back(); }
   std::vector<Fork> forks() const { return loop_.forks(); }
+  // See Host::on_undecided_forks.
+  const std::set<NodeId>& undecided_forks() const { return loop_.undecided_forks(); }
+  // There is a leader, but it has been unable to commit for as long as a proposal may wait.
+  bool is_commit_stalled() const { return loop_.is_commit_stalled(); }
   // The snapshot that this node, as the leader, is sending.
   std::optional<SnapshotProgress> snapshot_progress() const { return loop_.snapshot_progress(); }
   // The TLS of connections to other nodes from now on. Before start() where none may be plain.

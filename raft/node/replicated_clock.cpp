@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/coverage.hpp"
 #include "base/mutant.hpp"
 
 namespace raft {
@@ -32,8 +33,8 @@ void ReplicatedClock::read_wall_clock(const ClockReading& now) {
   base_ms_ = now.wall_ms + saved_offset_ms_.value_or(0) - now.monotonic_ms;
 }
 
-void ReplicatedClock::rise_to(std::int64_t stamp_ms) {
-  floor_ms_ = std::max(floor_ms_, stamp_ms);
+void ReplicatedClock::set_floor(std::int64_t state_ms) {
+  floor_ms_ = state_ms;
   settled_ = begun_ && floor_ms_ > 0;
 }
 
@@ -54,7 +55,6 @@ void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms,
   is_of_wall_clock_ = false;
   is_slow_ = is_slow;
   heard_at_ms_ = now.monotonic_ms;
-  stored_base_ms_.reset();
   const std::int64_t base = leader_ms - now.monotonic_ms;
   if (term != term_ || is_slow) {
     term_ = term;
@@ -73,27 +73,27 @@ void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms,
 
 void ReplicatedClock::begin_leading(const ClockReading& now) {
   begin(now);
-  stored_base_ms_.reset();
   // At half speed since the last leader was heard, as that one went on.
   if (std::exchange(is_slow_, false)) base_ms_ -= (now.monotonic_ms - heard_at_ms_) / 2;
   draw_to(std::nullopt, std::nullopt);
   slewed_until_ms_ = now.monotonic_ms;
 }
 
-void ReplicatedClock::agree(std::int64_t base_ms, const ClockReading& now) {
+void ReplicatedClock::agree(std::optional<std::int64_t> base_ms, const ClockReading& now) {
   begin(now);
-  base_ms_ = std::max(base_ms, floor_ms_ - now.monotonic_ms);
-  if (stored_base_ms_) base_ms_ = std::max(base_ms_, *stored_base_ms_);
-  stored_base_ms_.reset();
+  const std::int64_t stored_base_ms = floor_ms_ - now.monotonic_ms;
+  if (base_ms || floor_ms_ > 0)
+    base_ms_ = std::max(base_ms.value_or(stored_base_ms), stored_base_ms);
   heard_of_ = is_known_ = true;
   is_of_wall_clock_ = false;
   slewed_until_ms_ = now.monotonic_ms;
 }
 
-void ReplicatedClock::go_on_from_stored(const ClockReading& now) {
-  if (can_stamp()) return;
-  if (floor_ms_ == 0) return agree(guess_ms(now) - now.monotonic_ms, now);
-  stored_base_ms_ = floor_ms_ - now.monotonic_ms;
+void ReplicatedClock::step(std::int64_t by_ms) {
+  base_ms_ += by_ms;
+  floor_ms_ += std::min<std::int64_t>(by_ms, 0);
+  is_slow_ = false;
+  draw_to(std::nullopt, std::nullopt);
 }
 
 void ReplicatedClock::draw_to(std::optional<std::int64_t> at_least_base_ms,
@@ -103,12 +103,11 @@ void ReplicatedClock::draw_to(std::optional<std::int64_t> at_least_base_ms,
 }
 
 std::int64_t ReplicatedClock::lead(const ClockReading& now) {
-  ASSERT(can_stamp());
+  ASSERT(is_known_);
   if (NODE_MUTANT(wall_clock_leads)) return std::max(floor_ms_, now.wall_ms);
   // Behind what was stamped before, it goes on from there rather than stand still.
-  std::int64_t& base = stored_base_ms_ ? *stored_base_ms_ : base_ms_;
-  base = std::max(base, floor_ms_ - now.monotonic_ms);
-  if (is_known_) slew(now);
+  base_ms_ = std::max(base_ms_, floor_ms_ - now.monotonic_ms);
+  slew(now);
   return now_ms(now);
 }
 
@@ -117,6 +116,7 @@ void ReplicatedClock::slew(const ClockReading& now) {
   if (at_least_base_ms_ && *at_least_base_ms_ > base_ms_) off_ms = *at_least_base_ms_ - base_ms_;
   if (at_most_base_ms_ && *at_most_base_ms_ < base_ms_) off_ms = *at_most_base_ms_ - base_ms_;
   is_slow_ = off_ms < -off_ms_max;
+  COVER_IF(time_runs_at_half_speed, is_slow_);
   const std::int64_t elapsed_ms = now.monotonic_ms - slewed_until_ms_;
   slewed_until_ms_ = now.monotonic_ms;
   slew_credit_ +=
@@ -135,25 +135,12 @@ std::optional<std::int64_t> ReplicatedClock::time_to_advance_to(const ClockReadi
 std::int64_t ReplicatedClock::now_ms(const ClockReading& now) {
   begin(now);
   if (NODE_MUTANT(wall_clock_leads)) return std::max(floor_ms_, now.wall_ms);
-  return std::max(floor_ms_, now.monotonic_ms + stored_base_ms_.value_or(base_ms_));
-}
-
-std::int64_t ReplicatedClock::guess_ms(const ClockReading& now) {
-  begin(now);
-  // Where something is stored and not how far the line was ahead, the wall clock alone says nothing
-  // about the time that has passed.
-  if (!heard_of_ && floor_ms_ > 0) return 0;
   return std::max(floor_ms_, now.monotonic_ms + base_ms_);
-}
-
-bool ReplicatedClock::may_believe_guess(const ClockReading& now) {
-  return floor_ms_ == 0 || now.monotonic_ms >= clock_is_set_after_ms ||
-         guess_ms(now) - floor_ms_ <= now.monotonic_ms;
 }
 
 std::optional<std::int64_t> ReplicatedClock::take_offset_to_save(const ClockReading& now) {
   if (!heard_of_) return std::nullopt;
-  const std::int64_t offset = guess_ms(now) - now.wall_ms;
+  const std::int64_t offset = now_ms(now) - now.wall_ms;
   // Where time runs at half speed, what is saved is too much a moment later: then it is less by
   // more, so that there are seconds between two writes.
   const std::int64_t slack = is_slow_ ? saved_offset_slow_slack_ms : saved_offset_slack_ms;

@@ -6,20 +6,20 @@
 //
 // Wall clocks count in two places, and there only what a majority of them says (member_clocks.hpp):
 //
-// - After a start of all nodes nobody knows the time, but each has a guess: it has written how far
-//   the line was ahead of its wall clock. As much time has passed as a majority confirms; as long
-//   as too few are there, the first leader goes on from the latest time that is stored.
-// - The line is drawn to the time of day. A little is slewed, so slowly that no lease notices.
-//   Where the line is further ahead it runs at half speed: dates never go back, and leases end late
-//   rather than early. Where it is further behind, the host moves it on by an entry of the log, and
-//   the ends of leases with it.
+// - After all nodes have restarted, none of them knows the time. Each has an estimate, because it
+//   stored the difference between replicated time and its wall clock. The first leader adopts the
+//   time that a majority confirms before it stamps anything, so downtime counts as elapsed time.
+// - After that, replicated time follows the wall clocks. A small difference is slewed. If it is far
+//   ahead, it runs at half speed, so that leases end late rather than early. If it is far behind,
+//   the host advances it with a log entry that also moves every deadline.
 //
-// A node that is alone is such a majority by itself. Its machine may have been off and have a wrong
-// clock until NTP comes: it believes that clock once the machine has been up for ten minutes.
+// The only member of a cluster follows its own wall clock in both directions, again with a log
+// entry (Host::time_step_command). Once a leader has stamped an entry, time jumps in no other way.
 //
 // Pure; part of Driver. All times in milliseconds.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -55,8 +55,11 @@ class ReplicatedClock {
   // then: set later, before anybody was heard or led, it would take the time with it. (While the
   // machine is young it may be set to the right time, and is read again.)
   void start(const ClockReading& now);
-  // Something that is committed is stamped so: the time has come so far.
-  void rise_to(std::int64_t stamp_ms);
+  // The applied state has reached this time.
+  void rise_to(std::int64_t stamp_ms) { set_floor(std::max(floor_ms_, stamp_ms)); }
+  // The same, but the time can be earlier than before, because an applied entry has stepped it.
+  void set_floor(std::int64_t state_ms);
+  std::int64_t floor_ms() const { return floor_ms_; }
   // A leader stamped something so and sent it; it arrived by now, and need not be committed.
   void on_stamp(std::int64_t stamp_ms, const ClockReading& now);
   // The leader of this term said that it was so late; that arrived by now. `is_slow`: its time runs
@@ -68,18 +71,18 @@ class ReplicatedClock {
   void begin_leading(const ClockReading& now);
   // From a leader, or by agreement. A leader that does not know the time tells it to nobody.
   bool is_known() const { return is_known_; }
-  // So late it is, as monotonic time and this; less than what is stored counts as that.
-  void agree(std::int64_t base_ms, const ClockReading& now);
-  // Nobody can say how late it is: time goes on from the latest that is stored, or begins with the
-  // wall clock of this node where there is nothing.
-  void go_on_from_stored(const ClockReading& now);
-  bool can_stamp() const { return is_known_ || stored_base_ms_; }
+  // Adopts monotonic time plus `base_ms`, but no time before the stored one. nullopt means that no
+  // majority gave an estimate: time continues from the stored time, or from this node's wall clock
+  // if nothing is stored.
+  void agree(std::optional<std::int64_t> base_ms, const ClockReading& now);
+  // The log entry that was just appended moves the time by this much, in either direction.
+  void step(std::int64_t by_ms);
   // The time of day, as monotonic time and this: a majority says at least and at most so much.
   // nullopt: there is none.
   void draw_to(std::optional<std::int64_t> at_least_base_ms,
                std::optional<std::int64_t> at_most_base_ms);
   bool is_slow() const { return is_slow_; }  // at half speed
-  // The stamp of a leader: never less than one before. REQUIRES: can_stamp().
+  // The stamp of a leader: never less than one before. REQUIRES: is_known().
   std::int64_t lead(const ClockReading& now);
   // How late it is where the line is too far behind; then an entry of the log is to say so.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
@@ -90,11 +93,6 @@ class ReplicatedClock {
   std::optional<std::int64_t> known_base_ms() const {
     return is_known_ ? std::optional(base_ms_) : std::nullopt;
   }
-  // What others may count on; 0: this node has no idea.
-  std::int64_t guess_ms(const ClockReading& now);
-  // A node that is alone may take its guess for the truth: its machine has been up for long, or for
-  // all the time that is said to have passed.
-  bool may_believe_guess(const ClockReading& now);
   // What the next process is to begin with, where it is worth a write.
   std::optional<std::int64_t> take_offset_to_save(const ClockReading& now);
 
@@ -114,8 +112,6 @@ class ReplicatedClock {
   // line of their own, and the next one to be heard of counts.
   bool settled_ = false;
   std::optional<std::int64_t> saved_offset_ms_;
-  // In the place of base_ms_, on a leader that goes on from what is stored.
-  std::optional<std::int64_t> stored_base_ms_;
 
   // What the leader's messages would make of base_ms_, at most: of this span and of the last.
   std::uint64_t term_ = 0;

@@ -41,7 +41,7 @@ std::string describe_cause(const RoleChange& change, std::uint64_t tick_ms) {
     case RoleCause::higher_term: return fmt::format("node {} is in that term already", peer);
     case RoleCause::no_quorum: return "too few voters were heard for an election timeout";
     case RoleCause::removed: return "it is no member any more";
-    case RoleCause::set_back: return "its disk was set back to an older copy";
+    case RoleCause::set_back: return "its history has diverged from that of another node";
   }
   UNREACHABLE();
 }

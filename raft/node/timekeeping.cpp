@@ -1,19 +1,36 @@
 #include "raft/node/timekeeping.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
+#include "base/coverage.hpp"
 #include "base/mutant.hpp"
+#include "raft/node/envelope.hpp"
 
 namespace raft {
 namespace {
 
 // So many intervals a new leader that does not know the time waits for voters that are silent.
 constexpr std::uint64_t patience_intervals = 2;
+// It waits longer if no majority has reported yet. Nodes before protocol 3 never report.
+constexpr std::uint64_t majority_patience_intervals = 6;
 
 }  // namespace
 
 void Timekeeping::hear(std::int64_t stamp_ms) {
   heard_stamp_ms_ = std::max(heard_stamp_ms_.value_or(stamp_ms), stamp_ms);
+}
+
+// The stamps that a node receives while it catches up say nothing about the present, because a
+// later entry may step the time back.
+void Timekeeping::hear(const AppendEntries& append) {
+  leader_commit_ = std::max(leader_commit_, append.commit);
+  for (auto entry = append.entries.rbegin(); entry != append.entries.rend(); ++entry) {
+    if (entry->kind != EntryKind::command) continue;
+    const auto envelope = open_envelope(*entry->data);
+    if (envelope && entry->index >= leader_commit_) hear(envelope->timestamp_ms);
+    return;
+  }
 }
 
 void Timekeeping::hear(Term term, const LeaderTime& time) {
@@ -28,12 +45,17 @@ void Timekeeping::hear(NodeId from, const MemberClock& clock) {
   heard_clocks_.emplace_back(from, clock);
 }
 
+void Timekeeping::on_applied(Index index, std::int64_t stamp_ms) {
+  if (index > step_index_) clock_.rise_to(stamp_ms);
+}
+
 void Timekeeping::on_state_time(std::int64_t timestamp_ms) {
-  if (state_time_ms_ && timestamp_ms <= *state_time_ms_) return;
-  clock_.rise_to(timestamp_ms);
+  if (core_.applied() < step_index_) return;
+  if (timestamp_ms > 0 && timestamp_ms != clock_.floor_ms()) clock_.set_floor(timestamp_ms);
   // What the files held at the start may be of any age; what came later is as a stamp: a snapshot,
   // or an entry that moved the time on.
-  if (state_time_ms_) hear(timestamp_ms);
+  const bool has_risen = state_time_ms_ && timestamp_ms > *state_time_ms_;
+  if (has_risen && !leads_ && heard_term_ && core_.applied() >= leader_commit_) hear(timestamp_ms);
   state_time_ms_ = timestamp_ms;
 }
 
@@ -50,18 +72,15 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
     leads_since_tick_ = now_ticks_;
   }
   leads_ = core_.is_leader();
-  if (leads_ && !clock_.is_known()) agree(now);
+  is_caught_up_ = core_.log().term_at(core_.applied()) == core_.term();
+  if (leads_ && is_caught_up_ && !clock_.is_known()) agree(now);
   // Who is new may wait for it.
-  const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_;
+  const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
+                       can_stamp() != told_time_;
   if (now_ticks_ < tell_tick_ && !is_news) return;
   tell_tick_ = now_ticks_ + interval_ticks_;
   tell(now, messages);
-  if (leads_ && clock_.is_known()) draw(now);
-}
-
-bool Timekeeping::is_alone() const {
-  const Configuration& members = core_.configuration();
-  return !members.joint && members.voter_count() == 1;
+  if (can_stamp()) draw(now);
 }
 
 // Who has heard a leader since it started knows the time. If none has, all were down: then each
@@ -69,25 +88,30 @@ bool Timekeeping::is_alone() const {
 void Timekeeping::agree(const ClockReading& now) {
   const Configuration& members = core_.configuration();
   if (NODE_MUTANT(first_leader_believes_itself))
-    return clock_.agree(clock_.guess_ms(now) - now.monotonic_ms, now);
+    return clock_.agree(clock_.now_ms(now) - now.monotonic_ms, now);
   const auto says = [&](bool known) {
     return [&, known](NodeId id) { return members_.time_base(id, now.monotonic_ms, known); };
   };
-  members_.hear(core_.id(), {now.wall_ms, clock_.guess_ms(now)}, now.monotonic_ms);
+  members_.hear(core_.id(), {now.wall_ms, clock_.now_ms(now)}, now.monotonic_ms);
   for (const auto& [id, member] : members.members)
-    if (const auto known = says(true)(id)) return clock_.agree(*known, now);
+    if (const auto known = says(true)(id)) {
+      COVER(time_taken_from_follower);
+      return clock_.agree(known, now);
+    }
   const bool all_spoke = std::ranges::all_of(members.members, [&](const auto& member) {
     return member.second.learner() || says(false)(member.first);
   });
-  const bool is_patient = now_ticks_ < leads_since_tick_ + patience_intervals * interval_ticks_;
-  if (!all_spoke && is_patient) return;
   const auto agreed = agreed_at_least(members, says(false));
-  if (agreed && (!is_alone() || clock_.may_believe_guess(now))) return clock_.agree(*agreed, now);
-  clock_.go_on_from_stored(now);
+  const std::uint64_t intervals = agreed ? patience_intervals : majority_patience_intervals;
+  if (!all_spoke && now_ticks_ < leads_since_tick_ + intervals * interval_ticks_) return;
+  COVER_IF(time_agreed_by_all, all_spoke && !is_only_member());
+  COVER_IF(time_agreed_by_majority, !all_spoke && agreed);
+  clock_.agree(agreed, now);
 }
 
 void Timekeeping::draw(const ClockReading& now) {
-  if (is_alone() && now.monotonic_ms < ReplicatedClock::clock_is_set_after_ms) return;
+  const std::int64_t own_base_ms = now.wall_ms - now.monotonic_ms;
+  if (is_only_member()) return clock_.draw_to(own_base_ms, own_base_ms);
   const auto says = [&](NodeId id) { return members_.wall_base(id, now.monotonic_ms); };
   clock_.draw_to(agreed_at_least(core_.configuration(), says),
                  agreed_at_most(core_.configuration(), says));
@@ -96,19 +120,36 @@ void Timekeeping::draw(const ClockReading& now) {
 void Timekeeping::tell(const ClockReading& now, std::vector<Message>& messages) {
   told_leader_ = core_.leader();
   told_known_ = clock_.is_known();
-  const MemberClock own{now.wall_ms, clock_.guess_ms(now), clock_.is_known(),
+  told_time_ = can_stamp();
+  const MemberClock own{now.wall_ms, clock_.now_ms(now), clock_.is_known(),
                         leads_ && clock_.is_slow()};
   members_.hear(core_.id(), own, now.monotonic_ms);
   for (const auto& [id, member] : core_.configuration().members) {
     if (id == core_.id()) continue;
     messages.push_back({core_.id(), id, core_.term(), own});
-    if (leads_ && clock_.is_known())
+    if (can_stamp())
       messages.push_back({core_.id(), id, core_.term(), LeaderTime{clock_.lead(now)}});
   }
 }
 
 std::optional<std::int64_t> Timekeeping::time_to_advance_to(const ClockReading& now) const {
-  return core_.is_leader() ? clock_.time_to_advance_to(now) : std::nullopt;
+  return core_.is_leader() && can_stamp() ? clock_.time_to_advance_to(now) : std::nullopt;
+}
+
+std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
+  if (!can_stamp()) return std::nullopt;
+  const bool is_at_start = !std::exchange(has_compared_wall_clock_, true);
+  if (!is_only_member()) return std::nullopt;
+  const std::int64_t by_ms = now.wall_ms - clock_.lead(now);
+  if (std::abs(by_ms) <= ReplicatedClock::off_ms_max) return std::nullopt;
+  return TimeStep{by_ms, is_at_start};
+}
+
+void Timekeeping::step(std::int64_t by_ms, Index index) {
+  COVER_IF(time_stepped_forward, by_ms > 0);
+  COVER_IF(time_stepped_back, by_ms < 0);
+  clock_.step(by_ms);
+  step_index_ = index;
 }
 
 std::optional<std::int64_t> Timekeeping::clock_offset_ms(NodeId id,

@@ -14,6 +14,13 @@
 
 namespace raft {
 
+// The difference between the wall clock of a cluster's only member and replicated time.
+struct TimeStep {
+  std::int64_t by_ms = 0;  // negative if the wall clock is behind
+  // The difference was already there when this process started.
+  bool is_at_start = false;
+};
+
 class Timekeeping {
  public:
   // The core outlives it; `saved_offset_ms` is DurableState::clock_offset_ms.
@@ -22,18 +29,19 @@ class Timekeeping {
       : core_(core), interval_ticks_(interval_ticks), clock_(saved_offset_ms) {}
 
   // ---- what is heard; it counts from the next advance(), which knows when that is ----
-  void hear(std::int64_t stamp_ms);  // of an entry that a leader sent
+  void hear(const AppendEntries& append);
   void hear(Term term, const LeaderTime& time);
   void hear(NodeId from, const MemberClock& clock);
   void on_state_time(std::int64_t timestamp_ms);  // see Driver
-  void rise_to(std::int64_t stamp_ms) { clock_.rise_to(stamp_ms); }
+  void on_applied(Index index, std::int64_t stamp_ms);
 
   void tick() { ++now_ticks_; }
   // Called each turn and tick. Appends what the others are to be told.
   void advance(const ClockReading& now, std::vector<Message>& messages);
 
-  // A new leader cannot before it knows how late it is, or knows that nobody can tell.
-  bool can_stamp() const { return clock_.can_stamp(); }
+  // A new leader stamps nothing until it knows the time and has applied the entries of earlier
+  // terms, because one of them may step the time.
+  bool can_stamp() const { return leads_ && is_caught_up_ && clock_.is_known(); }
   std::int64_t stamp(const ClockReading& now) { return clock_.lead(now); }
 
   // A leader told it, or the voters agreed. Before, this node has only a guess by its own clock.
@@ -45,6 +53,10 @@ class Timekeeping {
   // On a leader: the line is too far behind the time of day, and the host is to move it on by an
   // entry, with the ends of what runs.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
+  // The step that the only member of a cluster needs to match its wall clock, if there is one.
+  std::optional<TimeStep> wanted_step(const ClockReading& now);
+  // The entry at `index` makes that step. Later entries are stamped with the new time.
+  void step(std::int64_t by_ms, Index index);
   // How far a member's wall clock is ahead of replicated time. nullopt: one of them is not known.
   std::optional<std::int64_t> clock_offset_ms(NodeId id, const ClockReading& now) const;
 
@@ -52,7 +64,8 @@ class Timekeeping {
   void agree(const ClockReading& now);
   void draw(const ClockReading& now);
   void tell(const ClockReading& now, std::vector<Message>& messages);
-  bool is_alone() const;
+  void hear(std::int64_t stamp_ms);
+  bool is_only_member() const { return core_.configuration().members.size() == 1; }
 
   const RaftCore& core_;
   const std::uint64_t interval_ticks_;
@@ -65,11 +78,16 @@ class Timekeeping {
   bool leader_is_slow_ = false;
   std::vector<std::pair<NodeId, MemberClock>> heard_clocks_;
 
+  Index leader_commit_;  // the highest commit index that a leader has sent with entries
+  Index step_index_;     // entries up to here carry stamps from before the latest step
+  bool has_compared_wall_clock_ = false;
+
   bool leads_ = false;
+  bool is_caught_up_ = false;  // an entry of the current term is applied
   std::uint64_t leads_since_tick_ = 0;
   std::uint64_t tell_tick_ = 0;  // when the next interval begins
   NodeId told_leader_;
-  bool told_known_ = false;
+  bool told_known_ = false, told_time_ = false;
 };
 
 }  // namespace raft

@@ -39,6 +39,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   bool is_connected() const { return link_ != nullptr; }
   // Why there is no connection; empty where there is one, or none was tried yet.
   const std::string& failure() const { return last_failure_; }
+  const ProcessInfo& process() const { return other_.process; }
   // That this very node is there twice, where the other side refuses it for that; else empty.
   const std::string& twin() const { return twin_; }
 

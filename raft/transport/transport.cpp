@@ -195,7 +195,7 @@ std::vector<PeerStatus> Transport::peers() const {
     if (!entry.configured) continue;
     const bool reaches_us = implementation_->listener->address_of(id).has_value();
     peers.push_back({id, entry.peer->address(), entry.peer->is_connected(), reaches_us,
-                     entry.peer->failure()});
+                     entry.peer->failure(), entry.peer->process()});
   }
   return peers;
 }

@@ -35,6 +35,7 @@ struct PeerStatus {
   bool is_reached = false;
   bool reaches_us = false;
   std::string failure;  // why it is not reached; empty as long as no try has ended
+  ProcessInfo process = {};  // from the handshake of the latest connection to it
 };
 
 class Transport {

@@ -72,6 +72,7 @@ enum class MemberChangeResult : std::uint8_t {
   not_a_member,
   would_lose_quorum,
   change_in_progress,    // another one is not finished yet
+  too_many_members,
   no_successor,          // nobody else can lead
   not_a_cluster,         // standalone mode
 };

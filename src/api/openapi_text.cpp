@@ -561,7 +561,9 @@ constexpr SchemaText schemas[] = {
 "last_log_index":{"type":"integer"},"snapshot_index":{"type":"integer"},
 "command_version":{"type":"integer"},
 "members":{"type":"array","items":{"$ref":"#/components/schemas/Member"}},
-"warnings":{"type":"array","items":{"type":"string"}}}})"},
+"warnings":{"type":"array","items":{"type":"string"}},
+"not_ready_reason":{"type":"string",
+"description":"Why this node cannot serve requests, and what to do. Absent if it can."}}})"},
     {"LogCut", R"({"type":"object","required":["durable_index","snapshot_index"],"properties":{
 "durable_index":{"$ref":"#/components/schemas/Count"},
 "snapshot_index":{"$ref":"#/components/schemas/Count"}}})"},

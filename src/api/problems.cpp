@@ -284,6 +284,11 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
     case MemberChangeResult::change_in_progress:
       return problem(P::change_in_progress,
                      "another membership change is not finished yet; try again once it is");
+    case MemberChangeResult::too_many_members:
+      return problem(P::change_in_progress,
+                     fmt::format("node {} was not added, because a cluster can have at most 31 "
+                                 "nodes; remove a node first",
+                                 node_id));
     case MemberChangeResult::no_successor:
       return problem(P::no_successor, "the leader hears of no other voting member that could lead");
     case MemberChangeResult::not_a_cluster:

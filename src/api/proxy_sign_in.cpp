@@ -83,7 +83,8 @@ std::string address_of(const ProxyRules& rules, const http::Request& request) {
 }
 
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
-                                           const ipam::StateMachine& state, ipam::TimeMs now) {
+                                           const ipam::StateMachine& state,
+                                           const ipam::ExpiryClock& clock) {
   if (!rules.is_on()) return std::nullopt;
   const auto names = values_of(request, rules.user_header);
   if (names.empty() || !is_trusted(rules, request)) return std::nullopt;
@@ -103,7 +104,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
         std::find(groups.begin(), groups.end(), rule.group) == groups.end())
       continue;
     const ipam::Token* const token = state.token(ipam::TokenReference(rule.token));
-    if (token != nullptr && !token->is_expired(now))
+    if (token != nullptr && !clock.has_expired(*token))
       return Caller{name, token->role, token->vrfs, token->id, true};
     if (without_token == nullptr) without_token = &rule;
   }

@@ -45,6 +45,7 @@ std::string address_of(const ProxyRules& rules, const http::Request& request);
 
 // nullopt: no trusted proxy says who this is.
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
-                                           const ipam::StateMachine& state, ipam::TimeMs now);
+                                           const ipam::StateMachine& state,
+                                           const ipam::ExpiryClock& clock);
 
 }  // namespace api

@@ -310,6 +310,7 @@ void write_cluster_status(JsonWriter& json, const NodeStatus& status) {
   json.begin_array();
   for (const std::string& warning : status.warnings) json.text(warning);
   json.end_array();
+  if (!status.not_ready_reason.empty()) json.text("not_ready_reason", status.not_ready_reason);
   json.end_object();
 }
 

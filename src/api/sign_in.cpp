@@ -80,11 +80,12 @@ Identity anybody(const http::Request& request, Origins origins) {
 }  // namespace
 
 Identity identify(const SignInRules& rules, const http::Request& request,
-                  const ipam::StateMachine& state, ipam::TimeMs now) {
+                  const ipam::StateMachine& state,
+                  const ipam::ExpiryClock& clock) {
   if (!rules.is_required) return anybody(request, rules.origins);
   if (is_open(request)) return Caller{"nobody", ipam::Role::viewer};
   // Before a token: some proxies send one of their own beside the name.
-  if (auto identity = signed_in_by_proxy(rules.proxy, request, state, now))
+  if (auto identity = signed_in_by_proxy(rules.proxy, request, state, clock))
     return person(request, *std::move(identity));
   const auto hash = presented_hash(request);
   if (!hash)
@@ -95,7 +96,7 @@ Identity identify(const SignInRules& rules, const http::Request& request,
     return Caller{.actor = local_actor};
   const ipam::Token* const token = state.token_of(*hash);
   if (token == nullptr) return Denial::unknown_token;
-  if (token->is_expired(now)) return Denial::expired_token;
+  if (clock.has_expired(*token)) return Denial::expired_token;
   return Caller{token->name, token->role, token->vrfs, token->id};
 }
 

@@ -20,7 +20,8 @@ struct SignInRules {
 // A Caller, or why there is none. Denial::unknown_token alone may be another answer later: that of
 // a state that is up to date.
 Identity identify(const SignInRules& rules, const http::Request& request,
-                  const ipam::StateMachine& state, ipam::TimeMs now);
+                  const ipam::StateMachine& state,
+                  const ipam::ExpiryClock& clock);
 
 // Who counts as one client where requests are limited: a person, a token, or an address where
 // nobody needs a token. Empty: nothing limits this request.

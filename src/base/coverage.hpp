@@ -13,6 +13,20 @@
 
 // The second column names the simulators that must reach the situation: `node` or `both`.
 #define COVERAGE_LIST(X)                                                                          \
+  /* Clocks */                                                                                    \
+  X(time_agreed_by_all, node)                                                                     \
+  X(time_agreed_by_majority, node)                                                                \
+  X(time_taken_from_follower, node)                                                               \
+  X(time_runs_at_half_speed, node)                                                                \
+  X(time_advanced, node)                                                                          \
+  X(time_stepped_forward, node)                                                                   \
+  X(time_stepped_back, node)                                                                      \
+  X(lease_kept_after_boot, node)                                                                  \
+  /* Diverged histories */                                                                        \
+  X(fork_decided_by_lost_record, node)                                                            \
+  X(fork_decided_by_client_writes, node)                                                          \
+  X(fork_undecided, node)                                                                         \
+  X(data_set_aside, node)                                                                         \
   /* Snapshots */                                                                                 \
   X(snapshot_installed, node)                                                                     \
   /* End of the table */

@@ -46,6 +46,10 @@
   X(set_back_goes_on)                /* beside those that were not */                \
   X(set_back_is_forgotten)           /* by the next process */                       \
   X(only_dates_tell)                 /* which of two histories began with old disks */ \
+  X(undecided_goes_on)               /* both sides of a split brain take writes */   \
+  X(sets_aside_without_quorum)       /* of the other history */                      \
+  X(boot_guard_is_missing)           /* a wrong clock at boot ends old leases */     \
+  X(step_moves_old_deadlines)        /* a clock correction shortens old leases */    \
   X(less_does_not_wait)              /* a start of all, some of them set back */     \
   X(set_aside_founds)                /* a cluster of its own, once its data is gone */ \
   X(clone_is_let_in)                 /* two processes are one node to the others */  \

@@ -115,6 +115,8 @@ CommandResult cluster_status(Context& context) {
                                       printable(text));
   }
   print_warnings(context, *status);
+  if (const std::string reason = text_of(*status, "not_ready_reason"); !reason.empty())
+    context.io.out << fmt::format("Not ready: {}\n", printable(reason));
   return base::Ok{};
 }
 

@@ -294,7 +294,9 @@ int run(const std::vector<std::string>& args, const Environment& environment, co
 
   if (explained || given("--help") || given("-h")) return show_help(table, groups, words, io);
   if (given("--version") || words == "version") {
-    io.out << "ipam " << IPAM_VERSION << '\n';
+    io.out << "ipam " << IPAM_VERSION;
+    if (!hooks.commit.empty()) io.out << " (commit " << hooks.commit << ')';
+    io.out << '\n';
     return 0;
   }
   if (words.empty() && !line.rest.empty()) {

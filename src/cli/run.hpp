@@ -59,6 +59,7 @@ struct BackupFacts {
 
 // All must be set.
 struct Hooks {
+  std::string commit;  // from which the binary was built; empty if it is not known
   // Opens the database itself, and makes it where there is none once something is written. Errors
   // are a text for the user. Where a server or another `ipam` holds the directory it may wait a
   // while before it gives up.

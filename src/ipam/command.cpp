@@ -159,13 +159,14 @@ Metadata patched(Metadata metadata, const MetadataPatch& patch) {
 
 bool may_be_operation(const CommandBody& body) {
   return !base::holds<ExpireLeases>(body) &&
-         !base::holds<AdvanceClock>(body) &&
+         !base::holds<AdvanceClock>(body) && !base::holds<StepClock>(body) &&
          !base::holds<RecordEvent>(body) && !base::holds<Transaction>(body) &&
          !base::holds<Import>(body) && !base::holds<CreateToken>(body) &&
          !base::holds<RevokeToken>(body) && !base::holds<TouchTokens>(body);
 }
 
-std::optional<base::Bytes> encode(const Command& command, CommandVersion version) {
+std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
+                                  const std::optional<BootGuard>& boot_guard) {
   constexpr std::size_t bytes_mostly = 128;  // at most, of those that come in numbers
   base::Bytes bytes;
   bytes.reserve(bytes_mostly);
@@ -178,6 +179,10 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   if (command.precondition) put(out, *command.precondition);
   if (command.token) put(out, command.token);
   put_alternative(out, command.body);
+  if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) {
+    if (version < command_version_with_boot_guard) return std::nullopt;
+    put(out, *guard);
+  }
   if (!out.ok()) return std::nullopt;
   return bytes;
 }
@@ -194,6 +199,8 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   if (kind & has_precondition) get(in, command.precondition.emplace());
   if (kind & has_token) get(in, command.token);
   get_alternative(in, (kind & ~(has_precondition | has_token)) - std::size_t{1}, command.body);
+  if (version >= command_version_with_boot_guard && in.ok() && !in.at_end())
+    get(in, command.boot_guard.emplace());
   if (!in.at_end() || ((kind & has_token) && !command.token)) return std::nullopt;
   return VersionedCommand{std::move(command), version};
 }

@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "base/variant.hpp"
+#include "ipam/boot_guard.hpp"
 #include "ipam/model.hpp"
 
 namespace ipam {
@@ -339,6 +340,15 @@ struct AdvanceClock {
   friend bool operator==(const AdvanceClock&, const AdvanceClock&) = default;
 };
 
+// Proposed by a standalone server whose clock was set, forward or back. No time passes: every
+// deadline moves by the same amount, except those that the command's boot guard protects.
+struct StepClock {
+  TimeMs by = 0;
+
+  static void fields(auto& it, auto visit) { visit(base::since(3, it.by)); }
+  friend bool operator==(const StepClock&, const StepClock&) = default;
+};
+
 // Something about the cluster for the audit log, such as leader_elected.
 struct RecordEvent {
   std::string action;
@@ -401,7 +411,7 @@ using CommandBody = base::Variant<CreateNetwork, DeleteNetwork, Allocate, Releas
                                   CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
                                   CreateReservation, UpdateReservation, DeleteReservation,
                                   SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
-                                  TouchTokens, AdvanceClock, ReleaseNetwork>;
+                                  TouchTokens, AdvanceClock, ReleaseNetwork, StepClock>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, vrf = 5 };
@@ -465,6 +475,7 @@ struct Command {
   // That the client came with, if so: it must be valid still when the command is applied, which
   // does nothing outside the VRFs that it is limited to.
   TokenId token{};
+  std::optional<BootGuard> boot_guard{};  // from version 3 on
 
   friend bool operator==(const Command&, const Command&) = default;
 };
@@ -472,6 +483,8 @@ struct Command {
 // In which version an entry of the log is written, and by whose rules it is decided (README.md).
 using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
+// The first version with StepClock and boot guards.
+inline constexpr CommandVersion command_version_with_boot_guard = 3;
 // The latest that this program knows.
 inline constexpr CommandVersion command_version_latest = 3;
 
@@ -486,9 +499,12 @@ struct VersionedCommand {
 // precondition, + 64 where there is a token), string actor, string idempotency key; where that is
 // not empty u64 request hash and varint retention; the revisions of the precondition, if there is
 // one, as varints behind their number; the token, if there is one; then the fields of the body.
+// From version 3 on, a boot guard may follow the body.
 //
-// nullopt where that version cannot say all that the command holds.
-std::optional<base::Bytes> encode(const Command& command, CommandVersion version);
+// nullopt where that version cannot say all that the command holds. `boot_guard` is written if the
+// command has none of its own, which saves the server a copy of the command.
+std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
+                                  const std::optional<BootGuard>& boot_guard = {});
 // nullopt where the bytes are no command of a version up to `latest`.
 std::optional<VersionedCommand> decode_command(base::BytesView bytes,
                                                CommandVersion latest = command_version_latest);

@@ -29,6 +29,7 @@ struct Decision {
   const std::string& actor;
   std::vector<Change>& changes;
   const std::vector<VrfId>& vrfs;  // nothing outside them is touched; empty: all may be
+  std::optional<BootGuard> boot_guard = {};
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
@@ -44,6 +45,10 @@ struct Decision {
 
   // The addresses wait no longer; what is left of a range on either side of them still does.
   void cut_quarantines(const NetworkState& state, U128 first, U128 last);
+
+  void put_quarantine(Quarantine quarantine);
+  // Replaces an active allocation and gives it the current revision.
+  void put_allocation(Allocation& allocation);
 
   // As a command of its own would: also told and audited.
   void delete_reservation(ReservationId id);
@@ -61,6 +66,7 @@ struct Decision {
   Outcome decide(const Release& command);
   Outcome decide(const ExpireLeases& command);
   Outcome decide(const AdvanceClock& command);
+  Outcome decide(const StepClock& command);
   Outcome decide(const RecordEvent& command);
   Outcome decide(const UpdateAllocation& command);
   Outcome decide(const RenewLease& command);
@@ -119,6 +125,13 @@ class ChangedFields {
  private:
   std::string names_;
 };
+
+// The leases and quarantines that have ended, earliest first, and at most `limit` of each.
+struct Due {
+  std::vector<AllocationId> leases;
+  std::vector<QuarantineEnd> quarantines;
+};
+Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limit);
 
 Error vrf_not_found(const VrfReference& vrf);
 Error network_not_found(NetworkId id);

@@ -94,11 +94,13 @@ void IdempotencyKeys::load(StoredOutcome stored) {
   count(*it, true);
 }
 
-void IdempotencyKeys::postpone(TimeMs by, std::vector<Change>& changes) {
+void IdempotencyKeys::move_ends(TimeMs by, Revision revision, std::vector<Change>& changes) {
   const IdempotencyKeys before = std::exchange(*this, {});
   for (StoredOutcome later : before.by_key_) {
-    later.forgotten_at += by;
-    changes.push_back(OutcomeStored{later});
+    if (later.revision > revision) {
+      later.forgotten_at = std::max<TimeMs>(later.forgotten_at + by, 0);
+      changes.push_back(OutcomeStored{later});
+    }
     load(std::move(later));
   }
 }

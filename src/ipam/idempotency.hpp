@@ -26,8 +26,8 @@ class IdempotencyKeys {
   void store(const IdempotencyKey& key, Revision revision, TimeMs now, const Outcome& outcome,
              std::vector<Change>& changes);
   void load(StoredOutcome stored);
-  // The time was moved on: each is kept for as long as it would have been.
-  void postpone(TimeMs by, std::vector<Change>& changes);
+  // The time was corrected. Each key that was stored after `revision` keeps its remaining time.
+  void move_ends(TimeMs by, Revision revision, std::vector<Change>& changes);
 
   std::size_t size() const { return by_key_.size(); }
   std::size_t bytes() const { return bytes_; }  // of keys and outcomes

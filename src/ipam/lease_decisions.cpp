@@ -4,17 +4,11 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
 #include "ipam/decision.hpp"
 
 namespace ipam {
 
 namespace {
-
-void put_quarantine(Decision& decision, Quarantine quarantine) {
-  decision.changes.push_back(QuarantinePut{quarantine});
-  decision.plan.add_quarantine(std::move(quarantine));
-}
 
 // For when its owner comes again; a block or an allocation without an owner leaves nothing.
 void remember(Decision& decision, const Allocation& ended) {
@@ -46,7 +40,7 @@ void end_allocation(Decision& decision, AllocationId id, AllocationStatus status
                               decision.counters.now + wait_ms, id};
   remember(decision, ended);
   decision.changes.push_back(AllocationPut{std::move(ended)});
-  if (wait_ms > 0) put_quarantine(decision, quarantine);
+  if (wait_ms > 0) decision.put_quarantine(quarantine);
   decision.audit(std::move(action), to_string(id), std::move(details));
   decision.note_threshold(state, was_reached);
 }
@@ -86,16 +80,18 @@ const Network& network_of(const Allocation& allocation, const AddressPlan& plan)
   return plan.network(allocation.network_id)->network;
 }
 
-void put(Decision& decision, Allocation& allocation) {
-  allocation.revision = decision.revision;
-  decision.plan.replace_allocation(allocation);
-  decision.changes.push_back(AllocationPut{allocation});
+}  // namespace
+
+void Decision::put_quarantine(Quarantine quarantine) {
+  changes.push_back(QuarantinePut{quarantine});
+  plan.add_quarantine(std::move(quarantine));
 }
 
-// Two leaders may have asked for the same move: what is left of the second is none.
-constexpr TimeMs clock_advance_min_ms = 500;
-
-}  // namespace
+void Decision::put_allocation(Allocation& allocation) {
+  allocation.revision = revision;
+  plan.replace_allocation(allocation);
+  changes.push_back(AllocationPut{allocation});
+}
 
 Error in_quarantine(const Quarantine& quarantine, std::string_view advice) {
   return {ErrorCode::address_in_quarantine,
@@ -114,7 +110,7 @@ void Decision::cut_quarantines(const NetworkState& state, U128 first, U128 last)
       Quarantine part = whole;
       part.first.value = from;
       part.last.value = to;
-      put_quarantine(*this, std::move(part));
+      put_quarantine(std::move(part));
     };
     if (whole.first.value < first) keep(whole.first.value, first - 1);
     if (whole.last.value > last) keep(last + 1, whole.last.value);
@@ -144,7 +140,7 @@ Outcome Decision::decide(const UpdateAllocation& command) {
   if (command.expires_at) after.expires_at = *command.expires_at;
   const std::string fields = changed_fields(before, after);
   if (fields.empty()) return before;
-  put(*this, after);
+  put_allocation(after);
   audit("allocation_updated", to_string(after.id),
         sentence("Updated", after, network_of(after, plan)) + ": " + fields);
   return after;
@@ -154,7 +150,7 @@ Outcome Decision::decide(const RenewLease& command) {
   if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
   Allocation renewed = plan.allocation(command.id).unpacked();
   renewed.expires_at = counters.now + static_cast<TimeMs>(command.ttl_seconds) * 1000;
-  put(*this, renewed);
+  put_allocation(renewed);
   audit("ip_renewed", to_string(renewed.id),
         sentence("Renewed", renewed, network_of(renewed, plan)) + " until " +
             to_rfc3339(*renewed.expires_at));
@@ -183,46 +179,12 @@ Outcome Decision::decide(const ReleaseNetwork& command) {
   return report;
 }
 
-// All of them at once, however many there are: what has another end than the others would end early
-// or late. It happens once in a long while.
-Outcome Decision::decide(const AdvanceClock& command) {
-  const TimeMs by = std::min(command.to, time_ms_max) - counters.now;
-  if (by < clock_advance_min_ms) return std::monostate();
-  const auto moved = [&](TimeMs end) { return std::min(end, time_ms_max - by) + by; };
-  counters.now += by;
-  std::vector<AllocationId> leases;
-  for (const Lease& lease : plan.leases()) leases.push_back(lease.id);
-  if (NODE_MUTANT(leases_stay_behind)) leases.clear();
-  for (const AllocationId id : leases) {
-    Allocation allocation = plan.allocation(id).unpacked();
-    allocation.expires_at = moved(*allocation.expires_at);
-    put(*this, allocation);
-  }
-  std::vector<Quarantine> waiting;
-  for (const auto& [key, quarantine] : plan.quarantines()) waiting.push_back(quarantine);
-  for (Quarantine& quarantine : waiting) {
-    plan.remove_quarantine(quarantine.network_id, quarantine.first.value);
-    quarantine.ends_at = moved(quarantine.ends_at);
-    put_quarantine(*this, std::move(quarantine));
-  }
-  audit("clock_advanced", "cluster",
-        fmt::format("Moved the time on by {}.{:03} s, as the clocks say, and the ends of {} leases "
-                    "with it",
-                    by / 1000, by % 1000, leases.size()));
-  return std::monostate();
-}
-
 Outcome Decision::decide(const ExpireLeases&) {
-  for (std::size_t i = 0; i < leases_per_expiry_max; ++i) {
-    const auto next = plan.leases().begin();
-    if (next == plan.leases().end() || next->expires_at > counters.now) break;
-    const AllocationId id = next->id;
+  const Due due = find_due(plan, {counters.now, boot_guard}, leases_per_expiry_max);
+  for (const AllocationId id : due.leases)
     end_allocation(*this, id, AllocationStatus::expired, "ip_expired", "Expired");
-  }
-  for (std::size_t i = 0; i < leases_per_expiry_max; ++i) {
-    const auto next = plan.quarantine_ends().begin();
-    if (next == plan.quarantine_ends().end() || next->ends_at > counters.now) break;
-    const Quarantine ended = plan.remove_quarantine(next->network_id, next->first);
+  for (const QuarantineEnd& end : due.quarantines) {
+    const Quarantine ended = plan.remove_quarantine(end.network_id, end.first);
     changes.push_back(QuarantineEnded{ended.network_id, ended.first});
   }
   return std::monostate();

@@ -269,6 +269,7 @@ struct BodyCheck {
   std::optional<Error> operator()(const ReleaseNetwork&) { return std::nullopt; }
   std::optional<Error> operator()(const ExpireLeases&) { return std::nullopt; }
   std::optional<Error> operator()(const AdvanceClock&) { return std::nullopt; }
+  std::optional<Error> operator()(const StepClock&) { return std::nullopt; }
 
   std::optional<Error> operator()(const RecordEvent& command) {
     if (auto error = check_text("action", command.action, tag_bytes_max)) return error;

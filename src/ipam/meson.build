@@ -5,6 +5,7 @@ ipam_sources = files(
   'allocation_decisions.cpp',
   'audit_chain.cpp',
   'change.cpp',
+  'clock_decisions.cpp',
   'command.cpp',
   'free_blocks.cpp',
   'holdings.cpp',

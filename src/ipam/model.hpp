@@ -356,7 +356,7 @@ struct Counters {
   std::uint64_t next_vrf = 2;  // the first one is vrf_default
   std::uint64_t next_reservation = 1;
   std::uint64_t next_token = 1;
-  TimeMs now = 0;  // the replicated clock: never goes back
+  TimeMs now = 0;  // the replicated clock: only StepClock sets it back
   // Of all changes so far, in order: equal on all nodes that have applied the same entries.
   std::uint64_t digest = 0;
   base::Sha256 audit_hash{};  // of the last audit entry

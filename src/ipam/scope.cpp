@@ -95,7 +95,8 @@ const std::vector<VrfId> no_limit;
 std::optional<Error> check_token(const AddressPlan& plan, const Command& command, TimeMs now) {
   if (!command.token) return std::nullopt;
   const Token* const token = plan.tokens().find(command.token);
-  if (token != nullptr && !token->is_expired(now)) return std::nullopt;
+  const ExpiryClock clock{now, command.boot_guard};
+  if (token != nullptr && !clock.has_expired(*token)) return std::nullopt;
   return Error{ErrorCode::unauthenticated, token == nullptr
                                                ? "the token was revoked: nothing was changed"
                                                : "the token has expired: nothing was changed"};

@@ -95,19 +95,20 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   const AddressPlan& plan = implementation_->plan;
   auto beyond_limits = check_limits(command, version);
   if (beyond_limits && version < keys_before_limits) return {std::move(*beyond_limits), {}};
+  const ExpiryClock clock{counters.now, command.boot_guard};
   if (auto error = check_token(plan, command, counters.now)) return {std::move(*error), {}};
   // A copy: the command may be the one that revokes its own token.
   const std::vector<VrfId> vrfs = vrfs_of(plan, command);
   Applied applied;
   IdempotencyKeys& keys = implementation_->keys;
   const IdempotencyKey idempotency = owned_key(command, version);
-  keys.forget(counters.now, applied.changes);
+  keys.forget(std::min(clock.now, clock.time_for(Revision())), applied.changes);
   const StoredOutcome* known = idempotency.key.empty() ? nullptr : keys.find(idempotency.key);
   // One that was stored before keys had owners is everybody's.
   if (known == nullptr && idempotency.key != command.idempotency.key)
     known = keys.find(command.idempotency.key);
   // Many may have come to their end together, of which it is not the turn of this one.
-  if (known != nullptr && known->forgotten_at <= counters.now) {
+  if (known != nullptr && known->forgotten_at <= clock.time_for(known->revision)) {
     keys.forget(*known, applied.changes);
     known = nullptr;
   }
@@ -120,13 +121,14 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     applied.outcome = std::move(*beyond_limits);
   } else {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
-                      applied.changes, vrfs};
+                      applied.changes, vrfs, command.boot_guard};
     const std::size_t forgotten = applied.changes.size();
-    const TimeMs now = counters.now;
     applied.changes.reserve(forgotten + changes_per_operation);
     applied.outcome = decided(decision, command);
     ASSERT(applied.changes.size() == forgotten || !base::holds<Error>(applied.outcome));
-    if (counters.now > now) keys.postpone(counters.now - now, applied.changes);
+    if (counters.now != clock.now)
+      keys.move_ends(counters.now - clock.now, clock.guard ? clock.guard->revision : Revision(),
+                     applied.changes);
     if (!idempotency.key.empty())
       keys.store(idempotency, revision, counters.now, applied.outcome, applied.changes);
   }
@@ -428,6 +430,21 @@ const Token* StateMachine::token_of(const base::Sha256& hash) const {
 
 void StateMachine::for_each_token(const std::function<void(const Token&)>& visit) const {
   for (const auto& [id, token] : implementation_->plan.tokens().all()) visit(token);
+}
+
+bool StateMachine::is_anything_due(const ExpiryClock& clock) const {
+  const Due due = find_due(implementation_->plan, clock, 1);
+  return !due.leases.empty() || !due.quarantines.empty();
+}
+
+AllocationId StateMachine::first_lease_since(TimeMs time) const {
+  const AddressPlan& plan = implementation_->plan;
+  AllocationId last_old;
+  for (const Lease& lease : plan.leases()) {
+    const TimeMs created = plan.allocation(lease.id).unpacked().allocated_at;
+    if (created < time || created > counters().now) last_old = std::max(last_old, lease.id);
+  }
+  return AllocationId(last_old.value() + 1);
 }
 
 std::optional<TimeMs> StateMachine::next_expiry() const {

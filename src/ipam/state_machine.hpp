@@ -134,6 +134,10 @@ class StateMachine {
   // When the next lease or quarantine ends; the leader proposes ExpireLeases once its clock has
   // passed it.
   std::optional<TimeMs> next_expiry() const;
+  // Whether ExpireLeases would end something. It takes one step for each overdue guarded lease.
+  bool is_anything_due(const ExpiryClock& clock) const;
+  // The lowest id from which on all leases were created between `time` and now. O(leases).
+  AllocationId first_lease_since(TimeMs time) const;
   const Counters& counters() const;
 
   // ---- loading from state.db: VRFs, networks, active allocations, in this order of the kinds ----

@@ -30,9 +30,9 @@ std::string described(const Token& token) {
 
 constexpr CommandVersion expired_tokens_make_room = 2;
 
-const Token* first_expired(const TokenTable& tokens, TimeMs now) {
+const Token* first_expired(const TokenTable& tokens, const ExpiryClock& clock) {
   for (const auto& [id, token] : tokens.all())
-    if (token.is_expired(now)) return &token;
+    if (clock.has_expired(token)) return &token;
   return nullptr;
 }
 
@@ -47,7 +47,7 @@ Outcome Decision::decide(const CreateToken& command) {
     return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
   const bool is_full = tokens.all().size() >= tokens_max;
   const Token* const expired = is_full && version >= expired_tokens_make_room
-                                   ? first_expired(tokens, counters.now)
+                                   ? first_expired(tokens, {counters.now, boot_guard})
                                    : nullptr;
   if (is_full && expired == nullptr)
     return Error{ErrorCode::too_many_tokens,

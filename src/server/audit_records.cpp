@@ -1,5 +1,8 @@
 #include "server/audit_records.hpp"
 
+#include <algorithm>
+#include <string_view>
+
 namespace server {
 namespace {
 
@@ -15,10 +18,22 @@ raft::Record record_of(const ipam::AuditEntry& entry) {
   return record;
 }
 
+bool is_client_write(const ipam::AuditEntry& entry) {
+  const std::string_view action = entry.action;
+  // A threshold entry accompanies the write or the expiry that caused it.
+  return !action.starts_with("node_") && !action.starts_with("clock_") &&
+         !action.starts_with("threshold_") && action != "leader_elected" && action != "ip_expired";
+}
+
+void AuditRecords::on_client_record_found(std::uint64_t number) {
+  latest_of_client_ = std::max(latest_of_client_.value_or(0), number);
+}
+
 void AuditRecords::load(const std::optional<ipam::AuditEntry>& first,
                         const std::optional<ipam::AuditEntry>& last) {
   first_ = first ? record_of(*first) : raft::Record();
   latest_.clear();
+  latest_of_client_.reset();
   if (last) latest_.push_back(record_of(*last));
 }
 
@@ -27,6 +42,7 @@ void AuditRecords::apply(const std::vector<ipam::Change>& changes) {
     const auto* const appended = base::get_if<ipam::AuditAppended>(&change);
     if (appended == nullptr) continue;
     latest_.push_back(record_of(appended->entry));
+    if (is_client_write(appended->entry)) latest_of_client_ = latest_.back().number;
     if (first_.number == 0) first_ = latest_.back();
     if (latest_.size() > latest_max) latest_.pop_front();
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 #include <memory>
@@ -15,6 +16,8 @@
 
 namespace server {
 namespace {
+
+static_assert(raft::members_max == 31, "api::member_change_response names this limit");
 
 constexpr auto min_revision_timeout = std::chrono::seconds(5);
 
@@ -63,8 +66,8 @@ api::MemberChangeResult result_of(const raft::MemberChangeReply& reply, bool nam
     case raft::Refusal::not_a_member:
       return named ? Result::not_a_member : Result::no_successor;
     case raft::Refusal::would_lose_quorum: return Result::would_lose_quorum;
-    case raft::Refusal::change_in_progress:
-    case raft::Refusal::too_many_members: return Result::change_in_progress;
+    case raft::Refusal::change_in_progress: return Result::change_in_progress;
+    case raft::Refusal::too_many_members: return Result::too_many_members;
     default: return Result::no_leader;
   }
 }
@@ -210,7 +213,7 @@ std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
   if (!id) return std::nullopt;
   const ipam::Token* const token = replica_.state_machine().token(id);
   if (token == nullptr) return api::Denial::revoked_token;
-  if (token->is_expired(node_.time_ms())) return api::Denial::expired_token;
+  if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
   return std::nullopt;
 }
 
@@ -441,18 +444,22 @@ http::Response Executor::metrics_answer() {
   return response;
 }
 
-// Why nothing is written where disks were set back. Those of which a quorum has one history go on.
+// Why nothing is written after histories have diverged. Empty on the side that continues.
 std::string Executor::two_histories() const {
   if (node_.core().leader() && !node_.is_set_back()) return {};
   const std::vector<raft::Fork> forks = node_.forks();
-  if (forks.empty() && !node_.is_set_back()) return {};
   std::string text;
-  if (forks.empty())
-    text = "this node was set back to an older copy of its disk, as it found before it was started "
-           "again. ";
   for (const raft::Fork& fork : forks) text += fork.describe() + ' ';
-  return text + "Nothing is written until a quorum has one history: see `Disks that were set back` "
-                "in docs/operations.md";
+  for (const raft::NodeId id : node_.undecided_forks())
+    if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
+      text += fmt::format("an earlier run found that the histories of this node and node {} have "
+                          "diverged, and nothing showed which was rolled back. ",
+                          id.value());
+  if (text.empty() && node_.is_set_back())
+    text = "an earlier run found that this node was rolled back to an old disk snapshot. ";
+  if (text.empty()) return {};
+  return text + "No writes are accepted until a quorum has one history. To choose it, see `Disks "
+                "that were set back` in docs/operations.md";
 }
 
 Surroundings Executor::surroundings() const {
@@ -463,17 +470,25 @@ Surroundings Executor::surroundings() const {
   now.is_member = members.members.contains(core.id());
   now.has_leader = static_cast<bool>(core.leader()) || members.members.empty();
   now.is_founding = core.log().last_index() == raft::Index();
+  now.is_voter = members.is_voter(core.id());
+  now.lacks_entries = core.lacks_entries();
+  const auto has_new_directory = [&](raft::NodeId id, const raft::ProcessInfo& process) {
+    return members.contains(id) && !raft::is_of(members.members.at(id), process);
+  };
+  now.has_new_directory = has_new_directory(core.id(), core.process());
+  if (now.is_member) now.recorded_address = members.members.at(core.id()).address;
   for (const raft::PeerStatus& peer : node_.peers())
     now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
-                         peer.reaches_us, peer.failure});
+                         peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process)});
   return now;
 }
 
 std::vector<std::string> Executor::look_at_peers() {
-  return is_over() ? std::vector<std::string>()
-                   : peer_watch_.look(std::chrono::duration_cast<PeerWatch::Time>(
-                                          std::chrono::steady_clock::now() - started_),
-                                      surroundings());
+  if (is_over()) return {};
+  Surroundings now = surroundings();
+  now.not_ready_reason = not_ready_reason();
+  const auto uptime = std::chrono::steady_clock::now() - started_;
+  return peer_watch_.look(std::chrono::duration_cast<PeerWatch::Time>(uptime), now);
 }
 
 std::string Executor::not_ready_reason() const {
@@ -482,14 +497,22 @@ std::string Executor::not_ready_reason() const {
   if (const std::string forked = two_histories(); !forked.empty()) return forked;
   const raft::RaftCore& core = node_.core();
   if (core.configuration().members.empty())
-    return "this node is not a member yet: add it with POST /api/v1/cluster/nodes";
+    return "this node is not a member yet: add it with `ipam cluster add-node` or POST "
+           "/api/v1/cluster/nodes";
   if (const std::string twins = node_.twins(); !core.leader() && !twins.empty()) return twins;
   if (!core.leader()) return why_no_leader(surroundings());
+  if (node_.is_commit_stalled())
+    return fmt::format("node {} is the leader but cannot commit, so writes time out. A majority of "
+                       "the nodes must store each write: check their disks and the network between "
+                       "them",
+                       core.leader().value());
   if (!spec_.cluster_mode || readiness_.answers()) return "";
   if (const raft::Index wanted = node_.awaited(); wanted > replica_.applied())
     return fmt::format("this node is catching up: it has applied entry {} of {}",
                        replica_.applied().value(), wanted.value());
-  return fmt::format("node {} leads, and has not yet answered this node", core.leader().value());
+  return fmt::format("node {} is the leader, but has not responded to this node yet. If this "
+                     "lasts, check the leader's /health and the network to it",
+                     core.leader().value());
 }
 
 std::vector<std::string> Executor::warnings() const {

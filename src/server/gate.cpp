@@ -118,14 +118,15 @@ bool Gate::is_too_fast(const http::Request& request, const api::Identity& identi
 
 api::Identity Gate::identify(const http::Request& request) const {
   if (netbox::is_open(request)) return api::Caller{"nobody", ipam::Role::viewer};
-  return api::identify(options_.sign_in, request, replica_.state_machine(), node_.time_ms());
+  return api::identify(options_.sign_in, request, replica_.state_machine(),
+                       replica_.expiry_clock());
 }
 
 void Gate::note_use(const api::Caller& caller) {
   const ipam::Token* const token =
       caller.token ? replica_.state_machine().token(caller.token) : nullptr;
   if (token == nullptr) return;
-  const bool is_noted = token->last_used_at && node_.time_ms() - *token->last_used_at <
+  const bool is_noted = token->last_used_at && std::abs(node_.time_ms() - *token->last_used_at) <
                                                    ipam::token_use_interval_ms;
   if (!is_noted) used_.insert(token->id);
 }

@@ -89,6 +89,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   raft::NodeOptions node = node_options(options, origin);
   node.identity = files->identity;
   node.driver.stands_aside = was_set_back(self->file_system_, options.node.data_dir);
+  node.driver.undecided_forks = undecided_forks(self->file_system_, options.node.data_dir);
   node.observer = &instance->metrics_;
   node.driver.core.process = {files->identity.incarnation, options.node.command_version, origin};
   instance->node_ = std::make_unique<raft::Node>(io, logger, node, std::move(files->log_store),

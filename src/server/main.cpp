@@ -15,6 +15,7 @@
 #include "server/backup_facts.hpp"
 #include "server/cluster_commands.hpp"
 #include "server/directory_lock.hpp"
+#include "server/commit.hpp"
 #include "server/embedded.hpp"
 #include "server/explain.hpp"
 #include "server/local_token.hpp"
@@ -120,6 +121,7 @@ int main(int argc, char** argv) {
   hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
+  hooks.commit = server::source_commit();
   hooks.check_backup = server::check_backup;
   hooks.read_cluster_config = read_endpoint;
   return cli::run(arguments, environment, hooks, io);

@@ -27,5 +27,11 @@ server_node = declare_dependency(link_with: server_node_lib,
 server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
-ipam_binary = executable('ipam', 'main.cpp', dependencies: [calm, server, boost_options, allocator],
-  install: true)
+# A library of its own, so that a new commit recompiles only this file.
+commit_lib = static_library('commit', include_directories: include,
+  sources: vcs_tag(input: 'commit.cpp.in', output: 'commit.cpp', fallback: '',
+    command: ['git', '--git-dir', meson.project_source_root() / '.git', 'rev-parse', '--short',
+      'HEAD']))
+
+ipam_binary = executable('ipam', 'main.cpp', link_with: commit_lib,
+  dependencies: [calm, server, boost_options, allocator], install: true)

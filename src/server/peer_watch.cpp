@@ -13,7 +13,7 @@ namespace {
 using Time = PeerWatch::Time;
 
 constexpr Time patience{5000};             // a node restarts within it
-constexpr Time no_leader_interval{10000};  // nobody reads the lines of the first seconds
+constexpr Time not_ready_interval{10000};  // nobody reads the lines of the first seconds
 constexpr Time repeat_interval{600000};
 
 bool is_loopback(const std::string& address) {
@@ -49,6 +49,58 @@ std::string warning_of(const PeerView& peer, const Surroundings& now) {
                      peer.node_id, now.own_address);
 }
 
+constexpr const char* recover_advice =
+    "`ipam cluster recover` on a node that has the data (docs/operations.md, Loss of a quorum)";
+
+// "node 2", "node 2 and node 3". Empty if no voter has a new data directory.
+std::string voters_with_new_directory(const Surroundings& now) {
+  std::string text = now.is_voter && now.has_new_directory ? "this node" : "";
+  for (const PeerView& peer : now.peers)
+    if (peer.is_voter && peer.is_reached && peer.has_new_directory)
+      text += fmt::format("{}node {}", text.empty() ? "" : " and ", peer.node_id);
+  return text;
+}
+
+std::string why_not_founded(const std::string& missing) {
+  const std::string rule = "the first one is elected once all initial members are running";
+  if (missing.empty()) return rule + "; they all are, so try again in a moment";
+  return fmt::format("{}, and {}. Start the missing nodes, or see docs/operations.md, A founder "
+                     "that never comes",
+                     rule, missing);
+}
+
+// The causes are ordered so that the one which explains the others comes first.
+std::string cause_of_no_leader(const Surroundings& now) {
+  const std::string missing = missing_voters(now);
+  const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';
+  if (!missing.empty() && !now.recorded_address.empty() && now.recorded_address != now.own_address)
+    return fmt::format(
+        "the address of this node changed to {}, but the other nodes still connect to {}. Run "
+        "`ipam cluster set-address` against a node that has a leader. If a majority of the "
+        "addresses changed, stop all nodes and run {}.{}",
+        now.own_address, now.recorded_address, recover_advice, besides);
+  if (const std::string wiped = voters_with_new_directory(now); !wiped.empty())
+    return fmt::format(
+        "the data directory of {} is new or was emptied, and such a node cannot vote. If the "
+        "remaining voters are no majority, stop all nodes and run {}.{}",
+        wiped, recover_advice, besides);
+  if (now.lacks_entries)
+    return fmt::format(
+        "this node lacks log entries that the cluster has committed, so it waits for a leader that "
+        "has them. Start the other nodes. If a majority lost its data, stop all nodes and run {}.{}",
+        recover_advice, besides);
+  if (now.is_founding) return why_not_founded(missing);
+  if (!missing.empty())
+    return fmt::format("{}. Start the missing nodes or repair the network. If a majority is "
+                       "permanently lost, run {}",
+                       missing, recover_advice);
+  if (!now.is_voter)
+    return "this node does not vote yet, and the voters have not elected a leader. Run `ipam "
+           "cluster status` against a voter to see why";
+  return "all voters are reachable, and an election is in progress. If it does not end within "
+         "seconds, check each node's /health and disk, or raise --election-timeout-ms";
+}
+
 }  // namespace
 
 std::string missing_voters(const Surroundings& now) {
@@ -61,13 +113,7 @@ std::string missing_voters(const Surroundings& now) {
 }
 
 std::string why_no_leader(const Surroundings& now) {
-  const std::string missing = missing_voters(now);
-  if (!now.is_founding) return missing.empty() ? "no leader" : "no leader: " + missing;
-  const std::string rule = "no leader: the first one is elected once all founders are there";
-  if (missing.empty()) return rule;
-  return fmt::format("{}, and {}; to begin without those that never come: docs/operations.md, A "
-                     "founder that never comes",
-                     rule, missing);
+  return "no leader: " + cause_of_no_leader(now);
 }
 
 std::vector<std::string> PeerWatch::look(Time now, const Surroundings& surroundings) {
@@ -85,12 +131,13 @@ std::vector<std::string> PeerWatch::look(Time now, const Surroundings& surroundi
     warning.logged = now;
     if (surroundings.has_leader) lines.push_back(warning.text);  // else the line below has it
   }
-  if (surroundings.has_leader || std::exchange(had_leader_, false)) {
-    had_leader_ = surroundings.has_leader;
-    without_leader_since_ = now - no_leader_interval + patience;  // the first line comes sooner
-  } else if (now - without_leader_since_ >= no_leader_interval) {
-    without_leader_since_ = now;
-    lines.push_back(why_no_leader(surroundings));
+  const bool is_ready = surroundings.not_ready_reason.empty();
+  if (is_ready || std::exchange(was_ready_, false)) {
+    was_ready_ = is_ready;
+    not_ready_since_ = now - not_ready_interval + patience;  // the first line comes sooner
+  } else if (now - not_ready_since_ >= not_ready_interval) {
+    not_ready_since_ = now;
+    lines.push_back(surroundings.not_ready_reason);
   }
   return lines;
 }

@@ -38,6 +38,10 @@ constexpr std::size_t queued_changes_max = 500'000;
 // Which version of commands knows AdvanceClock.
 constexpr ipam::CommandVersion clock_advances = 2;
 
+constexpr ipam::TimeMs day_ms = 86'400'000;
+// The number of audit entries that one step of the search for a client write reads.
+constexpr std::size_t client_record_page = 1000;
+
 }  // namespace
 
 Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origin,
@@ -58,6 +62,12 @@ Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origi
   });
 }
 
+void Replica::attach(raft::Proposer& node) {
+  node_ = &node;
+  if (follows_own_clock() && node.machine_clocks())
+    boot_.emplace(ipam::Revision(node.core().log().last_index().value()), state_machine_);
+}
+
 // ---- clients ----
 
 void Replica::write(const ipam::Command& command, Written done) {
@@ -66,7 +76,7 @@ void Replica::write(const ipam::Command& command, Written done) {
   const ipam::CommandVersion version =
       NODE_MUTANT(writes_own_version) ? spec_.command_version : command_version();
   auto bytes = NODE_MUTANT(key_is_dropped) ? ipam::encode({command.actor, command.body}, version)
-                                           : ipam::encode(command, version);
+                                           : ipam::encode(command, version, boot_guard());
   if (!bytes) return done(WriteFailure::too_new);
   const auto id = node_->propose(base::share(*std::move(bytes)));
   if (!id) return done(WriteFailure::overloaded);
@@ -76,9 +86,12 @@ void Replica::write(const ipam::Command& command, Written done) {
 // A node that is alone need not wait until its log says what it knows itself. Who is in its log is
 // with it already, applied or not.
 ipam::CommandVersion Replica::command_version() const {
+  return is_only_member() ? spec_.command_version : version_in_force(configuration_);
+}
+
+bool Replica::is_only_member() const {
   const raft::Configuration& latest = node_->core().configuration();
-  const bool is_alone = latest.members.size() == 1 && latest.contains(raft::NodeId(spec_.node_id));
-  return is_alone ? spec_.command_version : version_in_force(configuration_);
+  return latest.members.size() == 1 && latest.contains(raft::NodeId(spec_.node_id));
 }
 
 bool Replica::is_behind() const { return store_->queued_changes() > queued_changes_max; }
@@ -151,16 +164,40 @@ void Replica::flush(std::function<void()> done) {
   store_->flush([done = std::move(done)](const state::StateStore::Flushed&) { done(); });
 }
 
+// ---- time ----
+
+bool Replica::follows_own_clock() const {
+  return is_only_member() && spec_.command_version >= ipam::command_version_with_boot_guard;
+}
+
+std::optional<ipam::BootGuard> Replica::boot_guard() const {
+  return boot_ && is_only_member() ? boot_->guard(*node_->machine_clocks()) : std::nullopt;
+}
+
+// A clock that is behind at the start reports a negative downtime, and downtime moves no deadline.
+base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
+  if (!follows_own_clock()) return nullptr;
+  const bool is_downtime = boot_ && step.is_at_start && step.by_ms < 0;
+  const auto guard = is_downtime ? boot_->guard_of_everything(state_machine_) : boot_guard();
+  return base::share(
+      *ipam::encode({"system", ipam::StepClock{step.by_ms}}, command_version(), guard));
+}
+
 bool Replica::has_due_leases() const {
-  const auto due = state_machine_.next_expiry();
-  return due && *due <= node_->time_ms();
+  // Until the log is replayed, it is not known which leases there are.
+  if (boot_ && boot_->is_replaying() && node_->core().is_leader()) return true;
+  return state_machine_.is_anything_due(expiry_clock());
 }
 
 void Replica::expire_leases() {
+  if (boot_ && boot_->is_replaying()) return;
+  // A clock that is years ahead at boot must not delete the history either.
+  if (!boot_guard() && !std::exchange(prunes_history_, true))
+    store_->keep_history(spec_.history_days * day_ms);
   if (expiring_ || !node_->core().is_leader()) return;
   const auto done = [this](WriteResult) { expiring_ = false; };
   const auto late = node_->time_to_advance_to();
-  if (late && command_version() >= clock_advances) {
+  if (late && command_version() >= clock_advances && !follows_own_clock()) {
     expiring_ = true;
     return write({"system", ipam::AdvanceClock{*late}}, done);
   }
@@ -189,6 +226,9 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   }
   if (std::any_of(changes.begin(), changes.end(), ipam::changes_plan))
     plan_changed_ = applied_.index;
+  if (boot_ && boot_->is_replaying())
+    boot_->on_applied(ipam::Revision(applied_.index.value()), state_machine_,
+                      *node_->machine_clocks());
   records_.apply(changes);
   no_history_.apply(changes);
   ipam::SharedChanges shared = ipam::share(std::move(changes));
@@ -299,6 +339,31 @@ void Replica::find_record(std::uint64_t number, std::function<void(const raft::R
     if (!answer.ok()) return;
     const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
     if (!entries.empty()) done(record_of(entries.front()));
+  });
+}
+
+std::optional<std::uint64_t> Replica::latest_client_record() {
+  if (!records_.latest_of_client() && !std::exchange(finds_client_record_, true))
+    find_client_record(records_.latest().number + 1);
+  return records_.latest_of_client();
+}
+
+// An entry that cannot be read counts as a client write, because that never discards data.
+void Replica::find_client_record(std::uint64_t before) {
+  ipam::AuditQuery query;
+  query.before = ipam::AuditId(before);
+  query.limit = client_record_page;
+  ask_store(query, [this, before](const base::Result<ipam::HistoryAnswer, std::string>& answer) {
+    std::uint64_t number = before - 1;
+    if (answer.ok()) {
+      const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
+      const auto found = std::ranges::find_if(entries, is_client_write);
+      if (found == entries.end() && entries.size() == client_record_page)
+        return find_client_record(entries.back().id.value());
+      number = found == entries.end() ? 0 : found->id.value();
+    }
+    records_.on_client_record_found(number);
+    finds_client_record_ = false;
   });
 }
 

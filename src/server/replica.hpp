@@ -15,6 +15,7 @@
 #include "ipam/state_machine.hpp"
 #include "raft/node/host.hpp"
 #include "server/audit_records.hpp"
+#include "server/boot_watch.hpp"
 #include "server/index_waiters.hpp"
 #include "server/no_history.hpp"
 #include "server/node_files.hpp"
@@ -41,6 +42,7 @@ struct ReplicaEvents {
   std::function<void(const std::string& reason, bool failed)> on_stop_wanted;
   // See raft::Host.
   std::function<void()> on_stands_aside;
+  std::function<void(const std::set<raft::NodeId>&)> on_undecided_forks;
   // It is to set its data aside, and start again without.
   std::function<void(const std::string& reason)> on_data_outdated;
   // The change stream; each may be empty. An entry was applied; a batch of them was; the state was
@@ -59,12 +61,13 @@ class Replica : public raft::Host {
           ReplicaEvents events);
 
   // Must be called once before anything else: the node needs its host, and the host its node.
-  void attach(raft::Proposer& node) { node_ = &node; }
+  void attach(raft::Proposer& node);
 
   using Written = base::UniqueFunction<void(WriteResult)>;
   void write(const ipam::Command& command, Written done);
   // What the command would give as the next entry, on what is applied here; nothing is changed.
-  ipam::Outcome preview(const ipam::Command& command) {
+  ipam::Outcome preview(ipam::Command command) {
+    command.boot_guard = boot_guard();
     return state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(),
                                   command, command_version());
   }
@@ -85,6 +88,7 @@ class Replica : public raft::Host {
   // where that is behind.
   void expire_leases();
   bool has_due_leases() const;
+  ipam::ExpiryClock expiry_clock() const { return {node_->time_ms(), boot_guard()}; }
   // Answers whoever waits for an outcome or an index: there will be none here.
   void fail_waiting();
   // Everything applied so far is in state.db, durably; at the end of a process.
@@ -107,12 +111,17 @@ class Replica : public raft::Host {
   raft::Record latest_record() const override { return records_.latest(); }
   void find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) override;
   std::int64_t time_ms() const override { return state_machine_.counters().now; }
+  std::optional<std::uint64_t> latest_client_record() override;
+  base::SharedBytes time_step_command(const raft::TimeStep& step) override;
   void on_applied_batch() override;
   void on_proposal_failed(const raft::FailedProposal& failed) override;
   void on_became_leader(raft::Term term, const std::string& why) override;
   void on_removed() override;
   void on_stands_aside() override {
     if (events_.on_stands_aside) events_.on_stands_aside();
+  }
+  void on_undecided_forks(const std::set<raft::NodeId>& nodes) override {
+    if (events_.on_undecided_forks) events_.on_undecided_forks(nodes);
   }
   void on_set_back(const std::string& reason) override;
   void on_failure(const std::string& reason) override;
@@ -130,6 +139,11 @@ class Replica : public raft::Host {
   void apply_configuration(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes);
   void record_event(ipam::RecordEvent event, ipam::Revision revision,
                     ipam::CommandVersion version, std::vector<ipam::Change>& changes);
+  bool is_only_member() const;
+  // It is the only member, and its commands can step the time and carry a boot guard.
+  bool follows_own_clock() const;
+  std::optional<ipam::BootGuard> boot_guard() const;
+  void find_client_record(std::uint64_t before);
   void complete(const raft::ProposalId& id, WriteResult result);
 
   base::Logger& logger_;
@@ -140,6 +154,9 @@ class Replica : public raft::Host {
   ipam::StateMachine state_machine_;
   std::unique_ptr<state::StateStore> store_;
   AuditRecords records_;
+  bool finds_client_record_ = false;  // state.db is being searched for it
+  std::optional<BootWatch> boot_;     // only if this node was the only member at its start
+  bool prunes_history_ = false;
   NoHistory no_history_;
   raft::LogPosition applied_;
   raft::Index plan_changed_;  // where it is not known: what was applied when it began to be

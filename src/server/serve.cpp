@@ -126,7 +126,10 @@ class Process {
     if (!*lock) return base::fail(held_by_another());
     if (auto moved = set_data_aside(); !moved.ok()) return moved;
     ReplicaEvents events;
-    events.on_stands_aside = [this] { note_set_back(); };
+    events.on_stands_aside = [this] { note_fork(note_set_back); };
+    events.on_undecided_forks = [this](const std::set<raft::NodeId>& nodes) {
+      note_fork([&](auto& files, const auto& path) { note_undecided_forks(files, path, nodes); });
+    };
     events.on_data_outdated = [this](const std::string& reason) { begin_anew(reason); };
     events.on_stop_wanted = [this](const std::string& reason, bool failed) {
       stop(reason, failed);
@@ -215,12 +218,15 @@ class Process {
     }
   }
 
-  void note_set_back() {
+  // Calls `write` with the file system and the data directory.
+  void note_fork(const auto& write) {
     try {
       sqlite::PosixFileSystem files;
-      server::note_set_back(files, options_.data_dir);
+      write(files, options_.data_dir);
     } catch (const std::system_error& error) {
-      stop(fmt::format("this node was set back, and cannot write that down: {}", error.what()),
+      stop(fmt::format("the history of this node has diverged from that of another node, and this "
+                       "cannot be recorded in the data directory: {}",
+                       error.what()),
            true);
     }
   }

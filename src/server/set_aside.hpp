@@ -4,7 +4,9 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 
+#include "raft/core/types.hpp"
 #include "sqlite/file_system.hpp"
 
 namespace server {
@@ -23,6 +25,12 @@ std::filesystem::path set_aside_if_marked(sqlite::FileSystem& files,
 // or its operator goes on with it (`ipam cluster recover`).
 void note_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 bool was_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
+
+// Stores and loads the nodes with which a fork is undecided (raft::Host::on_undecided_forks).
+void note_undecided_forks(sqlite::FileSystem& files, const std::filesystem::path& directory,
+                          const std::set<raft::NodeId>& nodes);
+std::set<raft::NodeId> undecided_forks(sqlite::FileSystem& files,
+                                       const std::filesystem::path& directory);
 
 // The node had data once: whatever its configuration says, it founds no cluster.
 bool has_data_aside(sqlite::FileSystem& files, const std::filesystem::path& directory);

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <limits>
 #include <string>
+#include <tuple>
+#include <utility>
 
 #include "state/rows.hpp"
 
@@ -13,13 +15,20 @@ namespace {
 
 constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
 
+struct IdRange {
+  std::int64_t first = 1, end = 1;  // `end` is not part of the range
+};
+
+IdRange all_entries(sqlite::Connection& connection) {
+  return {1, connection.integer("SELECT coalesce(max(id), 0) FROM audit") + 1};
+}
+
 // The id of the first entry of which `is_before`, a statement that takes the id and `value`, is not
 // true. REQUIRES: nor is it of any later one.
 template <class Value>
 std::int64_t first_entry_not(sqlite::Connection& connection, std::string_view is_before,
-                             Value value) {
-  std::int64_t low = 1;
-  std::int64_t high = connection.integer("SELECT coalesce(max(id), 0) FROM audit") + 1;
+                             Value value, IdRange range) {
+  auto [low, high] = range;
   sqlite::Statement statement = connection.prepare(is_before);
   while (low < high) {
     const std::int64_t middle = low + (high - low) / 2;
@@ -31,10 +40,32 @@ std::int64_t first_entry_not(sqlite::Connection& connection, std::string_view is
   return low;
 }
 
-// The id of the first entry that is not before `time`. The clock of the entries never goes back, so
-// their ids are in the order of their times: no index is needed.
+// Timestamps rise with the ids, except where the clock was corrected. The corrections divide the
+// log into periods. This returns the latest period that contains `time`, because a correction makes
+// the dates more accurate. If none contains it, the period that ended last before it is returned.
+IdRange period_of(sqlite::Connection& connection, ipam::TimeMs time) {
+  sqlite::Statement corrections = connection.prepare(
+      "SELECT id, timestamp, (SELECT timestamp FROM audit AS earlier WHERE earlier.id=audit.id-1) "
+      "FROM audit WHERE resource='cluster' AND action <> 'ip_allocated' AND action IN "
+      "('clock_advanced', 'clock_set_back') AND id > 1 ORDER BY id DESC");
+  corrections.start();
+  IdRange period = all_entries(connection), nearest;
+  ipam::TimeMs period_end = most, nearest_end = -1;
+  while (corrections.step()) {
+    period.first = corrections.integer(0);
+    if (corrections.integer(1) <= time && time <= period_end) return period;
+    if (period_end < time && period_end > nearest_end)
+      std::tie(nearest, nearest_end) = std::pair(period, period_end);
+    period = {1, period.first};
+    period_end = corrections.integer(2);
+  }
+  return time <= period_end || period_end > nearest_end ? period : nearest;
+}
+
+// The id of the first entry that is not before `time`. A binary search needs no index.
 std::int64_t first_entry_since(sqlite::Connection& connection, ipam::TimeMs time) {
-  return first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND timestamp < ?", time);
+  return first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND timestamp < ?", time,
+                         period_of(connection, time));
 }
 
 // The entry that made the allocation: the first one that has it as the newest.
@@ -42,7 +73,8 @@ std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
                                                 ipam::AllocationId allocation) {
   sqlite::Statement row = connection.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
   row.start(first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND newest_allocation < ?",
-                            std::min<std::uint64_t>(allocation.value(), most)));
+                            std::min<std::uint64_t>(allocation.value(), most),
+                            all_entries(connection)));
   if (!row.step()) return std::nullopt;
   ipam::AuditEntry entry = read_audit(row);
   if (entry.action != making_action || entry.resource != ipam::to_string(allocation))
@@ -91,7 +123,7 @@ ipam::KnownRevision query_revision(sqlite::Connection& connection,
   const std::int64_t next =
       time ? first_entry_since(connection, *time + 1)
            : first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND revision <= ?",
-                             base::as<ipam::Revision>(query.at).value());
+                             base::as<ipam::Revision>(query.at).value(), all_entries(connection));
   ipam::KnownRevision known;
   sqlite::Statement row = connection.prepare("SELECT revision, timestamp FROM audit WHERE id=?");
   row.start(next - 1);

@@ -172,7 +172,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
     first, second, _ = drill_nodes(env, 3).nodes
     for node in (first, second):
         node.start()
-    named = 'no leader: the first one is elected once all founders are there, and node 3 is not '
+    named = 'the first one is elected once all initial members are running, and node 3 is not '
     for node in (first, second):
         wait_until('the log names node 3 twice',
                    lambda node=node: node.process.log().count(named) > 1, 40)

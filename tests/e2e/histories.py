@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 
+from clocks import HOUR, set_clock
 from drills import DRILLS, drill_cluster, run_lines
 from guide import commands_of
 from harness import Cluster, Node, check, check_equal, test, wait_until
@@ -74,6 +75,16 @@ def server_with_data_of_its_own_is_refused_by_name(env):
 
 @test()
 def node_set_back_to_when_it_was_alone_is_caught_up(env):
+    roll_back_first_node(env, restarts_others=False)
+
+
+@test()
+def node_set_back_with_a_slow_clock_is_caught_up_after_the_others_restarted(env):
+    """Neither side has seen the other's records, so only the client writes tell them apart."""
+    roll_back_first_node(env, restarts_others=True)
+
+
+def roll_back_first_node(env, restarts_others):
     cluster = Cluster(env, 1).form().start()
     first = cluster.nodes[0]
     network = first.post('/networks', {'cidr': '10.0.0.0/24'}).json()['id']
@@ -93,11 +104,16 @@ def node_set_back_to_when_it_was_alone_is_caught_up(env):
     allocate(first, network, ['new-1', 'new-2'])
     first.kill()
     second, third = cluster.nodes[1:]
+    if restarts_others:
+        stop_all([second, third])
+        for node in second, third:
+            node.start()
+        set_clock(first, -HOUR)
     wait_until('another node leads', lambda: second.status()['leader_id'] in (2, 3))
     set_back(first)
     first.start()
     wait_until('its data is set aside', lambda: 'sets its data aside' in first.process.log())
-    check('this node was set back to an older copy of its disk' in first.process.log(), 'no reason')
+    check('this node was rolled back to an old disk snapshot' in first.process.log(), 'no reason')
     first.wait_healthy()
     allocate(first, network, ['after'])
     expected = {'old', 'new-1', 'new-2', 'after'}
@@ -133,7 +149,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
     third.start()
     for node in cluster.nodes:
         wait_until(f'node {node.id} says why', lambda node=node: all(
-            word in str(health(node).json()) for word in ('was set back', 'one history')))
+            word in str(health(node).json()) for word in ('diverged', 'one history')))
         with node.connected() as client:
             refused = client.request('POST', '/allocations', {'network_id': network})
         check_equal((refused.status, refused.reason()), (503, 'NOT_READY'), 'a write')
@@ -146,7 +162,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
         node.start()
     for node in first, second:
         wait_until(f'node {node.id} remembers it',
-                   lambda node=node: 'was set back' in str(health(node).json()))
+                   lambda node=node: 'diverged' in str(health(node).json()))
     third.start()
     # The operator keeps what node 3 has.
     backup, *comparing = commands_of('Disks that were set back', DRILLS)

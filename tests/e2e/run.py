@@ -26,7 +26,8 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'teams',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
-           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries')
+           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
+           'boot_clock', 'diagnosis')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
@@ -148,8 +149,8 @@ def main():
                         help='of faults in the test torture (60; 600 if full)')
     parser.add_argument('--nodes', type=int, help='in the test torture (3)')
     parser.add_argument('--binary', default=os.path.join(harness.ROOT, 'build/src/server/ipam'))
-    parser.add_argument('--released', default=os.path.join(harness.ROOT, 'build-released/ipam'),
-                        help='the binary of a release, for rolling updates from it')
+    parser.add_argument('--released', default=os.path.join(harness.ROOT, 'build-released'),
+                        help='the folder with COMMIT/ipam of each release, for rolling updates')
     arguments = parser.parse_args()
     arguments.binary = os.path.abspath(arguments.binary)
 

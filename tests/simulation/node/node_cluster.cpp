@@ -48,17 +48,17 @@ SimulatedNode* NodeCluster::leader() {
 std::vector<NodeId> NodeCluster::running() const { return running_among(nodes_); }
 
 SimulatedNode* NodeCluster::add_node() {
-  if (nodes_.size() >= nodes_max) return nullptr;
+  if (nodes_.size() >= nodes_max || settings_.is_standalone) return nullptr;
   nodes_.push_back(std::make_unique<SimulatedNode>(world_, NodeId(nodes_.size() + 1), settings_,
                                                    std::map<std::uint64_t, std::string>()));
   // Now and then somebody installs the program that the others no longer run.
   const bool is_updated = world_.now >= settings_.update_begins && !world_.random.chance(30);
-  nodes_.back()->installed = is_updated ? 2 : 1;
+  nodes_.back()->installed = is_updated ? ipam::command_version_latest : 1;
   return nodes_.back().get();
 }
 
 SimulatedNode* NodeCluster::add_foreign_node() {
-  if (nodes_.size() >= nodes_max || !foreign_.empty()) return nullptr;
+  if (nodes_.size() >= nodes_max || !foreign_.empty() || settings_.is_standalone) return nullptr;
   const NodeId id(nodes_.size() + 1);
   raft::Configuration alone;
   alone.members[id].address = address_of(id);
@@ -162,8 +162,8 @@ void NodeCluster::try_foreign_nodes() {
 void NodeCluster::update_programs() {
   for (const auto& node : nodes_) {
     const Time due = settings_.update_begins + node->id().value() * settings_.update_gap;
-    if (node->installed == 2 || world_.now < due) continue;
-    node->installed = 2;
+    if (node->installed == ipam::command_version_latest || world_.now < due) continue;
+    node->installed = ipam::command_version_latest;
     if (!node->running()) continue;
     node->stop(Stop::gracefully);
     world_.events.push(world_.now + 100 * millisecond, EventKind::restart, node->id());

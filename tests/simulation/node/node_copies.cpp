@@ -3,7 +3,9 @@
 
 #include <utility>
 
+#include "base/coverage.hpp"
 #include "simulated_node.hpp"
+#include "violation.hpp"
 
 namespace simulation {
 
@@ -60,10 +62,17 @@ void SimulatedNode::set_back(const DiskCopy& copy, OtherHistory& other) {
   lost_ = copy.lost;
   disk_.set_back(*copy.image);
   in_flight_ = copy.in_flight;
+  clock_was_set_ = clock_was_set_ || !has_clock_of(copy);
 }
 
 // The others have gone on, and catch it up: it starts without its data, which is kept elsewhere.
 void SimulatedNode::begin_anew() {
+  base::coverage::count(base::coverage::Situation::data_set_aside);
+  if (is_of_cluster() || !world_.others_are_quorum)
+    throw Violation("sets_aside_for_quorum",
+                    fmt::format("node {} sets its data aside, and no quorum has a history that "
+                                "is known to replace it",
+                                id_.value()));
   stop(Stop::gracefully);
   disk_.wipe();
   files_.open(directory() + "/set-aside-1", sqlite::FileMode::create)->sync();

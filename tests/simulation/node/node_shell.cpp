@@ -16,12 +16,17 @@ using raft::NodeId;
 raft::ClockReading SimulatedNode::clocks() {
   const auto now_ms = static_cast<std::int64_t>(world_.now / millisecond);
   return {epoch_ms + now_ms + world_.oracle.clocks_set_ms() + wall_offset_ms_,
-          settings_.up_ms + now_ms};
+          uptime_offset_ms_ + now_ms};
 }
 
-void SimulatedNode::set_wall_clock(std::int64_t offset_ms) {
+void SimulatedNode::set_uptime(std::int64_t uptime_ms) {
+  uptime_offset_ms_ = uptime_ms - static_cast<std::int64_t>(world_.now / millisecond);
+}
+
+void SimulatedNode::set_wall_clock(std::int64_t offset_ms, bool is_promised) {
   const std::int64_t by_ms = std::exchange(wall_offset_ms_, offset_ms) - offset_ms;
-  if (std::abs(by_ms) > 10) note_clock_set();  // less is not worth a write
+  if (std::abs(by_ms) > 10 && !is_promised) note_clock_set();  // less is not worth a write
+  if (is_promised) clock_was_set_ = false;
 }
 
 void SimulatedNode::note_clock_set() {
@@ -29,6 +34,8 @@ void SimulatedNode::note_clock_set() {
   clock_was_set_ = generation_ > 0;
   // Until it has heard how late it is, it guesses by that clock.
   if (running() && !process_->loop->knows_time()) oracle().doubt_clock(id_);
+  // During the boot guard, any change of the clock counts as a correction.
+  if (running() && process_->replica->expiry_clock().guard) oracle().doubt_clock(id_);
 }
 
 void SimulatedNode::schedule_turn() {

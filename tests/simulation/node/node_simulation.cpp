@@ -14,6 +14,10 @@ using raft::NodeId;
 
 namespace {
 
+bool draw_is_standalone(std::uint64_t seed) {
+  return base::Random(seed ^ 0x616c6f6e65).chance(8);
+}
+
 // Limits are drawn too: small ones make rare paths common.
 NodeSettings draw_settings(std::uint64_t seed) {
   base::Random random(seed ^ 0x73657474696e6773);
@@ -52,10 +56,12 @@ NodeSettings draw_settings(std::uint64_t seed) {
   if (random.chance(50)) settings.up_ms = 3'600'000;
   settings.update_begins = random.below(50) * second;
   settings.update_gap = random.below(5) * second;
+  settings.is_standalone = draw_is_standalone(seed);
   return settings;
 }
 
 std::size_t draw_size(std::uint64_t seed) {
+  if (draw_is_standalone(seed)) return 1;
   constexpr std::size_t sizes[] = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5};
   return sizes[base::Random(seed ^ 0x73697a65).below(std::size(sizes))];
 }
@@ -68,7 +74,8 @@ NodeSimulation::NodeSimulation(const SimulationOptions& options)
       cluster_(world_, draw_settings(options.seed), draw_size(options.seed)),
       workload_(world_, cluster_, options.seed, options.has_node_mutant),
       faults_(world_, cluster_, plan_node_faults(options.seed, faults_until(options.duration))),
-      set_back_(world_, cluster_, workload_, options.seed) {
+      set_back_(world_, cluster_, workload_, options.seed),
+      wrong_boot_(world_, cluster_, workload_, options.seed) {
   world_.network.quality = draw_quality(options.seed, 40 * millisecond);
   world_.trace.echo_to(options.trace_out);
   // The salts of write-ahead logs are SQLite's own random numbers.
@@ -91,7 +98,7 @@ Outcome NodeSimulation::run() {
     return stage_ != Stage::done;
   };
   Outcome outcome = run_events(world_, begin, machine_of, step);
-  outcome.statistics.updated = world_.oracle.version_in_force() == 2;
+  outcome.statistics.updated = world_.oracle.version_in_force() == ipam::command_version_latest;
   return outcome;
 }
 
@@ -169,7 +176,8 @@ void NodeSimulation::enter(Stage stage, Time allowed) {
 void NodeSimulation::check_liveness() {
   constexpr const char* wanted[] = {"", "a leader", "that all nodes converge",
                                     "ten writes and ten reads", "that all nodes converge again",
-                                    "nodes that were set back", "that those come back"};
+                                    "nodes that were set back", "that those come back",
+                                    "the end of a boot with a wrong clock"};
   if (stage_ == Stage::electing && cluster_.leader() != nullptr) {
     if (world_.random.chance(50)) faults_.end_amid_snapshot();
     enter(Stage::converging, 60 * second);
@@ -182,9 +190,13 @@ void NodeSimulation::check_liveness() {
     workload_.end_final();
     enter(Stage::settling, 30 * second);
   }
+  if (stage_ == Stage::wrong_boot && wrong_boot_.advance()) {
+    stage_ = Stage::done;
+    return;
+  }
   if (stage_ == Stage::set_back) {
     const SetBack::Outcome outcome = set_back_.advance();
-    if (outcome == SetBack::Outcome::nobody_answers || outcome == SetBack::Outcome::undecided) {
+    if (outcome == SetBack::Outcome::nobody_answers) {
       stage_ = Stage::done;
       return;
     }
@@ -197,11 +209,15 @@ void NodeSimulation::check_liveness() {
         world_.now, std::max(cluster_.leader()->resumes_at, faults_until(options_.duration)));
   if ((stage_ == Stage::settling || stage_ == Stage::coming_back) && cluster_.converged() &&
       cluster_.removed_have_stopped()) {
-    if (stage_ == Stage::coming_back || !set_back_.begin()) {
+    if (cluster_.settings().is_standalone) {
+      wrong_boot_.begin();
+      enter(Stage::wrong_boot, 120 * second);
+    } else if (stage_ == Stage::settling && set_back_.begin()) {
+      enter(Stage::set_back, 60 * second);
+    } else {
       stage_ = Stage::done;
       return;
     }
-    enter(Stage::set_back, 60 * second);
   }
   // A voter that lost entries may be what the election waits for: that takes an operator.
   if (world_.now > stage_deadline_ && stage_ == Stage::electing && cluster_.recovering()) {

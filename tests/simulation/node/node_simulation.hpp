@@ -6,6 +6,7 @@
 #include "node_faults.hpp"
 #include "node_workload.hpp"
 #include "set_back.hpp"
+#include "wrong_boot.hpp"
 #include "simulation.hpp"
 
 namespace simulation {
@@ -17,7 +18,7 @@ class NodeSimulation {
 
  private:
   enum class Stage : std::uint8_t {
-    faults, electing, converging, serving, settling, set_back, coming_back, done
+    faults, electing, converging, serving, settling, set_back, coming_back, wrong_boot, done
   };
 
   void dispatch(const Event& event);
@@ -33,6 +34,7 @@ class NodeSimulation {
   NodeWorkload workload_;
   NodeFaultInjector faults_;
   SetBack set_back_;
+  WrongBoot wrong_boot_;
   Stage stage_ = Stage::faults;
   Time stage_deadline_ = 0;
 };

@@ -1,6 +1,7 @@
 #include "oracle.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -24,6 +25,12 @@ void Oracle::doubt_clock(NodeId node) {
   clocks_lost_ = clocks_lost_ || raft::has_quorum(configuration_, doubts);
 }
 
+void Oracle::trust_clocks_again() {
+  doubtful_.clear();
+  leases_.clear();
+  clocks_lost_ = may_end_late_ = one_clock_is_wrong_ = false;
+}
+
 void Oracle::clock_is_wrong() {
   one_clock_is_wrong_ = true;
   may_end_late_ = may_end_late_ || has_lone_voter();
@@ -31,6 +38,7 @@ void Oracle::clock_is_wrong() {
 
 void Oracle::clocks_were_set(std::int64_t by_ms) {
   clocks_set_ms_ += by_ms;
+  clock_is_wrong();  // a standalone server may take its own leases for ones from before the boot
   if (ahead_ms_) *ahead_ms_ = std::max(*ahead_ms_, *ahead_ms_ - by_ms);
 }
 
@@ -39,7 +47,7 @@ void Oracle::check_date(Index index, std::int64_t stamp_ms) {
   constexpr std::int64_t tolerance_ms = 1000;
   const std::int64_t ahead_ms =
       stamp_ms - epoch_ms - clocks_set_ms_ - static_cast<std::int64_t>(appending_ / millisecond);
-  if (ahead_ms > tolerance_ms) may_end_late_ = true;  // time runs at half speed
+  if (ahead_ms > tolerance_ms && !steps_time()) may_end_late_ = true;  // it runs at half speed
   if (!ahead_ms_ || has_lone_voter() || clocks_lost_)
     ahead_ms_ = std::max({ahead_ms_.value_or(0), ahead_ms, std::int64_t{0}});
   if (ahead_ms > *ahead_ms_ + tolerance_ms)
@@ -67,7 +75,7 @@ void Oracle::apply(Index index, const Invariants::Committed& entry) {
 
 void Oracle::apply_command(Index index, base::BytesView data) {
   const auto envelope = raft::open_envelope(data);
-  const auto logged = envelope ? ipam::decode_command(envelope->command, 2) : std::nullopt;
+  const auto logged = envelope ? ipam::decode_command(envelope->command) : std::nullopt;
   if (!logged)
     throw Violation("committed_is_readable",
                     fmt::format("entry {} holds no command", index.value()));
@@ -90,7 +98,10 @@ void Oracle::apply_command(Index index, base::BytesView data) {
                                          logged->command, logged->version);
   check_date(index, machine_->counters().now);
   const ipam::IdempotencyKey& idempotency = logged->command.idempotency;
-  if (!idempotency.key.empty()) forget_ended(idempotency.key);
+  moves_time_ = base::holds<ipam::AdvanceClock>(logged->command.body) ||
+                base::holds<ipam::StepClock>(logged->command.body);
+  guard_ = logged->command.boot_guard;
+  follow_keys(applied.changes);
   note(index, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
   // in an earlier version, whose limits are others.
@@ -100,11 +111,23 @@ void Oracle::apply_command(Index index, base::BytesView data) {
 }
 
 // Its life is counted by the dates of the log, which check_date() sees to.
-void Oracle::forget_ended(const std::string& key) {
-  const auto known = keyed_outcomes_.find(key);
-  if (known == keyed_outcomes_.end() || machine_->counters().now < known->second.ends_ms) return;
-  keyed_outcomes_.erase(known);
-  keyed_allocations_.erase(key);
+void Oracle::follow_keys(const std::vector<ipam::Change>& changes) {
+  for (const ipam::Change& change : changes) {
+    const auto* const moved = moves_time_ ? base::get_if<ipam::OutcomeStored>(&change) : nullptr;
+    if (moved && keyed_outcomes_.contains(moved->stored.key))
+      keyed_outcomes_.at(moved->stored.key).ends_ms = moved->stored.forgotten_at;
+    const auto* const forgotten = base::get_if<ipam::OutcomeForgotten>(&change);
+    const auto known = forgotten ? keyed_outcomes_.find(forgotten->key) : keyed_outcomes_.end();
+    if (known == keyed_outcomes_.end() || machine_->counters().now < known->second.ends_ms)
+      continue;
+    keyed_allocations_.erase(known->first);
+    keyed_outcomes_.erase(known);
+  }
+}
+
+bool Oracle::has_client_write_after(std::size_t records) const {
+  return std::any_of(audit_.begin() + static_cast<std::ptrdiff_t>(records), audit_.end(),
+                     [](const ipam::AuditEntry& entry) { return entry.user == "client"; });
 }
 
 void Oracle::check_key(Index index, const ipam::IdempotencyKey& idempotency,
@@ -258,10 +281,16 @@ void Oracle::follow_quarantine(const ipam::Quarantine& quarantine) {
   const auto found = std::prev(after);
   ipam::Allocation& ended = found->second.first;
   if (ended.id != quarantine.allocation_id) return;
+  if (moves_time_) found->second.second = quarantine.ends_at;
   if (ended.first == quarantine.first && ended.last == quarantine.last)
     ended.network_id = quarantine.network_id;
   else
     waits_.erase(found);
+}
+
+bool Oracle::has_new_end(const ipam::Allocation& allocation) const {
+  const std::vector<ipam::Allocation>& versions = allocations_[allocation.id.value() - 1];
+  return versions[versions.size() - 2].expires_at != allocation.expires_at;
 }
 
 void Oracle::follow_lease(const ipam::Allocation& allocation) {
@@ -275,8 +304,19 @@ void Oracle::follow_lease(const ipam::Allocation& allocation) {
                                 ipam::to_string(allocation.id), lease->second.ttl / millisecond,
                                 (appending_ - lease->second.begun) / millisecond));
   if (allocation.status == ipam::AllocationStatus::allocated && allocation.expires_at) {
-    const std::int64_t ttl_ms = *allocation.expires_at - machine_->counters().now;
-    leases_[allocation.id] = {appending_, static_cast<Time>(ttl_ms) * millisecond};
+    const std::int64_t left_ms = *allocation.expires_at - machine_->counters().now;
+    const Time left = static_cast<Time>(std::max<std::int64_t>(left_ms, 0)) * millisecond;
+    const bool is_granted = allocations_[allocation.id.value() - 1].size() == 1 ||
+                            (!moves_time_ && has_new_end(allocation));
+    if (is_granted) {
+      leases_[allocation.id] = {appending_, left, appending_ + left};
+    } else if (lease != leases_.end() && moves_time_) {
+      lease->second.due = std::max(lease->second.due, appending_ + left);
+    }
+    // A lease from before the boot that changes under a wrong clock is allowed to end late.
+    if (guard_ && allocation.id < guard_->first_allocation && !moves_time_ &&
+        leases_.contains(allocation.id))
+      leases_.at(allocation.id).due = std::numeric_limits<Time>::max() / 2;
   } else {
     leases_.erase(allocation.id);
   }
@@ -310,7 +350,7 @@ void Oracle::check_waits(const ipam::Allocation& allocation) {
 void Oracle::check_no_lease_is_late(Time now, Time awake_since) const {
   if (clocks_lost_ || may_end_late_) return;
   for (const auto& [id, lease] : leases_) {
-    const Time due = std::max({lease.begun + lease.ttl, led_since_, awake_since});
+    const Time due = std::max({lease.due, led_since_, awake_since});
     if (now > due + 2 * second)
       throw Violation("no_lease_is_held_late",
                       fmt::format("{} should have ended {} ms ago", ipam::to_string(id),

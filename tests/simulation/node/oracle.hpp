@@ -53,6 +53,8 @@ class Oracle {
   // Where those are a majority, leases may end at any time from then on.
   void doubt_clock(raft::NodeId node);
   void trust_clock(raft::NodeId node) { doubtful_.erase(node); }
+  // The leases that are granted from now on must end on time again, whatever happened before.
+  void trust_clocks_again();
   // From now on the clock of one machine may be wrong at any time.
   void clock_is_wrong();
   // All machines' clocks were set, by so much.
@@ -66,11 +68,10 @@ class Oracle {
   std::uint64_t digest(raft::Index index) const { return digests_[index.value()]; }
   const ipam::StateMachine& machine() const { return *machine_; }
   const raft::Configuration& configuration() const { return configuration_; }
-  // Of the audit log. nullopt: there is no such one.
+  // The number of entries in the audit log.
   std::size_t records() const { return audit_.size(); }
-  std::optional<ipam::TimeMs> date_of(std::size_t record) const {
-    return record <= audit_.size() ? std::optional(audit_[record - 1].timestamp) : std::nullopt;
-  }
+  // Whether a client has written since the audit log had `records` entries.
+  bool has_client_write_after(std::size_t records) const;
   ipam::CommandVersion version_in_force() const;  // of commands
 
   // ---- checks; they throw Violation ----
@@ -93,12 +94,13 @@ class Oracle {
   };
   struct Lease {
     Time begun = 0;
-    Time ttl = 0;
+    Time ttl = 0;  // as it was granted
+    Time due = 0;  // when it has to end; a correction of the clock can make this later
   };
 
   void apply(raft::Index index, const Invariants::Committed& entry);
   void apply_command(raft::Index index, base::BytesView data);
-  void forget_ended(const std::string& key);
+  void follow_keys(const std::vector<ipam::Change>& changes);
   void check_key(raft::Index index, const ipam::IdempotencyKey& idempotency,
                  const ipam::Outcome& outcome);
   void apply_configuration(raft::Index index, base::BytesView data);
@@ -108,9 +110,14 @@ class Oracle {
   void hold(const ipam::Allocation& allocation);
   void check_held_once(ipam::VrfId vrf, const ipam::Allocation& allocation) const;
   void follow_quarantine(const ipam::Quarantine& quarantine);
+  bool has_new_end(const ipam::Allocation& allocation) const;
   void follow_lease(const ipam::Allocation& allocation);
   void check_waits(const ipam::Allocation& allocation);
   void check_date(raft::Index index, std::int64_t stamp_ms);
+  bool steps_time() const {
+    return configuration_.members.size() == 1 &&
+           version_in_force() >= ipam::command_version_with_boot_guard;
+  }
   bool has_lone_voter() const {
     return !configuration_.joint && configuration_.voter_count() == 1;
   }
@@ -129,6 +136,8 @@ class Oracle {
   Time led_since_ = 0;
   std::map<ipam::AllocationId, Lease> leases_;
   std::set<raft::NodeId> doubtful_;
+  std::optional<ipam::BootGuard> guard_;  // of the command that is being applied
+  bool moves_time_ = false;  // the command that is being applied corrects the time
   bool one_clock_is_wrong_ = false;
   bool clocks_lost_ = false;     // leases may end at any time
   bool may_end_late_ = false;    // only late

@@ -10,12 +10,6 @@ namespace simulation {
 
 using raft::NodeId;
 
-namespace {
-
-constexpr std::int64_t clock_tolerance_ms = 3000;
-
-}  // namespace
-
 SetBack::SetBack(NodeWorld& world, NodeCluster& cluster, NodeWorkload& workload,
                  std::uint64_t seed)
     : world_(world), cluster_(cluster), workload_(workload), random_(seed ^ 0x636f70696573) {
@@ -54,26 +48,11 @@ std::vector<NodeId> SetBack::draw_nodes() {
 }
 
 // Among themselves, as the members were when the copies were made. Who has no record is no cluster
-// yet. Those that were not set back may not have seen what the others had: so the dates must tell,
-// and a quorum has to know how much time has passed.
+// yet.
 bool SetBack::may_go_on(const std::vector<NodeId>& nodes) {
   if (other_->oracle.records() == 0) return false;
-  return raft::has_quorum(other_->oracle.configuration(), [&](NodeId id) {
-    return std::ranges::count(nodes, id) > 0 && cluster_.node(id).has_clock_of(copies_.at(id));
-  });
-}
-
-// The first record that only the others have is older than what comes now.
-bool SetBack::is_told_apart() const {
-  const auto first = world_.oracle.date_of(other_->oracle.records() + 1);
-  return first && *first + clock_tolerance_ms < world_.oracle.machine().counters().now;
-}
-
-// The first record of those that were set back, than what the others have in its place.
-bool SetBack::is_dated_later() const {
-  const auto own = other_->oracle.date_of(records_before_ + 1);
-  const auto others = world_.oracle.date_of(records_before_ + 1);
-  return own && others && *own > *others;
+  return raft::has_quorum(other_->oracle.configuration(),
+                          [&](NodeId id) { return std::ranges::count(nodes, id) > 0; });
 }
 
 void SetBack::restart() {
@@ -102,7 +81,8 @@ bool SetBack::begin() {
   });
   if (!any_left && !nodes_.empty()) nodes_.erase(nodes_.begin());
   if (nodes_.empty()) return false;
-  const bool apart = is_told_apart() && may_go_on(nodes_) && random_.chance(75);
+  const bool has_lost_writes = world_.oracle.has_client_write_after(other_->oracle.records());
+  const bool apart = has_lost_writes && may_go_on(nodes_) && random_.chance(75);
   // Who was alone goes on before it can hear of anybody.
   if (!apart && other_->oracle.configuration().voter_count() == 1) return false;
   others_go_on_ = !apart || raft::has_quorum(members, is_left);
@@ -116,9 +96,15 @@ bool SetBack::begin() {
       node.set_back(copies_.at(id));
   }
   if (apart) part();
+  others_forget_ = apart && random_.chance(50);
+  for (const NodeId id : others_forget_ ? cluster_.running() : std::vector<NodeId>()) {
+    cluster_.node(id).stop(Stop::gracefully);
+    cluster_.node(id).start();
+  }
   for (const NodeId id : nodes_) cluster_.node(id).start();
   ++(apart ? world_.statistics.gone_apart : world_.statistics.set_back);
-  workload_.go_on();
+  has_clients_ = !others_forget_ || random_.chance(50);
+  if (has_clients_) workload_.go_on();
   enter(apart ? Stage::apart : Stage::together, (apart ? 6 : 3) * second);
   return true;
 }
@@ -136,6 +122,24 @@ void SetBack::check_answers() {
                       fmt::format("node {} was set back and went on, has heard of others that were "
                                   "not, and answers",
                                   id.value()));
+  for (const auto& [id, member] : world_.oracle.configuration().members)
+    if (is_undecided_ && cluster_.node(id).answered_at > stage_began_)
+      throw Violation("one_history_answers",
+                      fmt::format("node {} answers although a fork is undecided", id.value()));
+}
+
+// With clients, the sides meet only after one has written, so that the outcome is known.
+bool SetBack::has_gone_on() const {
+  return has_clients_ ? other_->oracle.has_client_write_after(records_before_)
+                      : other_->oracle.records() > records_before_;
+}
+
+void SetBack::meet() {
+  is_undecided_ = others_forget_ && other_->oracle.has_client_write_after(records_before_);
+  others_go_on_ = others_go_on_ && !is_undecided_;
+  world_.others_are_quorum = others_go_on_;
+  world_.network.heal();
+  enter(Stage::meeting, 4 * second);
 }
 
 SetBack::Outcome SetBack::advance() {
@@ -143,17 +147,16 @@ SetBack::Outcome SetBack::advance() {
   if (world_.now < stage_ends_) return Outcome::under_way;
   switch (stage_) {
     case Stage::apart:
-      if (other_->oracle.records() == records_before_) {
-        if (world_.now < stage_began_ + 20 * second) return Outcome::under_way;  // also a power cut
+      if (!has_gone_on()) {
+        if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;  // also a power cut
         throw Violation("liveness", "nodes that were set back are a quorum, and do nothing");
       }
-      // Where time stood still, ahead of all clocks, both may go on with one date: then only who
-      // has seen the other one before could tell them apart.
-      if (!is_dated_later()) return Outcome::undecided;
-      world_.network.heal();
-      enter(Stage::meeting, 2 * second);
+      meet();
       return Outcome::under_way;
-    case Stage::meeting: enter(Stage::met, 3 * second); return Outcome::under_way;
+    case Stage::meeting:
+      if (!has_clients_) workload_.go_on();
+      enter(Stage::met, 3 * second);
+      return Outcome::under_way;
     case Stage::met:
       if (others_go_on_) break;
       part();

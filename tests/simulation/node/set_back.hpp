@@ -3,10 +3,12 @@
 // not, nothing is lost, and every invariant holds. Where they go on by themselves first, there are
 // two histories, each with invariants of its own. Once they have heard of each other:
 //
-//   one_history_answers   nobody who was set back tells clients what is current, also after a
-//                         restart among themselves
+//   one_history_answers   no node that was rolled back gives clients a current response, even after
+//                         these nodes restart among themselves. If the fork is undecided, no other
+//                         node does either.
 //
-// and they come back to the others, if these are a quorum.
+// The fork is decided if the other nodes have seen the lost records, or if no client wrote to the
+// rolled-back nodes. These nodes then rejoin the others, if the others are a quorum.
 #pragma once
 
 #include <map>
@@ -24,7 +26,7 @@ class SetBack {
   void operate();
   // Sets machines back. False: not in this run.
   bool begin();
-  enum class Outcome : std::uint8_t { under_way, all_come_back, nobody_answers, undecided };
+  enum class Outcome : std::uint8_t { under_way, all_come_back, nobody_answers };
   // Often, after begin(). With all_come_back, the cluster is to converge.
   Outcome advance();
 
@@ -33,8 +35,8 @@ class SetBack {
 
   std::vector<raft::NodeId> draw_nodes();
   bool may_go_on(const std::vector<raft::NodeId>& nodes);
-  bool is_told_apart() const;
-  bool is_dated_later() const;
+  bool has_gone_on() const;
+  void meet();
   void restart();
   void part();
   void enter(Stage stage, Time lasts);
@@ -50,6 +52,9 @@ class SetBack {
   std::vector<raft::NodeId> nodes_;  // that were set back
   std::size_t records_before_ = 0;
   bool others_go_on_ = false;
+  bool others_forget_ = false;  // they restart, and no longer know which records they have seen
+  bool has_clients_ = false;    // clients write while the two sides are apart
+  bool is_undecided_ = false;
   Stage stage_ = Stage::apart;
   Time stage_began_ = 0, stage_ends_ = 0;
 };

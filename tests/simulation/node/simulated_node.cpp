@@ -72,6 +72,7 @@ raft::DriverOptions SimulatedNode::driver_options() const {
   options.core.process = process_info();
   options.origin = process_->seed | 1;
   options.stands_aside = process_->stands_aside;
+  options.undecided_forks = process_->undecided_forks;
   return options;
 }
 
@@ -110,6 +111,7 @@ void SimulatedNode::start() {
   accept(*opened);
   process_->incarnation = opened->identity.incarnation;
   process_->stands_aside = server::was_set_back(files_, directory());
+  process_->undecided_forks = server::undecided_forks(files_, directory());
   process_->errors_before = errors_before;
   server::ReplicaEvents events;
   events.on_stop_wanted = [this](const std::string& reason, bool failed) {

@@ -9,6 +9,8 @@
 //   opens_again              a node opens its directory after any crash
 //   removed_when_removed     a node stops for being removed only where it was
 //   node_keeps_working       a node gives up only where its disk failed
+//   sets_aside_for_quorum    a node sets its data aside only if it was rolled back, that can be
+//                            known, and a quorum has the other history
 //   leader_hears_quorum      as in level 1
 //   backup_is_whole          a backup that was made can be read, is of an index that is not before
 //                            the request, and holds what the oracle has as of it
@@ -53,6 +55,8 @@ struct NodeWorld : World {
 
   Oracle oracle;
   std::deque<OtherHistory> others;
+  // Nodes were rolled back, there is evidence of it, and the remaining ones are a quorum.
+  bool others_are_quorum = false;
   base::Logger logger{base::LogLevel::off, base::LogFormat::text};
 };
 
@@ -60,10 +64,11 @@ struct NodeSettings {
   raft::DriverOptions driver;  // id, seed and origin are the node's own
   Time tick = 50 * millisecond;
   std::int64_t up_ms = 0;  // for how long the machines had run at the beginning
+  bool is_standalone = false;  // no node is ever added
   sqlite::Tuning tuning;
   bool lazy_turns = false;     // a turn comes a little later, several inputs at once
   unsigned image_percent = 3;  // of writes after which the platter is looked at
-  // A rolling update to the program that knows commands of version 2: when, and from node to node.
+  // A rolling update to the latest version of commands: when, and from node to node.
   Time update_begins = 0, update_gap = 0;
 };
 
@@ -169,7 +174,9 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   Time write_delay_max = 3 * millisecond;
   Time slow_until = 0;  // until then, writes of the log take seconds
   Time tick_period;
-  void set_wall_clock(std::int64_t offset_ms);
+  // `is_promised`: the product promises to cope, so the oracle keeps checking the leases.
+  void set_wall_clock(std::int64_t offset_ms, bool is_promised = false);
+  void set_uptime(std::int64_t uptime_ms);  // REQUIRES: not running()
   // What raft.db says of it holds no more. Before the first start there is nothing to know.
   // Nor does what a process made of it that has just begun: the nodes may not have agreed on the
   // time yet.
@@ -206,6 +213,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
     bool installing = false;
     bool stop_wanted = false, failed = false, removed = false;
     bool stands_aside = false;
+    std::set<raft::NodeId> undecided_forks;
     bool data_outdated = false;  // the others have gone on without it
     bool backing_up = false;
     std::uint64_t history_checks = 0;
@@ -234,6 +242,8 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   std::optional<std::int64_t> time_to_advance_to() override {
     return process_->loop->time_to_advance_to();
   }
+
+  std::optional<raft::ClockReading> machine_clocks() override { return clocks(); }
 
   void post(std::function<void()> work);
   void schedule_work(Time at);
@@ -270,6 +280,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   std::uint64_t generation_ = 0;
   bool removed_ = false, damaged_ = false;
   std::int64_t wall_offset_ms_ = 0;
+  std::int64_t uptime_offset_ms_ = settings_.up_ms;
   std::uint64_t clock_sets_ = 0;
   Time started_at_ = 0, ended_at_ = 0;  // the process
   bool clock_was_set_ = false;  // since raft.db was last told how far it is off

@@ -47,6 +47,10 @@ void SimulatedNode::WatchedHost::on_stands_aside() {
   server::note_set_back(node_.files_, node_.directory());
 }
 
+void SimulatedNode::WatchedHost::on_undecided_forks(const std::set<raft::NodeId>& nodes) {
+  server::note_undecided_forks(node_.files_, node_.directory(), nodes);
+}
+
 void SimulatedNode::WatchedHost::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
   node_.meet_trouble();
   node_.process_->installing = true;

@@ -16,6 +16,13 @@ class SimulatedNode::WatchedHost : public raft::Host {
   void find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) override {
     replica().find_record(number, std::move(done));
   }
+  std::optional<std::uint64_t> latest_client_record() override {
+    return replica().latest_client_record();
+  }
+  base::SharedBytes time_step_command(const raft::TimeStep& step) override {
+    return replica().time_step_command(step);
+  }
+  void on_undecided_forks(const std::set<raft::NodeId>& nodes) override;
   void on_applied_batch() override { replica().on_applied_batch(); }
   void on_proposal_failed(const raft::FailedProposal& failed) override;
   void on_became_leader(raft::Term term, const std::string& why) override {

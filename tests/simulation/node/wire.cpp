@@ -61,6 +61,8 @@ auto fields(const HistoryNews& m) {
 auto fields(const MemberClock& m) {
   return std::tuple(m.wall_ms, m.time_ms, m.is_known, m.is_slow);
 }
+auto fields(const ForkEvidence& m) { return std::tuple(m.client_record, m.is_rolled_back); }
+auto fields(const CommitStalled&) { return std::tuple(); }
 
 }  // namespace
 

@@ -12,9 +12,11 @@ constexpr TimeMs hour_ms = 3'600'000;
 struct TimedPlan {
   StateMachine machine;
   std::uint64_t revision = 0;
+  std::optional<BootGuard> guard;
 
   Applied apply(TimeMs now, CommandBody body, std::string key = "") {
     Command command{.body = std::move(body)};
+    command.boot_guard = guard;
     if (!key.empty()) command.idempotency = {std::move(key), 1, 60};
     return machine.apply(Revision(++revision), now, command);
   }
@@ -81,4 +83,95 @@ TEST_CASE("a time beyond the years of RFC 3339 counts as their end") {
   plan.apply(began, AdvanceClock{time_ms_max + hour_ms});
   CHECK(plan.machine.counters().now == time_ms_max);
   CHECK(plan.machine.allocation(AllocationId(1))->expires_at == time_ms_max);
+}
+
+namespace {
+
+// One of each kind of deadline, all of an hour, before and after a boot. The first command after
+// the boot is dated `boot_at`, and the machine is one minute old.
+struct BootedPlan : TimedPlan {
+  explicit BootedPlan(TimeMs boot_at) {
+    CreateNetwork network{*parse_prefix("10.0.0.0/28"), "", {}};
+    network.quarantine_seconds = 3600;
+    apply(began, network);
+    add_deadlines(began, "old");  // alloc-1, the quarantine of 10.0.0.2, token-1
+    guard = BootGuard{Revision(revision), began, AllocationId(3), 60'000};
+    if (boot_at < began) apply(began, StepClock{boot_at - began});
+    add_deadlines(boot_at, "new");  // alloc-3, the quarantine of 10.0.0.4, token-2
+  }
+
+  void add_deadlines(TimeMs now, const std::string& name) {
+    allocate(now, 3600, name);
+    const auto released = base::as<Allocation>(allocate(now, 3600).outcome);
+    apply(now, Release{released.id, {}});
+    CreateToken token;
+    token.name = name;
+    token.hash[0] = static_cast<std::uint8_t>(name[0]);
+    token.ttl_seconds = 3600;
+    apply(now, token);
+  }
+  // The ends of the lease, the quarantine and the token.
+  std::vector<TimeMs> ends(bool are_new) const {
+    return {*machine.allocation(AllocationId(are_new ? 3 : 1))->expires_at,
+            machine.quarantine_of(*parse_address(are_new ? "10.0.0.4" : "10.0.0.2"))->ends_at,
+            *machine.token(TokenId(are_new ? 2 : 1))->expires_at};
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a correction of a clock that was wrong at boot keeps every real remaining time") {
+  for (const TimeMs wrong_by : {2 * hour_ms, -2 * hour_ms, 1000 - began}) {
+    CAPTURE(wrong_by);
+    const TimeMs truth = began + 10'000;
+    BootedPlan plan(truth + wrong_by);
+    CHECK_FALSE(plan.machine.is_anything_due({truth + wrong_by, plan.guard}));
+    CHECK(plan.apply(truth + wrong_by, ExpireLeases{}).changes.empty());
+    const ExpiryClock wrong_clock(truth + wrong_by, plan.guard);
+    CHECK_FALSE(wrong_clock.has_expired(*plan.machine.token(TokenId(1))));
+    CHECK(plan.allocate(truth + wrong_by, 3600, "old").replayed);
+
+    plan.apply(truth + wrong_by, StepClock{-wrong_by});
+    CHECK(plan.machine.counters().now == truth);
+    CHECK(plan.ends(false) == std::vector<TimeMs>(3, began + hour_ms));
+    CHECK(plan.ends(true) == std::vector<TimeMs>(3, truth + hour_ms));
+    plan.guard.reset();
+    CHECK(plan.allocate(began + 59'999, 3600, "old").replayed);
+    CHECK_FALSE(plan.allocate(began + 60'000, 3600, "old").replayed);
+    CHECK(plan.allocate(truth + 59'999, 3600, "new").replayed);
+    CHECK_FALSE(plan.allocate(truth + 60'000, 3600, "new").replayed);
+  }
+}
+
+TEST_CASE("a lease from after the boot expires while the older ones are guarded") {
+  BootedPlan plan(began + 2 * hour_ms);
+  const auto lease = base::as<Allocation>(plan.allocate(began + 2 * hour_ms, 5).outcome);
+  plan.apply(began + 2 * hour_ms + 5000, ExpireLeases{});
+  CHECK_FALSE(plan.machine.allocation(lease.id));
+  CHECK(plan.machine.allocation(AllocationId(1)));
+  plan.guard.reset();
+  plan.apply(began + 2 * hour_ms + 5000, ExpireLeases{});
+  CHECK_FALSE(plan.machine.allocation(AllocationId(1)));
+  CHECK(plan.machine.quarantine_of(*parse_address("10.0.0.2")) == nullptr);
+}
+
+TEST_CASE("without a guard, a correction moves every deadline, and tokens move with a cluster") {
+  BootedPlan plan(began);
+  plan.guard.reset();
+  plan.apply(began, StepClock{-hour_ms});
+  for (const bool are_new : {false, true})
+    CHECK(plan.ends(are_new) == std::vector<TimeMs>(3, began));
+  plan.apply(began - hour_ms, AdvanceClock{began + hour_ms});
+  for (const bool are_new : {false, true})
+    CHECK(plan.ends(are_new) == std::vector<TimeMs>(3, began + 2 * hour_ms));
+}
+
+TEST_CASE("a boot guard and a clock step exist from version 3 on") {
+  Command command{.body = ExpireLeases{}};
+  command.boot_guard = BootGuard{Revision(7), began, AllocationId(9), 1234};
+  CHECK(decode_command(*encode(command, 3))->command == command);
+  CHECK_FALSE(encode(command, 2));
+  CHECK_FALSE(encode({.body = StepClock{-5}}, 2));
+  CHECK(decode_command(*encode({.body = StepClock{-5}}, 3))->command.body ==
+        CommandBody(StepClock{-5}));
 }

@@ -187,7 +187,15 @@ class TestCluster {
  private:
   Output take_output(std::uint64_t id, TestNode& node) {
     if (!node.records.empty()) node.driver->on_latest_record(node.records.back());
+    node.driver->on_client_record(client_record(node));
     return node.driver->take_output(clocks(id));
+  }
+
+  // The command "event" stands for what a cluster records by itself.
+  static std::uint64_t client_record(const TestNode& node) {
+    std::uint64_t number = node.records.size();
+    while (number > 0 && node.state[number - 1] == "event") --number;
+    return number;
   }
 
   // The hash covers the record before, the command, and where it stands.

@@ -18,15 +18,20 @@ struct Chain {
       : id(node), run(70 * process + node), records(std::move(kept)), histories(id, 5) {}
 
   // Goes on by so many records from `time_ms` on.
-  void append(std::uint64_t count, std::int64_t time_ms, base::Random& random) {
-    for (; count > 0; --count, time_ms += 60'000)
+  void append(std::uint64_t count, std::int64_t time_ms, base::Random& random,
+              bool is_of_client = true) {
+    for (; count > 0; --count, time_ms += 60'000) {
       records.push_back({records.size() + 1, random.next() | 1, time_ms});
+      if (is_of_client) client_record = records.size();
+    }
   }
 
   NodeId id;
   std::uint64_t run;
   std::vector<Record> records;
   Histories histories;
+  std::uint64_t client_record = 0;
+  bool sends_evidence = true;  // false: it runs a version before protocol 4
 };
 
 // Ticks and carries the news of both, of which some are lost, and looks records up late.
@@ -37,9 +42,14 @@ void talk(Chain& one, Chain& two, base::Random& random, unsigned loss_percent, i
     for (int turn = 0; turn < 4; ++turn)
       for (auto [from, to] : {std::pair(&one, &two), std::pair(&two, &one)}) {
         from->histories.on_latest(from->records.empty() ? Record() : from->records.back());
-        for (const auto& [id, news] : from->histories.take_news())
-          if (id == to->id && !random.chance(loss_percent))
-            to->histories.receive(from->id, from->run, news);
+        from->histories.on_client_record(from->client_record);
+        for (const auto& [id, news] : from->histories.take_news()) {
+          if (id != to->id) continue;
+          if (!random.chance(loss_percent)) to->histories.receive(from->id, from->run, news);
+          const auto evidence = from->histories.evidence_for(id);
+          if (evidence && from->sends_evidence && !random.chance(loss_percent))
+            to->histories.receive(from->id, from->run, *evidence);
+        }
         for (const std::uint64_t number : from->histories.take_lookups())
           if (random.chance(80)) from->histories.on_record(from->records.at(number - 1));
       }
@@ -60,11 +70,11 @@ TEST_CASE("two nodes speak where one has the beginning of the other's history, a
     one.append(1 + random.below(200), 1'000'000, random);
     Chain two(2, one.records);
     const std::uint64_t common = one.records.size();
-    // Both go on from there, `two` a day later; one of them perhaps not at all.
+    // Both go on from there, perhaps not at all. Only `one` has client writes, whatever the dates.
     const std::uint64_t own = random.below(3) * random.below(50);
     const std::uint64_t others = random.below(3) * random.below(50);
     one.append(own, 100'000'000, random);
-    two.append(others, 200'000'000, random);
+    two.append(others, random.chance(50) ? 200'000'000 : 50'000'000, random, false);
     talk(one, two, random, random.below(2) * 40);
     const bool is_forked = own > 0 && others > 0;
     CHECK(are_open(one, two) == !is_forked);
@@ -77,7 +87,8 @@ TEST_CASE("two nodes speak where one has the beginning of the other's history, a
     CHECK(fork.other_first == two.records[common]);
     CHECK(fork.other_last == two.records.back());
     CHECK_FALSE(fork.is_here);
-    CHECK(one.histories.take_forks().size() == 1);
+    CHECK(one.histories.undecided().empty());
+    CHECK_FALSE(one.histories.take_forks().empty());
     CHECK(one.histories.take_forks().empty());
   }
 }
@@ -130,15 +141,41 @@ TEST_CASE("a difference that comes after the histories were the same is found as
   one.append(10, 1'000'000'000, random);
   talk(one, two, random, 0, 10);
   CHECK(are_open(one, two));
-  two.append(20, 2'000'000'000, random);  // with others, which `one` does not hear
+  two.append(20, 2'000'000'000, random, false);  // with others, which `one` does not hear
   talk(one, two, random, 0, 40);
   CHECK_FALSE(are_open(one, two));
   CHECK(two.histories.is_set_back());
   CHECK(two.histories.forks().front().describe() ==
-        "this node was set back to an older copy of its disk and went on from there: its history "
-        "differs from that of node 1. Records that only this node has: 20 from 1970-01-24 03:33:20 "
-        "UTC to 1970-01-24 03:52:20 UTC; that only node 1 has: 10 from 1970-01-12 13:46:40 UTC to "
-        "1970-01-12 13:55:40 UTC.");
+        "this node was rolled back to an old disk snapshot and continued from there, so its "
+        "history has diverged from that of node 1. Records that only this node has: 20 from "
+        "1970-01-24 03:33:20 UTC to 1970-01-24 03:52:20 UTC. Records that only node 1 has: 10 from "
+        "1970-01-12 13:46:40 UTC to 1970-01-12 13:55:40 UTC.");
+}
+
+TEST_CASE("a fork stops both sides if both or neither have client writes, or evidence is missing") {
+  base::Random random(13);
+  for (int kind = 0; kind < 3; ++kind) {
+    CAPTURE(kind);
+    Chain one(1, {});
+    one.append(30, 0, random);
+    Chain two(2, one.records);
+    one.append(10, 1'000'000'000, random, kind != 1);
+    two.append(20, 2'000'000'000, random, kind == 0);
+    one.sends_evidence = two.sends_evidence = kind != 2;
+    talk(one, two, random, 0, 40);
+    for (Chain* chain : {&one, &two}) {
+      CHECK(chain->histories.stands_aside());
+      CHECK_FALSE(chain->histories.is_set_back());
+      CHECK(chain->histories.forks().at(0).is_undecided);
+    }
+    CHECK(one.histories.take_undecided() == std::set<NodeId>{two.id});
+    CHECK_FALSE(one.histories.take_undecided());
+    // The fork is over when one side returns without its data.
+    Chain emptied(2, {}, 2);
+    talk(one, emptied, random, 0, 10);
+    CHECK(are_open(one, emptied));
+    CHECK(one.histories.take_undecided() == std::set<NodeId>{});
+  }
 }
 
 TEST_CASE("who no longer has what it was seen to have was set back, whatever the dates say") {
@@ -229,30 +266,36 @@ TEST_CASE_FIXTURE(SetBack, "who has heard of more does not lead without it") {
 }
 
 TEST_CASE_FIXTURE(SetBack, "a majority that was set back and went on stops when it hears of more") {
+  const char* command = "event";
+  SUBCASE("without client writes it counts as rolled back") {}
+  SUBCASE("with client writes the fork is undecided") { command = "other"; }
+  const bool is_decided = command == std::string("event");
   cluster.now_ms += 86'400'000;
   for (const std::uint64_t id : {1, 2}) cluster.start_from(id, copies[id]);
   cluster.tick(100);
   REQUIRE(leader());
-  write(leader().value(), "other");
-  CHECK(count(1, "other") == 1);
+  write(leader().value(), command);
+  CHECK(count(1, command) == 1);
   cluster.start_from(3, cluster.copy(3));
-  cluster.tick(20);
+  cluster.tick(40);
   for (const std::uint64_t id : {1, 2}) {
-    CHECK(cluster.nodes.at(id).driver->histories().is_set_back());
-    CHECK_FALSE(cluster.nodes.at(id).taken_back_by);
+    CHECK(cluster.nodes.at(id).driver->histories().stands_aside());
+    CHECK(cluster.nodes.at(id).driver->histories().is_set_back() == is_decided);
   }
   CHECK_FALSE(cluster.nodes.at(3).driver->histories().is_set_back());
   CHECK(cluster.nodes.at(3).driver->histories().forks().size() == 2);
   cluster.tick(200);
   CHECK_FALSE(leader());
-  CHECK(count(3, "other") == 0);
+  for (const std::uint64_t id : {1, 2, 3}) CHECK_FALSE(cluster.nodes.at(id).taken_back_by);
+  CHECK(count(3, command) == 0);
   CHECK(count(3, "new") == 5);
 }
 
 TEST_CASE("who has found that it was set back stands aside after a restart, too") {
   DriverOptions options;
   options.core.id = NodeId(1);
-  options.stands_aside = true;
+  SUBCASE("it was rolled back") { options.stands_aside = true; }
+  SUBCASE("a fork is undecided") { options.undecided_forks = {NodeId(2)}; }
   DurableState durable;
   durable.applied.configuration = raft::test::voters({1});
   Driver driver(options, durable);

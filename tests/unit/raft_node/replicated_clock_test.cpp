@@ -26,7 +26,7 @@ struct Machine {
 // As where its guess is what a majority says.
 void lead_by_guess(ReplicatedClock& clock, const ClockReading& now) {
   clock.begin_leading(now);
-  if (!clock.is_known()) clock.agree(clock.guess_ms(now) - now.monotonic_ms, now);
+  if (!clock.is_known()) clock.agree(clock.now_ms(now) - now.monotonic_ms, now);
 }
 
 // A majority says that it is so late.
@@ -70,55 +70,41 @@ TEST_CASE("a clock that is set after the start moves no time, but on a machine t
     after.start(machine.at(1000));
     machine.wall_offset_ms += 300'000;
     after.start(machine.at(2000));
-    const std::int64_t guess_ms = after.guess_ms(machine.at(3000));
+    const std::int64_t guess_ms = after.now_ms(machine.at(3000));
     const std::int64_t expected_ms = start_ms + 3000 + (up_ms == 0 ? 300'000 : 0);
     CHECK(guess_ms <= expected_ms);
     CHECK(guess_ms >= expected_ms - ReplicatedClock::saved_offset_slack_ms);
   }
 }
 
-TEST_CASE("where nobody can say how late it is, time goes on from what is stored") {
+TEST_CASE("without an estimate from a majority, time continues from the stored time") {
   ReplicatedClock clock(std::nullopt);
   clock.rise_to(start_ms + 500);
   clock.begin_leading(Machine().at(90'000));
-  CHECK_FALSE(clock.can_stamp());
-  CHECK(clock.guess_ms(Machine().at(90'000)) == 0);  // a wall clock alone knows of no time passed
-  clock.go_on_from_stored(Machine().at(90'000));
-  REQUIRE(clock.can_stamp());
   CHECK_FALSE(clock.is_known());
+  clock.agree(std::nullopt, Machine().at(90'000));
+  REQUIRE(clock.is_known());
   CHECK(clock.lead(Machine().at(90'000)) == start_ms + 500);
-  CHECK(clock.lead(Machine().at(91'000)) == start_ms + 1500);  // and does not stand still
-  clock.agree(start_ms + 95'000 - 92'000, Machine().at(92'000));
-  CHECK(clock.is_known());
-  CHECK(clock.lead(Machine().at(92'000)) == start_ms + 95'000);
+  CHECK(clock.lead(Machine().at(91'000)) == start_ms + 1500);
+  // The estimates that arrive later take a log entry, which moves the deadlines too.
+  draw_to(clock, start_ms + 92'000, Machine().at(92'000));
+  CHECK(clock.lead(Machine().at(92'000)) == start_ms + 2501);
+  CHECK(clock.time_to_advance_to(Machine().at(92'000)) == start_ms + 92'000);
 }
 
 TEST_CASE("what is agreed on is never before what was stamped") {
   ReplicatedClock clock(std::nullopt);
   clock.rise_to(start_ms + 500);
   clock.begin_leading(Machine().at(0));
-  clock.go_on_from_stored(Machine().at(0));
   clock.agree(start_ms - 1'000'000, Machine().at(1000));
-  CHECK(clock.lead(Machine().at(1000)) == start_ms + 1500);
+  CHECK(clock.lead(Machine().at(2000)) == start_ms + 1500);
 }
 
-TEST_CASE("a node that is alone believes how much time has passed once its machine has been up") {
-  Machine machine{0, 700'000};
-  ReplicatedClock before(std::nullopt);
-  before.on_leader_time(1, start_ms, false, machine.at(0));
-  const auto saved = before.take_offset_to_save(machine.at(0));
-  const auto believes = [&](std::int64_t wall_ms, std::int64_t up_ms) {
-    ReplicatedClock clock(saved);
-    const ClockReading now{start_ms + wall_ms, up_ms};
-    clock.start(now);
-    clock.rise_to(start_ms);
-    return clock.may_believe_guess(now);
-  };
-  CHECK_FALSE(believes(7'200'000, 60'000));  // it was off, and for how long its clock may not know
-  CHECK(believes(7'200'000, 600'000));
-  CHECK(believes(30'000, 60'000));  // only the process was
-  ReplicatedClock fresh(std::nullopt);
-  CHECK(fresh.may_believe_guess({start_ms, 1}));
+TEST_CASE("a node that has stored no clock offset counts the downtime by its wall clock") {
+  ReplicatedClock clock(std::nullopt);
+  clock.rise_to(start_ms);
+  lead_by_guess(clock, Machine().at(90'000));
+  CHECK(clock.lead(Machine().at(90'000)) == start_ms + 90'000);
 }
 
 TEST_CASE("a leader's stamp counts more than a wall clock that nothing was known about") {

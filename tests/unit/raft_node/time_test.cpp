@@ -79,3 +79,39 @@ TEST_CASE("after a start of all nodes as much time has passed as a majority says
   CHECK(b->timestamp_ms <= cluster.now_ms);
   CHECK(b->timestamp_ms >= stopped_ms + 600'000 - 100);
 }
+
+TEST_CASE("the only member steps its time in both directions, ahead of waiting proposals") {
+  for (const std::int64_t by_ms : {-7'200'000, 7'200'000}) {
+    CAPTURE(by_ms);
+    TestCluster cluster({1});
+    cluster.elect(1);
+    TestNode& node = cluster.nodes[1];
+    CHECK_FALSE(node.driver->wanted_time_step(cluster.clocks(1)));
+    node.disk_held = true;
+    cluster.propose(1, "before");
+    cluster.run();
+    cluster.propose(1, "waiting");
+    node.wall_offset_ms = by_ms;
+    const auto step = node.driver->wanted_time_step(cluster.clocks(1));
+    REQUIRE(step);
+    CHECK(step->by_ms == by_ms);
+    CHECK_FALSE(step->is_at_start);
+    REQUIRE(node.driver->step_time({{7, 7}, base::share("step")}, by_ms, cluster.clocks(1)));
+    cluster.release_disk(1);
+    cluster.propose(1, "after");
+    cluster.run();
+    CHECK(node.state == std::vector<std::string>{"before", "step", "waiting", "after"});
+    const auto last = node.applied.rbegin();
+    CHECK(last[2].timestamp_ms == cluster.now_ms);
+    CHECK(last[1].timestamp_ms == cluster.now_ms + by_ms);
+    CHECK(last[0].timestamp_ms == cluster.now_ms + by_ms);
+    CHECK_FALSE(node.driver->wanted_time_step(cluster.clocks(1)));
+  }
+}
+
+TEST_CASE("a member of a cluster never steps the time") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  cluster.nodes[1].wall_offset_ms = 7'200'000;
+  CHECK_FALSE(cluster.nodes[1].driver->wanted_time_step(cluster.clocks(1)));
+}

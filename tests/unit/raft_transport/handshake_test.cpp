@@ -95,6 +95,8 @@ TEST_CASE("what programs of protocol 1 and 2 know is said to all, and a later me
   CHECK(protocol_since(RequestVote()) == 1);
   CHECK(protocol_since(LeaderTime()) == 1);
   CHECK(protocol_since(HistoryNews()) == 3);
+  CHECK(protocol_since(ForkEvidence()) == 4);
+  CHECK(protocol_since(CommitStalled()) == 4);
   CHECK(node(1).protocol_min == 1);
 }
 

@@ -108,6 +108,8 @@ struct Fill {
     b = {record(), record(), random.next(), random.next(), random.chance(50), random.chance(50),
          {Index(random.next()), Term(random.next())}};
   }
+  void operator()(ForkEvidence& b) { b = {random.next(), random.chance(50)}; }
+  void operator()(CommitStalled&) {}
   void operator()(MemberClock& b) {
     b.wall_ms = static_cast<std::int64_t>(random.next());
     b.time_ms = static_cast<std::int64_t>(random.next());

@@ -51,6 +51,7 @@ TEST_CASE("while there is no leader the log says every ten seconds who is missin
   now.peers[2].is_voter = false;
   now.has_leader = false;
   now.is_founding = true;
+  now.not_ready_reason = server::why_no_leader(now);
   PeerWatch watch;
   std::vector<std::string> lines;
   for (int second = 0; second <= 35; ++second) {
@@ -60,13 +61,33 @@ TEST_CASE("while there is no leader the log says every ten seconds who is missin
   REQUIRE(lines.size() == 4);  // after 5 seconds at first
   for (const std::string& line : lines) {
     CHECK(line == server::why_no_leader(now));
-    CHECK(contains(line, "once all founders are there, and node 3 is not reached: cannot connect"));
+    CHECK(contains(line, "initial members are running, and node 3 is not reached: cannot connect"));
     CHECK_FALSE(contains(line, "node 4"));  // it has no vote
   }
   now.is_founding = false;
   CHECK(server::why_no_leader(now).starts_with("no leader: node 3 is not reached: "));
-  now.peers = {reached(2), reached(3)};
-  CHECK(server::why_no_leader(now) == "no leader");
+}
+
+TEST_CASE("the reason for a missing leader names the cause and the next step") {
+  const auto says = [](const Surroundings& now, std::string_view cause, std::string_view step) {
+    const std::string text = server::why_no_leader(now);
+    CAPTURE(text);
+    CHECK(text.starts_with("no leader: "));
+    CHECK(contains(text, cause));
+    CHECK(contains(text, step));
+  };
+  Surroundings now = cluster({missing(2), missing(3)});
+  says(now, "node 2 is not reached", "`ipam cluster recover`");
+  now.recorded_address = "old:5001";
+  says(now, "changed to n1:5001, but the other nodes still connect to old:5001", "set-address");
+  now = cluster({reached(2), reached(3)});
+  says(now, "an election is in progress", "--election-timeout-ms");
+  now.is_voter = false;
+  says(now, "does not vote yet", "`ipam cluster status`");
+  now.lacks_entries = true;
+  says(now, "lacks log entries", "Start the other nodes");
+  now.peers[0].has_new_directory = now.peers[1].has_new_directory = true;
+  says(now, "the data directory of node 2 and node 3 is new", "`ipam cluster recover`");
 }
 
 TEST_CASE("a warning says in which direction nothing gets through, and what to see to") {

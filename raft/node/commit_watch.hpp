@@ -1,0 +1,45 @@
+// Detects a leader that cannot commit. Such a leader still sends heartbeats and confirms reads, so
+// the cluster would otherwise look healthy while every write times out. Pure; part of Driver.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "raft/core/node.hpp"
+
+namespace raft {
+
+class CommitWatch {
+ public:
+  // A leader is stalled once entries have waited `patience_ticks` without any commit. It then tells
+  // its followers every `interval_ticks`, because they may never have received those entries.
+  CommitWatch(std::uint64_t patience_ticks, std::uint64_t interval_ticks)
+      : patience_ticks_(patience_ticks), interval_ticks_(interval_ticks) {}
+
+  // Appends the messages that are due.
+  void tick(const RaftCore& core, std::vector<Message>& messages) {
+    const bool has_advanced = std::exchange(commit_, core.commit()) != core.commit();
+    const bool is_waiting = core.is_leader() && core.log().last_index() > commit_;
+    waiting_ticks_ = is_waiting && !has_advanced ? waiting_ticks_ + 1 : 0;
+    if (has_advanced || !core.leader()) reported_ticks_left_ = 0;
+    if (reported_ticks_left_ > 0) --reported_ticks_left_;
+    if (waiting_ticks_ < patience_ticks_) return;
+    if ((waiting_ticks_ - patience_ticks_) % interval_ticks_ != 0) return;
+    for (const auto& [id, member] : core.configuration().members)
+      if (id != core.id()) messages.push_back({core.id(), id, core.term(), CommitStalled{}});
+  }
+
+  // The report outlasts one lost message.
+  void on_leader_stalled() { reported_ticks_left_ = 3 * interval_ticks_; }
+
+  bool is_stalled() const { return waiting_ticks_ >= patience_ticks_ || reported_ticks_left_ > 0; }
+
+ private:
+  const std::uint64_t patience_ticks_, interval_ticks_;
+  Index commit_;
+  std::uint64_t waiting_ticks_ = 0;
+  std::uint64_t reported_ticks_left_ = 0;
+};
+
+}  // namespace raft
