@@ -72,8 +72,8 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
     leads_since_tick_ = now_ticks_;
   }
   leads_ = core_.is_leader();
-  is_caught_up_ = core_.log().term_at(core_.applied()) == core_.term();
-  if (leads_ && is_caught_up_ && !clock_.is_known()) agree(now);
+  is_caught_up_ = leads_ && has_applied_earlier_commands();
+  if (is_caught_up_ && !clock_.is_known()) agree(now);
   // Who is new may wait for it.
   const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
                        can_stamp() != told_time_;
@@ -81,6 +81,16 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   tell_tick_ = now_ticks_ + interval_ticks_;
   tell(now, messages);
   if (can_stamp()) draw(now);
+}
+
+bool Timekeeping::has_applied_earlier_commands() const {
+  const Log& log = core_.log();
+  for (Index index = core_.applied() + 1; index <= log.last_index(); ++index) {
+    const Entry& entry = log.at(index);
+    if (entry.term == core_.term()) break;
+    if (entry.kind == EntryKind::command) return false;
+  }
+  return true;
 }
 
 // Who has heard a leader since it started knows the time. If none has, all were down: then each

@@ -39,9 +39,9 @@ class Timekeeping {
   // Called each turn and tick. Appends what the others are to be told.
   void advance(const ClockReading& now, std::vector<Message>& messages);
 
-  // A new leader stamps nothing until it knows the time and has applied the entries of earlier
+  // A new leader stamps nothing until it knows the time and has applied the commands of earlier
   // terms, because one of them may step the time.
-  bool can_stamp() const { return leads_ && is_caught_up_ && clock_.is_known(); }
+  bool can_stamp() const { return is_caught_up_ && clock_.is_known(); }
   std::int64_t stamp(const ClockReading& now) { return clock_.lead(now); }
 
   // A leader told it, or the voters agreed. Before, this node has only a guess by its own clock.
@@ -65,6 +65,7 @@ class Timekeeping {
   void draw(const ClockReading& now);
   void tell(const ClockReading& now, std::vector<Message>& messages);
   void hear(std::int64_t stamp_ms);
+  bool has_applied_earlier_commands() const;
   bool is_only_member() const { return core_.configuration().members.size() == 1; }
 
   const RaftCore& core_;
@@ -83,7 +84,7 @@ class Timekeeping {
   bool has_compared_wall_clock_ = false;
 
   bool leads_ = false;
-  bool is_caught_up_ = false;  // an entry of the current term is applied
+  bool is_caught_up_ = false;  // it leads, and has applied all commands of earlier terms
   std::uint64_t leads_since_tick_ = 0;
   std::uint64_t tell_tick_ = 0;  // when the next interval begins
   NodeId told_leader_;

@@ -19,15 +19,16 @@ class BootWatch {
   // Whether the entries that were stored at the start are still being applied.
   bool is_replaying() const { return !guard_.first_allocation; }
 
-  // Called after each applied entry while is_replaying().
-  void on_applied(ipam::Revision revision, const ipam::StateMachine& plan,
-                  const raft::ClockReading& now) {
-    if (revision <= guard_.revision) return;
+  ipam::Revision last_stored() const { return guard_.revision; }
+
+  // Called once the stored commands are applied, and before any new one is.
+  void finish_replay(const ipam::StateMachine& plan, const raft::ClockReading& now) {
+    if (!is_replaying()) return;
     guard_.stored_at = plan.counters().now;
     // An earlier process may have run since the boot, as each local CLI command does.
     const ipam::TimeMs booted_at = now.wall_ms - now.monotonic_ms;
-    const bool has_run_since_boot = guard_.stored_at >= booted_at && guard_.stored_at <= now.wall_ms;
-    guard_.first_allocation = has_run_since_boot && is_young(now)
+    const bool ran_since_boot = guard_.stored_at >= booted_at && guard_.stored_at <= now.wall_ms;
+    guard_.first_allocation = ran_since_boot && is_young(now)
                                   ? plan.first_lease_since(booted_at)
                                   : ipam::AllocationId(plan.counters().next_allocation);
   }

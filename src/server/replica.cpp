@@ -177,6 +177,7 @@ std::optional<ipam::BootGuard> Replica::boot_guard() const {
 // A clock that is behind at the start reports a negative downtime, and downtime moves no deadline.
 base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
   if (!follows_own_clock()) return nullptr;
+  if (boot_) boot_->finish_replay(state_machine_, *node_->machine_clocks());
   const bool is_downtime = boot_ && step.is_at_start && step.by_ms < 0;
   const auto guard = is_downtime ? boot_->guard_of_everything(state_machine_) : boot_guard();
   return base::share(
@@ -226,9 +227,8 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   }
   if (std::any_of(changes.begin(), changes.end(), ipam::changes_plan))
     plan_changed_ = applied_.index;
-  if (boot_ && boot_->is_replaying())
-    boot_->on_applied(ipam::Revision(applied_.index.value()), state_machine_,
-                      *node_->machine_clocks());
+  if (boot_ && boot_->is_replaying() && applied_.index.value() >= boot_->last_stored().value())
+    boot_->finish_replay(state_machine_, *node_->machine_clocks());
   records_.apply(changes);
   no_history_.apply(changes);
   ipam::SharedChanges shared = ipam::share(std::move(changes));

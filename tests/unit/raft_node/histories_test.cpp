@@ -321,6 +321,7 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
   }
   REQUIRE(cluster.nodes.at(3).driver->core().configuration().voter_count() == 3);
   cluster.write(1, 4, 1);
+  cluster.tick(40);  // the others see that node 1 holds these records
   cluster.nodes.at(1).down = true;
   cluster.tick(100);
   cluster.start_from(1, copy);
