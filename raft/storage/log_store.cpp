@@ -10,6 +10,7 @@
 #include "raft/storage/log_rows.hpp"
 #include "raft/storage/side_file.hpp"
 #include "sqlite/database.hpp"
+#include "sqlite/file_guard.hpp"
 #include "sqlite/files.hpp"
 
 namespace raft {
@@ -22,9 +23,7 @@ constexpr sqlite::Format format{
     .kind = "Raft log",
     .application_id = 0x69707264,  // "iprd"
     .version = 4,
-    .remedy = "The log of this node is lost: move the data directory away, and let the node join "
-              "the cluster again under a new node id, or restore a backup. Never copy the file "
-              "from another node."};
+    .remedy = LogStore::remedy};
 
 // Rows that one transaction drops behind a compaction: the rest follows with later ones, so that
 // no commit waits for a long deletion. Rows up to the compacted index do not count, deleted or not.
@@ -32,6 +31,10 @@ constexpr std::uint64_t deleted_rows_max = 64;
 
 // What is kept of the memory of a row between two transactions.
 constexpr std::size_t row_memory_max = 2 * row_bytes_max;
+
+// One step of the verification reads no more than this, because a write may be waiting for it.
+constexpr std::size_t verified_rows_max = 256;
+constexpr std::size_t verified_bytes_max = 256 << 10;
 
 // Found while the store runs: as an I/O error, the end of it.
 class DamagedRow : public std::runtime_error {
@@ -84,7 +87,8 @@ std::string insert_meta(const Meta& meta) {
 
 struct LogStore::Implementation {
   Implementation(sqlite::FileSystem& file_system, fs::path file, sqlite::Connection opened)
-      : files(file_system), path(std::move(file)), connection(std::move(opened)) {
+      : files(file_system), path(std::move(file)), connection(std::move(opened)),
+        guard(files, path, connection) {
     begin = connection.prepare("BEGIN IMMEDIATE");
     commit = connection.prepare("COMMIT");
     insert = connection.prepare("INSERT INTO log VALUES(?,?,?,?,?)");
@@ -110,6 +114,9 @@ struct LogStore::Implementation {
   void write_meta();
   void delete_compacted();
   void note_durable();
+  bool read_in_use();
+  void mark_in_use();
+  Verified verify_next_rows();
   std::string damaged(std::string_view what) const {
     return sqlite::describe_damage(path, format, what);
   }
@@ -119,6 +126,7 @@ struct LogStore::Implementation {
   sqlite::FileSystem& files;
   fs::path path;
   sqlite::Connection connection;
+  sqlite::FileGuard guard;
   sqlite::Statement begin, commit, insert, select_from, delete_from, delete_to, update_meta;
   base::Bytes row_bytes;  // of the row that is being written; kept for its memory
   std::optional<SideFile> side_file;  // from load() on
@@ -129,6 +137,10 @@ struct LogStore::Implementation {
   Meta meta;
   LogPosition last;    // compacted where the log is empty
   bool has_old_rows = true;  // there may be some that a compaction has left
+  bool had_only_main_file = false;  // Neither a write-ahead log nor a side file was found.
+  bool was_in_use = false;          // The previous process did not close the store.
+  bool is_marked_in_use = false;    // This process has set the mark.
+  Index verified;                   // The current verification has read the log up to here.
   std::string poison;  // why nothing works any more
 };
 
@@ -171,10 +183,14 @@ base::Result<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::File
   try {
     if (!files.exists(path) && exists(files, directory))
       return base::fail(sqlite::describe_damage(path, format, "is missing, but was there once"));
+    const fs::path wal = sqlite::with_suffix(path, "-wal");
+    const bool has_only_main_file = !files.exists(SideFile::path_in(directory)) &&
+                                    (!files.exists(wal) || files.file_size(wal) == 0);
     auto connection = sqlite::open_database(files, path, format);
     if (!connection) return base::fail(connection.error());
     auto implementation =
         std::make_unique<Implementation>(files, path, std::move(connection).value());
+    implementation->had_only_main_file = has_only_main_file;
     if (std::string text = implementation->read_meta(); !text.empty()) return base::fail(text);
     return std::unique_ptr<LogStore>(new LogStore(std::move(implementation)));
   } catch (const sqlite::Error& error) {
@@ -187,7 +203,32 @@ base::Result<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::File
 LogStore::LogStore(std::unique_ptr<Implementation> implementation)
     : implementation_(std::move(implementation)) {}
 
-LogStore::~LogStore() = default;
+LogStore::~LogStore() {
+  Implementation& self = *implementation_;
+  if (!self.poison.empty() || self.regressed_from) return;
+  if (!self.is_marked_in_use && !self.was_in_use) return;
+  try {
+    self.guard.check();
+    self.connection.execute("DELETE FROM in_use");
+  } catch (const std::exception&) {
+    // The mark stays, as it does after a crash.
+  }
+}
+
+// The table `in_use` has a row from the first write of a process until it closes the store. The row
+// tells a start that raft.db is incomplete without its write-ahead log. Earlier versions ignore it.
+bool LogStore::Implementation::read_in_use() {
+  return connection.integer("SELECT count(*) FROM sqlite_schema WHERE name = 'in_use'") > 0 &&
+         connection.integer("SELECT count(*) FROM in_use") > 0;
+}
+
+void LogStore::Implementation::mark_in_use() {
+  files.sync_directory(path.parent_path());  // The side file must exist whenever the mark does.
+  connection.execute("BEGIN IMMEDIATE; CREATE TABLE IF NOT EXISTS in_use(id INTEGER PRIMARY KEY); "
+                     "INSERT OR IGNORE INTO in_use VALUES(1); COMMIT");
+  guard.checkpoint();
+  is_marked_in_use = true;
+}
 
 std::string LogStore::Implementation::read_meta() {
   sqlite::Statement row = connection.prepare(
@@ -215,14 +256,22 @@ base::Result<LoadedLog, std::string> LogStore::load() {
       return base::fail(self.damaged(fmt::format(
           "is damaged (the log ends at {}, but {} is committed)", self.last.index.value(),
           self.meta.hard_state.commit.value())));
-    self.side_file.emplace(self.files, self.path.parent_path(), self.meta.identity);
-    self.compare_with_side_file(loaded);
-    // The process before may have died between a commit and this.
-    self.note_durable();
+    self.was_in_use = self.read_in_use();
+    loaded.is_end_unknown = self.was_in_use && self.had_only_main_file;
+    if (loaded.is_end_unknown) {
+      // No side file is created, so the next start finds the same.
+      self.poison = self.damaged("was not closed, and raft.db-wal and raft.last are missing");
+    } else {
+      self.side_file.emplace(self.files, self.path.parent_path(), self.meta.identity);
+      self.compare_with_side_file(loaded);
+      // The process before may have died between a commit and this.
+      self.note_durable();
+    }
     if (loaded.regressed) {  // a power cut must not make the node forget that it lost something
       self.side_file->sync();
       self.files.sync_directory(self.path.parent_path());
     }
+    self.connection.checkpoint_on_close(true);
     loaded.identity = self.meta.identity;
     loaded.hard_state = self.meta.hard_state;
     // A snapshot may have come without a hard state; what it replaces is committed.
@@ -315,6 +364,8 @@ void LogStore::Implementation::or_poison(Work work) {
     poison = sqlite::describe(path, format, error);
   } catch (const std::system_error& error) {
     poison = error.what();
+  } catch (const sqlite::FileLost& error) {
+    poison = error.what();
   } catch (const DamagedRow& error) {
     poison = damaged(error.what());
   }
@@ -322,7 +373,8 @@ void LogStore::Implementation::or_poison(Work work) {
 }
 
 void LogStore::persist(const PersistBatch& batch) {
-  ASSERT_MSG(implementation_->side_file, "persist() before load()");
+  ASSERT_MSG(implementation_->side_file || !implementation_->poison.empty(),
+             "persist() before load()");
   if (batch.empty()) return;
   implementation_->or_poison([&] { implementation_->write(batch); });
 }
@@ -341,10 +393,48 @@ void LogStore::checkpoint_if_due() {
 }
 
 void LogStore::checkpoint() {
-  implementation_->or_poison([&] { implementation_->connection.checkpoint(); });
+  implementation_->or_poison([&] { implementation_->guard.checkpoint(); });
+}
+
+void LogStore::check_files() {
+  implementation_->or_poison([&] { implementation_->guard.check(); });
+}
+
+LogStore::Verified LogStore::verify_next_rows() {
+  Verified found;
+  implementation_->or_poison([&] {
+    try {
+      found = implementation_->verify_next_rows();
+    } catch (const sqlite::Error& error) {
+      if (!sqlite::is_corruption(error)) throw;
+      found.damage = error.what();
+    }
+    implementation_->select_from.reset();
+  });
+  return found;
+}
+
+LogStore::Verified LogStore::Implementation::verify_next_rows() {
+  if (verified == Index()) connection.forget_cached_pages();
+  verified = std::max(verified, meta.compacted.index);
+  select_from.start((verified + 1).value());
+  for (std::size_t rows = 0, bytes = 0; verified < last.index; ++rows) {
+    if (rows == verified_rows_max || bytes >= verified_bytes_max) return {};
+    if (!select_from.step() || Index(select_from.number(1)) > verified + 1)
+      return {false, fmt::format("log entry {} is missing", verified.value() + 1)};
+    const LogRow row{Index(select_from.number(1)), Index(select_from.number(0)),
+                     Index(select_from.number(2)), select_from.blob(4)};
+    if (row.crc(meta.identity.cluster_id) != select_from.number(3))
+      return {false, fmt::format("log entry {} has a wrong checksum", verified.value() + 1)};
+    verified = row.last;
+    bytes += row.entries.size();
+  }
+  verified = Index();
+  return {true, {}};
 }
 
 void LogStore::Implementation::write(const PersistBatch& batch) {
+  if (!is_marked_in_use) mark_in_use();
   const bool cuts_end =
       (!batch.entries.empty() && batch.entries.front().index <= last.index) ||
       (batch.snapshot && batch.snapshot->last.index < last.index);
@@ -381,6 +471,7 @@ void LogStore::Implementation::write(const PersistBatch& batch) {
   delete_compacted();
   if (NODE_MUTANT(side_file_before_commit)) note_durable();
   commit.run();
+  guard.after_commit();
   note_durable();
 }
 

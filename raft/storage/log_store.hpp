@@ -10,6 +10,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
@@ -60,11 +61,20 @@ struct LoadedLog {
   // as one that ends at side_file_last. (A lost term or vote is put back from there by load().)
   bool regressed = false;
   LogPosition side_file_last;
+  // raft.db was not closed, and both its write-ahead log and the side file are missing, so any
+  // number of entries and votes may be lost. The store refuses to write.
+  bool is_end_unknown = false;
   std::optional<std::int64_t> clock_offset_ms;  // see DurableState
 };
 
 class LogStore {
  public:
+  // Ends every error that means that the log is lost. A caller may replace it with its own advice.
+  static constexpr std::string_view remedy =
+      "The log of this node is lost: move the data directory away, and let the node join the "
+      "cluster again under a new node id, or restore a backup. Never copy the file from another "
+      "node.";
+
   // Makes `directory`/raft.db. Fails where one exists, with a text for the user. `files` outlives
   // the store.
   static base::Result<base::Ok, std::string> create(sqlite::FileSystem& files,
@@ -92,6 +102,17 @@ class LogStore {
   // persist(), once who waits for that one has been told. Throws StorageFailure.
   void checkpoint_if_due();
   void checkpoint();  // the same at any size
+
+  // Throws StorageFailure if raft.db was deleted, replaced or overwritten since it was opened.
+  // persist() also checks that the files are in place.
+  void check_files();
+
+  struct Verified {
+    bool is_finished = false;  // The next call starts again at the beginning of the log.
+    std::string damage;        // The next call reads the same rows, unless they are compacted.
+  };
+  // Verifies the next few rows of the log on the disk. Throws StorageFailure.
+  Verified verify_next_rows();
 
  private:
   struct Implementation;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <system_error>
 
 #include "base/mutant.hpp"
@@ -104,7 +105,9 @@ base::Result<Connection, std::string> open_database(FileSystem& files, const fs:
                                                     const Format& format, Check check) {
   if (std::string text = look_at_file(files, path, format); !text.empty()) return base::fail(text);
   try {
+    const fs::path log = with_suffix(path, "-wal");
     Connection connection(path, OpenMode::existing, files.vfs());
+    connection.checkpoint_on_close(!files.exists(log) || files.file_size(log) == 0);
     if (std::string text = set_up(connection, path, format, check); !text.empty())
       return base::fail(text);
     if (!NODE_MUTANT(open_believes_page_cache)) make_durable(files, path);
@@ -193,7 +196,9 @@ std::string describe(const fs::path& path, const Format& format, const Error& er
 }
 
 std::string describe_damage(const fs::path& path, const Format& format, std::string_view what) {
-  return fmt::format("{}: {}. {}", path.string(), what, format.remedy);
+  std::string line(what);
+  std::ranges::replace(line, '\n', ' ');  // SQLite's findings have several lines.
+  return fmt::format("{}: {}. {}", path.string(), line, format.remedy);
 }
 
 }  // namespace sqlite

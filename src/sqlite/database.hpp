@@ -28,7 +28,8 @@ enum class Check : std::uint8_t {
 };
 
 // Opens, locks and checks; what it then holds is durable. Syncs at every commit; the owner
-// checkpoints.
+// checkpoints. A write-ahead log that is found may come from another moment than the file, so
+// closing leaves both unchanged until the owner has read them and calls checkpoint_on_close(true).
 // The error is "FILE: what is wrong. What to do."
 base::Result<Connection, std::string> open_database(FileSystem& files,
                                                     const std::filesystem::path& path,

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -34,6 +35,14 @@ enum class FileMode : std::uint8_t {
 };
 
 enum class FileKind : std::uint8_t { missing, regular, other };
+
+// Identifies a file regardless of its name. A missing file has the default value.
+struct FileId {
+  std::uint64_t device = 0;
+  std::uint64_t inode = 0;
+
+  friend bool operator==(const FileId&, const FileId&) = default;
+};
 
 // Sizes that bound how long one piece of work takes. They change nothing but how often things
 // happen; the simulator draws small ones, so that what is rare is common there.
@@ -73,6 +82,8 @@ class FileSystem {
   virtual std::unique_ptr<File> open(const std::filesystem::path& path, FileMode mode) = 0;
   virtual FileKind kind(const std::filesystem::path& path) = 0;
   virtual std::uint64_t file_size(const std::filesystem::path& path) = 0;
+  // Returns nullopt if the file cannot be identified, and never throws.
+  virtual std::optional<FileId> id_of(const std::filesystem::path&) { return std::nullopt; }
 
   // ---- changes of the directory: not durable before sync_directory() ----
   virtual void remove(const std::filesystem::path& path) = 0;  // nothing where it is missing

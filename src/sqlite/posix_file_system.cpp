@@ -96,6 +96,15 @@ FileKind PosixFileSystem::kind(const fs::path& path) {
 
 std::uint64_t PosixFileSystem::file_size(const fs::path& path) { return fs::file_size(path); }
 
+// Unlike stat(), this skips the timestamps. Reading them makes the next write update the inode.
+std::optional<FileId> PosixFileSystem::id_of(const fs::path& path) {
+  struct statx status {};
+  if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO, &status) == 0)
+    return FileId{std::uint64_t{status.stx_dev_major} << 32 | status.stx_dev_minor, status.stx_ino};
+  if (errno == ENOENT || errno == ENOTDIR) return FileId();
+  return std::nullopt;
+}
+
 void PosixFileSystem::remove(const fs::path& path) { fs::remove(path); }
 
 void PosixFileSystem::rename(const fs::path& from, const fs::path& to) {

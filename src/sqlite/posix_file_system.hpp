@@ -11,6 +11,7 @@ class PosixFileSystem : public FileSystem {
   std::unique_ptr<File> open(const std::filesystem::path& path, FileMode mode) override;
   FileKind kind(const std::filesystem::path& path) override;
   std::uint64_t file_size(const std::filesystem::path& path) override;
+  std::optional<FileId> id_of(const std::filesystem::path& path) override;
   void remove(const std::filesystem::path& path) override;
   void rename(const std::filesystem::path& from, const std::filesystem::path& to) override;
   bool rename_new(const std::filesystem::path& from, const std::filesystem::path& to) override;

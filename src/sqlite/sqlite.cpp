@@ -23,6 +23,10 @@ void throw_error(sqlite3* connection, int code) {
   throw Error(code, text);
 }
 
+bool is_corruption(const Error& error) {
+  return error.primary_code() == SQLITE_CORRUPT || error.primary_code() == SQLITE_NOTADB;
+}
+
 // ---- Statement ----
 
 void Statement::Finalize::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
@@ -147,7 +151,7 @@ void configure_once() {
 }
 
 std::string immutable_uri(const std::filesystem::path& path) {
-  std::string uri = "file:";
+  std::string uri = "file://";
   for (const char c : std::filesystem::absolute(path).string()) {
     switch (c) {
       case '%': uri += "%25"; break;
@@ -157,6 +161,15 @@ std::string immutable_uri(const std::filesystem::path& path) {
     }
   }
   return uri + "?immutable=1";
+}
+
+// SQLite may take a name that starts with "file:" for a URI. Only a new database can be in memory.
+std::string name_for_sqlite(const std::filesystem::path& path, OpenMode mode) {
+  if (mode == OpenMode::immutable) return immutable_uri(path);
+  const std::string name = path.string();
+  const bool is_special =
+      name.starts_with("file:") || (name == ":memory:" && mode != OpenMode::create);
+  return is_special ? "./" + name : name;
 }
 
 }  // namespace
@@ -180,7 +193,7 @@ Connection::Connection(const std::filesystem::path& path, OpenMode mode, const c
                     (reads_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE) |
                     (mode == OpenMode::create ? SQLITE_OPEN_CREATE : 0) |
                     (mode == OpenMode::immutable ? SQLITE_OPEN_URI : 0);
-  const std::string name = mode == OpenMode::immutable ? immutable_uri(path) : path.string();
+  const std::string name = name_for_sqlite(path, mode);
   const int code = sqlite3_open_v2(name.c_str(), &handle_->connection, flags, vfs);
   if (code != SQLITE_OK) throw_error(handle_->connection, code);
   sqlite3_wal_hook(
@@ -269,6 +282,19 @@ void Connection::read_ahead() {
   std::string piece(piece_bytes, '\0');
   for (sqlite3_int64 at = 0; at + piece_bytes <= size; at += piece_bytes)
     require_ok(file.pMethods->xRead(&file, piece.data(), piece_bytes, at));
+}
+
+void Connection::checkpoint_on_close(bool is_wanted) {
+  require_ok(
+      sqlite3_db_config(handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, is_wanted ? 0 : 1, nullptr));
+}
+
+void Connection::forget_cached_pages() { sqlite3_db_release_memory(handle()); }
+
+void Connection::reset_statements() {
+  for (sqlite3_stmt* statement = sqlite3_next_stmt(handle(), nullptr); statement != nullptr;
+       statement = sqlite3_next_stmt(handle(), statement))
+    sqlite3_reset(statement);
 }
 
 sqlite3* Connection::handle() const { return handle_->connection; }

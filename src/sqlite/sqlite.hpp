@@ -27,6 +27,9 @@ class Error : public std::runtime_error {
   int code_;
 };
 
+// True if the error means that the file is malformed, rather than unreadable or locked.
+bool is_corruption(const Error& error);
+
 // Marks bytes that are bound as a blob; a plain string is bound as text.
 struct Blob {
   std::string_view bytes;
@@ -133,11 +136,17 @@ class Connection {
   // Copies the write-ahead log into the database file; the next commit starts the log over. The
   // log file is not cut: fsync of a file that does not grow is cheaper.
   void checkpoint();
+  // Sets whether closing the connection checkpoints and deletes the write-ahead log (the default).
+  void checkpoint_on_close(bool is_wanted);
   // Brings to the disk what has been written to the file so far, also within a transaction.
   void sync();
   // Reads the file from end to end, into the system's cache. A walk through one table skips the
   // pages of the others, and would fetch its own from the disk one by one.
   void read_ahead();
+  // Makes later reads come from the file instead of SQLite's cache.
+  void forget_cached_pages();
+  // Resets every statement, such as one that an exception has left in the middle of its rows.
+  void reset_statements();
   sqlite3* handle() const;
 
  private:

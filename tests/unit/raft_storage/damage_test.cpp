@@ -194,3 +194,66 @@ TEST_CASE("a side file that is missing, damaged or of another directory says not
   write_file(side, good.substr(0, 20));
   CHECK_FALSE(open(directory.path()).loaded.regressed);
 }
+
+TEST_CASE("no write succeeds after a file of the log was deleted, replaced or overwritten") {
+  const auto check_noticed = [](const char* name, std::string_view what, const auto& harm) {
+    CAPTURE(name);
+    TemporaryDirectory directory;
+    fill(directory.path());
+    const Opened opened = open(directory.path());
+    opened.store->persist(batch_of(entries(2001, 2002, 1)));
+    harm(directory.path() / name);
+    std::string text;
+    try {
+      opened.store->persist(batch_of(entries(2003, 2004, 1)));
+      if (what != "deleted") opened.store->check_files();
+    } catch (const StorageFailure& failure) {
+      text = failure.what();
+    }
+    CHECK_MESSAGE(contains(text, fmt::format("{}: was {}", name, what)), text);
+  };
+  for (const char* name : {"raft.db", "raft.db-wal"}) {
+    check_noticed(name, "deleted", [](const fs::path& file) { fs::remove(file); });
+    check_noticed(name, "deleted", [](const fs::path& file) {
+      fs::copy_file(file, file.parent_path() / "copy");
+      fs::rename(file.parent_path() / "copy", file);
+    });
+    check_noticed(name, "overwritten", [](const fs::path& file) { fs::resize_file(file, 0); });
+  }
+}
+
+TEST_CASE("raft.db without its other files is complete only if it was closed") {
+  TemporaryDirectory directory, running, closed;
+  make(directory.path());
+  Opened opened = open(directory.path());
+  opened.store->persist(batch_of(entries(1, 5, 1)));
+  fs::copy_file(directory.path() / "raft.db", running.path() / "raft.db");
+  opened.store.reset();
+  fs::copy_file(directory.path() / "raft.db", closed.path() / "raft.db");
+  CHECK_FALSE(open(closed.path()).loaded.is_end_unknown);
+  for (int start = 0; start < 2; ++start) {
+    opened = open(running.path());
+    CHECK(opened.loaded.is_end_unknown);
+    CHECK_THROWS_AS(opened.store->persist(batch_of(entries(1, 1, 2))), StorageFailure);
+    opened.store.reset();
+  }
+}
+
+TEST_CASE("the verification of an open log reports a flipped bit until it is compacted") {
+  TemporaryDirectory directory;
+  fill(directory.path());
+  const Opened opened = open(directory.path());
+  const auto verify = [&] {
+    LogStore::Verified found;
+    while (!found.is_finished && found.damage.empty()) found = opened.store->verify_next_rows();
+    return found.damage;
+  };
+  CHECK(verify().empty());
+  std::string bytes = read_file(directory.path() / "raft.db");
+  bytes.at(bytes.find("entry 1234 of")) ^= 1;
+  write_file(directory.path() / "raft.db", bytes);
+  CHECK(verify() == "log entry 1231 has a wrong checksum");
+  CHECK(verify() == "log entry 1231 has a wrong checksum");
+  opened.store->persist(compact_to(1300, 1));
+  CHECK(verify().empty());
+}

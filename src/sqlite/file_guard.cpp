@@ -1,0 +1,111 @@
+#include "sqlite/file_guard.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <utility>
+
+#include "sqlite/files.hpp"
+
+namespace sqlite {
+namespace {
+
+// SQLite's file format, §4.1.
+constexpr std::int64_t wal_header_bytes = 32;
+constexpr std::int64_t frame_header_bytes = 24;
+
+// Returns SQLite's own descriptor, because closing a second one would drop the locks.
+sqlite3_file& open_file_of(Connection& connection, int which) {
+  sqlite3_file* file = nullptr;
+  const int code = sqlite3_file_control(connection.handle(), "main", which,
+                                        static_cast<void*>(&file));
+  if (code != SQLITE_OK) throw Error(code, sqlite3_errstr(code));
+  return *file;
+}
+
+// Bytes beyond the end of the file are returned as zeros.
+std::string read_bytes(sqlite3_file& file, std::int64_t offset, std::int64_t size) {
+  std::string bytes(static_cast<std::size_t>(size), '\0');
+  const int code = file.pMethods->xRead(&file, bytes.data(), static_cast<int>(size), offset);
+  if (code != SQLITE_OK && code != SQLITE_IOERR_SHORT_READ) throw Error(code, sqlite3_errstr(code));
+  return bytes;
+}
+
+[[noreturn]] void fail_lost(const std::filesystem::path& path, std::string_view what) {
+  throw FileLost(fmt::format(
+      "{}: was {} while the server was running. The server stops, because further writes would be "
+      "lost. Find out what changed the data directory. If files are missing, put them back or "
+      "restore a backup with `ipam restore` before you start the server again; a cluster node can "
+      "get its data from the other nodes instead.",
+      path.string(), what));
+}
+
+}  // namespace
+
+FileGuard::FileGuard(FileSystem& files, std::filesystem::path path, Connection& connection)
+    : files_(files),
+      path_(std::move(path)),
+      wal_path_(with_suffix(path_, "-wal")),
+      connection_(connection),
+      file_id_(files.id_of(path_)),
+      wal_id_(files.id_of(wal_path_)) {
+  if (!file_id_ || !wal_id_) return;
+  page_bytes_ = connection_.integer("PRAGMA page_size");
+  meta_page_ = connection_.integer(
+      "SELECT coalesce(max(rootpage), 1) FROM sqlite_schema WHERE name = 'meta'");
+  file_mark_ = read_file_mark();
+}
+
+void FileGuard::after_commit() {
+  if (!file_id_ || !wal_id_) return;
+  if (is_replaced(path_, *file_id_) || is_replaced(wal_path_, *wal_id_) ||
+      read_frame_mark() != frame_mark_)
+    check();
+  frame_ = connection_.wal_pages();
+  frame_mark_ = read_frame_mark();
+}
+
+void FileGuard::check() {
+  if (!file_id_ || !wal_id_) return;
+  if (is_replaced(path_, *file_id_)) fail_lost(path_, "deleted, moved or replaced");
+  if (read_file_mark() != file_mark_) fail_overwritten(path_);
+  if (read_frame_mark() != frame_mark_) fail_overwritten(wal_path_);
+  // Closing the connection copies the open log into the database file, so nothing is lost.
+  if (is_replaced(wal_path_, *wal_id_)) fail_lost(wal_path_, "deleted, moved or replaced");
+}
+
+void FileGuard::checkpoint() {
+  check();
+  connection_.checkpoint();
+  if (!file_id_ || !wal_id_) return;
+  file_mark_ = read_file_mark();
+  frame_ = 0;
+  frame_mark_.clear();
+}
+
+std::string FileGuard::read_file_mark() {
+  sqlite3_file& file = open_file_of(connection_, SQLITE_FCNTL_FILE_POINTER);
+  sqlite3_int64 size = 0;
+  const int code = file.pMethods->xFileSize(&file, &size);
+  if (code != SQLITE_OK) throw Error(code, sqlite3_errstr(code));
+  return fmt::format("{} {}", size, read_bytes(file, (meta_page_ - 1) * page_bytes_, page_bytes_));
+}
+
+std::string FileGuard::read_frame_mark() {
+  if (frame_ == 0) return {};
+  return read_bytes(open_file_of(connection_, SQLITE_FCNTL_JOURNAL_POINTER),
+                    wal_header_bytes + (frame_ - 1) * (frame_header_bytes + page_bytes_),
+                    frame_header_bytes);
+}
+
+bool FileGuard::is_replaced(const std::filesystem::path& path, const FileId& id) {
+  return files_.id_of(path).value_or(id) != id;
+}
+
+// A checkpoint at the end of the connection would mix two databases in one file.
+void FileGuard::fail_overwritten(const std::filesystem::path& path) {
+  connection_.checkpoint_on_close(false);
+  fail_lost(path, "overwritten or truncated");
+}
+
+}  // namespace sqlite
