@@ -22,8 +22,7 @@ constexpr sqlite::Format format{
     .kind = "state database",
     .application_id = 0x69707374,  // "ipst"
     .version = 8,
-    .remedy = "Move the data directory away, and restore a backup, or let the node join the "
-              "cluster again under a new node id."};
+    .remedy = StateStore::remedy};
 
 constexpr sqlite::Format copy_format{.kind = "backup",
                                      .application_id = format.application_id,
@@ -124,6 +123,7 @@ Database::Database(sqlite::FileSystem& files, fs::path path, sqlite::Connection 
       new_networks_(connection_, "networks", network_columns),
       new_allocations_(connection_, "allocations", allocation_columns),
       new_audit_(connection_, "audit", audit_columns) {
+  if (!is_copy_) guard_.emplace(files_, path_, connection_);
   begin_ = connection_.prepare("BEGIN IMMEDIATE");
   commit_ = connection_.prepare("COMMIT");
   put_vrf_ = connection_.prepare(put_vrf_sql);
@@ -391,12 +391,13 @@ void Database::commit() {
                    std::uint64_t{crc_of(position_, counters_, oldest_known_)});
   commit_.run();
   in_transaction_ = false;
+  guard_->after_commit();
 }
 
-std::string Database::integrity() { return connection_.text("PRAGMA integrity_check(1)"); }
+void Database::check_files() { guard_->check(); }
 
 void Database::checkpoint_if_large() {
-  if (connection_.wal_pages() >= files_.tuning().wal_pages_max) connection_.checkpoint();
+  if (connection_.wal_pages() >= files_.tuning().wal_pages_max) guard_->checkpoint();
 }
 
 void Database::seal() {

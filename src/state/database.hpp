@@ -2,7 +2,7 @@
 // thread of StateStore alone (and by the opener before that thread runs).
 //
 // Failures are exceptions: sqlite::Error, Damage. What throws leaves a Database that must not be
-// used any more.
+// used any more, except for damage that query() finds (Worker::query).
 #pragma once
 
 #include <filesystem>
@@ -13,6 +13,7 @@
 
 #include "ipam/history.hpp"
 #include "sqlite/database.hpp"
+#include "sqlite/file_guard.hpp"
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/state_store.hpp"
@@ -55,8 +56,11 @@ class Database {
   // Sees what the open transaction holds; VerifyQuery wants none to be open.
   ipam::HistoryAnswer query(const ipam::HistoryQuery& query);
 
-  // PRAGMA integrity_check: "ok" or what is wrong.
-  std::string integrity();
+  // Writes the buffered rows of the open transaction.
+  void flush();
+  // Throws sqlite::FileLost if the file was deleted, replaced or overwritten since it was opened.
+  // commit() also checks that the files are in place.
+  void check_files();
   void checkpoint_if_large();
   // Folds and removes the write-ahead log, so that the one file is the whole database. The last
   // thing to be done with it. REQUIRES: no open transaction.
@@ -70,7 +74,6 @@ class Database {
   void read_meta();
   void load_allocations(ipam::StateMachine& machine);
   void begin();
-  void flush();  // what the open transaction has not written yet
   std::optional<ipam::Allocation> allocation_of(ipam::AllocationId id);
   std::vector<ipam::Allocation> holders_of(const ipam::AddressQuery& query);
   void write(const ipam::Change& change, std::uint64_t revision);
@@ -81,6 +84,7 @@ class Database {
   std::filesystem::path path_;
   const bool is_copy_;
   sqlite::Connection connection_;
+  std::optional<sqlite::FileGuard> guard_;  // A copy has none.
   Versions<ipam::Vrf> vrf_versions_;
   Versions<ipam::Network> network_versions_;
   Versions<ipam::Allocation> allocation_versions_;

@@ -98,6 +98,7 @@ base::Result<Loaded, std::string> Database::load() {
     };
     loaded.first_audit_entry = entry(1);
     loaded.last_audit_entry = entry(counters_.next_audit - 1);
+    connection_.checkpoint_on_close(true);
     return loaded;
   } catch (const sqlite::Error& error) {
     return base::fail(explain(error));

@@ -51,8 +51,13 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected) {
   try {
     auto database = Database::open(files_, path_, sqlite::Check::later);
     if (!database) return refuse(database.error());
-    if (const std::string found = database.value()->integrity(); found != "ok")
-      return refuse(found);
+    const auto found = base::as<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+    if (!found.intact)
+      return refuse(fmt::format(
+          "it is damaged ({}). The data of this node is unchanged. Run `ipam audit verify` on the "
+          "leader. If it finds damage, move leadership with `ipam cluster transfer-leader`; "
+          "otherwise check the disk of this node. Then start this node again",
+          found.problem));
     const Position& position = database.value()->position();
     if (position.index != expected.index || position.term != expected.term ||
         (!expected.configuration.empty() && position.configuration != expected.configuration))

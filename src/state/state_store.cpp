@@ -51,7 +51,7 @@ base::Result<std::unique_ptr<StateStore>, std::string> StateStore::open(sqlite::
   auto implementation = std::make_unique<Implementation>();
   implementation->loaded = std::move(loaded).value();
   auto worker = std::make_unique<Worker>(files, directory, std::move(database).value(),
-                                         std::move(post), std::move(on_failure));
+                                         std::move(post), std::move(on_failure), execution);
   if (is_threaded)
     implementation->tasks = std::make_unique<ThreadQueue>(std::move(worker));
   else
@@ -98,15 +98,22 @@ void StateStore::on_durable(std::function<void(std::uint64_t)> listener) {
   });
 }
 
+void StateStore::on_problems(ProblemListeners listeners) {
+  implementation_->push([listeners = std::move(listeners)](Worker& worker) {
+    worker.set_problem_listeners(listeners);
+  });
+}
+
+void StateStore::watch_files(const WatchSchedule& schedule) {
+  implementation_->push([schedule](Worker& worker) { worker.watch_files(schedule); });
+}
+
 void StateStore::query(ipam::HistoryQuery query,
                        std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done) {
   using Answer = base::Result<ipam::HistoryAnswer, std::string>;
   implementation_->push_result<Answer>(
       std::move(done),
-      [query = std::move(query)](Worker& worker) -> Answer {
-        if (base::holds<ipam::VerifyQuery>(query)) worker.commit();
-        return worker.database().query(query);
-      },
+      [query = std::move(query)](Worker& worker) { return worker.query(query); },
       [](const std::string& reason) -> Answer { return base::fail(reason); });
 }
 

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/log.hpp"
 #include "base/result.hpp"
@@ -56,8 +57,30 @@ enum class Execution : std::uint8_t { thread, caller };
 // job on a timer take.
 inline constexpr std::size_t backups_max = 2;
 
+// When the store verifies its rows in the background.
+struct WatchSchedule {
+  // A start does not read history and the audit log, so the first scan follows soon.
+  Moment::duration first_scan_delay = std::chrono::minutes(1);
+  Moment::duration scan_interval = std::chrono::hours(24);
+  Moment::duration step_delay = std::chrono::milliseconds(100);
+};
+
+// Problems that the store survives. Each listener may be empty, and is called on the io thread.
+struct ProblemListeners {
+  // A query, a scan or the check of a snapshot has found this damage in state.db. An empty string
+  // means that the file was replaced by a snapshot or verified as intact.
+  std::function<void(std::string)> on_damage;
+  // A snapshot cannot be stored. The string gives the cause and the next step.
+  std::function<void(std::string)> on_receive_failure;
+};
+
 class StateStore {
  public:
+  // Ends every error that means that state.db is lost. A caller may replace it with its own advice.
+  static constexpr std::string_view remedy =
+      "Move the data directory away, and restore a backup, or let the node join the cluster again "
+      "under a new node id.";
+
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.
   // `files` outlives the store.
@@ -90,7 +113,13 @@ class StateStore {
   // Called (posted) after each commit with the durable index.
   void on_durable(std::function<void(std::uint64_t index)> listener);
 
-  // VerifyQuery reads the whole file: everything behind it waits.
+  void on_problems(ProblemListeners listeners);
+  // From now on, the store checks every second that its files are in place, and slowly verifies all
+  // rows on this schedule.
+  void watch_files(const WatchSchedule& schedule = {});
+
+  // VerifyQuery reads the whole file: everything behind it waits. A query that reads a damaged row
+  // or page fails, and the store keeps running.
   void query(ipam::HistoryQuery query,
              std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done);
 
@@ -108,7 +137,8 @@ class StateStore {
   // A copy of the database as of one index, in a file of its own (snapshot.db) that the caller
   // deletes with delete_snapshot(). At most one exists at a time: a finished one is replaced, and
   // while one is being made another is refused. Where the disk is full only the copy fails. One
-  // copy is made after the other, snapshots and backups in the order of the calls.
+  // copy is made after the other, snapshots and backups in the order of the calls. A snapshot is
+  // then verified completely, and fails if it is damaged.
   void make_snapshot(std::function<void(base::Result<SnapshotFile, std::string>)> done);
   // Fewer bytes than `size` at its end, none behind it.
   void read_snapshot(std::uint64_t offset, std::size_t size,
@@ -142,7 +172,7 @@ class StateStore {
   void begin_receive(std::uint64_t total_bytes, std::function<void(bool ok)> done);
   void drop_received();  // nobody will install it
   void write_chunk(std::uint64_t offset, base::SharedBytes data, std::function<void(bool ok)> done);
-  // Checks the received file (integrity, position equal to the one given; an empty configuration
+  // Checks the received file (every row, position equal to the one given; an empty configuration
   // is not compared), makes it durable, replaces state.db by it (rename and fsync of the directory)
   // and reads it. On an error the old state.db is untouched. Until `done`, no append(): what was
   // queued before is written to the old database.

@@ -1,11 +1,10 @@
 #include "state/verification.hpp"
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
-#include "ipam/audit_chain.hpp"
+#include <limits>
+
 #include "state/rows.hpp"
-#include "state/versions.hpp"
 
 namespace state {
 namespace {
@@ -26,73 +25,43 @@ void check_schema(sqlite::Connection& connection) {
   if (schema_of(connection) != schema_of(expected)) throw Damage("its tables are not ours");
 }
 
-template <class Read>
-std::uint64_t check_rows(sqlite::Connection& connection, std::string_view table, Read read) {
-  std::uint64_t count = 0;
-  sqlite::Statement rows = connection.prepare(fmt::format("SELECT * FROM {}", table));
-  for (; rows.step(); ++count) (void)read(rows);
-  return count;
-}
-
-// From the first entry to the last, whose hash is the counters'.
-void walk_chain(sqlite::Connection& connection, const ipam::Counters& counters,
-                ipam::Verification& found) {
-  sqlite::Statement rows = connection.prepare(fmt::format("{} ORDER BY id", select_audit_sql));
-  ipam::AllocationId newest_before;
-  for (; rows.step(); ++found.entries) {
-    const ipam::AuditEntry entry = read_audit(rows);
-    if (entry.id.value() != found.entries + 1)
-      throw Damage(fmt::format("audit-{} is missing", found.entries + 1));
-    if (entry.previous_hash != found.head || entry.hash != ipam::chain_hash(entry))
-      throw Damage(fmt::format("{} does not have the hash of what it says",
-                               ipam::to_string(entry.id)));
-    found.head = entry.hash;
-    const ipam::AllocationId newest(rows.number(8));
-    const bool made_it = entry.action == making_action;
-    if (newest < newest_before || (made_it && entry.resource != ipam::to_string(newest)))
-      throw Damage(fmt::format("{} has the wrong newest allocation", ipam::to_string(entry.id)));
-    newest_before = newest;
-  }
-  if (found.entries + 1 != counters.next_audit || found.head != counters.audit_hash)
-    throw Damage(fmt::format("the audit log ends with audit-{}, not with audit-{}", found.entries,
-                             counters.next_audit - 1));
-}
-
-void verify_all(sqlite::Connection& connection, const ipam::Counters& counters,
-                ipam::Verification& found) {
-  connection.execute("PRAGMA shrink_memory");  // what is cached says nothing about the disk
+void verify_all(sqlite::Connection& connection, const ipam::Counters& counters, RowScan& scan) {
+  connection.forget_cached_pages();
   const std::string structure = connection.text("PRAGMA integrity_check(1)");
   if (structure != "ok") throw Damage(structure);
   check_schema(connection);
-  found.rows += Versions<ipam::Vrf>(connection).check();
-  found.rows += Versions<ipam::Network>(connection).check();
-  found.rows += Versions<ipam::Allocation>(connection).check();
-  found.rows += check_rows(connection, "vrfs", read_vrf);
-  found.rows += check_rows(connection, "networks", read_network);
-  found.rows += check_rows(connection, "quarantines", read_quarantine);
-  found.rows += check_rows(connection, "last_held", read_last_held);
-  found.rows += check_rows(connection, "reservations", read_reservation);
-  found.rows += check_rows(connection, "allocations", read_allocation);
-  found.rows += check_rows(connection, "tokens", read_token);
-  found.rows += check_rows(connection, "idempotency", read_outcome);
-  walk_chain(connection, counters, found);
-  found.rows += found.entries;
+  scan.step(connection, std::numeric_limits<std::size_t>::max());
+  check_audit_end(scan, counters);
 }
 
 }  // namespace
 
 ipam::Verification verify(sqlite::Connection& connection, const ipam::Counters& counters) {
   ipam::Verification found;
+  RowScan scan;
   try {
-    verify_all(connection, counters, found);
+    verify_all(connection, counters, scan);
     found.intact = true;
-  } catch (const Damage& damage) {
-    found.problem = damage.what();
-  } catch (const sqlite::Error& error) {
-    if (error.primary_code() != SQLITE_CORRUPT && error.primary_code() != SQLITE_NOTADB) throw;
+  } catch (const std::runtime_error& error) {
+    if (!is_damage(error)) throw;
     found.problem = error.what();
   }
+  found.rows = scan.rows();
+  found.entries = scan.audit_entries();
+  found.head = scan.audit_head();
   return found;
+}
+
+void check_audit_end(const RowScan& scan, const ipam::Counters& counters) {
+  if (scan.audit_entries() + 1 != counters.next_audit || scan.audit_head() != counters.audit_hash)
+    throw Damage(fmt::format("the audit log ends with audit-{}, not with audit-{}",
+                             scan.audit_entries(), counters.next_audit - 1));
+}
+
+bool is_damage(const std::exception& error) {
+  if (const auto* sql = dynamic_cast<const sqlite::Error*>(&error))
+    return sqlite::is_corruption(*sql);
+  return dynamic_cast<const Damage*>(&error) != nullptr;
 }
 
 }  // namespace state

@@ -5,11 +5,18 @@
 #include "ipam/history.hpp"
 #include "ipam/model.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/row_scan.hpp"
 
 namespace state {
 
 // Takes as long as reading the file twice. REQUIRES: no open transaction; `counters` are as of the
 // last commit. Throws what is not damage, such as a disk that cannot be read.
 ipam::Verification verify(sqlite::Connection& connection, const ipam::Counters& counters);
+
+// Throws Damage unless the finished scan has ended with the audit entry that `counters` name.
+void check_audit_end(const RowScan& scan, const ipam::Counters& counters);
+
+// True for a damaged row or a malformed page, and false for errors such as an unreadable disk.
+bool is_damage(const std::exception& error);
 
 }  // namespace state

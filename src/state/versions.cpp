@@ -93,7 +93,7 @@ void Versions<Object>::keep_row(std::uint64_t id, std::uint64_t until) {
 
 // A row of old_NAME: that of NAME with its checksum, then `until` and the checksum over both.
 template <class Object>
-Object Versions<Object>::read(const Row& row) const {
+Object Versions<Object>::read(const Row& row) {
   const int until = row.columns() - 2;
   if (row.number(until + 1) != version_checksum(Versioned<Object>::table, row.number(0),
                                                 row.number(until), row.number(until - 1)))
@@ -116,18 +116,6 @@ bool Versions<Object>::forget(std::uint64_t oldest, std::size_t rows_max) {
     delete_ended_.run(id, oldest);
   }
   return rows.size() == rows_max;
-}
-
-template <class Object>
-std::uint64_t Versions<Object>::check() {
-  std::uint64_t count = 0;
-  sqlite::Statement rows =
-      connection_.prepare(fmt::format("SELECT * FROM old_{}", Versioned<Object>::table));
-  for (; rows.step(); ++count) (void)read(rows);
-  if (!Versioned<Object>::is_never_deleted) return count;
-  sqlite::Statement moved = connection_.prepare(fmt::format("SELECT * FROM {}", moved_table));
-  for (; moved.step(); ++count) check_row(moved_table, moved, 3);
-  return count;
 }
 
 template <class Object>

@@ -62,8 +62,8 @@ class Versions {
   // be more.
   bool forget(std::uint64_t oldest, std::size_t rows_max);
 
-  // Reads all of old_NAME, and of what has moved; says how many rows they have, or throws Damage.
-  std::uint64_t check();
+  // Reads a row of old_NAME. Throws Damage.
+  static Object read(const Row& row);
 
  private:
   using Query = ipam::AtQuery<Object>;
@@ -77,7 +77,6 @@ class Versions {
   // Ends the piece before this id.
   static void cut(Piece& piece, Id next);
   void add_recent(const Query& query, Piece& piece);
-  Object read(const Row& row) const;
 
   sqlite::Connection& connection_;
   sqlite::Statement select_head_, insert_, select_rows_, select_rows_of_network_, seek_,

@@ -8,34 +8,44 @@
 namespace state {
 
 Worker::Worker(sqlite::FileSystem& files, std::filesystem::path directory,
-               std::unique_ptr<Database> database, Post post, OnFailure on_failure)
+               std::unique_ptr<Database> database, Post post, OnFailure on_failure,
+               Execution execution)
     : files_(files),
       directory_(std::move(directory)),
       post_(std::move(post)),
       on_failure_(std::move(on_failure)),
+      execution_(execution),
       database_(std::move(database)) {}
 
 // ---- the loop ----
 
 void Worker::advance(Moment now) {
+  now_ = now;
   or_poison([&] {
     forget_if_due(now);
     commit_if_due(now);
+    watch_if_due();
   });
   if (!copies_.empty()) continue_copy();
+  if (unchecked_ && unchecked_->check->can_finish()) finish_snapshot_check();
 }
 
 std::optional<Moment> Worker::next_due() const {
   if (!copies_.empty()) return Moment();
-  if (!database_ || !poison_.empty()) return std::nullopt;
   std::optional<Moment> due;
-  if (database_->in_transaction()) due = commit_deadline_;
-  if (history_retention_ > 0) due = due ? std::min(*due, forget_due_) : forget_due_;
+  const auto add = [&due](Moment moment) { due = std::min(due.value_or(moment), moment); };
+  if (unchecked_) add(now_ + copy_check_poll_interval);
+  if (!database_ || !poison_.empty()) return due;
+  if (database_->in_transaction()) add(commit_deadline_);
+  if (history_retention_ > 0) add(forget_due_);
+  if (schedule_) add(watch_due_);
+  if (schedule_ && !database_->in_transaction()) add(scan_due_);
   return due;
 }
 
 void Worker::finish() {
   fail_copies("the node is stopping");
+  fail_unchecked_snapshot("the node is stopping");
   for (BackupSlot& slot : backups_) free_slot(slot);
   or_poison([&] { commit(); });
 }
@@ -53,6 +63,7 @@ void Worker::or_poison(Work work) {
 }
 
 void Worker::perform(Task task, Moment now) {
+  now_ = now;
   base::visit([&](auto&& body) { perform_one(std::move(body), now); }, std::move(task));
 }
 
@@ -60,7 +71,8 @@ void Worker::perform_one(Append append, Moment now) {
   or_poison([&] {
     if (!database_->in_transaction()) commit_deadline_ = now + commit_delay;
     open_changes_ += 1 + append.changes->size();
-    database_->append(append.counters, std::move(append.position), *append.changes);
+    database_->append(append.counters, append.position, *append.changes);
+    uncommitted_.push_back(std::move(append));
     if (NODE_MUTANT(durable_before_commit) && durable_listener_)
       post_([listener = durable_listener_, index = database_->position().index] {
         listener(index);
@@ -91,6 +103,7 @@ void Worker::forget_if_due(Moment now) {
 void Worker::commit() {
   if (!database_->in_transaction()) return;
   database_->commit();
+  uncommitted_.clear();
   open_changes_ = 0;
   if (durable_listener_)
     post_([listener = durable_listener_, index = database_->position().index] { listener(index); });
@@ -102,21 +115,35 @@ void Worker::commit() {
 bool Worker::begin_receive(std::uint64_t total_bytes) {
   receiver_.reset();
   try {
-    if (!has_room(total_bytes)) return false;
+    if (const sqlite::Space space = files_.space(directory_); !sqlite::has_room(space, total_bytes))
+      return refuse_received(fmt::format(
+          "the disk has {} MiB free, but needs {} MiB for the snapshot and {} MiB as a reserve",
+          space.free_bytes >> 20, (total_bytes >> 20) + 1, sqlite::reserve_bytes(space) >> 20));
     receiver_.emplace(files_, directory_ / "incoming.db", total_bytes);
     return true;
-  } catch (const std::system_error&) {
-    return false;
+  } catch (const std::system_error& error) {
+    return refuse_received(error.what());
   }
+}
+
+// Always returns false.
+bool Worker::refuse_received(std::string_view cause) {
+  receiver_.reset();
+  if (listeners_.on_receive_failure)
+    deliver(listeners_.on_receive_failure,
+            fmt::format("this node needs a snapshot to catch up and cannot store it in {}: {}. "
+                        "Free some disk space or enlarge the disk. The leader retries "
+                        "automatically.",
+                        directory_.string(), cause));
+  return false;
 }
 
 bool Worker::write_chunk(std::uint64_t offset, base::BytesView data) {
   if (!receiver_) return false;
   try {
     return receiver_->write(offset, data);
-  } catch (const std::system_error&) {  // such as a full disk
-    receiver_.reset();
-    return false;
+  } catch (const std::system_error& error) {  // such as a full disk
+    return refuse_received(error.what());
   }
 }
 
@@ -130,14 +157,14 @@ base::Result<Loaded, std::string> Worker::install(const Position& expected) {
   delete_snapshot();  // a copy of what is about to go
   fail_copies("a snapshot of the leader took the place of state.db meanwhile; try again");
   commit();
+  database_->check_files();
   database_->seal();
   database_.reset();
-  const std::filesystem::path path = directory_ / "state.db";
-  receiver_->replace(path);
+  receiver_->replace(directory_ / "state.db");
   receiver_.reset();
-  auto database = Database::open(files_, path, sqlite::Check::later);  // it was checked above
-  if (!database) throw std::runtime_error(database.error());
-  database_ = std::move(database).value();
+  open_database();
+  scan_.reset();
+  set_damage({});
   if (durable_listener_)
     post_([listener = durable_listener_, index = database_->position().index] { listener(index); });
   return loaded;

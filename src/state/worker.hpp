@@ -7,10 +7,13 @@
 #include <chrono>
 #include <deque>
 #include <optional>
+#include <vector>
 
 #include "base/variant.hpp"
+#include "state/copy_check.hpp"
 #include "state/database.hpp"
 #include "state/receiver.hpp"
+#include "state/row_scan.hpp"
 #include "state/snapshot.hpp"
 #include "state/state_store.hpp"
 
@@ -28,6 +31,13 @@ inline constexpr std::size_t changes_per_commit_max = 20'000;
 inline constexpr std::chrono::seconds forget_interval{60};
 inline constexpr std::size_t forget_rows_max = 500;
 inline constexpr std::chrono::milliseconds forget_delay{50};
+
+// An idle node notices within this time that its files are gone.
+inline constexpr std::chrono::seconds file_check_interval{1};
+// One step of the background verification is short, because appends and queries wait for it.
+inline constexpr std::size_t scan_rows_per_step = 500;
+// How often the worker looks whether the verification of a snapshot has finished.
+inline constexpr std::chrono::milliseconds copy_check_poll_interval{10};
 
 // backup-1.db and so on, which a crash may leave.
 std::filesystem::path backup_path(const std::filesystem::path& directory, std::size_t slot);
@@ -48,7 +58,7 @@ class Worker {
   using Task = base::Variant<Append, Job>;
 
   Worker(sqlite::FileSystem& files, std::filesystem::path directory,
-         std::unique_ptr<Database> database, Post post, OnFailure on_failure);
+         std::unique_ptr<Database> database, Post post, OnFailure on_failure, Execution execution);
 
   // `now` never goes back.
   void perform(Task task, Moment now);
@@ -79,6 +89,9 @@ class Worker {
   void set_durable_listener(std::function<void(std::uint64_t)> listener) {
     durable_listener_ = std::move(listener);
   }
+  void set_problem_listeners(ProblemListeners listeners) { listeners_ = std::move(listeners); }
+  void watch_files(const WatchSchedule& schedule);
+  base::Result<ipam::HistoryAnswer, std::string> query(const ipam::HistoryQuery& query);
   using SnapshotDone = std::function<void(base::Result<StateStore::SnapshotFile, std::string>)>;
   void start_snapshot(SnapshotDone done);
   base::Result<base::Bytes, std::string> read_snapshot(std::uint64_t offset, std::size_t size);
@@ -100,6 +113,13 @@ class Worker {
   void commit_if_due(Moment now);
   void forget_if_due(Moment now);
   bool has_room(std::uint64_t bytes) const;
+  bool refuse_received(std::string_view cause);
+
+  void set_damage(std::string what);
+  void repeat_transaction();
+  void open_database();
+  void watch_if_due();
+  void continue_scan();
 
   // A copy that is asked for; the first one is being made, the others wait.
   struct CopyRequest {
@@ -114,6 +134,8 @@ class Worker {
   void finish_copy();
   void fail_copy(std::size_t at, StateStore::BackupFailure failure);
   void fail_copies(const std::string& reason);
+  void finish_snapshot_check();
+  void fail_unchecked_snapshot(std::string_view reason);
 
   template <class Work>
   void or_poison(Work work);
@@ -122,16 +144,25 @@ class Worker {
   const std::filesystem::path directory_;
   const Post post_;
   const OnFailure on_failure_;
+  const Execution execution_;
 
   std::unique_ptr<Database> database_;
   std::function<void(std::uint64_t)> durable_listener_;
   std::string poison_;  // why nothing works any more
+  Moment now_;          // The time of the current task or advance().
+  std::vector<Append> uncommitted_;  // The open transaction, for repeat_transaction().
   std::size_t open_changes_ = 0;
   Moment commit_deadline_;
   ipam::TimeMs history_retention_ = 0;
   Moment forget_due_;
   std::deque<CopyRequest> copies_;
   std::optional<SnapshotCopy> copy_;  // of copies_.front(), once it is begun
+  struct UncheckedSnapshot {
+    StateStore::SnapshotFile file;
+    SnapshotDone done;
+    std::unique_ptr<CopyCheck> check;
+  };
+  std::optional<UncheckedSnapshot> unchecked_;  // It is copied, and is being verified.
   std::unique_ptr<sqlite::File> snapshot_;
   struct BackupSlot {
     std::uint64_t number = 0;  // 0: it is free
@@ -142,6 +173,14 @@ class Worker {
   std::array<BackupSlot, backups_max> backups_;
   std::uint64_t next_backup_ = 1;
   std::optional<Receiver> receiver_;
+
+  ProblemListeners listeners_;
+  bool is_damaged_ = false;
+  std::optional<WatchSchedule> schedule_;
+  Moment watch_due_;
+  std::optional<RowScan> scan_;
+  Moment scan_due_;   // The next step.
+  Moment next_scan_;  // The start of the scan after the current one.
 };
 
 }  // namespace state

@@ -1,6 +1,8 @@
 // The part of Worker that copies state.db: the snapshot that Raft sends, and backups.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sqlite/files.hpp"
 #include "state/worker.hpp"
 
@@ -54,15 +56,16 @@ void Worker::continue_copy() {
 void Worker::finish_copy() {
   const std::uint64_t bytes = copy_->finish();
   const std::filesystem::path path = copies_.front().path;
-  auto file = files_.open(path, sqlite::FileMode::read);
+  const bool is_snapshot = copies_.front().number == 0;
+  auto check = is_snapshot ? std::make_unique<CopyCheck>(files_, path, execution_) : nullptr;
+  auto file = is_snapshot ? nullptr : files_.open(path, sqlite::FileMode::read);
   copy_.reset();
   const CopyRequest request = std::move(copies_.front());
   copies_.pop_front();
-  if (request.number == 0) {
-    snapshot_ = std::move(file);
-    return deliver(request.snapshot_done,
-                   base::Result<StateStore::SnapshotFile, std::string>(
-                       StateStore::SnapshotFile{path, database_->position(), bytes}));
+  if (is_snapshot) {
+    unchecked_ = UncheckedSnapshot{{path, database_->position(), bytes}, request.snapshot_done,
+                                   std::move(check)};
+    return;
   }
   slot_of(request.number)->file = std::move(file);
   deliver(request.backup_done,
@@ -93,13 +96,41 @@ void Worker::fail_copies(const std::string& reason) {
 // ---- the snapshot ----
 
 void Worker::start_snapshot(SnapshotDone done) {
-  for (const CopyRequest& request : copies_)
-    if (request.number == 0)
-      return deliver(std::move(done),
-                     base::Result<StateStore::SnapshotFile, std::string>(
-                         base::fail(std::string("a snapshot is already being made"))));
+  if (unchecked_ || std::ranges::count(copies_, std::uint64_t{0}, &CopyRequest::number) > 0)
+    return deliver(std::move(done),
+                   base::Result<StateStore::SnapshotFile, std::string>(
+                       base::fail(std::string("a snapshot is already being made"))));
   snapshot_.reset();
   start_copy({0, directory_ / "snapshot.db", std::move(done), nullptr});
+}
+
+// The copy has the same pages as state.db, so its damage is the damage of this node.
+void Worker::finish_snapshot_check() {
+  try {
+    if (const std::string damage = unchecked_->check->finish(); !damage.empty()) {
+      set_damage(damage);
+      return fail_unchecked_snapshot(fmt::format("state.db is damaged ({})", damage));
+    }
+    unchecked_->check.reset();
+    snapshot_ = files_.open(unchecked_->file.path, sqlite::FileMode::read);
+  } catch (const std::exception& error) {
+    return fail_unchecked_snapshot(error.what());
+  }
+  deliver(unchecked_->done, base::Result<StateStore::SnapshotFile, std::string>(unchecked_->file));
+  unchecked_.reset();
+}
+
+void Worker::fail_unchecked_snapshot(std::string_view reason) {
+  if (!unchecked_) return;
+  const SnapshotDone done = std::move(unchecked_->done);
+  unchecked_.reset();
+  try {
+    sqlite::remove_database(files_, directory_ / "snapshot.db");
+  } catch (const std::system_error&) {
+    // The next snapshot or the next start removes it.
+  }
+  deliver(done, base::Result<StateStore::SnapshotFile, std::string>(
+                    base::fail(fmt::format("the snapshot failed: {}", reason))));
 }
 
 base::Result<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offset,
@@ -118,6 +149,7 @@ void Worker::delete_snapshot() {
       fail_copy(at, {Reason::failed, "it was given up"});
       break;
     }
+  fail_unchecked_snapshot("it was given up");
   snapshot_.reset();
   sqlite::remove_database(files_, directory_ / "snapshot.db");
 }

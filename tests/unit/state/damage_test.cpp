@@ -121,6 +121,7 @@ TEST_CASE("after a crash, damage is found wherever the write-ahead log has no ne
     write_file(directory.path() / "state.db", bytes);
     if (!refusal(directory.path()).empty()) {
       ++refused;
+      CHECK(read_file(directory.path() / "state.db") == bytes);  // A refusal changes nothing.
       continue;
     }
     Loop loop;
@@ -183,19 +184,4 @@ TEST_CASE("a row that is not what was written is refused") {
   fill(directory.path());
   sql(directory.path(), "UPDATE networks SET description='other'");
   check_refusal(directory.path(), "of table networks: its checksum is wrong", move_away);
-}
-
-TEST_CASE("a row that turns unreadable while the store runs stops it") {
-  TemporaryDirectory directory;
-  fill(directory.path());
-  sql(directory.path(), "UPDATE allocations SET ip='nonsense' WHERE status<>1");
-  reseal(directory.path(), "allocations");
-  Loop loop;
-  std::string failure;
-  auto store = open(directory.path(), loop, [&](const std::string& text) { failure = text; });
-  const auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
-      [&](auto done) { store->query(ipam::AtQuery<ipam::Allocation>{}, done); });
-  CHECK_FALSE(answer.ok());
-  loop.run_pending();
-  CHECK(contains(failure, "its ip cannot be read"));
 }

@@ -1,0 +1,90 @@
+// The part of Worker that finds damage in state.db and keeps running after it.
+#include <fmt/format.h>
+
+#include <stdexcept>
+#include <utility>
+
+#include "state/verification.hpp"
+#include "state/worker.hpp"
+
+namespace state {
+
+void Worker::set_damage(std::string what) {
+  if (what.empty() == !is_damaged_) return;  // The first finding remains the reported one.
+  is_damaged_ = !what.empty();
+  if (listeners_.on_damage) deliver(listeners_.on_damage, std::move(what));
+}
+
+base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
+  if (base::holds<ipam::VerifyQuery>(query)) commit();
+  database_->flush();  // A failed write ends the store, so this is outside of the try block.
+  try {
+    ipam::HistoryAnswer answer = database_->query(query);
+    if (const auto* verified = base::get_if<ipam::Verification>(&answer))
+      set_damage(verified->problem);
+    return answer;
+  } catch (const std::runtime_error& error) {
+    if (!is_damage(error)) throw;
+    database_->connection().reset_statements();
+    if (dynamic_cast<const sqlite::Error*>(&error) != nullptr) repeat_transaction();
+    set_damage(error.what());
+    return base::fail(fmt::format(
+        "the request needs a damaged record in state.db on this node ({}). Send it to another node "
+        "if there is one. /health explains how to repair this node",
+        error.what()));
+  }
+}
+
+// SQLite refuses to commit a transaction in which any statement has read a malformed page.
+void Worker::repeat_transaction() {
+  if (!database_->in_transaction()) return;
+  fail_copies("state.db is damaged");
+  database_->check_files();
+  database_.reset();
+  open_database();
+  for (const Append& append : uncommitted_)
+    database_->append(append.counters, append.position, *append.changes);
+}
+
+// REQUIRES: the structure of the file needs no check.
+void Worker::open_database() {
+  auto database = Database::open(files_, directory_ / "state.db", sqlite::Check::later);
+  if (!database) throw std::runtime_error(database.error());
+  database_ = std::move(database).value();
+}
+
+void Worker::watch_files(const WatchSchedule& schedule) {
+  schedule_ = schedule;
+  watch_due_ = now_;
+  scan_due_ = now_ + schedule.first_scan_delay;
+}
+
+void Worker::watch_if_due() {
+  if (!schedule_) return;
+  if (now_ >= watch_due_) {
+    database_->check_files();
+    watch_due_ = now_ + file_check_interval;
+  }
+  // The scan runs between transactions, so a malformed page cannot prevent a commit.
+  if (now_ >= scan_due_ && !database_->in_transaction()) continue_scan();
+}
+
+void Worker::continue_scan() {
+  if (!scan_) {
+    scan_.emplace();
+    next_scan_ = now_ + schedule_->scan_interval;
+    database_->connection().forget_cached_pages();
+  }
+  scan_due_ = now_ + schedule_->step_delay;
+  try {
+    if (!scan_->step(database_->connection(), scan_rows_per_step)) return;
+    check_audit_end(*scan_, database_->counters());
+  } catch (const std::runtime_error& error) {
+    if (!is_damage(error)) throw;
+    set_damage(error.what());
+  }
+  scan_.reset();
+  scan_due_ = next_scan_;
+}
+
+}  // namespace state
