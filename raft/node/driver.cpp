@@ -49,7 +49,7 @@ void Driver::tick(const ClockReading& now) {
   writing_ticks_ = writing_ ? writing_ticks_ + 1 : 0;
   if (writing_ticks_ >= options_.disk_stall_ticks)
     hand_over(HandOverCause::disk_stalled);
-  else if (disk_low_ && now_ticks_ >= low_disk_retry_tick_)
+  else if ((disk_low_ || host_damaged_) && now_ticks_ >= low_disk_retry_tick_)
     leave_low_disk();
   proposals_.tick();
   forwarded_to_us_.tick();
@@ -87,7 +87,7 @@ NodeId Driver::hand_over(HandOverCause cause) {
 // The successor's disk may be as full, and it hands over too: once in a while each, or leadership
 // would go round for ever, with entries for the disks that are full.
 void Driver::leave_low_disk() {
-  if (!hand_over(HandOverCause::disk_low)) return;
+  if (!hand_over(host_damaged_ ? HandOverCause::damaged : HandOverCause::disk_low)) return;
   low_disk_retry_tick_ =
       now_ticks_ + low_disk_patience_elections * options_.core.election_timeout_ticks;
 }
@@ -95,7 +95,11 @@ void Driver::leave_low_disk() {
 void Driver::on_disk_low(bool low) {
   disk_low_ = low;
   low_disk_retry_tick_ = 0;
-  core_.set_reluctant(low);
+  core_.set_reluctant(low || host_damaged_);
+}
+
+void Driver::on_host_damaged(bool damaged) {
+  if (std::exchange(host_damaged_, damaged) != damaged) on_disk_low(disk_low_);
 }
 
 void Driver::on_digest(Index index, std::uint64_t digest) {

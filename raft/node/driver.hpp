@@ -137,6 +137,8 @@ class Driver {
   void on_peer_disconnected(NodeId peer);
   // The disk of this node is nearly full (or not any more): it should not lead.
   void on_disk_low(bool low);
+  // A node with damaged state avoids leading in the same way.
+  void on_host_damaged(bool damaged);
   // The host has not taken up yet what was applied (or has now): nothing more is taken from the
   // leader, nor for other nodes, or what waits there would grow without a limit.
   void on_host_behind(bool behind) { host_behind_ = behind; }
@@ -255,6 +257,7 @@ class Driver {
   bool writing_ = false;
   std::uint64_t writing_ticks_ = 0;
   bool disk_low_ = false;
+  bool host_damaged_ = false;
   bool host_behind_ = false;
   std::uint64_t low_disk_retry_tick_ = 0;  // when it may hand over for that again
   NodeId told_successor_;

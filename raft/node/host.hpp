@@ -39,6 +39,10 @@ class Host {
   virtual base::SharedBytes time_step_command(const TimeStep&) { return nullptr; }
   // So much that was applied is not written yet that nothing more should come for the moment.
   virtual bool is_behind() const { return false; }
+  // The stored state is damaged and cannot be sent as a snapshot, so another node should lead.
+  virtual bool is_damaged() const { return false; }
+  // The stored log has this damage. An empty string means that the damaged entries are gone.
+  virtual void on_log_damage(const std::string&) {}
   // All entries of one turn were applied.
   virtual void on_applied_batch() {}
   virtual void on_proposal_failed(const FailedProposal& failed) = 0;

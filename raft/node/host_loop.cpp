@@ -94,6 +94,7 @@ void HostLoop::turn() {
   driver_.on_state_time(host_.time_ms());
   driver_.on_latest_record(host_.latest_record());
   driver_.on_host_behind(host_.is_behind());
+  driver_.on_host_damaged(host_.is_damaged());
   if (driver_.histories().has_diverged()) driver_.on_client_record(host_.latest_client_record());
   const ClockReading now = shell_.clocks();
   follow_wall_clock(now);

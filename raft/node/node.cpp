@@ -40,7 +40,8 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
       options_(options),
       host_(host),
       loop_(logger, options.driver, std::move(durable), host, *this),
-      storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); }),
+      storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); },
+               [&host](const std::string& damage) { host.on_log_damage(damage); }),
       tick_timer_(io) {
   if (options_.address.empty()) return;
   Handshake self;

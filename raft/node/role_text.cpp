@@ -67,6 +67,7 @@ std::string_view describe(HandOverCause cause) {
     case HandOverCause::operator_asked: return "an operator asked for it";
     case HandOverCause::stopping: return "this process is stopping";
     case HandOverCause::disk_low: return "the disk of this node is nearly full";
+    case HandOverCause::damaged: return "the stored data of this node is damaged";
     case HandOverCause::disk_stalled:
       return "a write of this node takes longer than an election timeout";
   }

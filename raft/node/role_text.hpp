@@ -9,7 +9,9 @@
 namespace raft {
 
 // Why a leader hands over.
-enum class HandOverCause : std::uint8_t { operator_asked, stopping, disk_low, disk_stalled };
+enum class HandOverCause : std::uint8_t {
+  operator_asked, stopping, disk_low, disk_stalled, damaged
+};
 
 // In the style of a metric's label, such as "leader_silent".
 std::string_view name_of(RoleCause cause);

@@ -19,8 +19,11 @@ namespace raft {
 class StorageThread {
  public:
   // `on_failure` gets a text, on the io thread, at most once; nothing is written after it.
+  // The thread also verifies the log about once a day. `on_damage` gets the finding, and an empty
+  // string once the damaged entries have been compacted.
   StorageThread(asio::io_context& io, std::unique_ptr<LogStore> store,
-                std::function<void(std::string)> on_failure);
+                std::function<void(std::string)> on_failure,
+                std::function<void(std::string)> on_damage = nullptr);
   ~StorageThread();  // finishes what is queued, closes the store and joins
 
   // `done` is called on the io thread once the batch is durable, with the time that its
@@ -36,10 +39,16 @@ class StorageThread {
   using Job = std::function<std::function<void()>(LogStore& store)>;
   void push(Job job);
   void run();
+  void watch_if_due();
 
   asio::io_context& io_;
   std::unique_ptr<LogStore> store_;  // the thread's own
   const std::function<void(std::string)> on_failure_;
+  const std::function<void(std::string)> on_damage_;
+  // Only the thread uses these three.
+  std::chrono::steady_clock::time_point watch_due_;
+  std::chrono::steady_clock::time_point verification_due_;
+  std::string damage_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Job> jobs_;

@@ -496,6 +496,8 @@ std::string Executor::not_ready_reason() const {
   if (node_.stopping()) return "shutting down";
   if (const std::string forked = two_histories(); !forked.empty()) return forked;
   const raft::RaftCore& core = node_.core();
+  if (!readiness_.answers() && !replica_.catch_up_problem().empty())
+    return replica_.catch_up_problem();
   if (core.configuration().members.empty())
     return "this node is not a member yet: add it with `ipam cluster add-node` or POST "
            "/api/v1/cluster/nodes";
@@ -519,6 +521,7 @@ std::vector<std::string> Executor::warnings() const {
   std::vector<std::string> warnings = peer_watch_.warnings();
   warnings.insert(warnings.end(), standing_warnings_.begin(), standing_warnings_.end());
   if (std::string twins = node_.twins(); !twins.empty()) warnings.push_back(std::move(twins));
+  for (std::string& warning : replica_.storage_warnings()) warnings.push_back(std::move(warning));
   if (node_.is_disk_low())
     warnings.emplace_back("the disk is nearly full: make room; this node leads only where nobody "
                           "else can");

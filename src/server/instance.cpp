@@ -5,6 +5,7 @@
 #include <random>
 #include <utility>
 
+#include "raft/node/envelope.hpp"
 #include "server/free_memory.hpp"
 #include "server/set_aside.hpp"
 
@@ -60,6 +61,25 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   return out;
 }
 
+// Applies the rest of a standalone server's log, so that `ipam restore`, which reads only state.db,
+// recovers every write that is left. No other node could have overwritten any of these entries.
+void save_log_in_state(base::Logger& logger, const NodeSpec& spec, NodeFiles& files) {
+  ReplicaEvents events;
+  events.on_stop_wanted = [](const std::string&, bool) {};
+  Replica replica(logger, spec, 0, files, std::move(events));
+  for (const raft::Entry& entry : files.durable.entries) {
+    if (entry.index <= replica.applied()) continue;
+    raft::AppliedEntry next{{entry.index, entry.term}, entry.kind, {}, 0, entry.data, *entry.data};
+    if (entry.kind == raft::EntryKind::command) {
+      const auto envelope = raft::open_envelope(*entry.data);
+      if (!envelope) return;
+      next.timestamp_ms = envelope->timestamp_ms;
+      next.content = envelope->command;
+    }
+    replica.apply(next);
+  }
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
@@ -73,6 +93,10 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   };
   auto files = open_node_files(self->file_system_, options.node, random_number(), post, failed);
   if (!files.ok()) return base::fail(files.error());
+  if (!files->may_start) {
+    if (!options.node.cluster_mode) save_log_in_state(logger, options.node, *files);
+    return base::fail(files->missing_log);
+  }
   const std::uint64_t origin = random_number();
   instance->hub_ = std::make_unique<api::WatchHub>(
       files->last_audit_entry.value_or(ipam::AuditEntry()).revision);
@@ -108,6 +132,7 @@ Instance::~Instance() = default;
 base::Result<base::Ok, std::string> Instance::start() {
   if (auto started = node_->start(); !started.ok()) return started;
   executor_->start();
+  replica_->store().watch_files();
   schedule_leases();
   schedule_keep_alive();
   schedule_upkeep();

@@ -37,7 +37,8 @@ struct InstanceOptions {
 
 class Instance {
  public:
-  // REQUIRES: `lock` is held on options.node.data_dir. The error is a text for the user.
+  // REQUIRES: `lock` is held on options.node.data_dir. The error is a text for the user, and
+  // `io` must not be run after it.
   static base::Result<std::unique_ptr<Instance>, std::string> open(
       asio::io_context& io, base::Logger& logger, const InstanceOptions& options,
       std::unique_ptr<DirectoryLock> lock, ReplicaEvents events);

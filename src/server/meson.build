@@ -18,7 +18,7 @@ server_config = declare_dependency(link_with: server_config_lib,
 
 # What the simulator runs too: it knows no socket and no thread.
 server_node_sources = files('audit_records.cpp', 'no_history.cpp', 'node_files.cpp',
-  'replica.cpp', 'restoration.cpp', 'set_aside.cpp')
+  'replica.cpp', 'restoration.cpp', 'set_aside.cpp', 'storage_advice.cpp')
 server_node_lib = static_library('server_node', server_node_sources,
   dependencies: [usual, base, ipam, state, raft_driver, raft_storage])
 server_node = declare_dependency(link_with: server_node_lib,

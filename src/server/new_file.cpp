@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <vector>
 
 #include "cli/draft_file.hpp"
 
@@ -70,10 +71,25 @@ base::Result<base::Ok, std::string> write_new_file(const std::string& file, std:
 std::error_code make_data_directory(const std::filesystem::path& directory) {
   namespace fs = std::filesystem;
   std::error_code error;
-  if (fs::exists(directory, error)) return {};
+  const fs::path absolute = fs::absolute(directory, error);
+  std::vector<fs::path> missing;
+  for (fs::path path = absolute; path.has_relative_path() && !fs::exists(path, error);
+       path = path.parent_path())
+    missing.push_back(path);
+  if (missing.empty()) {
+    // An empty directory may have been created a moment ago, for example by `mkdir`.
+    if (fs::is_empty(directory, error)) sync_directory(directory / "..");
+    return {};
+  }
   fs::create_directories(directory, error);
   if (!error) fs::permissions(directory, fs::perms::owner_all, error);
-  return error;
+  if (error) return error;
+  // A directory survives a power cut only if its entry in the parent does. A parent that this user
+  // may not read cannot be synced.
+  for (const fs::path& created : missing)
+    if (const int code = sync_directory(created.parent_path()); code != 0 && code != EACCES)
+      return {code, std::generic_category()};
+  return {};
 }
 
 }  // namespace server

@@ -18,7 +18,7 @@ base::Result<base::Ok, std::string> write_new_file(const std::string& file, std:
                                                    unsigned mode = 0644);
 
 // A data directory, for its owner alone: the files tell the plan of all, whoever may ask the server
-// for what. One that is there stays as it is.
+// for what. One that is there stays as it is. A new one is made durable by syncing its parent.
 std::error_code make_data_directory(const std::filesystem::path& directory);
 
 }  // namespace server

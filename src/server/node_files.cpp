@@ -2,15 +2,25 @@
 
 #include <fmt/format.h>
 
+#include <system_error>
 #include <utility>
 
 #include "base/mutant.hpp"
 #include "server/set_aside.hpp"
+#include "server/storage_advice.hpp"
 
 namespace server {
 namespace {
 
 using Error = std::string;
+
+bool has_state_wal(sqlite::FileSystem& files, const NodeSpec& spec) {
+  try {
+    return files.exists(spec.data_dir / "state.db-wal");
+  } catch (const std::system_error&) {
+    return false;
+  }
+}
 
 // A founder begins with the members of the file, as of before the first entry; a node that waits to
 // be added begins with none.
@@ -49,9 +59,9 @@ base::Result<std::unique_ptr<raft::LogStore>, Error> open_log(sqlite::FileSystem
   if (!raft::LogStore::exists(files, spec.data_dir)) {
     if (files.exists(spec.data_dir / "state.db"))
       return base::fail(fmt::format(
-          "{0}/raft.db is missing, though {0}/state.db is there: without its log and vote this "
-          "node must not go on; restore the directory from a backup, or move it away and join anew",
-          spec.data_dir.string()));
+          "{0}/raft.db is missing, though {0}/state.db is there. A node cannot run without its "
+          "log. {1}",
+          spec.data_dir.string(), advice_for_lost_log(spec)));
     raft::Identity identity;
     identity.cluster_id = spec.cluster_id;
     identity.node_id = raft::NodeId(spec.node_id);
@@ -70,10 +80,16 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
   if (view.matches(applied.last)) return base::Ok();
   if (applied.last.index < log.compacted.index)
     return base::fail(fmt::format(
-        "{0}/state.db ends at entry {1}, but the log in {0}/raft.db begins after entry {2}: "
-        "state.db was lost or replaced by an older one; restore the directory from a backup, or "
-        "move it away and join anew",
-        spec.data_dir.string(), applied.last.index.value(), log.compacted.index.value()));
+        "{0}/state.db ends at entry {1}, but the log in {0}/raft.db begins after entry {2}, so "
+        "the entries in between are missing. Either state.db was lost or replaced by an older "
+        "copy, or state.db-wal was lost. {3}{4}",
+        spec.data_dir.string(), applied.last.index.value(), log.compacted.index.value(),
+        advice_for_lost_state(spec),
+        applied.last.index == raft::Index()
+            ? std::string()
+            : fmt::format(" Without a backup, `ipam restore {}/state.db --data-dir NEW` recovers "
+                          "the data up to entry {}.",
+                          spec.data_dir.string(), applied.last.index.value())));
   // Entries that the snapshot has overtaken were never committed, though they may be of a later
   // term than its last one (Raft figure 8). One that was cannot be another than the state has.
   const bool was_committed = log.hard_state.commit >= applied.last.index;
@@ -81,10 +97,9 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
       term && *term > applied.last.term && was_committed)
     return base::fail(fmt::format(
         "{0}/state.db and {0}/raft.db do not belong together: entry {1} is of term {2} in one and "
-        "of term {3} in the other; restore the directory from a backup, or move it away and join "
-        "anew",
+        "of term {3} in the other. {4}",
         spec.data_dir.string(), applied.last.index.value(), applied.last.term.value(),
-        term->value()));
+        term->value(), advice_for_lost_log(spec)));
   if (applied.last.term > log.hard_state.term) {
     log.hard_state.term = applied.last.term;
     log.hard_state.vote = raft::NodeId();
@@ -104,6 +119,15 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
   return base::Ok();
 }
 
+// REQUIRES: reconcile() has run, because state.db may hold the entries that the log has lost.
+std::string explain_missing_log(const NodeSpec& spec, const raft::LoadedLog& log) {
+  if (!log.regressed && !log.is_end_unknown) return {};
+  const raft::LogPosition last = raft::Log(log.compacted, log.entries).last();
+  if (log.is_end_unknown) return explain_unknown_end(spec, last.index);
+  if (raft::up_to_date(last, log.side_file_last)) return {};
+  return explain_missing_entries(spec, last.index, log.side_file_last.index);
+}
+
 }  // namespace
 
 std::string check_program(const NodeSpec& spec, const raft::Configuration& members) {
@@ -120,13 +144,17 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
                                                      state::OnFailure on_failure,
                                                      state::Execution execution) {
   auto store = open_log(files, spec, incarnation);
-  if (!store.ok()) return base::fail(store.error());
+  if (!store.ok()) return base::fail(with_advice(spec, store.error()));
   auto log = (*store)->load();
-  if (!log.ok()) return base::fail(log.error());
+  if (!log.ok()) return base::fail(with_advice(spec, log.error()));
   if (auto same = check_identity(spec, log->identity); !same.ok()) return base::fail(same.error());
   auto state = state::StateStore::open(files, spec.data_dir, std::move(post),
                                        std::move(on_failure), execution);
-  if (!state.ok()) return base::fail(state.error());
+  const bool is_log_complete =
+      log->compacted.index == raft::Index() && !log->regressed && !log->is_end_unknown;
+  if (!state.ok())
+    return base::fail(
+        with_advice(spec, state.error(), {is_log_complete, has_state_wal(files, spec)}));
   state::Loaded loaded = (*state)->take_loaded();
 
   raft::SnapshotMeta applied;
@@ -135,19 +163,23 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   if (stored) {
     auto configuration = raft::decode_configuration(loaded.position.configuration);
     if (!configuration)
-      return base::fail(fmt::format("{}/state.db holds no readable list of members: it is damaged; "
-                                    "restore the directory from a backup, or join anew",
-                                    spec.data_dir.string()));
+      return base::fail(fmt::format("{}/state.db holds no readable list of members. {}",
+                                    spec.data_dir.string(),
+                                    advice_for_lost_state(spec, {is_log_complete})));
     applied.configuration = std::move(*configuration);
   } else {
     applied.configuration = initial_configuration(files, spec);
   }
   if (std::string reason = check_program(spec, applied.configuration); !reason.empty())
     return base::fail(std::move(reason));
+  if (log->is_end_unknown && !raft::Log(log->compacted, log->entries).matches(applied.last))
+    return base::fail(explain_unknown_end(spec, applied.last.index));
   if (auto fits = reconcile(spec, **store, *log, applied); !fits.ok())
-    return base::fail(fits.error());
+    return base::fail(with_advice(spec, fits.error()));
 
   NodeFiles opened;
+  opened.missing_log = explain_missing_log(spec, *log);
+  opened.may_start = opened.missing_log.empty() || (spec.cluster_mode && !log->is_end_unknown);
   opened.identity = log->identity;
   opened.durable = {log->hard_state, log->compacted, std::move(log->entries), std::move(applied),
                     log->regressed ? log->side_file_last : raft::LogPosition(),

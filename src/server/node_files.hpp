@@ -41,6 +41,10 @@ struct NodeFiles {
   std::optional<ipam::AuditEntry> first_audit_entry;  // as in state::Loaded
   std::optional<ipam::AuditEntry> last_audit_entry;
   bool configuration_stored = false;  // state.db knows the members already
+  // Explains which part of the log is missing, and what to do. Empty if the log is complete.
+  std::string missing_log;
+  // False if no other node can replace the missing part, or if a vote may be missing too.
+  bool may_start = true;
 };
 
 // Why the program must not go on with these members; empty where it may.

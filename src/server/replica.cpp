@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
+#include "server/storage_advice.hpp"
 
 namespace server {
 namespace {
@@ -55,11 +56,51 @@ Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origi
       applied_(files.durable.applied.last),
       plan_changed_(files.durable.applied.last.index),
       configuration_(files.durable.applied.configuration),
-      configuration_stored_(files.configuration_stored) {
+      configuration_stored_(files.configuration_stored),
+      lost_(files.durable.lost) {
   records_.load(files.first_audit_entry, files.last_audit_entry);
   store_->on_durable([this](std::uint64_t index) {
     if (node_ != nullptr) node_->on_state_durable(raft::Index(index));
   });
+  state::ProblemListeners listeners;
+  listeners.on_damage = [this](const std::string& what) {
+    set_problem(state_damage_, what.empty() ? what : explain_state_damage(spec_, what));
+  };
+  listeners.on_receive_failure = [this](std::string text) {
+    set_problem(receive_failure_, std::move(text));
+  };
+  store_->on_problems(std::move(listeners));
+  if (files.may_start) set_problem(missing_log_, files.missing_log);
+}
+
+// ---- storage problems ----
+
+void Replica::set_problem(std::string& problem, std::string text) {
+  if (!text.empty() && text != problem) logger_.warning("server", "{}", text);
+  problem = std::move(text);
+}
+
+void Replica::on_log_damage(const std::string& what) {
+  set_problem(log_damage_, what.empty() ? what : explain_log_damage(spec_, what));
+}
+
+void Replica::on_caught_up_further() {
+  receive_failure_.clear();
+  if (!missing_log_.empty() && raft::up_to_date(applied_, lost_)) missing_log_.clear();
+}
+
+std::vector<std::string> Replica::storage_warnings() const {
+  std::vector<std::string> warnings;
+  if (!state_damage_.empty()) warnings.push_back(state_damage_);
+  if (!log_damage_.empty()) warnings.push_back(log_damage_);
+  if (send_failure_.empty() || is_damaged()) return warnings;
+  const raft::RaftCore& core = node_->core();
+  const auto needs_snapshot = [&core](const raft::ProgressStatus& peer) {
+    return peer.id != core.id() && peer.match < core.log().compacted().index;
+  };
+  if (std::ranges::any_of(core.status().progress, needs_snapshot))
+    warnings.push_back(send_failure_);
+  return warnings;
 }
 
 void Replica::attach(raft::Proposer& node) {
@@ -307,6 +348,7 @@ void Replica::record_event(ipam::RecordEvent event, ipam::Revision revision,
 }
 
 void Replica::on_applied_batch() {
+  on_caught_up_further();
   if (events_.on_batch) events_.on_batch();
   waiters_.on_applied(applied_.index);
 }
@@ -369,8 +411,8 @@ void Replica::find_client_record(std::uint64_t before) {
 
 void Replica::on_failure(const std::string& reason) {
   if (!failure_.empty()) return;
-  failure_ = reason;
-  events_.on_stop_wanted(reason, true);
+  failure_ = with_advice(spec_, reason);
+  events_.on_stop_wanted(failure_, true);
   fail_waiting();  // nothing is applied any more
 }
 
@@ -381,8 +423,12 @@ void Replica::make_snapshot(Made done) {
                       base::Result<state::StateStore::SnapshotFile, std::string> file) {
     if (!file.ok()) {
       logger_.warning("server", "no snapshot could be made: {}", file.error());
+      send_failure_ = fmt::format("another node needs a snapshot to catch up, but {}. Check the "
+                                  "disk of this node, or run `ipam cluster transfer-leader`.",
+                                  file.error());
       return done(std::nullopt, 0);
     }
+    send_failure_.clear();
     raft::SnapshotMeta meta;
     meta.last = {raft::Index(file->position.index), raft::Term(file->position.term)};
     if (NODE_MUTANT(snapshot_meta_is_latest)) meta.last = applied_;
@@ -406,7 +452,10 @@ void Replica::read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) 
 void Replica::drop_snapshot() { store_->delete_snapshot(); }
 
 void Replica::begin_receive(std::uint64_t total_bytes, Done done) {
-  store_->begin_receive(total_bytes, std::move(done));
+  store_->begin_receive(total_bytes, [this, done = std::move(done)](bool ok) {
+    if (ok) receive_failure_.clear();
+    done(ok);
+  });
 }
 
 void Replica::drop_received() { store_->drop_received(); }

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/unique_function.hpp"
@@ -100,10 +101,19 @@ class Replica : public raft::Host {
   raft::Index plan_changed() const { return plan_changed_; }
   raft::Index applied() const { return applied_.index; }
   const std::string& failure() const { return failure_; }
+  // The storage problem that keeps this node from catching up, with the next step, or an empty
+  // string. It is the cause to report if the node cannot serve.
+  const std::string& catch_up_problem() const {
+    return receive_failure_.empty() ? missing_log_ : receive_failure_;
+  }
+  // The storage problems with which the node can still serve, each with the next step.
+  std::vector<std::string> storage_warnings() const;
 
   // ---- raft::Host ----
   void apply(const raft::AppliedEntry& entry) override;
   bool is_behind() const override;
+  bool is_damaged() const override { return !state_damage_.empty(); }
+  void on_log_damage(const std::string& what) override;
   std::optional<std::uint64_t> digest() const override {
     return state_machine_.counters().digest;
   }
@@ -145,6 +155,8 @@ class Replica : public raft::Host {
   std::optional<ipam::BootGuard> boot_guard() const;
   void find_client_record(std::uint64_t before);
   void complete(const raft::ProposalId& id, WriteResult result);
+  void set_problem(std::string& problem, std::string text);
+  void on_caught_up_further();
 
   base::Logger& logger_;
   const NodeSpec spec_;
@@ -164,6 +176,9 @@ class Replica : public raft::Host {
   bool configuration_stored_;
   bool expiring_ = false;  // an ExpireLeases or AdvanceClock of ours is under way
   std::string failure_;
+  // Each of these explains a storage problem, and is empty while there is none.
+  std::string state_damage_, log_damage_, missing_log_, receive_failure_, send_failure_;
+  const raft::LogPosition lost_;  // The log had reached this position before it lost entries.
   std::unordered_map<std::uint64_t, Written> writes_;  // by sequence
   IndexWaiters waiters_;
 };
