@@ -1,10 +1,13 @@
 #include "base/log.hpp"
 
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <ctime>
+
+#include "base/log_queue.hpp"
 
 namespace base {
 namespace {
@@ -77,6 +80,20 @@ std::string escaped(std::string_view text, LogFormat format) {
 
 }  // namespace
 
+Logger::Logger(LogLevel level, LogFormat format, int descriptor)
+    : level_(level), format_(format), descriptor_(descriptor) {
+  struct stat file {};
+  if (::fstat(descriptor, &file) != 0 || S_ISREG(file.st_mode)) return;
+  queue_ = std::make_unique<LogQueue>(descriptor, [this](std::uint64_t count) {
+    return line(now_rfc3339(), LogLevel::warning, "log",
+                fmt::format("dropped {} log lines because standard error was not being read; "
+                            "check the program that collects the log",
+                            count));
+  });
+}
+
+Logger::~Logger() = default;
+
 std::string Logger::line(std::string_view time, LogLevel level, std::string_view component,
                          std::string_view message) const {
   const std::string text = escaped(message, format_);
@@ -89,10 +106,15 @@ std::string Logger::line(std::string_view time, LogLevel level, std::string_view
 }
 
 void Logger::write(LogLevel level, std::string_view component, std::string_view message) {
-  if (!enabled(level)) return;
-  const std::string line = this->line(now_rfc3339(), level, component, message);
-  // One write a line keeps lines of several threads whole.
-  [[maybe_unused]] const auto written = ::write(STDERR_FILENO, line.data(), line.size());
+  if (enabled(level)) write_verbatim(line(now_rfc3339(), level, component, message));
 }
+
+void Logger::write_verbatim(std::string text) {
+  if (queue_) return queue_->push(std::move(text));
+  // One write a line keeps lines of several threads whole.
+  [[maybe_unused]] const auto written = ::write(descriptor_, text.data(), text.size());
+}
+
+std::uint64_t Logger::dropped_lines() const { return queue_ ? queue_->dropped_lines() : 0; }
 
 }  // namespace base

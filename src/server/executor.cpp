@@ -432,6 +432,7 @@ http::Response Executor::metrics_answer() {
   readings.plan = &replica_.state_machine();
   readings.http = connections_();
   readings.watchers = hub_.watchers();
+  readings.log_lines_dropped = replica_.logger().dropped_lines();
   readings.proposals_pending = node_.pending_proposals();
   readings.state_changes_queued = replica_.store().queued_changes();
   readings.refusals = node_.refusals();

@@ -276,6 +276,9 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   page.sample(std::uint64_t{1}, {{"version", IPAM_VERSION}});
   page.single("ipam_uptime_seconds", Type::gauge, "Since the start of the process",
               static_cast<std::uint64_t>(readings.status.uptime_seconds));
+  page.single("ipam_log_lines_dropped_total", Type::counter,
+              "Log lines that were dropped because standard error was not being read",
+              readings.log_lines_dropped);
   write_http(page, metrics, readings);
   write_tls(page, metrics, readings);
   write_writes(page, metrics, readings);

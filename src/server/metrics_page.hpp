@@ -23,6 +23,7 @@ struct NodeReadings {
   const ipam::StateMachine* plan = nullptr;
   http::Counts http;
   std::size_t watchers = 0;
+  std::uint64_t log_lines_dropped = 0;
   std::size_t proposals_pending = 0;
   std::size_t state_changes_queued = 0;
   std::optional<raft::SnapshotProgress> snapshot;

@@ -97,6 +97,7 @@ class Replica : public raft::Host {
 
   const ipam::StateMachine& state_machine() const { return state_machine_; }
   state::StateStore& store() { return *store_; }
+  const base::Logger& logger() const { return logger_; }
   // After it no VRF and no network was changed; at most applied().
   raft::Index plan_changed() const { return plan_changed_; }
   raft::Index applied() const { return applied_.index; }

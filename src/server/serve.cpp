@@ -107,7 +107,7 @@ class Process {
     reload_signal_.add(SIGHUP);
     await_reload();
     if (auto opened = open(); !opened.ok()) {
-      std::fprintf(stderr, "Error: %s\n", opened.error().c_str());
+      logger_.write_verbatim("Error: " + opened.error() + "\n");
       return 1;
     }
     io_.run();

@@ -1,0 +1,41 @@
+// Writes log lines to a pipe, socket or terminal on a thread of its own, so that a reader that has
+// stopped cannot block the caller. When the queue is full, lines are dropped and counted until it
+// is empty again. Setting O_NONBLOCK was rejected because the flag is shared with other processes
+// that have the same descriptor. The Logger owns the queue, and any thread may push.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <thread>
+
+namespace base {
+
+inline constexpr std::size_t log_queue_bytes_max = 1u << 20;
+// The destructor waits this long for the remaining lines to be written.
+inline constexpr std::chrono::milliseconds log_drain_timeout{1000};
+
+class LogQueue {
+ public:
+  // Formats the line that reports how many lines were dropped. It runs on the queue's thread, and
+  // never after the destructor has returned.
+  using ReportDropped = std::function<std::string(std::uint64_t count)>;
+
+  LogQueue(int descriptor, ReportDropped report_dropped);
+  ~LogQueue();
+  LogQueue(const LogQueue&) = delete;
+  LogQueue& operator=(const LogQueue&) = delete;
+
+  void push(std::string line);
+  // Counts the lines that did not fit into the queue or could not be written.
+  std::uint64_t dropped_lines() const;
+
+ private:
+  struct Shared;
+  const std::shared_ptr<Shared> shared_;  // A thread that is stuck in write() outlives the queue.
+  std::thread thread_;                    // It starts with the first line.
+};
+
+}  // namespace base
