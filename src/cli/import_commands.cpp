@@ -2,10 +2,12 @@
 // sent. A file that one command has room for is made as a whole or not at all; the rows of a larger
 // one go in pieces, each a command with a key of its own, so that it is done once however often it
 // is sent. A repeated import finds the pieces that are there, and goes on behind them.
+// If the server refuses a request with 413, its rows are sent in smaller pieces.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <random>
 
 #include "api/import_rows.hpp"
@@ -113,34 +115,35 @@ class Importer {
     const auto count = [](std::uint64_t number, std::string_view what) {
       return number == 0 ? "" : fmt::format(", {} {}", number, what);
     };
-    if (spool_.is_in_memory() && !is_dry_run_) return ": nothing was imported";
+    if (is_whole_ && !is_dry_run_) return ": nothing was imported";
     return fmt::format(" ({} rows before it {} created{}, {} skipped{})", totals_.created,
                        is_dry_run_ ? "would be" : "were", count(totals_.updated, "updated"),
                        totals_.skipped, count(totals_.refused.size(), "refused"));
   }
 
   CommandResult send_rows() {
-    const bool is_whole = spool_.is_in_memory();
-    const std::size_t rows_max = is_whole || is_dry_run_ ? whole_rows_max : piece_rows_max;
-    const std::size_t bytes_max = is_whole || is_dry_run_ ? whole_bytes_max : piece_bytes_max;
-    ImportSpool::Line line;
-    bool is_more = spool_.next(line);
-    while (is_more) {
-      if (is_dry_run_ && pieces_ > 0)
+    is_whole_ = spool_.is_in_memory();
+    const std::size_t rows_max = is_whole_ || is_dry_run_ ? whole_rows_max : piece_rows_max;
+    std::size_t bytes_max = is_whole_ || is_dry_run_ ? whole_bytes_max : piece_bytes_max;
+    while (has_unsent(0)) {
+      if (is_dry_run_ && totals_.rows > 0)
         return base::fail(failed(fmt::format(
             "a dry run checks the first {} rows alone, for what they would make, and later rows "
             "may need, is not made{}",
             totals_.rows, so_far())));
-      std::string body;
-      positions_.clear();
-      while (is_more && positions_.size() < rows_max &&
-             (body.empty() || body.size() + line.json.size() <= bytes_max)) {
-        body += line.json;
-        positions_.push_back(line.position);
-        is_more = spool_.next(line);
+      const std::string body = next_piece(rows_max, bytes_max);
+      auto answer = post(body, on_conflict_, is_dry_run_);
+      if (answer && answer->status == 413 && positions_.size() > 1) {
+        if (std::exchange(is_whole_, false) && !is_dry_run_)
+          context_.io.err << "the file is too large for one request, so it is sent in pieces\n";
+        bytes_max = body.size() / 2;
+        continue;
       }
+      if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
+        answer = post(body, "skip", is_dry_run_);
+      if (auto sent = take_answer(std::move(answer), body); !sent) return sent;
+      unsent_.erase(unsent_.begin(), unsent_.begin() + std::ssize(positions_));
       const std::uint64_t rows = totals_.rows + positions_.size();
-      if (auto sent = send_piece(body, on_conflict_); !sent) return sent;
       if (totals_.rows / progress_rows != rows / progress_rows)
         context_.io.err << fmt::format("{} of {} rows are there\n", rows, spool_.count());
       totals_.rows = rows;
@@ -149,18 +152,35 @@ class Importer {
     return base::Ok{};
   }
 
-  CommandResult send_piece(const std::string& body, std::string_view on_conflict) {
-    auto answer = post(body, on_conflict, is_dry_run_);
+  // Returns whether unsent_[index] exists, and reads it from the spool if necessary.
+  bool has_unsent(std::size_t index) {
+    for (ImportSpool::Line line; unsent_.size() <= index && spool_.next(line); line = {})
+      unsent_.push_back(std::move(line));
+    return index < unsent_.size();
+  }
+
+  // Returns a body with at least one row, and notes the positions of its rows.
+  std::string next_piece(std::size_t rows_max, std::size_t bytes_max) {
+    std::string body;
+    positions_.clear();
+    for (std::size_t i = 0; i < rows_max && has_unsent(i); ++i) {
+      if (i > 0 && body.size() + unsent_[i].json.size() > bytes_max) break;
+      body += unsent_[i].json;
+      positions_.push_back(unsent_[i].position);
+    }
+    return body;
+  }
+
+  CommandResult take_answer(base::Result<http::Response, CommandError> answer,
+                            const std::string& body) {
     if (!answer) {
       // What was sent may have been done: only what was before it is certain.
-      if (!spool_.is_in_memory()) answer.error().message += so_far();
+      if (!is_whole_) answer.error().message += so_far();
       return base::fail(answer.error());
     }
     boost::system::error_code error;
     const boost::json::value value = boost::json::parse(answer->body, error);
     const boost::json::object* report = error ? nullptr : value.if_object();
-    if (answer->status == 409 && on_conflict == "fail" && is_of_an_earlier_run(body))
-      return send_piece(body, "skip");
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
     if (!report) return base::fail(failed("the answer is not ipam's" + so_far()));
     totals_.created += number_of(*report, "created");
@@ -200,7 +220,7 @@ class Importer {
   // What is there of the piece is just as the file says. The plan is asked, rather than a note of
   // the earlier run: the file may have been corrected since, or what it made deleted.
   bool is_of_an_earlier_run(const std::string& body) {
-    if (spool_.is_in_memory()) return false;
+    if (is_whole_) return false;
     const auto report = tried(body, "update");
     if (!report || number_of(*report, "updated") > 0) return false;
     const boost::json::value* const refused = report->if_contains("refused");
@@ -281,6 +301,8 @@ class Importer {
   std::random_device device_;
   const std::string key_;  // of this run: the same file may be imported again later
   ImportSpool spool_{whole_rows_max, whole_bytes_max};
+  std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
+  bool is_whole_ = true;                  // The file is sent as one request.
   std::vector<transfer::ReadError> errors_;
   std::uint64_t error_count_ = 0;
   std::uint64_t pieces_ = 0;

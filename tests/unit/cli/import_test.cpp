@@ -75,6 +75,31 @@ TEST_CASE("import sends a file as one command, and a larger one in pieces") {
   CHECK(key_of(world.raw_requests[5]).ends_with("-6"));
 }
 
+TEST_CASE("import sends smaller pieces after a 413") {
+  World world;
+  for (int i = 10; i < 18; ++i) world.in += std::to_string(i) + ".0.0.0/8\n";
+  for (int i = 0; i < 2; ++i) world.answer_problem(413, "too large");
+  for (int i = 0; i < 4; ++i) world.answer(200, report(2, 0));
+  CHECK(world.run(import_prefixes) == 0);
+  CHECK(world.out == "8 created, 0 skipped, 0 refused\n");
+  CHECK(world.err == "the file is too large for one request, so it is sent in pieces\n");
+  REQUIRE(world.raw_requests.size() == 6);
+  std::string pieces;
+  for (std::size_t i = 2; i < 6; ++i) {
+    pieces += world.raw_requests[i].body;
+    CHECK(key_of(world.raw_requests[i]) != key_of(world.raw_requests[i - 1]));
+  }
+  CHECK(pieces == world.raw_requests[0].body);
+
+  // A single row cannot be divided. The error says what was imported before it.
+  world.in = "10.0.0.0/8\n11.0.0.0/8\n";
+  world.answer_problem(413, "too large");
+  world.answer(200, report(1, 0));
+  world.answer_problem(413, "too large");
+  CHECK(world.run(import_prefixes) == 1);
+  CHECK(world.err.ends_with("Error: too large (1 rows before it were created, 0 skipped)\n"));
+}
+
 TEST_CASE("nothing is sent of a file with errors, which are all told") {
   World world;
   world.in = "cidr,status\n10.0.0.0/8,activ\n10.0.0.0/33,\n11.0.0.0/8,\n";
