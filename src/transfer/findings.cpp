@@ -5,12 +5,45 @@
 #include <utility>
 
 namespace transfer {
+namespace {
+
+std::size_t string_bytes(const std::vector<std::string>& strings) {
+  std::size_t bytes = 0;
+  for (const std::string& one : strings) bytes += one.size();
+  return bytes;
+}
+
+template <class AnyRow>
+std::size_t string_bytes(const AnyRow& row) {
+  std::size_t bytes = 0;
+  if constexpr (requires { row.name; }) bytes += row.name.size();
+  if constexpr (requires { row.description; }) bytes += row.description.size();
+  if constexpr (requires { row.comments; }) bytes += row.comments.size();
+  if constexpr (requires { row.reason; }) bytes += row.reason.size();
+  if constexpr (requires { row.hostname; }) bytes += row.hostname.size() + row.owner.size();
+  if constexpr (requires { row.vrf; }) {
+    bytes += row.vrf.size() + string_bytes(row.tags);
+    for (const auto& [key, value] : row.metadata) bytes += key.size() + value.size();
+  }
+  return bytes;
+}
+
+}  // namespace
 
 void Findings::add(std::uint64_t position, Object object, std::vector<std::string> resets) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)
     return stop(position, fmt::format("more than {} rows", rows_max_));
+  bytes_ += string_bytes(resets);
+  bytes_ += base::visit([](const auto& row) { return string_bytes(row); }, object);
+  if (has_too_many_bytes())
+    return stop(position, fmt::format("the rows take more than {} bytes", bytes_max_));
   rows_.push_back({position, std::move(object), std::move(resets)});
+}
+
+void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
+  column_name_bytes_ += bytes;
+  if (has_too_many_bytes()) stop(position, "the column names are too long for so many rows");
 }
 
 void Findings::refuse(std::uint64_t position, std::string text) {

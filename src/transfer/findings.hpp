@@ -36,13 +36,19 @@ class Findings {
   explicit Findings(std::size_t rows_max, bool clears_empty = false)
       : rows_max_(rows_max), clears_empty_(clears_empty) {}
 
+  void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
   void add(std::uint64_t position, Object object, std::vector<std::string> resets = {});
+  // Counts a column name that is copied into a field. This takes time even if no row keeps it.
+  void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
   // Refuses, and nothing more of the file can be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
 
   bool is_over() const { return is_over_; }
+  bool has_too_many_bytes() const {
+    return bytes_ > bytes_max_ || column_name_bytes_ / column_names_factor > bytes_max_;
+  }
   bool clears_empty() const { return clears_empty_; }
   const std::vector<Row>& rows() const { return rows_; }
   std::vector<Row> take_rows();
@@ -51,8 +57,14 @@ class Findings {
   std::vector<Ignored> ignored() const;
 
  private:
+  // The column names that are read may be this many times larger than the rows that are kept.
+  static constexpr std::size_t column_names_factor = 4;
+
   const std::size_t rows_max_;
   const bool clears_empty_;
+  std::size_t bytes_max_ = SIZE_MAX;
+  std::size_t bytes_ = 0;  // of the strings in all rows so far
+  std::size_t column_name_bytes_ = 0;
   std::vector<Row> rows_;
   std::vector<ReadError> errors_;
   std::uint64_t error_count_ = 0;

@@ -98,6 +98,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
                                                       record.cells.size(),
                                                       columns->second.size()));
     std::string column = columns->second[i];
+    findings.count_column_name(record.line, column.size());
     if (is_administration(column)) {
       findings.ignore(column);
       continue;

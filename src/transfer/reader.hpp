@@ -42,6 +42,8 @@ class Reader {
   explicit Reader(Format format, std::size_t rows_max = std::vector<Row>().max_size(),
                   const CodePage* page = nullptr, bool clears_empty = false);
 
+  // Reading stops when the strings of all rows together exceed this size.
+  void limit_rows_to(std::size_t bytes) { findings_.limit_rows_to(bytes); }
   void feed(std::string_view bytes);
   void finish();
 

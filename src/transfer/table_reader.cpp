@@ -231,6 +231,7 @@ void TableReader::take_row(const CsvRecord& record, Findings& findings) {
       continue;
     }
     const std::string& column = header_.columns[i];
+    findings.count_column_name(record.line, column.size());
     fields.push_back({header_.fields[i], std::string(without_text_mark(value)),
                       column.empty() ? fmt::format("column {}", i + 1) : column});
   }
