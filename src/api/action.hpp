@@ -116,6 +116,9 @@ struct Write {
   // May be none. What `prepare` needs and is too long for one step: read to its end first. An
   // answer other than 204 is that of the request.
   std::shared_ptr<ListReader> survey = {};
+  // May be empty. If the outcome is a replay and this returns a reader, that reader produces the
+  // response instead of `render` (first_outcome.hpp).
+  std::function<std::shared_ptr<ListReader>(const ipam::Outcome&)> replay = {};
 };
 // A Write of a CreateToken for which the shell makes a secret: its hash goes into the command, and
 // it itself into the answer, which is the only one that ever has it.

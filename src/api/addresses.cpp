@@ -147,7 +147,7 @@ class AddressAt : public ReaderAt {
                                     .limit = holders_asked,
                                     .at = revision(),
                                     .networks = {.not_of = known.networks.not_of}}};
-    if (known.status == "free") {
+    if (known.network) {
       const ipam::TimeMs time = moment_ms().value_or(view.state.counters().now);
       if (auto question = look_at_holders(*plan, known, time)) return Ask{*std::move(question)};
     }
@@ -183,7 +183,7 @@ class AddressAt : public ReaderAt {
       known.allocation = *active;
       return std::nullopt;
     }
-    if (known.network->gateway() == address_) known.status = "reserved";
+    if (known.status == "free" && known.network->gateway() == address_) known.status = "reserved";
     for (const ipam::Allocation& holder : *holders_) {
       const bool is_gone = plan.network(holder.network_id) == nullptr;
       if (holder.network_id != known.network->id && !is_gone) continue;

@@ -15,6 +15,11 @@ const ipam::Network* Caller::network(const ipam::StateMachine& state, ipam::Netw
   return network != nullptr && may_see(network->vrf) ? network : nullptr;
 }
 
+const ipam::Network* Caller::network(const ipam::PinnedView& plan, ipam::NetworkId id) const {
+  const ipam::Network* const network = plan.network(id);
+  return network != nullptr && may_see(network->vrf) ? network : nullptr;
+}
+
 // An unknown secret and none are told the same: only who has a secret of ours learns more.
 http::Response denied(Denial denial) {
   switch (denial) {

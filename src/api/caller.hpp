@@ -10,6 +10,7 @@
 
 #include "base/variant.hpp"
 #include "http/message.hpp"
+#include "ipam/pinned_view.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace api {
@@ -27,6 +28,7 @@ struct Caller {
   bool may_see(ipam::VrfId vrf) const;
   // nullptr where it is not there, or not for the caller to see.
   const ipam::Network* network(const ipam::StateMachine& state, ipam::NetworkId id) const;
+  const ipam::Network* network(const ipam::PinnedView& plan, ipam::NetworkId id) const;
 };
 
 // Why a request is not answered for its sender: 401, and 429 for the last two.

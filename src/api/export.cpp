@@ -1,7 +1,6 @@
-// GET /export: what is there as a file, made in pieces while it is sent. Between two pieces the
-// node does other work, so that an export of any size holds up nobody, and what changes meanwhile
-// may or may not be in it; what is made after it began is not. Where allocations move meanwhile,
-// the file ends as broken.
+// GET /export: the address plan as a file, which is produced in pieces while it is sent. The node
+// does other work between two pieces. The file shows the revision at which the request was served
+// (ipam/pinned_view.hpp). If that becomes impossible, the response is truncated.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include "api/handlers.hpp"
 #include "api/problems.hpp"
 #include "base/variant.hpp"
+#include "ipam/pinned_view.hpp"
 #include "transfer/writer.hpp"
 #include "transfer/zone.hpp"
 
@@ -51,20 +51,15 @@ using AnyWriter = base::Variant<transfer::Writer, transfer::ZoneWriter>;
 class ExportSource final : public http::BodySource {
  public:
   ExportSource(const ipam::StateMachine& state, Selection selection, AnyWriter writer)
-      : state_(state),
-        selection_(std::move(selection)),
-        writer_(std::move(writer)),
-        end_(state.counters()) {}
+      : plan_(state), selection_(std::move(selection)), writer_(std::move(writer)) {}
 
   void next(std::function<void(Piece)> done) override {
     Piece piece;
-    if (is_cancelled_) {
+    if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;
     } else {
       if (!std::exchange(has_begun_, true)) begin(piece.bytes);
-      piece.after = !write_networks(piece.bytes) ? After::more
-                    : has_moved()                ? After::broken
-                                                 : After::end;
+      piece.after = write_networks(piece.bytes) ? After::end : After::more;
       auto* const zone = base::get_if<transfer::ZoneWriter>(&writer_);
       if (zone && piece.after == After::end) zone->end(piece.bytes);
     }
@@ -76,32 +71,14 @@ class ExportSource final : public http::BodySource {
   void begin(std::string& out) {
     base::visit([&](auto& writer) { writer.begin(out); }, writer_);
     if (selection_.network || selection_.within) return;
-    state_.for_each_vrf([&](const ipam::Vrf& vrf) {
+    plan_.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
       // The default one is there already wherever this file is imported.
       const bool is_told = vrf.id != ipam::vrf_default || !vrf.description.empty();
       const bool is_wanted = !selection_.vrf || *selection_.vrf == vrf.id;
       if (is_told && is_wanted && selection_.caller.may_see(vrf.id))
         write(out, transfer::VrfRow{vrf.name, vrf.description});
+      return true;
     });
-  }
-
-  // What was there is in a network that was not, after a split or a merger: it may be missing in
-  // the file, or be there twice.
-  bool has_moved() const {
-    bool found = false;
-    state_.visit_networks(ipam::NetworkId(end_.next_network), [&](const ipam::Network& network) {
-      if (!selection_.caller.may_see(network.vrf)) return true;
-      state_.visit_allocations_in(network.id, ipam::U128{0}, [&](const ipam::Allocation& held) {
-        found = held.id.value() < end_.next_allocation;
-        return !found;
-      });
-      state_.visit_reservations_in(network.id, 0, [&](const ipam::Reservation& reservation) {
-        found = found || reservation.id.value() < end_.next_reservation;
-        return !found;
-      });
-      return !found;
-    });
-    return found;
   }
 
   // Each network with its reservations and then its allocations behind it, by address. False: there
@@ -110,8 +87,7 @@ class ExportSource final : public http::BodySource {
     std::size_t left = piece_objects_max;
     bool is_whole = true;
     const ipam::NetworkId from = selection_.network ? *selection_.network : next_;
-    state_.visit_networks(from, [&](const ipam::Network& network) {
-      if (network.id.value() >= end_.next_network) return false;
+    plan_.visit_networks(from, [&](const ipam::Network& network) {
       if (selection_.network && network.id != *selection_.network) return false;
       is_whole = left > 0 && out.size() < piece_bytes && write_network(out, network, left);
       return is_whole;
@@ -121,26 +97,21 @@ class ExportSource final : public http::BodySource {
 
   bool write_network(std::string& out, const ipam::Network& network, std::size_t& left) {
     const bool goes_on = network.id == next_ && (next_reservation_ || next_allocation_);
-    if (!goes_on) {  // the network that was begun may be gone
-      next_reservation_.reset();
-      next_allocation_.reset();
-    }
     next_ = network.id;
     --left;
     if (!goes_on && selection_.admits(network)) write(out, row_of(network));
     if (!selection_.touches(network)) return true;
-    ipam::Address from = selection_.within ? selection_.within->base : network.prefix.base;
+    ipam::U128 from = selection_.within.value_or(network.prefix).base.value;
     if (!next_allocation_ && !write_reservations(out, network, left, from)) return false;
     if (next_allocation_) from = *next_allocation_;
     next_allocation_.reset();
-    state_.visit_allocations_in(network.id, from, [&](const ipam::Allocation& allocation) {
+    plan_.visit_allocations_in(network.id, from, [&](const ipam::Allocation& allocation) {
       if (left == 0 || out.size() >= piece_bytes) {
-        next_allocation_ = allocation.first;
+        next_allocation_ = allocation.first.value;
         return false;
       }
       --left;
-      if (allocation.id.value() < end_.next_allocation && selection_.admits(allocation))
-        write(out, row_of(network, allocation));
+      if (selection_.admits(allocation)) write(out, row_of(network, allocation));
       return !selection_.within || selection_.within->contains(allocation.first);
     });
     if (!next_allocation_) next_ = ipam::NetworkId(network.id.value() + 1);
@@ -149,17 +120,16 @@ class ExportSource final : public http::BodySource {
 
   // Those from this address on, or from where the last piece ended. False: there is more.
   bool write_reservations(std::string& out, const ipam::Network& network, std::size_t& left,
-                          const ipam::Address& from) {
-    const ipam::U128 begin = next_reservation_.value_or(from.value);
+                          ipam::U128 from) {
+    const ipam::U128 begin = next_reservation_.value_or(from);
     next_reservation_.reset();
-    state_.visit_reservations_in(network.id, begin, [&](const ipam::Reservation& reservation) {
+    plan_.visit_reservations_in(network.id, begin, [&](const ipam::Reservation& reservation) {
       if (left == 0 || out.size() >= piece_bytes) {
         next_reservation_ = reservation.first.value;
         return false;
       }
       --left;
-      if (reservation.id.value() < end_.next_reservation && selection_.admits(reservation))
-        write(out, row_of(network, reservation));
+      if (selection_.admits(reservation)) write(out, row_of(network, reservation));
       return !selection_.within || selection_.within->contains(reservation.first);
     });
     return !next_reservation_;
@@ -170,7 +140,7 @@ class ExportSource final : public http::BodySource {
   }
 
   std::string vrf_name(const ipam::Network& network) const {
-    return network.vrf == ipam::vrf_default ? "" : state_.vrf(network.vrf)->name;
+    return network.vrf == ipam::vrf_default ? "" : plan_.vrf(network.vrf)->name;
   }
 
   transfer::NetworkRow row_of(const ipam::Network& network) const {
@@ -218,17 +188,15 @@ class ExportSource final : public http::BodySource {
     return row;
   }
 
-  // The node's own, which outlives all sessions; a snapshot that is installed is moved into it.
-  const ipam::StateMachine& state_;
+  const ipam::PinnedView plan_;
   const Selection selection_;
   AnyWriter writer_;
-  const ipam::Counters end_;  // ids from these on were made after the export began
   bool has_begun_ = false;
   bool is_cancelled_ = false;
   ipam::NetworkId next_;  // what comes next, from this network on
   // In next_, where that is begun: one of the two.
   std::optional<ipam::U128> next_reservation_;
-  std::optional<ipam::Address> next_allocation_;
+  std::optional<ipam::U128> next_allocation_;
 };
 
 struct WantedExport {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "api/first_outcome.hpp"
 #include "api/handlers.hpp"
 #include "api/import_plan.hpp"
 #include "api/import_rows.hpp"
@@ -22,6 +23,9 @@ namespace {
 // Which version of commands has RowTerms.
 constexpr ipam::CommandVersion rows_have_terms = 2;
 constexpr std::size_t import_body_bytes_max = 8u << 20;  // as http::Limits::body_bytes_max
+// A table repeats its column names in each row, so its rows can be far larger than the body. Rows
+// of this size would not fit into a log entry, so reading stops there.
+constexpr std::size_t import_rows_bytes_max = 16u << 20;
 
 void write_changes(JsonWriter& json, const std::vector<ImportChange>& changes) {
   json.key("changes");
@@ -53,9 +57,13 @@ struct Piece {
   std::vector<ImportChange> changes;  // of a dry run
   bool is_dry_run = false;
   bool clears_empty = false;
+  ipam::OnConflict on_conflict = ipam::OnConflict::fail;
+  ipam::CommandVersion version = 0;  // in which the command is written
+  // The rows before complete() changed them. They are kept only if the request may be a retry.
+  std::optional<ImportPlan> as_read;
 
-  // Of a row of the command that was decided. A request that is sent again gets the first answer:
-  // that command had other rows if something was missing then; 0: where they stood is not known.
+  // Of a row of the command that was decided. Returns 0 if that command had other rows, which
+  // happens for a retry when the history no longer has the plan of the first request.
   std::uint64_t position_of(const ipam::Error& error, std::uint64_t rows_decided) const {
     const bool is_known = rows_decided == plan.rows.size() && *error.operation < rows_decided;
     return is_known ? plan.rows[*error.operation].position : 0;
@@ -114,10 +122,10 @@ http::Response render_import(const ipam::Outcome& outcome, const Piece& piece) {
 
 // Before the command is decided: the rows as the plan needs them.
 std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& state,
-                                       ipam::CommandVersion version, const Caller& caller,
-                                       ipam::Command& command) {
+                                       const Caller& caller, ipam::Command& command) {
+  const ipam::CommandVersion version = piece.version;
   if (piece.clears_empty && version < rows_have_terms) return problem_too_new();
-  const auto on_conflict = base::as<ipam::Import>(command.body).on_conflict;
+  const ipam::OnConflict on_conflict = piece.on_conflict;
   drop_known(piece.plan, state, caller);
   refuse_strays(piece.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !piece.plan.refused.empty()) {
@@ -137,6 +145,33 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   if (piece.is_dry_run) piece.changes = changes_of(piece.plan, state, caller, on_conflict, terms);
   command.body = command_of(piece.plan, on_conflict, std::move(terms));
   return std::nullopt;
+}
+
+// Prepares the rows again as for the first request, so that the report has the same positions.
+http::Response render_replayed_import(const ipam::StateMachine& plan, const ipam::Outcome& outcome,
+                                      Piece& piece, const Caller& caller) {
+  if (piece.as_read) {
+    piece.plan = *std::exchange(piece.as_read, std::nullopt);
+    ipam::Command unused;
+    (void)complete(piece, plan, caller, unused);
+  }
+  return render_import(outcome, piece);
+}
+
+Write import_write(const std::shared_ptr<Piece>& piece, const Caller& caller) {
+  Write write{{.body = ipam::Import{{}, piece->on_conflict, {}}},
+              [piece](const ipam::Outcome& outcome) { return render_import(outcome, *piece); }};
+  write.prepare = [piece, caller](const ipam::StateMachine& state, ipam::CommandVersion version,
+                                  ipam::Command& command) {
+    piece->version = version;
+    if (state.kept_outcome(command, version) != nullptr) piece->as_read = piece->plan;
+    return complete(*piece, state, caller, command);
+  };
+  replay_with_plan(write, PlanMoment::before,
+                   [piece, caller](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
+                     return render_replayed_import(plan, outcome, *piece, caller);
+                   });
+  return write;
 }
 
 base::Result<transfer::Format, http::Response> format_of(const Query& query) {
@@ -199,8 +234,15 @@ Body import_rows(const Call& call) {
                                       "pieces, as ipam import does",
                                       import_body_bytes_max))};
   transfer::Reader reader(*format, ipam::operations_max + 1, *page, *clears_empty);
+  reader.limit_rows_to(import_rows_bytes_max);
   reader.feed(call.request.body);
   if (!call.request.body.empty()) reader.finish();
+  if (reader.findings().has_too_many_bytes())
+    return Answer{problem(Problem::body_too_large,
+                          fmt::format("nothing was imported because the rows, with their column "
+                                      "names, take more than {} bytes: send the file in pieces, "
+                                      "as ipam import does",
+                                      import_rows_bytes_max))};
   std::vector<transfer::Row> rows = reader.take_rows();
   if (rows.size() > ipam::operations_max)
     return Answer{problem(Problem::body_too_large,
@@ -217,6 +259,7 @@ Body import_rows(const Call& call) {
   auto piece = std::make_shared<Piece>();
   piece->is_dry_run = *dry_run;
   piece->clears_empty = *clears_empty;
+  piece->on_conflict = *on_conflict;
   piece->ignored = reader.findings().ignored();
   const bool is_all_or_nothing = *on_conflict == ipam::OnConflict::fail;
   for (transfer::Row& row : rows) {
@@ -238,15 +281,7 @@ Body import_rows(const Call& call) {
     return Answer{problem_with_file(Problem::invalid_argument, errors)};
   }
   transfer::arrange(piece->plan.rows);
-  Write write{{.body = ipam::Import{{}, *on_conflict, {}}}, [piece](const ipam::Outcome& outcome) {
-                return render_import(outcome, *piece);
-              }};
-  write.prepare = [piece, caller = call.caller](const ipam::StateMachine& state,
-                                                ipam::CommandVersion version,
-                                                ipam::Command& command) {
-    return complete(*piece, state, version, caller, command);
-  };
-  return write_or_dry_run(*dry_run, std::move(write));
+  return write_or_dry_run(*dry_run, import_write(piece, call.caller));
 }
 
 }  // namespace api

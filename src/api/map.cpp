@@ -22,6 +22,19 @@ std::uint64_t part_of(ipam::U128 count, ipam::U128 size) {
   return std::clamp<std::uint64_t>(part, 1, 1000);
 }
 
+// The number of all IPv6 addresses, which is one more than the largest U128.
+constexpr std::string_view two_to_the_128 = "340282366920938463463374607431768211456";
+constexpr ipam::U128 half_of_ipv6 = ipam::U128{1} << 127;
+
+// Returns the use of all of IPv6 as one cell, scaled to the size of one half.
+ipam::PartUse mean_of_halves(const std::vector<ipam::PartUse>& halves) {
+  ipam::PartUse mean;
+  for (const auto use : {&ipam::PartUse::allocated, &ipam::PartUse::delegated,
+                         &ipam::PartUse::kept_back})
+    for (const ipam::PartUse& half : halves) mean.*use += (half.*use + 1) / 2;
+  return mean;
+}
+
 struct Wanted {
   std::optional<ipam::Address> first, last;
   std::uint64_t cells = map_cells_default;
@@ -37,17 +50,21 @@ http::Response render_map(const ipam::StateMachine& state, const Caller& caller,
   if (!whole.contains(first) || !whole.contains(last) || last < first)
     return invalid_parameter("first and last must be addresses of " + ipam::to_string(whole) +
                              ", the lower one first");
-  const ipam::U128 size = (last.value - first.value) / wanted.cells + 1;
+  const ipam::U128 size_less_one = (last.value - first.value) / wanted.cells;
+  const bool is_all_of_ipv6 = size_less_one == ~ipam::U128{0};
+  const ipam::U128 size = is_all_of_ipv6 ? half_of_ipv6 : size_less_one + 1;
   std::string body;
   JsonWriter json(body);
   json.begin_object();
   json.address("first", first);
   json.address("last", last);
-  json.text("addresses_per_cell", ipam::to_string(size));
+  json.text("addresses_per_cell",
+            is_all_of_ipv6 ? std::string(two_to_the_128) : ipam::to_string(size));
   if (size == 1) {
     json.text("states", state.states_of_addresses(id, first.value, last.value));
   } else {
-    const auto parts = state.uses_of_parts(id, first.value, last.value, size);
+    auto parts = state.uses_of_parts(id, first.value, last.value, size);
+    if (is_all_of_ipv6) parts = {mean_of_halves(parts)};
     const auto write = [&](std::string_view name, ipam::U128 ipam::PartUse::*use) {
       json.key(name);
       json.begin_array();

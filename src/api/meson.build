@@ -1,6 +1,7 @@
 api_sources = files('addresses.cpp', 'allocation_filter.cpp', 'allocation_list.cpp',
   'allocations.cpp', 'audit.cpp', 'backup.cpp', 'caller.cpp', 'change_allocation.cpp',
   'conditions.cpp', 'create_allocation.cpp', 'export.cpp', 'failed_attempts.cpp', 'import.cpp',
+  'first_outcome.cpp', 'pinned_reader.cpp',
   'forwarded.cpp', 'import_plan.cpp', 'import_rows.cpp', 'cross_origin.cpp', 'network_name.cpp',
   'json.cpp', 'json_writer.cpp', 'level_list.cpp', 'map.cpp', 'matching.cpp', 'network_filter.cpp', 'networks.cpp',
   'openapi.cpp', 'openapi_text.cpp', 'object_at.cpp', 'pages.cpp', 'past_plan.cpp',

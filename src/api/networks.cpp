@@ -8,6 +8,7 @@
 #include "api/json.hpp"
 #include "api/level_list.hpp"
 #include "api/object_at.hpp"
+#include "api/pinned_reader.hpp"
 #include "api/plan_list.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
@@ -32,30 +33,28 @@ std::string network_json(const ipam::NetworkView& network) {
   return body;
 }
 
-// In steps: each network's as of when it is read.
-class StatsList : public ReaderAt {
+class StatsList : public PinnedReader {
  public:
-  explicit StatsList(Caller caller) : ReaderAt(std::nullopt), caller_(std::move(caller)) {}
+  explicit StatsList(Caller caller) : caller_(std::move(caller)) {}
 
  protected:
-  Step go_on(const View& view) override {
+  Step step(const ipam::PinnedView& plan) override {
     body_.begin(revision());
     std::size_t visits = 0;
     bool at_end = true;
-    view.state.visit_networks(position_, [&](const ipam::Network& network) {
+    plan.visit_networks(position_, [&](const ipam::Network& network) {
       position_ = network.id;
       at_end = visits++ < list_objects_max;
       if (!at_end) return false;
       if (!caller_.may_see(network.vrf)) return true;
       std::string text;
       JsonWriter json(text);
-      write_stats(json, view.state.stats_within(network.id), ipam::to_string(network.prefix));
+      write_stats(json, plan.stats_within(network.id), ipam::to_string(network.prefix));
       (void)body_.add({}, text);  // never full: it has no limit
       return true;
     });
     return body_.step(at_end);
   }
-  void accept(const ipam::HistoryAnswer&) override {}  // it asks nothing
 
  private:
   const Caller caller_;

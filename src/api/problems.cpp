@@ -227,6 +227,7 @@ Problem problem_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::address_not_usable: return P::address_not_usable;
     case ipam::ErrorCode::hostname_in_use: return P::hostname_in_use;
     case ipam::ErrorCode::stale_fence: return P::stale_fence;
+    case ipam::ErrorCode::refused_by_api:
     case ipam::ErrorCode::invalid_argument: return P::invalid_argument;
     case ipam::ErrorCode::address_in_quarantine: return P::address_in_quarantine;
     case ipam::ErrorCode::vrf_not_found: return P::vrf_not_found;

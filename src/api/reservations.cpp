@@ -7,8 +7,8 @@
 #include "api/handlers.hpp"
 #include "api/json.hpp"
 #include "api/pages.hpp"
+#include "api/pinned_reader.hpp"
 #include "api/problems.hpp"
-#include "api/reader_at.hpp"
 #include "api/render.hpp"
 
 namespace api {
@@ -69,22 +69,20 @@ http::Response render_deleted_reservation(const ipam::Outcome& outcome) {
   return no_content();
 }
 
-// By address, in steps: each as of when it is read. There are no pages: they would have to be of
-// one revision, and what reservations were is not kept.
-class ReservationList : public ReaderAt {
+// The list is ordered by address. It has no pages because reservations have no history from which
+// a later page could be read.
+class ReservationList : public PinnedReader {
  public:
   ReservationList(ipam::NetworkId network, Caller caller)
-      : ReaderAt(std::nullopt), network_(network), caller_(std::move(caller)) {}
+      : network_(network), caller_(std::move(caller)) {}
 
  protected:
-  Step go_on(const View& view) override {
-    // Also where it was split or deleted meanwhile: a list that has begun then breaks off.
-    if (!caller_.network(view.state, network_))
-      return network_not_found(ipam::to_string(network_));
+  Step step(const ipam::PinnedView& plan) override {
+    if (!caller_.network(plan, network_)) return network_not_found(ipam::to_string(network_));
     body_.begin(revision());
     std::size_t visits = 0;
     bool at_end = true;
-    view.state.visit_reservations_in(network_, position_, [&](const ipam::Reservation& one) {
+    plan.visit_reservations_in(network_, position_, [&](const ipam::Reservation& one) {
       position_ = one.first.value;
       at_end = visits++ < list_objects_max;
       if (!at_end) return false;
@@ -93,7 +91,6 @@ class ReservationList : public ReaderAt {
     });
     return body_.step(at_end);
   }
-  void accept(const ipam::HistoryAnswer&) override {}  // it asks nothing
 
  private:
   const ipam::NetworkId network_;

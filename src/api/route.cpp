@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "api/conditions.hpp"
+#include "api/first_outcome.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
 #include "api/route_table.hpp"
@@ -289,9 +290,11 @@ void set_idempotency_key(const http::Request& request, const Caller& caller, Bod
     body = Answer{problem(Problem::invalid_header,
                           fmt::format("Idempotency-Key must be 1 to {} printable ASCII characters",
                                       ipam::idempotency_key_bytes_max))};
-  else if (write)
+  else if (write) {
     write->command.idempotency = {*key, hash_of(request, caller),
                                   ipam::idempotency_seconds_default};
+    if (write->prepare) keep_refusals(*write);
+  }
 }
 
 // Gives a command the name that goes into the audit log, and the token that it depends on.

@@ -6,6 +6,7 @@
 
 #include "api/handlers.hpp"
 #include "api/matching.hpp"
+#include "api/pinned_reader.hpp"
 #include "api/problems.hpp"
 #include "api/render.hpp"
 
@@ -45,17 +46,13 @@ struct WantedSearch {
 };
 
 // One answer in the making. What the caller may not see takes steps, and counts for nothing else.
-class Search : public ListReader {
+class Search : public PinnedReader {
  public:
   explicit Search(WantedSearch wanted) : wanted_(std::move(wanted)), left_(wanted_.limit) {
     json_.begin_object();
     json_.key("results");
     json_.begin_array();
   }
-
-  Step next(const View& view) override;
-  void take(const ipam::HistoryAnswer&) override {}
-  ipam::Revision revision() const override { return revision_; }
 
   // False, and the cursor stands before the object, where no more may be looked at in this step.
   bool may_visit(const auto& object) {
@@ -77,7 +74,7 @@ class Search : public ListReader {
   void found(const ipam::Network& network) {
     if (!may_see(network)) return;
     begin("network");
-    write_network(json_, network, state_->context(network));
+    write_network(json_, network, plan_->context(network));
     json_.end_object();
   }
   void found(const ipam::Reservation& reservation) {
@@ -106,6 +103,8 @@ class Search : public ListReader {
   }
 
  private:
+  Step step(const ipam::PinnedView& plan) override;
+
   void begin(std::string_view type) {
     if (left_ > 0) --left_;
     json_.begin_object();
@@ -116,12 +115,11 @@ class Search : public ListReader {
   bool may_see(const ipam::Vrf& vrf) const { return wanted_.caller.may_see(vrf.id); }
   bool may_see(const ipam::Network& network) const { return wanted_.caller.may_see(network.vrf); }
   bool may_see(const auto& held) const {
-    return !wanted_.caller.is_limited() || wanted_.caller.network(*state_, held.network_id);
+    return !wanted_.caller.is_limited() || wanted_.caller.network(*plan_, held.network_id);
   }
 
   WantedSearch wanted_;
-  const ipam::StateMachine* state_ = nullptr;  // of this step
-  ipam::Revision revision_;
+  const ipam::PinnedView* plan_ = nullptr;
   std::uint64_t step_visits_ = 0;
   bool is_full_ = false;
   std::string body_;
@@ -133,24 +131,23 @@ class Search : public ListReader {
 
 // The networks around it, from the inside out, VRF by VRF, each VRF's with the reservation that the
 // address is in, and its holder. A page ends with a VRF.
-void search_address(Search& search, const ipam::StateMachine& state, const WantedSearch& wanted,
+void search_address(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
                     ipam::Address address) {
-  const ipam::Prefix alone{address, ipam::bits_of(address.family)};
-  state.visit_vrfs(wanted.vrf.value_or(ipam::VrfId(1)), [&](const ipam::Vrf& vrf) {
+  plan.visit_vrfs(wanted.vrf.value_or(ipam::VrfId(1)), [&](const ipam::Vrf& vrf) {
     if (!search.may_visit(vrf)) return false;
-    std::vector<const ipam::Network*> around;  // the widest first
-    state.for_each_network_containing(
-        vrf.id, alone, [&](const ipam::Network& network) { around.push_back(&network); });
-    for (auto it = around.rbegin(); it != around.rend(); ++it) search.found(**it);
-    if (const auto* reserved = state.reservation_of(address, vrf.id)) search.found(*reserved);
-    if (const auto held = state.allocation_of(address, vrf.id)) search.found(*held);
+    const ipam::Network* const innermost = plan.network_of(address, vrf.id);
+    if (innermost == nullptr) return true;
+    for (const auto* around = innermost; around; around = plan.parent_of(vrf.id, around->prefix))
+      search.found(*around);
+    if (const auto* reserved = plan.reservation_of(innermost->id, address)) search.found(*reserved);
+    if (const auto held = plan.allocation_of(innermost->id, address)) search.found(*held);
     return true;
   });
 }
 
 // Everything that `matches` in the order of ids, networks first, then reservations.
 template <class Matches>
-void search_all(Search& search, const ipam::StateMachine& state, const WantedSearch& wanted,
+void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
                 const Matches& matches) {
   const auto visit = [&](const auto& object) {
     if (!search.may_visit(object)) return false;
@@ -158,16 +155,17 @@ void search_all(Search& search, const ipam::StateMachine& state, const WantedSea
     return true;
   };
   if (!wanted.allocation && !wanted.reservation)
-    state.visit_networks(wanted.network.value_or(ipam::NetworkId(1)), visit);
+    plan.visit_networks(wanted.network.value_or(ipam::NetworkId(1)), visit);
   if (!wanted.allocation && search.is_at_end())
-    state.visit_reservations(wanted.reservation.value_or(ipam::ReservationId(1)), visit);
+    plan.visit_reservations(wanted.reservation.value_or(ipam::ReservationId(1)), visit);
   if (search.is_at_end())
-    state.visit_allocations(wanted.allocation.value_or(ipam::AllocationId(1)), visit);
+    plan.visit_allocations(wanted.allocation.value_or(ipam::AllocationId(1)), visit);
 }
 
-void search_step(Search& search, const ipam::StateMachine& state, const WantedSearch& wanted) {
+void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted) {
+  const ipam::StateMachine& state = plan.current();  // A search for an id takes only one step.
   if (const auto address = ipam::parse_address(wanted.text)) {
-    search_address(search, state, wanted, *address);
+    search_address(search, plan, wanted, *address);
   } else if (const auto prefix = ipam::parse_prefix(wanted.text)) {
     const auto is_within = [&](const auto& object) {
       if constexpr (requires { object.prefix; })
@@ -176,7 +174,7 @@ void search_step(Search& search, const ipam::StateMachine& state, const WantedSe
         return object.first.family == prefix->base.family && object.first <= prefix->last() &&
                prefix->base <= object.last;
     };
-    search_all(search, state, wanted, is_within);
+    search_all(search, plan, wanted, is_within);
   } else if (const auto network_id = ipam::parse_network_id(wanted.text)) {
     if (const ipam::Network* network = state.network(*network_id)) search.found(*network);
   } else if (const auto reservation_id = ipam::parse_reservation_id(wanted.text)) {
@@ -185,15 +183,14 @@ void search_step(Search& search, const ipam::StateMachine& state, const WantedSe
     if (const auto held = state.allocation(*allocation_id)) search.found(*held);
   } else {
     const TextMatch match(wanted.text);
-    search_all(search, state, wanted, [&](const auto& object) { return match.in(object); });
+    search_all(search, plan, wanted, [&](const auto& object) { return match.in(object); });
   }
 }
 
-ListReader::Step Search::next(const View& view) {
-  state_ = &view.state;
-  revision_ = view.applied;
+ListReader::Step Search::step(const ipam::PinnedView& plan) {
+  plan_ = &plan;
   step_visits_ = 0;
-  search_step(*this, view.state, wanted_);
+  search_step(*this, plan, wanted_);
   if (is_full_ || is_at_end()) return response();
   wanted_.go_on_at(std::exchange(cursor_, {}));
   return Yield{};

@@ -167,6 +167,11 @@ NetworkStats AddressPlan::stats_within(const NetworkState& state) const {
   return all;
 }
 
+void AddressPlan::keep_for_views(const NetworkState* state) {
+  if (state != nullptr && superseded_->needs<NetworkVersion>(state->network.id))
+    superseded_->keep(NetworkVersion{state->network, stats(*state), state->children_count});
+}
+
 void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
   if (!cut_to_usable(state, first, last)) return;
   if (!state.withheld) return state.free.take(first, last);
@@ -222,6 +227,7 @@ void AddressPlan::put_vrf(Vrf vrf) {
   } else {
     if (journal_.is_open())
       journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
+    superseded_->keep(it->second.vrf);
     vrf_names_.erase(it->second.vrf.name);
   }
   const bool is_free = vrf_names_.emplace(vrf.name, id).second;
@@ -234,6 +240,7 @@ void AddressPlan::remove_vrf(VrfId id) {
   ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
   if (journal_.is_open())
     journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
+  superseded_->keep(it->second.vrf);
   vrf_names_.erase(it->second.vrf.name);
   vrfs_.erase(it);
 }
@@ -246,6 +253,7 @@ const Network& AddressPlan::add_network(Network network) {
   const Prefix& prefix = state.network.prefix;
   PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
   NetworkState* const parent = tree.parent_of(prefix);
+  keep_for_views(parent);
   tree.for_each_child_of(prefix, [&](NetworkState& child) {
     child.placed_at = revision_;
     if (parent != nullptr) take_back(*parent, child.network.prefix);
@@ -270,6 +278,7 @@ const Network& AddressPlan::replace_network(Network network) {
   NetworkState& state = networks_.at(network.id);
   Network& there = state.network;
   ASSERT(there.prefix == network.prefix && there.vrf == network.vrf);
+  keep_for_views(&state);
   if (journal_.is_open())
     journal_.note([old = there](AddressPlan& plan) { plan.replace_network(old); });
   const auto gateway = there.gateway();
@@ -292,6 +301,8 @@ void AddressPlan::remove_network(NetworkId id) {
     journal_.note([network = it->second.network](AddressPlan& plan) { plan.add_network(network); });
   PrefixTree<NetworkState>& tree = vrfs_.at(it->second.network.vrf).tree;
   const std::uint64_t children_count = it->second.children_count;
+  keep_for_views(&it->second);
+  keep_for_views(tree.parent_of(prefix));
   tree.erase(prefix);
   networks_.erase(it);
   tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
@@ -334,6 +345,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   const auto network = networks_.find(allocation.network_id);
   ASSERT(network != networks_.end());
   NetworkState& state = network->second;
+  keep_for_views(&state);
   take(state, allocation.first.value, allocation.last.value);
   const bool is_new = state.allocations.insert(allocations_.add(allocation));
   ASSERT(is_new);
@@ -351,6 +363,7 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   Allocation before = held.unpacked();
   ASSERT(before.network_id == allocation.network_id && before.first == allocation.first &&
          before.last == allocation.last);
+  superseded_->keep(before);
   NetworkState& state = networks_.at(before.network_id);
   if (state.hostnames && before.hostname != allocation.hostname) {
     if (!before.hostname.empty()) state.hostnames->erase({hash_of(before.hostname), id});
@@ -375,6 +388,8 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   ASSERT(held);
   Allocation removed = held.unpacked();
   NetworkState& state = networks_.at(removed.network_id);
+  keep_for_views(&state);
+  superseded_->keep(removed);
   const bool was_there = state.allocations.erase(removed.first.value);
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
@@ -404,6 +419,7 @@ const NetworkState* AddressPlan::first_child_in(const NetworkState& state, const
 const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   const ReservationId id = reservation.id;
   NetworkState& state = networks_.at(reservation.network_id);
+  keep_for_views(&state);
   const auto [it, is_new] = reservations_.try_emplace(id, std::move(reservation));
   ASSERT(is_new);
   const Reservation& added = it->second;
@@ -419,6 +435,7 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
   Reservation& there = reservations_.at(reservation.id);
   ASSERT(there.network_id == reservation.network_id && there.first == reservation.first &&
          there.last == reservation.last);
+  superseded_->keep(there);
   std::swap(there, reservation);
   if (journal_.is_open())
     journal_.note([before = std::move(reservation)](AddressPlan& plan) {
@@ -432,6 +449,8 @@ void AddressPlan::remove_reservation(ReservationId id) {
   ASSERT(it != reservations_.end());
   const Reservation removed = std::move(it->second);
   NetworkState& state = networks_.at(removed.network_id);
+  keep_for_views(&state);
+  superseded_->keep(removed);
   Withheld& withheld = *state.withheld;
   withheld.reservations.erase(removed.first.value);
   reservations_.erase(it);
@@ -452,6 +471,7 @@ void AddressPlan::add_quarantine(Quarantine quarantine) {
   const NetworkId id = quarantine.network_id;
   const U128 first = quarantine.first.value;
   NetworkState& state = networks_.at(id);
+  keep_for_views(&state);
   take(state, first, quarantine.last.value);
   state.quarantined += quarantine.last.value - first + 1;
   quarantine_ends_.insert({quarantine.ends_at, id, first});
@@ -464,6 +484,7 @@ Quarantine AddressPlan::remove_quarantine(NetworkId id, U128 first) {
   const auto it = quarantines_.find({id, first});
   ASSERT(it != quarantines_.end());
   const Quarantine removed = it->second;
+  keep_for_views(network(id));
   quarantines_.erase(it);
   ++steps_;
   quarantine_ends_.erase({removed.ends_at, id, first});

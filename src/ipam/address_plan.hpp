@@ -21,6 +21,7 @@
 #include "ipam/model.hpp"
 #include "ipam/packed_allocation.hpp"
 #include "ipam/prefix_tree.hpp"
+#include "ipam/superseded.hpp"
 #include "ipam/token_table.hpp"
 #include "ipam/undo_journal.hpp"
 #include "ipam/withheld.hpp"
@@ -179,6 +180,9 @@ class AddressPlan {
   // Nothing else changes the plan.
   UndoJournal<AddressPlan>& journal() { return journal_; }
 
+  // Each change first saves here what open views still need to see.
+  const std::shared_ptr<Superseded>& superseded() const { return superseded_; }
+
   // Of the changes that follow, for NetworkState::placed_at.
   void set_revision(Revision revision) { revision_ = revision; }
 
@@ -199,6 +203,9 @@ class AddressPlan {
   const std::map<OwnerKey, LastHeld>& last_held() const { return last_held_; }
 
  private:
+  // Must be called before anything changes the network, its statistics or its number of children.
+  // It accepts nullptr for a missing parent.
+  void keep_for_views(const NetworkState* state);
   // Of [first, last], what is usable and nobody has.
   void take(NetworkState& state, U128 first, U128 last);
   // What is usable of it to the free set, or to what is withheld. REQUIRES: nobody has any of it,
@@ -223,6 +230,7 @@ class AddressPlan {
   std::set<std::pair<Revision, OwnerKey>> last_held_by_age_;
   TokenTable tokens_;
   UndoJournal<AddressPlan> journal_;
+  std::shared_ptr<Superseded> superseded_ = std::make_shared<Superseded>();
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };

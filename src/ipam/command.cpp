@@ -160,6 +160,7 @@ Metadata patched(Metadata metadata, const MetadataPatch& patch) {
 bool may_be_operation(const CommandBody& body) {
   return !base::holds<ExpireLeases>(body) &&
          !base::holds<AdvanceClock>(body) && !base::holds<StepClock>(body) &&
+         !base::holds<RecordRefusal>(body) &&
          !base::holds<RecordEvent>(body) && !base::holds<Transaction>(body) &&
          !base::holds<Import>(body) && !base::holds<CreateToken>(body) &&
          !base::holds<RevokeToken>(body) && !base::holds<TouchTokens>(body);

@@ -359,6 +359,17 @@ struct RecordEvent {
   friend bool operator==(const RecordEvent&, const RecordEvent&) = default;
 };
 
+// The API refused a request after looking at the address plan. This command changes nothing, and
+// stores the refusal under the request's idempotency key. If the key already has an outcome, that
+// outcome is replayed as for any other command.
+struct RecordRefusal {
+  std::string response;  // The state machine does not interpret it (api/first_outcome.cpp).
+
+  static constexpr std::size_t bytes_max = 4u << 20;  // enough for an error in each imported row
+  static void fields(auto& it, auto visit) { visit(base::since(3, it.response)); }
+  friend bool operator==(const RecordRefusal&, const RecordRefusal&) = default;
+};
+
 // All of its operations or none of them, as one command. Only what a client may ask for alone may
 // be an operation, and no transaction.
 struct Operation;
@@ -411,7 +422,8 @@ using CommandBody = base::Variant<CreateNetwork, DeleteNetwork, Allocate, Releas
                                   CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
                                   CreateReservation, UpdateReservation, DeleteReservation,
                                   SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
-                                  TouchTokens, AdvanceClock, ReleaseNetwork, StepClock>;
+                                  TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
+                                  RecordRefusal>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, vrf = 5 };

@@ -68,6 +68,7 @@ struct Decision {
   Outcome decide(const AdvanceClock& command);
   Outcome decide(const StepClock& command);
   Outcome decide(const RecordEvent& command);
+  Outcome decide(const RecordRefusal& command);
   Outcome decide(const UpdateAllocation& command);
   Outcome decide(const RenewLease& command);
   Outcome decide(const Transaction& command);

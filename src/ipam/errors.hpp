@@ -46,8 +46,9 @@ enum class ErrorCode : std::uint8_t {
   unauthenticated = 32,           // 401 the token was revoked or expired meanwhile
   forbidden = 33,                 // 403 the token is limited to VRFs
   too_many_vrfs = 34,             // 409
+  refused_by_api = 35,            // The detail is the response of a RecordRefusal.
 };
-inline constexpr ErrorCode error_code_last = ErrorCode::too_many_vrfs;
+inline constexpr ErrorCode error_code_last = ErrorCode::refused_by_api;
 constexpr bool is_valid(ErrorCode code) {
   return code >= ErrorCode::network_not_found && code <= error_code_last;
 }

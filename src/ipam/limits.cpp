@@ -271,6 +271,12 @@ struct BodyCheck {
   std::optional<Error> operator()(const AdvanceClock&) { return std::nullopt; }
   std::optional<Error> operator()(const StepClock&) { return std::nullopt; }
 
+  std::optional<Error> operator()(const RecordRefusal& command) {
+    if (!command.response.empty() && command.response.size() <= RecordRefusal::bytes_max)
+      return std::nullopt;
+    return invalid(fmt::format("a refusal must have 1 to {} bytes", RecordRefusal::bytes_max));
+  }
+
   std::optional<Error> operator()(const RecordEvent& command) {
     if (auto error = check_text("action", command.action, tag_bytes_max)) return error;
     if (auto error = check_text("resource", command.resource, tag_bytes_max)) return error;

@@ -81,6 +81,7 @@ struct ScopeCheck {
   Result operator()(const RenewLease& command) const { return in(command.id); }
   Result operator()(const Transaction&) const { return std::nullopt; }
   Result operator()(const Import&) const { return std::nullopt; }
+  Result operator()(const RecordRefusal&) const { return std::nullopt; }
   template <class Other>
   Result operator()(const Other&) const {
     return Error{ErrorCode::forbidden,

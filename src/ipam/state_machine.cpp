@@ -52,6 +52,10 @@ Outcome Decision::decide(const RecordEvent& command) {
   return std::monostate();
 }
 
+Outcome Decision::decide(const RecordRefusal& command) {
+  return Error{ErrorCode::refused_by_api, command.response};
+}
+
 namespace {
 
 // A later version may refuse what an earlier one has done: a client that asks again hears of that.
@@ -103,10 +107,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   IdempotencyKeys& keys = implementation_->keys;
   const IdempotencyKey idempotency = owned_key(command, version);
   keys.forget(std::min(clock.now, clock.time_for(Revision())), applied.changes);
-  const StoredOutcome* known = idempotency.key.empty() ? nullptr : keys.find(idempotency.key);
-  // One that was stored before keys had owners is everybody's.
-  if (known == nullptr && idempotency.key != command.idempotency.key)
-    known = keys.find(command.idempotency.key);
+  const StoredOutcome* known = kept_outcome(command, version);
   // Many may have come to their end together, of which it is not the turn of this one.
   if (known != nullptr && known->forgotten_at <= clock.time_for(known->revision)) {
     keys.forget(*known, applied.changes);
@@ -135,6 +136,19 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   for (const Change& change : applied.changes) digest.add(change);
   counters.digest = digest.value();
   return applied;
+}
+
+const StoredOutcome* StateMachine::kept_outcome(const Command& command,
+                                                CommandVersion version) const {
+  if (command.idempotency.key.empty()) return nullptr;
+  const IdempotencyKeys& keys = implementation_->keys;
+  const StoredOutcome* const owned = keys.find(owned_key(command, version).key);
+  // One that was stored before keys had owners is everybody's.
+  return owned != nullptr || !command.token ? owned : keys.find(command.idempotency.key);
+}
+
+const std::shared_ptr<Superseded>& StateMachine::superseded() const {
+  return implementation_->plan.superseded();
 }
 
 Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command& command,

@@ -16,6 +16,7 @@
 namespace ipam {
 
 struct PartUse;  // occupancy.hpp
+class Superseded;  // superseded.hpp
 
 class StateMachine {
  public:
@@ -139,6 +140,10 @@ class StateMachine {
   // The lowest id from which on all leases were created between `time` and now. O(leases).
   AllocationId first_lease_since(TimeMs time) const;
   const Counters& counters() const;
+  // Returns what is stored under the command's idempotency key, or nullptr. It may have expired.
+  const StoredOutcome* kept_outcome(const Command& command, CommandVersion version) const;
+  // The old versions of objects that a PinnedView reads.
+  const std::shared_ptr<Superseded>& superseded() const;
 
   // ---- loading from state.db: VRFs, networks, active allocations, in this order of the kinds ----
   // Rows that contradict one another (an address held twice, a network that does not exist) are a

@@ -27,8 +27,8 @@ class List : public Walk {
         id_(page_.start().value_or(0)) {}
 
  private:
-  std::optional<http::Response> go_on(const ipam::StateMachine& state) override {
-    state_ = &state;
+  std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
+    plan_ = &plan;
     if (page_.start() || listed_ == Listed::vrfs) walk_by_id();
     else walk_by_address();
     if (is_spent()) return std::nullopt;
@@ -43,15 +43,15 @@ class List : public Walk {
       return true;
     };
     switch (listed_) {
-      case Listed::prefixes: return state_->visit_networks(ipam::NetworkId(id_), visit);
-      case Listed::addresses: return state_->visit_allocations(ipam::AllocationId(id_), visit);
-      case Listed::vrfs: return state_->visit_vrfs(ipam::VrfId(id_), visit);
+      case Listed::prefixes: return plan_->visit_networks(ipam::NetworkId(id_), visit);
+      case Listed::addresses: return plan_->visit_allocations(ipam::AllocationId(id_), visit);
+      case Listed::vrfs: return plan_->visit_vrfs(ipam::VrfId(id_), visit);
     }
   }
 
   void walk_by_address() {
     if (!vrf_) choose_windows();
-    state_->visit_vrfs(vrf_, [this](const ipam::Vrf& vrf) {
+    plan_->visit_vrfs(vrf_, [this](const ipam::Vrf& vrf) {
       if (std::exchange(vrf_, vrf.id) != vrf.id) enter_window(0);
       if (!may_visit()) return false;
       if (!caller_.may_see(vrf_) || !filter_.admits_vrf_id(vrf_)) return true;
@@ -69,12 +69,13 @@ class List : public Walk {
     if (index < windows_.size()) position_ = windows_[index];
   }
 
+  // This runs in the first step, when nothing has changed yet.
   void choose_windows() {
     std::set<ipam::Prefix> all;
     for (const std::uint64_t id : filter_.ids) {
       if (listed_ == Listed::prefixes) {
-        if (const auto* network = state_->network(ipam::NetworkId(id))) all.insert(network->prefix);
-      } else if (const auto held = state_->allocation(ipam::AllocationId(id))) {
+        if (const auto* network = plan_->network(ipam::NetworkId(id))) all.insert(network->prefix);
+      } else if (const auto held = plan_->current().allocation(ipam::AllocationId(id))) {
         all.insert(Interface{held->first, {}}.host());
       }
     }
@@ -94,7 +95,7 @@ class List : public Walk {
   }
 
   void walk_networks(const ipam::Prefix& window) {
-    state_->visit_networks_from(vrf_, position_, [&](const ipam::Network& network) {
+    plan_->visit_networks_from(vrf_, position_, [&](const ipam::Network& network) {
       position_ = network.prefix;
       const bool is_in = is_exact_ ? window == position_ : window.contains(position_);
       if (!is_in || !may_visit()) return false;
@@ -108,13 +109,13 @@ class List : public Walk {
     ipam::Address& at = position_.base;
     while (may_visit()) {
       ipam::U128 end = last;
-      state_->visit_networks_from(vrf_, {at, beyond_all_lengths}, [&](const ipam::Network& next) {
+      plan_->visit_networks_from(vrf_, {at, beyond_all_lengths}, [&](const ipam::Network& next) {
         end = std::min(end, next.prefix.base.value - 1);
         return false;
       });
-      if (const ipam::Network* const network = state_->network_of(at, vrf_)) {
+      if (const ipam::Network* const network = plan_->network_of(at, vrf_)) {
         end = std::min(end, network->prefix.last().value);
-        state_->visit_allocations_in(network->id, at.value, [&](const ipam::Allocation& held) {
+        plan_->visit_allocations_in(network->id, at.value, [&](const ipam::Allocation& held) {
           at = held.first;
           if (at.value > end || !may_visit()) return false;
           offer(held, *network);
@@ -128,17 +129,17 @@ class List : public Walk {
 
   void offer(const ipam::Network& network) {
     if (caller_.may_see(network.vrf) && filter_.admits(network) && page_.counts(network.id.value()))
-      show(display_.prefix(*state_, network));
+      show(display_.prefix(*plan_, network));
   }
-  void offer(const ipam::Allocation& held) { offer(held, *state_->network(held.network_id)); }
+  void offer(const ipam::Allocation& held) { offer(held, *plan_->network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {
     if (caller_.may_see(network.vrf) && filter_.admits(held, network) &&
         page_.counts(held.id.value()))
-      show(display_.address(*state_, held));
+      show(display_.address(*plan_, held));
   }
   void offer(const ipam::Vrf& vrf) {
     if (caller_.may_see(vrf.id) && filter_.admits(vrf) && page_.counts(vrf.id.value()))
-      show(display_.vrf(*state_, vrf));
+      show(display_.vrf(plan_->current(), vrf));
   }
   void show(const json::object& object) { charge(page_.add(object) / bytes_per_visit); }
 
@@ -147,8 +148,8 @@ class List : public Walk {
   const Display display_;
   const Filter filter_;
   Page page_;
-  const ipam::StateMachine* state_ = nullptr;  // during a step
-  std::uint64_t id_;                           // by id: the next one to look at
+  const ipam::PinnedView* plan_ = nullptr;  // during a step
+  std::uint64_t id_;                        // by id: the next one to look at
 
   std::vector<ipam::Prefix> windows_;  // where to look in each VRF, ascending
   bool is_exact_ = false;              // at these themselves, not within them

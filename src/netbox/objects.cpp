@@ -85,12 +85,21 @@ Display::Display(const api::Call& call)
 }
 
 json::object Display::prefix(const ipam::StateMachine& state, const ipam::Network& network) const {
+  return prefix(state, network, state.vrf(network.vrf));
+}
+
+json::object Display::prefix(const ipam::PinnedView& plan, const ipam::Network& network) const {
+  return prefix(plan.current(), network, plan.vrf(network.vrf));
+}
+
+json::object Display::prefix(const ipam::StateMachine& state, const ipam::Network& network,
+                             const ipam::Vrf* vrf) const {
   const std::string text = ipam::to_string(network.prefix);
   ipam::NetworkExtras extras = network.extras.value_or_default();
   json::object object = head("ipam/prefixes", network.id.value(), text);
   object["family"] = shown(network.prefix.base.family);
   object["prefix"] = text;
-  object["vrf"] = nested_vrf(state, network.vrf);
+  object["vrf"] = nested_vrf(vrf);
   for (const char* name : {"scope_type", "scope_id", "scope", "tenant", "vlan", "role"})
     object[name] = nullptr;
   object["status"] = shown(find_choice(prefix_statuses, ipam::to_string(extras.status)));
@@ -117,8 +126,19 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
 
 json::object Display::address(const ipam::StateMachine& state,
                               const ipam::Allocation& allocation) const {
-  // It may be gone where this is the kept outcome of an idempotency key.
+  // The network may be gone if this is a replay and the history no longer has it.
   const ipam::Network* const network = caller_.network(state, allocation.network_id);
+  return address(allocation, network, network ? state.vrf(network->vrf) : nullptr);
+}
+
+json::object Display::address(const ipam::PinnedView& plan,
+                              const ipam::Allocation& allocation) const {
+  const ipam::Network* const network = plan.network(allocation.network_id);
+  return address(allocation, network, plan.vrf(network->vrf));
+}
+
+json::object Display::address(const ipam::Allocation& allocation, const ipam::Network* network,
+                              const ipam::Vrf* vrf) const {
   const AddressFields fields(allocation);
   const int length = network ? network->prefix.length : ipam::bits_of(allocation.first.family);
   const std::string text = fmt::format("{}/{}", ipam::to_string(allocation.first),
@@ -130,7 +150,7 @@ json::object Display::address(const ipam::StateMachine& state,
   json::object object = head("ipam/ip-addresses", allocation.id.value(), text);
   object["family"] = shown(allocation.first.family);
   object["address"] = text;
-  object["vrf"] = nested_vrf(state, network ? network->vrf : ipam::vrf_default);
+  object["vrf"] = nested_vrf(vrf);
   object["status"] = shown(fields.status ? fields.status : &address_statuses[0]);
   object["role"] = shown(fields.role);
   for (const char* name : {"tenant", "assigned_object_type", "assigned_object_id",
@@ -147,7 +167,7 @@ json::object Display::address(const ipam::StateMachine& state,
 }
 
 json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const {
-  json::object object = nested_vrf(state, vrf.id).as_object();
+  json::object object = nested_vrf(&vrf).as_object();
   object["tenant"] = nullptr;
   object["enforce_unique"] = true;
   object["comments"] = "";
@@ -162,12 +182,15 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
 json::object Display::tag(const std::string& name) const { return selected(nested_tag(name), ""); }
 
 json::value Display::nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const {
-  const ipam::Vrf* const found = state.vrf(id);
-  if (id == ipam::vrf_default || found == nullptr) return nullptr;
-  json::object object = head("ipam/vrfs", id.value(), found->name);
-  object["name"] = found->name;
+  return nested_vrf(state.vrf(id));
+}
+
+json::value Display::nested_vrf(const ipam::Vrf* vrf) const {
+  if (vrf == nullptr || vrf->id == ipam::vrf_default) return nullptr;
+  json::object object = head("ipam/vrfs", vrf->id.value(), vrf->name);
+  object["name"] = vrf->name;
   object["rd"] = nullptr;
-  object["description"] = found->description;
+  object["description"] = vrf->description;
   return object;
 }
 

@@ -62,11 +62,19 @@ class Display {
 
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network) const;
   json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation) const;
+  // The counts `children` and `_depth` of a prefix are those of the current state.
+  json::object prefix(const ipam::PinnedView& plan, const ipam::Network& network) const;
+  json::object address(const ipam::PinnedView& plan, const ipam::Allocation& allocation) const;
   json::object vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const;
   json::object tag(const std::string& name) const;
   json::value nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const;
 
  private:
+  json::object prefix(const ipam::StateMachine& state, const ipam::Network& network,
+                      const ipam::Vrf* vrf) const;
+  json::object address(const ipam::Allocation& allocation, const ipam::Network* network,
+                       const ipam::Vrf* vrf) const;
+  json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
   json::object nested_tag(const std::string& name) const;
   void add_labels(json::object& object, const std::vector<std::string>& tags,

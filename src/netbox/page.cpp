@@ -84,10 +84,9 @@ http::Response Page::response() const {
   return api::json_response(200, std::move(body));
 }
 
-api::ListReader::Step Walk::next(const View& view) {
-  revision_ = view.applied;
+api::ListReader::Step Walk::step(const ipam::PinnedView& plan) {
   visits_ = 0;
-  if (auto response = go_on(view.state)) return *std::move(response);
+  if (auto response = go_on(plan)) return *std::move(response);
   return Yield{};
 }
 

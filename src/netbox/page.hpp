@@ -1,7 +1,8 @@
 // A page of one of NetBox's lists: by `offset`, for which all that match are counted, or by
-// `start`, an id, for which they are not. Each object is as of the step that finds it. Pure.
+// `start`, an id, for which they are not. A page shows one revision. Pure.
 #pragma once
 
+#include "api/pinned_reader.hpp"
 #include "netbox/objects.hpp"
 
 namespace netbox {
@@ -39,22 +40,18 @@ class Page {
 };
 
 // A reader of memory alone, whose steps end when they have done enough.
-class Walk : public api::ListReader {
- public:
-  Step next(const View& view) final;
-  void take(const ipam::HistoryAnswer&) final {}
-  ipam::Revision revision() const final { return revision_; }
-
+class Walk : public api::PinnedReader {
  protected:
   // Nothing: it is called again.
-  virtual std::optional<http::Response> go_on(const ipam::StateMachine& state) = 0;
+  virtual std::optional<http::Response> go_on(const ipam::PinnedView& plan) = 0;
   // False: this step has to end before that. Each step may do one thing at least.
   bool may_visit() { return ++visits_ <= api::list_visits_max; }
   bool is_spent() const { return visits_ > api::list_visits_max; }  // may_visit() has said so
   void charge(std::size_t visits) { visits_ = std::min(visits_ + visits, api::list_visits_max); }
 
  private:
-  ipam::Revision revision_;
+  Step step(const ipam::PinnedView& plan) final;
+
   std::size_t visits_ = 0;
 };
 

@@ -21,22 +21,22 @@ class TagWalk : public Walk {
   virtual http::Response finish() = 0;
 
  private:
-  std::optional<http::Response> go_on(const ipam::StateMachine& state) override {
+  std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
     bool wants_more = true;
     const auto visit = [&](ipam::NetworkId in, const std::vector<std::string>& tags) {
       if (!may_visit()) return false;
-      if (tags.empty() || !caller_.network(state, in)) return true;
+      if (tags.empty() || !caller_.network(plan, in)) return true;
       charge(tags.size());
       for (const std::string& tag : tags) wants_more = wants_more && see(tag);
       return wants_more;
     };
     if (!allocation_)
-      state.visit_networks(network_, [&](const ipam::Network& network) {
+      plan.visit_networks(network_, [&](const ipam::Network& network) {
         network_ = network.id;
         return visit(network.id, network.tags);
       });
     if (wants_more && !is_spent())
-      state.visit_allocations(allocation_, [&](const ipam::Allocation& allocation) {
+      plan.visit_allocations(allocation_, [&](const ipam::Allocation& allocation) {
         allocation_ = allocation.id;
         return visit(allocation.network_id, allocation.tags);
       });

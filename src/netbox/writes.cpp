@@ -3,6 +3,7 @@
 // free, and whether all is still as it was then, is decided where the command is applied.
 #include <fmt/format.h>
 
+#include "api/first_outcome.hpp"
 #include "api/json.hpp"
 #include "api/render.hpp"
 #include "base/ascii.hpp"
@@ -321,7 +322,9 @@ class Submission {
     return std::nullopt;
   }
 
-  http::Response render(const ipam::Outcome& outcome) const {
+  http::Response render(const ipam::Outcome& outcome) const { return render(*state_, outcome); }
+
+  http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
     if (const auto* error = base::get_if<ipam::Error>(&outcome)) return refused(*error);
     if (method_ == http::Method::delete_) return api::no_content();
     const auto* const several = base::get_if<ipam::Outcomes>(&outcome);
@@ -330,9 +333,9 @@ class Submission {
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
       if (const auto* network = base::get_if<ipam::NetworkView>(&one))
-        all.push_back(display_.prefix(*state_, *network));
+        all.push_back(display_.prefix(plan, *network));
       if (const auto* allocation = base::get_if<ipam::Allocation>(&one))
-        all.push_back(display_.address(*state_, *allocation));
+        all.push_back(display_.address(plan, *allocation));
     }
     const int status = method_ == http::Method::post ? 201 : 200;
     if (is_array_ || all.empty()) return answer(status, std::move(all));
@@ -389,6 +392,11 @@ api::Body submit(const api::Call& call, Translate* translate) {
     return submission->prepare(state, version, command);
   };
   write.render = [submission](const ipam::Outcome& outcome) { return submission->render(outcome); };
+  if (call.request.method == http::Method::delete_) return write;  // Its response has no body.
+  api::replay_with_plan(write, api::PlanMoment::after,
+                        [submission](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
+                          return submission->render(plan, outcome);
+                        });
   return write;
 }
 

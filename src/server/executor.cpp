@@ -302,12 +302,16 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
     write.command.idempotency.retention_seconds = spec_.idempotency_seconds;
   const bool is_allocate = base::holds<ipam::Allocate>(write.command.body);
   auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
-                   render = std::move(write.render),
+                   render = std::move(write.render), replay = std::move(write.replay),
                    reply = std::move(reply)](WriteResult result) mutable {
     metrics_.on_write(is_allocate, result, seconds_since(began));
     if (const auto* failure = base::get_if<WriteFailure>(&result))
       return reply(problem_of(*failure));
     const auto& decided = base::as<Decided>(result);
+    if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
+      const http::Client client = reply.client();
+      return lists_.perform(std::move(reader), client, shared(std::move(reply)));
+    }
     reply(api::rendered(render, decided.outcome, decided.replayed));
   };
   replica_.write(write.command, std::move(finished));

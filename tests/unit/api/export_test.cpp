@@ -155,7 +155,6 @@ TEST_CASE("reservations are exported in pieces, each of them once") {
     }
     CHECK(pieces > 1);
     CHECK(text.find("\nnetwork,,,11.0.0.0/8,") != text.npos);
-    if (goes_meanwhile) continue;
     CHECK(std::count(text.begin(), text.end(), '\n') == 404);
     CHECK(text.find("\nallocation,,,10.0.0.0/8,10.0.0.1,") != text.npos);
   }
@@ -187,7 +186,7 @@ TEST_CASE("an export is made in pieces, whatever changes between them") {
   while (is_more) {
     answer.stream->next(take);
     if (pieces != 1) continue;
-    // Made too late; gone before it was reached; gone where the next piece begins.
+    // None of these changes is in the file, which shows the revision of the request.
     made(world, "allocations", R"({"network_id":"net-2","hostname":"late"})");
     made(world, "networks", R"({"cidr":"13.0.0.0/8"})");
     REQUIRE(world.perform(del("networks/net-3")).status == 204);
@@ -199,7 +198,7 @@ TEST_CASE("an export is made in pieces, whatever changes between them") {
   CHECK(pieces > 2);
   CHECK(text.find("late") == std::string::npos);
   CHECK(text.find("13.0.0.0/8") == std::string::npos);
-  CHECK(text.find("12.0.0.0/8") == std::string::npos);
+  CHECK(text.find("12.0.0.0/8") != std::string::npos);
   std::size_t of_net_2 = 0;
   for (std::size_t at = 0; (at = text.find("\nallocation,,,11.0.0.0/8,", at)) != text.npos; ++at)
     ++of_net_2;
@@ -212,7 +211,7 @@ TEST_CASE("an export is made in pieces, whatever changes between them") {
   CHECK(after == http::BodySource::After::broken);
 }
 
-TEST_CASE("an export is broken off where allocations move into new networks meanwhile") {
+TEST_CASE("an export is complete when allocations move into new networks meanwhile") {
   for (const bool splits : {true, false}) {
     CAPTURE(splits);
     World world;
@@ -222,7 +221,11 @@ TEST_CASE("an export is broken off where allocations move into new networks mean
     REQUIRE(world.perform(post("allocations", body)).status == 201);
     const auto answer = world.perform(get("export"));
     auto after = http::BodySource::After::more;
-    const auto take = [&](const http::BodySource::Piece& piece) { after = piece.after; };
+    std::string text;
+    const auto take = [&](const http::BodySource::Piece& piece) {
+      text += piece.bytes;
+      after = piece.after;
+    };
     answer.stream->next(take);
     REQUIRE(after == http::BodySource::After::more);
     if (splits)
@@ -230,6 +233,7 @@ TEST_CASE("an export is broken off where allocations move into new networks mean
     else  // what is new is not in it, and breaks nothing
       REQUIRE(world.perform(post("networks", R"({"cidr":"10.9.0.0/16"})")).status == 201);
     while (after == http::BodySource::After::more) answer.stream->next(take);
-    CHECK((after == http::BodySource::After::broken) == splits);
+    CHECK(after == http::BodySource::After::end);
+    CHECK(std::count(text.begin(), text.end(), '\n') == 1001);
   }
 }

@@ -94,6 +94,8 @@ class World {
   // What the node would do when a lease is due.
   void expire_leases() { apply(ipam::Command{.body = ipam::ExpireLeases{}}); }
 
+  ipam::Revision revision() const { return revision_; }
+
   ipam::StateMachine state;
   ipam::CommandVersion version = ipam::command_version_latest;  // in which commands are written
   std::unique_ptr<api::WatchHub> hub = std::make_unique<api::WatchHub>(ipam::Revision(0));
@@ -113,6 +115,10 @@ class World {
   http::Response run(const api::Answer& answer) { return answer.response; }
   http::Response run(const api::Write& asked) {
     api::Write write = asked;
+    if (write.survey) {
+      http::Response surveyed = run(api::ReadList{{}, write.survey});
+      if (surveyed.status != 204) return surveyed;
+    }
     if (write.prepare)
       if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
     const auto bytes = ipam::encode(write.command, version);
@@ -121,6 +127,8 @@ class World {
     if (!decoded || !(decoded->command == write.command))
       throw std::runtime_error("codec lost a command");
     const ipam::Applied applied = apply(decoded->command);
+    if (auto reader = applied.replayed && write.replay ? write.replay(applied.outcome) : nullptr)
+      return run(api::ReadList{{}, std::move(reader)});
     return api::rendered(write.render, applied.outcome, applied.replayed);
   }
   http::Response run(const api::IssueToken& issue) {

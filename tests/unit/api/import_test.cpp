@@ -149,15 +149,14 @@ TEST_CASE("rows that cannot be made are reported one by one") {
 
 TEST_CASE("an import that is sent again gets its answer, whatever is no longer missing") {
   World world;
-  for (const std::int64_t known : {0, 3}) {  // the second time, the VRF was there before
+  for (const char* const key : {"a", "b"}) {  // the second time, the VRF was there before
     auto request = import("format=csv&on_conflict=skip",
                           "cidr,ip,vrf\n10.0.0.0/24,,blue\n,10.9.0.5,blue\n");
-    request.headers.push_back({"Idempotency-Key", "key-" + std::to_string(known)});
+    request.headers.push_back({"Idempotency-Key", key});
     const boost::json::value first = parsed(world.perform(request));
     const boost::json::value again = parsed(world.perform(request));
     CHECK(first.at("refused").at(0).at("position").as_int64() == 3);
-    CHECK(again.at("refused").at(0).at("position").as_int64() == known);
-    CHECK(again.at("created") == first.at("created"));
+    CHECK(again == first);
   }
 }
 

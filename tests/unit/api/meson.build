@@ -3,7 +3,12 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'backup_test.c
   'import_test.cpp', 'limited_token_test.cpp', 'lists_test.cpp', 'network_attributes_test.cpp',
   'past_plan_test.cpp', 'people_subnets_test.cpp', 'openapi_test.cpp', 'problems_test.cpp', 'proxy_sign_in_test.cpp',
   'quarantine_test.cpp',
-  'random_test.cpp', 'refusal_test.cpp', 'request_rate_test.cpp', 'reservations_test.cpp',
+  'refusal_test.cpp', 'request_rate_test.cpp', 'reservations_test.cpp',
   'reshape_test.cpp', 'route_test.cpp', 'search_test.cpp', 'sticky_test.cpp', 'subnets_test.cpp', 'text_test.cpp',
   'tokens_test.cpp', 'transactions_test.cpp', 'two_teams_test.cpp', 'vrfs_test.cpp', 'watch_hub_test.cpp',
   dependencies: [calm, unit, api]), timeout: 120, priority: 1)
+
+# These tests use NetBox's routes as well.
+test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_test.cpp',
+  'one_revision_test.cpp', 'random_test.cpp', 'size_limits_test.cpp',
+  dependencies: [calm, unit, api, netbox]), timeout: 120, priority: 1)

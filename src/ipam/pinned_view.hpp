@@ -1,0 +1,72 @@
+// The VRFs, networks, reservations and active allocations exactly as they were when the view was
+// opened, however they are changed, split, merged or moved afterwards. A read that takes several
+// steps uses it instead of the state machine. Opening a view copies nothing: unchanged objects come
+// from the state machine, and the others from superseded.hpp. Pure; lives on the io thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "ipam/state_machine.hpp"
+
+namespace ipam {
+
+class PinnedView {
+ public:
+  // REQUIRES: the state machine stays at its address for as long as the view is queried.
+  explicit PinnedView(const StateMachine& state);
+  ~PinnedView();
+  PinnedView(const PinnedView&) = delete;
+  PinnedView& operator=(const PinnedView&) = delete;
+
+  // Returns false if more than superseded_bytes_max has changed or a snapshot has replaced the
+  // state. The read must then fail. All other functions require a valid view.
+  bool is_valid() const;
+  // The state machine as it is now.
+  const StateMachine& current() const { return state_; }
+
+  // These queries mean the same as those of StateMachine. A pointer is valid until the next write.
+  template <class Object>
+  using Visit = std::function<bool(const Object&)>;
+  const Vrf* vrf(VrfId id) const;
+  const Network* network(NetworkId id) const;
+  const Network* network_of(const Address& address, VrfId vrf) const;
+  NetworkContext context(const Network& network) const;
+  NetworkStats stats_within(NetworkId id) const;
+  void visit_vrfs(VrfId from, const Visit<Vrf>& visit) const;
+  void visit_networks(NetworkId from, const Visit<Network>& visit) const;
+  void visit_networks_from(VrfId vrf, const Prefix& from, const Visit<Network>& visit) const;
+  void visit_allocations(AllocationId from, const Visit<Allocation>& visit) const;
+  void visit_allocations_in(NetworkId id, U128 from, const Visit<Allocation>& visit) const;
+  void visit_reservations(ReservationId from, const Visit<Reservation>& visit) const;
+  void visit_reservations_in(NetworkId id, U128 from, const Visit<Reservation>& visit) const;
+  // Returns the most specific network that contains the prefix and is wider, or nullptr.
+  const Network* parent_of(VrfId vrf, const Prefix& prefix) const;
+  // These return the allocation or reservation of the network that contains the address.
+  std::optional<Allocation> allocation_of(NetworkId id, const Address& address) const;
+  const Reservation* reservation_of(NetworkId id, const Address& address) const;
+
+ private:
+  template <class Stored>
+  const Stored* old_version(decltype(Stored::id) id) const;
+  template <class Stored, class Object>
+  const Object* version_of(decltype(Stored::id) id, const Object* current) const;
+  template <class Stored, class Object, class VisitCurrent>
+  void visit_by_id(decltype(Stored::id) from, const VisitCurrent& visit_current,
+                   const Visit<Object>& visit) const;
+  template <class Stored, class Object, class Place, class VisitCurrent>
+  void visit_by_place(const Place& from, const Place& last, const VisitCurrent& visit_current,
+                      const Visit<Object>& visit) const;
+  template <class Range>
+  const Range* old_range_of(NetworkId id, const Address& address) const;
+  const Network* longest_match(VrfId vrf, const Prefix& prefix) const;
+  NetworkStats stats(NetworkId id) const;
+
+  const StateMachine& state_;
+  const std::shared_ptr<Superseded> superseded_;
+  const Counters counters_;
+  const std::uint64_t pin_;
+};
+
+}  // namespace ipam

@@ -1,0 +1,60 @@
+// Helpers for the tests that send requests to both our own API and NetBox's.
+#pragma once
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <span>
+
+#include "base/random.hpp"
+#include "harness.hpp"
+#include "netbox/route.hpp"
+
+namespace api_test {
+
+// Routes the request by its path, as the server does, and collects a body that comes in pieces.
+inline http::Response send(World& world, const http::Request& request) {
+  if (netbox::has_path(request.path))
+    return netbox::translated(world.perform(netbox::route(request, api::Caller())));
+  http::Response response = world.perform(request);
+  if (response.stream && !response.stream->is_of_events()) response.body = streamed(response);
+  return response;
+}
+
+// Sends a request that must succeed, and returns the body of its response.
+inline std::string succeed(World& world, const http::Request& request) {
+  http::Response response = send(world, request);
+  REQUIRE_MESSAGE(response.status < 300, request.path, "?", request.query, ": ", response.body);
+  return std::move(response.body);
+}
+
+inline http::Request with_key(http::Request request, std::string key) {
+  request.headers.push_back({"Idempotency-Key", std::move(key)});
+  return request;
+}
+
+template <class Choices>
+auto one_of(base::Random& random, const Choices& choices) {
+  return std::data(choices)[random.below(std::size(choices))];
+}
+template <class T>
+T one_of(base::Random& random, std::initializer_list<T> choices) {
+  return choices.begin()[random.below(choices.size())];
+}
+
+// Calls `run` with the seeds 1 to `count`. IPAM_TEST_SEED sets another first seed, and
+// IPAM_TEST_SEEDS another count.
+inline void for_each_seed(std::uint64_t count, const std::function<void(std::uint64_t)>& run) {
+  const auto setting = [](const char* name, std::uint64_t otherwise) -> std::uint64_t {
+    const char* const text = std::getenv(name);
+    return text != nullptr ? std::stoull(text) : otherwise;
+  };
+  const std::uint64_t first = setting("IPAM_TEST_SEED", 1);
+  for (std::uint64_t seed = first; seed < first + setting("IPAM_TEST_SEEDS", count); ++seed) {
+    INFO("replay: IPAM_TEST_SEED=", seed, " IPAM_TEST_SEEDS=1 build/tests/unit/api/test_api_model");
+    run(seed);
+  }
+}
+
+}  // namespace api_test

@@ -1,0 +1,446 @@
+// A seeded model test of the HTTP API. It mixes all kinds of writes on 64 addresses in each of a
+// few VRFs. After each write it checks that:
+// - no address has two holders, and each allocation is in the most specific network;
+// - the statistics agree with the lists;
+// - a client that follows /watch has the same objects as the lists;
+// - point-in-time reads, later pages and pinned views show what was read at their revision;
+// - a retry with an idempotency key gets its first response.
+#include <deque>
+#include <set>
+
+#include "api/render.hpp"
+#include "both_apis.hpp"
+#include "ipam/pinned_view.hpp"
+#include "tests/unit/rounds.hpp"
+
+using namespace api_test;
+
+namespace {
+
+namespace json = boost::json;
+using Objects = std::map<std::string, json::object>;  // by id
+
+std::string string_in(const json::object& object, std::string_view name) {
+  return std::string(object.at(name).as_string());
+}
+ipam::Address address_in(const json::object& object, std::string_view name) {
+  return *ipam::parse_address(string_in(object, name));
+}
+ipam::Prefix prefix_in(const json::object& network) {
+  return *ipam::parse_prefix(string_in(network, "cidr"));
+}
+void add_objects(Objects& objects, const std::string& list) {
+  const json::value all = json::parse(list);
+  for (const json::value& one : all.as_array())
+    REQUIRE(objects.emplace(string_in(one.as_object(), "id"), one.as_object()).second);
+}
+
+struct Lists {
+  Objects vrfs, networks, allocations, reservations;
+
+  static Lists read(World& world) {
+    Lists lists;
+    add_objects(lists.vrfs, succeed(world, get("vrfs")));
+    add_objects(lists.networks, succeed(world, get("networks")));
+    add_objects(lists.allocations, succeed(world, get("allocations")));
+    for (const auto& [id, network] : lists.networks)
+      add_objects(lists.reservations, succeed(world, get("networks/" + id + "/reservations")));
+    return lists;
+  }
+};
+
+// Makes random writes, most of which name objects that exist.
+class WriteGenerator {
+ public:
+  WriteGenerator(base::Random& random, const Lists& lists, ipam::Family family)
+      : random_(random), lists_(lists), family_(family) {}
+
+  http::Request next() {
+    const std::uint64_t kind = random_.below(100);
+    if (kind < 35) return network_write();
+    if (kind < 70) return allocation_write();
+    if (kind < 85) return netbox_write();
+    return other_write();
+  }
+  // The addresses are the last 64 of the family.
+  ipam::Address address() {
+    return {family_, ipam::Prefix{{family_, 0}, 0}.last().value - random_.below(64)};
+  }
+  std::string id_in(const Objects& objects) {
+    if (objects.empty()) return "none-1";
+    const auto index = static_cast<std::ptrdiff_t>(random_.below(objects.size()));
+    return std::next(objects.begin(), index)->first;
+  }
+
+ private:
+  std::string ip() { return ipam::to_string(address()); }
+  int length() { return ipam::bits_of(family_) - static_cast<int>(random_.below(7)); }
+  static std::string block(ipam::Address address, int length) {
+    ipam::Prefix prefix{address, length};
+    prefix.base.value &= prefix.mask();
+    return ipam::to_string(prefix);
+  }
+  std::string cidr() {
+    const ipam::Address base = address();
+    return block(base, length());
+  }
+  static std::string number_of(const std::string& id) { return id.substr(id.find('-') + 1); }
+  static http::Request post_json(std::string target, const json::object& body) {
+    return post(std::move(target), json::serialize(body));
+  }
+  static http::Request patch_json(std::string target, const json::object& body) {
+    return patch(std::move(target), json::serialize(body));
+  }
+
+  http::Request merge_with_sibling(const std::string& id) {
+    ipam::Prefix sibling = prefix_in(lists_.networks.at(id));
+    sibling.base.value ^= ipam::U128{1} << (ipam::bits_of(family_) - sibling.length);
+    std::string other = id;
+    for (const auto& [candidate, network] : lists_.networks)
+      if (prefix_in(network) == sibling) other = candidate;
+    return post_json("networks/merge", {{"ids", json::array{id, other}}});
+  }
+
+  http::Request network_write() {
+    if (lists_.networks.size() < 2 || (lists_.networks.size() < 10 && random_.chance(25)))
+      return post_json("networks", {{"cidr", cidr()}, {"vrf", id_in(lists_.vrfs)},
+                                    {"pool", random_.chance(40)},
+                                    {"quarantine_seconds", random_.chance(30) ? 20 : 0}});
+    const std::string id = id_in(lists_.networks);
+    const std::string path = "networks/" + id;
+    const ipam::Prefix prefix = prefix_in(lists_.networks.at(id));
+    switch (random_.below(11)) {
+      case 0: return post_json(path + "/split", {{"prefix_length", prefix.length + 1}});
+      case 1: return post_json(path + "/subnets", {{"prefix_length", prefix.length + 2}});
+      case 2: return patch_json(path, {{"cidr", block(prefix.base, length())}});
+      case 3: return patch_json(path, {{"vrf", id_in(lists_.vrfs)}});
+      case 4: return patch_json(path, {{"pool", random_.chance(50)}, {"threshold_percent", 30}});
+      case 5: return patch_json(path, {{"gateway", ipam::to_string(prefix.last())}});
+      case 6: return post(path + "/release");
+      case 7: return del(path);
+      case 8: return del(path + "?allocations=to_parent");
+      default: return merge_with_sibling(id);
+    }
+  }
+
+  http::Request allocation_write() {
+    const std::string path = "allocations/" + id_in(lists_.allocations);
+    json::object body = {{"network_id", id_in(lists_.networks)}};
+    if (random_.chance(30)) body["ttl"] = random_.between(1, 60);
+    switch (random_.below(10)) {
+      case 0: return patch_json(path, {{"hostname", fmt::format("h{}", random_.below(9))}});
+      case 1: return post_json(path + "/renew", {{"ttl", random_.between(1, 60)}});
+      case 2: return post(path + "/release");
+      case 3: body.insert({{"ip", ip()}, {"force", true}}); break;
+      case 4: body.insert({{"count", 3}, {"contiguous", random_.chance(50)}}); break;
+      case 5: body.insert({{"owner", "me"}, {"strategy", "sticky"}}); break;
+      default: body["strategy"] = one_of(random_, {"first", "last", "random", "sparse"});
+    }
+    return post_json("allocations", body);
+  }
+
+  http::Request netbox_write() {
+    const std::string prefix = "/api/ipam/prefixes/" + number_of(id_in(lists_.networks));
+    const std::string held = "/api/ipam/ip-addresses/" + number_of(id_in(lists_.allocations));
+    switch (random_.below(8)) {
+      case 0: return post(prefix + "/available-ips/", "[{},{}]");
+      case 1: return post_json(prefix + "/available-prefixes/", {{"prefix_length", length()}});
+      case 2: return patch_json(prefix, {{"prefix", cidr()}});
+      case 3: return del(prefix);
+      case 4: return patch_json(held, {{"description", "changed"}});
+      case 5: return del(held);
+      default: return post_json("/api/ipam/ip-addresses/", {{"address", ip()}});
+    }
+  }
+
+  http::Request other_write() {
+    const std::string network = id_in(lists_.networks);
+    const std::string reservation = id_in(lists_.reservations);
+    const auto transaction = [](const json::array& operations) {
+      return post_json("transactions", {{"operations", operations}});
+    };
+    switch (random_.below(10)) {
+      case 0: return post_json("vrfs", {{"name", one_of(random_, {"a", "b", "c", "d"})}});
+      case 1: return patch_json("vrfs/" + id_in(lists_.vrfs), {{"name", "green"}});
+      case 2: {
+        std::string empty = "vrf-1";
+        for (const auto& [id, vrf] : lists_.vrfs)
+          if (vrf.at("network_count") == 0) empty = id;
+        return del("vrfs/" + empty);
+      }
+      case 3:
+        return transaction({json::object{{"op", "reservation.delete"}, {"id", reservation}}});
+      case 4:
+        return transaction(
+            {json::object{{"op", "reservation.update"}, {"id", reservation}, {"reason", "new"}},
+             json::object{{"op", "allocation.create"}, {"network_id", network}}});
+      case 5:
+        return transaction(
+            {json::object{{"op", "network.release"}, {"id", network}},
+             json::object{{"op", "network.create"}, {"cidr", cidr()}},
+             json::object{{"op", "allocation.create"}, {"network_id", "$1.id"}}});
+      case 6: {
+        const json::array rows = {json::object{{"cidr", cidr()}}, json::object{{"ip", ip()}},
+                                  json::object{{"ip", ip()}, {"hostname", "imported"}}};
+        const std::string on_conflict = one_of(random_, {"fail", "skip", "update"});
+        return post("import?on_conflict=" + on_conflict, json::serialize(rows));
+      }
+      default: return post_json("networks/" + network + "/reservations", {{"start", ip()}});
+    }
+  }
+
+  base::Random& random_;
+  const Lists& lists_;
+  const ipam::Family family_;
+};
+
+// Builds its copy of the objects from the events of /watch.
+class WatchClient {
+ public:
+  explicit WatchClient(World& world) : stream_(world.perform(get("watch")).stream) {}
+  ~WatchClient() { stream_->cancel(); }
+
+  void check(const Lists& lists) {
+    while (!std::exchange(*is_waiting_, true))
+      stream_->next([text = text_, is_waiting = is_waiting_](http::BodySource::Piece piece) {
+        *text += piece.bytes;
+        *is_waiting = false;
+      });
+    const std::string text = std::exchange(*text_, {});
+    for (auto at = text.find("data: "); at != text.npos; at = text.find("data: ", at + 1)) {
+      const json::value event = json::parse(text.substr(at + 6, text.find('\n', at) - at - 6));
+      for (const json::value& change : event.at("changes").as_array()) apply(change.as_object());
+    }
+    REQUIRE(copy_.allocations == lists.allocations);
+    REQUIRE(copy_.reservations == lists.reservations);
+    REQUIRE(copy_.vrfs.size() + 1 == lists.vrfs.size());  // The default VRF has no event.
+    for (const auto& [id, vrf] : copy_.vrfs)
+      REQUIRE(vrf.at("name") == lists.vrfs.at(id).at("name"));
+    Objects networks = lists.networks;
+    for (auto& [id, network] : networks) {
+      for (const auto& [vrf_id, vrf] : lists.vrfs)
+        if (vrf.at("name") == network.at("vrf")) network["vrf_id"] = vrf_id;
+      for (const char* derived : {"vrf", "parent_id", "children_count"}) network.erase(derived);
+    }
+    REQUIRE(copy_.networks == networks);
+  }
+
+ private:
+  void apply(const json::object& change) {
+    const std::string type = string_in(change, "type");
+    for (const auto& [kind, objects] :
+         {std::pair<std::string, Objects*>{"vrf", &copy_.vrfs}, {"network", &copy_.networks},
+          {"allocation", &copy_.allocations}, {"reservation", &copy_.reservations}}) {
+      if (type == kind + "_deleted") REQUIRE(objects->erase(string_in(change, "id")) == 1);
+      if (type != kind + "_put") continue;
+      const json::object& object = change.at(kind).as_object();
+      if (object.contains("ip") && object.at("status") != "allocated")
+        objects->erase(string_in(object, "id"));
+      else
+        (*objects)[string_in(object, "id")] = object;
+    }
+  }
+
+  const std::shared_ptr<http::BodySource> stream_;
+  const std::shared_ptr<std::string> text_ = std::make_shared<std::string>();
+  const std::shared_ptr<bool> is_waiting_ = std::make_shared<bool>(false);
+  Lists copy_;
+};
+
+void check_holders_and_stats(World& world, const Lists& lists) {
+  std::set<std::pair<std::string, ipam::Address>> held;
+  std::map<std::string, std::int64_t> allocated;
+  for (const auto& [id, allocation] : lists.allocations) {
+    CAPTURE(id);
+    const json::object& network = lists.networks.at(string_in(allocation, "network_id"));
+    const ipam::Prefix prefix = prefix_in(network);
+    const ipam::Address last =
+        address_in(allocation, allocation.at("end_ip").is_null() ? "ip" : "end_ip");
+    for (ipam::Address address = address_in(allocation, "ip");; ++address.value) {
+      REQUIRE(held.emplace(string_in(network, "vrf"), address).second);
+      REQUIRE(prefix.contains(address));
+      for (const auto& [other_id, other] : lists.networks)
+        if (other.at("parent_id") == network.at("id"))
+          REQUIRE_FALSE(prefix_in(other).contains(address));
+      ++allocated[string_in(network, "id")];
+      if (address == last) break;
+    }
+  }
+  const json::value all_stats = json::parse(succeed(world, get("stats")));
+  REQUIRE(all_stats.as_array().size() == lists.networks.size());
+  for (const json::value& stats : all_stats.as_array()) {
+    INFO(json::serialize(stats));
+    const auto count = [&](const char* name) { return stats.at(name).as_int64(); };
+    const std::string id = string_in(stats.as_object(), "network_id");
+    REQUIRE(count("allocated_ips") == allocated[id]);
+    REQUIRE(count("total_ips") ==
+            count("allocated_ips") + count("available_ips") + count("reserved_ips"));
+    REQUIRE(count("reserved_ips") >= count("quarantined_ips") + count("delegated_ips"));
+    const std::string states = text_at(send(world, get("networks/" + id + "/map")), "states");
+    REQUIRE(std::ranges::count(states, 'a') == count("allocated_ips"));
+    REQUIRE(std::ranges::count(states, '.') == count("available_ips"));
+    REQUIRE(std::ranges::count(states, 'q') == count("quarantined_ips"));
+  }
+}
+
+// Writes the result of each query of the view as text.
+std::string describe_view(const ipam::PinnedView& view, const ipam::Address& address) {
+  std::string text;
+  const auto add = [&text](const auto& object) {
+    text += fmt::format(" {}@{}", ipam::to_string(object.id), object.revision.value());
+    return true;
+  };
+  view.visit_vrfs({}, [&](const ipam::Vrf& vrf) {
+    view.visit_networks_from(vrf.id, {{address.family, 0}, 0}, add);
+    if (const ipam::Network* const network = view.network_of(address, vrf.id)) {
+      add(*network);
+      if (const auto held = view.allocation_of(network->id, address)) add(*held);
+      if (const auto* reserved = view.reservation_of(network->id, address)) add(*reserved);
+    }
+    return add(vrf);
+  });
+  view.visit_networks({}, [&](const ipam::Network& network) {
+    std::string described;
+    api::JsonWriter out(described);
+    api::write_network(out, network, view.context(network), view.stats_within(network.id));
+    text += described;
+    view.visit_allocations_in(network.id, 0, add);
+    view.visit_reservations_in(network.id, 0, add);
+    return true;
+  });
+  view.visit_allocations({}, add);
+  view.visit_reservations({}, add);
+  return text;
+}
+
+// What was read at one revision, and is read again some writes later.
+class Recording {
+ public:
+  Recording(World& world, WriteGenerator& generator, const Lists& lists)
+      : revision_(world.revision().value()),
+        address_(generator.address()),
+        view_(world.state),
+        view_text_(describe_view(view_, address_)),
+        export_(world.perform(get("export"))),
+        export_text_(succeed(world, get("export"))),
+        address_target_("addresses/" + ipam::to_string(address_) + "?limit=1000"),
+        address_text_(succeed(world, get(address_target_))) {
+    std::vector<std::string> targets = {"networks?sort=-id", "networks?parent=none",
+                                        "allocations?sort=id", "allocations?all=true",
+                                        "allocations?ip=" + ipam::to_string(address_)};
+    if (!lists.networks.empty()) {
+      const std::string id = generator.id_in(lists.networks);
+      targets.push_back("allocations?sort=id&network_id=" + id);
+      targets.push_back("networks/" + id + "/children?count=true");
+      start_paging(world, "allocations?network_id=" + id);
+    }
+    for (const std::string& target : targets) bodies_[target] = succeed(world, get(target));
+    start_paging(world, targets[revision_ % targets.size()]);
+  }
+
+  void check(World& world) {
+    const std::string at = fmt::format("&at={}", revision_);
+    CAPTURE(at);
+    for (const auto& entry : bodies_) {
+      CAPTURE(entry.first);
+      REQUIRE(succeed(world, get(entry.first + at)) == entry.second);
+    }
+    // Reservations and quarantines have no history, so the status of an address may differ.
+    const json::value then = json::parse(address_text_);
+    const json::value now = json::parse(succeed(world, get(address_target_ + at)));
+    for (const char* member : {"network", "allocation", "history"})
+      REQUIRE(json::serialize(now.at(member)) == json::serialize(then.at(member)));
+    REQUIRE(describe_view(view_, address_) == view_text_);
+    REQUIRE(streamed(export_) == export_text_);
+    for (Paging& paging : pagings_) {
+      CAPTURE(paging.next);
+      while (!paging.next.empty()) paging.read_page(world);
+      REQUIRE(paging.seen == paging.expected);
+    }
+  }
+
+ private:
+  struct Paging {
+    std::string next;
+    Objects expected, seen;
+
+    void read_page(World& world) {
+      const http::Response page = send(world, get(next));
+      REQUIRE_MESSAGE(page.status == 200, page.body);
+      add_objects(seen, page.body);
+      const std::string link = header_of(page, "Link");
+      next = link.empty() ? "" : link.substr(1, link.find('>') - 1);
+    }
+  };
+  void start_paging(World& world, const std::string& target) {
+    Paging& paging = pagings_.emplace_back();
+    add_objects(paging.expected, succeed(world, get(target)));
+    paging.next = target + (paging.expected.size() > 20 ? "&limit=15" : "&limit=2");
+    paging.read_page(world);
+  }
+
+  const std::uint64_t revision_;
+  const ipam::Address address_;
+  const ipam::PinnedView view_;
+  const std::string view_text_;
+  const http::Response export_;
+  const std::string export_text_;
+  const std::string address_target_;
+  const std::string address_text_;
+  std::map<std::string, std::string> bodies_;  // by target
+  std::vector<Paging> pagings_;
+};
+
+void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
+  constexpr int steps = 150;
+  base::Random random(seed);
+  World world;
+  WatchClient watcher(world);
+  Lists lists = Lists::read(world);
+  WriteGenerator generator(random, lists, seed % 2 ? ipam::Family::ipv4 : ipam::Family::ipv6);
+  succeed(world, post("vrfs", R"({"name":"spare"})"));
+  std::deque<Recording> recordings;
+  std::vector<std::pair<http::Request, http::Response>> keyed;
+  for (int step = 0; step < steps; ++step) {
+    world.now += 1000;
+    if (random.chance(10)) world.expire_leases();
+    const http::Request write = with_key(generator.next(), std::to_string(step));
+    INFO("step ", step, ": ", http::to_string(write.method), " ", write.path, " ", write.body);
+    const http::Response response = send(world, write);
+    REQUIRE_MESSAGE(response.status < 500, response.body);
+    keyed.emplace_back(write, response);
+    const auto& retry = keyed[random.below(keyed.size())];
+    const http::Response again = send(world, retry.first);
+    REQUIRE(again.status == retry.second.status);
+    REQUIRE(again.body == retry.second.body);
+
+    lists = Lists::read(world);
+    check_holders_and_stats(world, lists);
+    watcher.check(lists);
+    recordings.emplace_back(world, generator, lists);
+    for (const std::uint64_t kept = random.between(1, 12); recordings.size() > kept;) {
+      recordings.front().check(world);
+      recordings.pop_front();
+    }
+  }
+  const json::value audit = json::parse(succeed(world, get("audit?limit=1000")));
+  for (const json::value& entry : audit.as_array())
+    ++actions[string_in(entry.as_object(), "action")];
+}
+
+}  // namespace
+
+TEST_CASE("random writes keep lists, statistics, history and watches consistent") {
+  std::map<std::string, int> actions;
+  std::uint64_t seeds = 0;
+  for_each_seed(unit::is_short ? 2 : 10, [&](std::uint64_t seed) {
+    run_model(seed, actions);
+    ++seeds;
+  });
+  if (seeds < 10) return;  // Fewer seeds do not reach each kind of change.
+  for (const std::string action :
+       {"vrf_updated", "vrf_deleted", "network_resized", "network_moved", "network_split",
+        "network_merged", "network_deleted", "allocations_moved", "reservation_updated",
+        "reservation_deleted", "ip_renewed", "ip_released", "ip_expired", "allocation_updated"})
+    CHECK_MESSAGE(actions[action] > 0, action);
+}
