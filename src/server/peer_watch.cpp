@@ -87,7 +87,8 @@ std::string cause_of_no_leader(const Surroundings& now) {
   if (now.lacks_entries)
     return fmt::format(
         "this node lacks log entries that the cluster has committed, so it waits for a leader that "
-        "has them. Start the other nodes. If a majority lost its data, stop all nodes and run {}.{}",
+        "has them. Start the other nodes. If a majority lost its data, stop all nodes and run "
+        "{}.{}",
         recover_advice, besides);
   if (now.is_founding) return why_not_founded(missing);
   if (!missing.empty())
