@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "api/action.hpp"
+#include "api/route_table.hpp"
 #include "base/variant.hpp"
 
 namespace server {
@@ -19,10 +20,16 @@ bool changes_something(const http::Request& request) {
   return base::holds<api::Write>(body) || base::holds<api::IssueToken>(body);
 }
 
+bool needs_stored_data(const http::Request& request) {
+  const api::Route* const route = api::find_route(request);
+  return route != nullptr && (route->pattern == "/cluster/backup" || route->pattern == "/export" ||
+                              route->pattern == "/audit/verify");
+}
+
 }  // namespace
 
 bool has_database(const std::filesystem::path& directory) {
-  for (const char* name : {"raft.db", "state.db", "cluster.json"}) {
+  for (const char* name : {"raft.db", "state.db", "cluster.json", "cluster.secret"}) {
     std::error_code ec;
     if (std::filesystem::status(directory / name, ec).type() !=
         std::filesystem::file_type::not_found)
@@ -56,6 +63,10 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> UnmadeDatabase::open
 base::Result<cli::Connection*, std::string> UnmadeDatabase::connection_for(
     const http::Request& request) {
   const std::string where = std::filesystem::absolute(data_dir_);
+  if (!is_made_ && needs_stored_data(request))
+    return base::fail(fmt::format("there is no database in {}. Name the data directory with --db "
+                                  "DIR, or a server with --server URL",
+                                  where));
   const bool makes_it = !is_made_ && changes_something(request);
   if (makes_it || !connection_) {
     auto opened = makes_it ? open_(data_dir_) : open_empty();

@@ -1,5 +1,6 @@
 // A data directory without a database, as the CLI sees it: the first write makes one. What is read
 // until then is answered from an empty one that is gone afterwards: looking leaves nothing behind.
+// Backups, exports and verifications fail instead, because an empty result would pass for data.
 #pragma once
 
 #include <filesystem>
