@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <sys/stat.h>
 
+#include "cli/backup_stream.hpp"
 #include "cli/commands.hpp"
 #include "cli/draft_file.hpp"
 
@@ -67,7 +68,13 @@ bool is_there(const std::string& file) {
 
 CommandResult check_backup(const Arguments& arguments) {
   const std::string& file = arguments.positional(0);
-  if (!arguments.has("force") && is_there(file))
+  std::error_code ec;
+  if (file != "-" && std::filesystem::is_directory(file, ec))
+    return base::fail(failed(fmt::format("{} is a directory. Name a file in it", file)));
+  // Writing to a disk destroys its contents, just like replacing a file.
+  const bool holds_data = is_stream(file) ? file != "-" && std::filesystem::is_block_file(file, ec)
+                                          : is_there(file);
+  if (holds_data && !arguments.has("force"))
     return base::fail(failed(fmt::format("{} is there already: name another file, or replace it "
                                          "with --force",
                                          file)));
@@ -92,16 +99,9 @@ CommandResult check_received(Context& context, const DraftFile& draft,
   return base::Ok{};
 }
 
-CommandResult make_backup(Context& context) {
+// Downloads the backup into `draft` and checks it.
+CommandResult receive_backup(Context& context, DraftFile& draft, BackupFacts& facts) {
   const Arguments& arguments = context.arguments;
-  const std::string& file = arguments.positional(0);
-  const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
-  std::error_code unknown;
-  if (std::filesystem::exists(folder / "raft.db", unknown))
-    return base::fail(failed(fmt::format("{} is the data directory of a node, which deletes what "
-                                         "it does not know: name a file elsewhere",
-                                         folder.string())));
-  DraftFile draft(file);
   if (!draft.error().empty()) return base::fail(failed(draft.error()));
   Query query;
   if (arguments.has("stale")) query.emplace_back("consistency", "stale");
@@ -117,17 +117,68 @@ CommandResult make_backup(Context& context) {
   if (!draft.error().empty()) return base::fail(failed(draft.error()));
   if (!head) return base::fail(head.error());
   if (!draft.sync()) return base::fail(failed(draft.error()));
+  return check_received(context, draft, *head, facts);
+}
+
+CommandResult back_up_to_file(Context& context, const std::string& file) {
+  const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
+  std::error_code unknown;
+  if (std::filesystem::exists(folder / "raft.db", unknown))
+    return base::fail(failed(fmt::format("{} is the data directory of a node, which deletes what "
+                                         "it does not know: name a file elsewhere",
+                                         folder.string())));
+  DraftFile draft(file);
   BackupFacts facts;
-  if (auto checked = check_received(context, draft, *head, facts); !checked) return checked;
-  if (!draft.finish(arguments.has("force"))) return base::fail(failed(draft.error()));
+  if (auto received = receive_backup(context, draft, facts); !received) return received;
+  if (!draft.finish(context.arguments.has("force"))) return base::fail(failed(draft.error()));
   print_facts(file, facts, context.format, context.io);
   return base::Ok{};
+}
+
+// Nothing is written to the stream before the complete backup has been checked.
+CommandResult back_up_to_stream(Context& context, const std::string& name) {
+  const auto output = OutputStream::open(name, context.io);
+  if (!output) return base::fail(failed(output.error()));
+  BackupFacts facts;
+  std::ifstream checked;
+  {
+    // The file is deleted while it is open, so that killing a blocked command leaves no copy.
+    const auto scratch = ScratchDirectory::make();
+    if (!scratch) return base::fail(failed(scratch.error()));
+    DraftFile draft((*scratch)->file());
+    if (auto received = receive_backup(context, draft, facts); !received) return received;
+    checked.open(draft.draft(), std::ios::binary);
+  }
+  if (const auto copied = (*output)->copy_from(checked); !copied)
+    return base::fail(failed(copied.error()));
+  Io report{(*output)->is_standard_output() ? context.io.err : context.io.out, context.io.err};
+  print_facts(name, facts, context.format, report);
+  return base::Ok{};
+}
+
+CommandResult make_backup(Context& context) {
+  const std::string& name = context.arguments.positional(0);
+  return is_stream(name) ? back_up_to_stream(context, name) : back_up_to_file(context, name);
+}
+
+base::Result<BackupFacts, std::string> check_stream(const std::string& name, const Hooks& hooks,
+                                                    Io& io) {
+  const auto scratch = ScratchDirectory::make();
+  if (!scratch) return base::fail(scratch.error());
+  DraftFile draft((*scratch)->file());
+  const auto read =
+      read_pieces(name, io, [&draft](std::string_view bytes) { return draft.write(bytes); });
+  if (!read) return base::fail(read.error());
+  if (!draft.error().empty()) return base::fail(draft.error());
+  auto facts = hooks.check_backup(draft.draft());
+  if (!facts) return base::fail(about_source(facts.error(), draft.draft(), name));
+  return facts;
 }
 
 CommandResult verify_backup(const Arguments& arguments, OutputFormat format, const Hooks& hooks,
                             Io& io) {
   const std::string& file = arguments.positional(0);
-  const auto facts = hooks.check_backup(file);
+  const auto facts = is_stream(file) ? check_stream(file, hooks, io) : hooks.check_backup(file);
   if (!facts) return base::fail(failed(facts.error()));
   print_facts(file, *facts, format, io);
   return base::Ok{};
@@ -139,17 +190,19 @@ std::vector<Command> backup_commands() {
   return {
       {{"backup",
         "Copy everything that a node holds into a file, and check it.",
-        {{"FILE", "the file to make"}},
+        {{"FILE", "the file to create, a pipe or device, or - for standard output"}},
         {{"force", 0, "", "replace a file of that name"},
          {"stale", 0, "", "what the node has, without asking the leader: where there is none"}},
-        {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force"}},
+        {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force",
+         "ipam backup - | gzip > ipam.db.gz"}},
        check_backup,
        make_backup},
       {{"backup verify",
         "Check a backup: its structure, every row's checksum, the audit log's chain.",
-        {{"FILE", "a file that ipam backup made"}},
+        {{"FILE", "a backup file, a pipe, or - for standard input"}},
         {},
-        {"ipam backup verify ipam.db", "ipam backup verify ipam.db --output json"}},
+        {"ipam backup verify ipam.db", "ipam backup verify ipam.db --output json",
+         "gunzip -c ipam.db.gz | ipam backup verify -"}},
        nullptr,
        nullptr,
        false,

@@ -17,10 +17,21 @@ namespace cli {
 DraftFile::DraftFile(std::string file)
     : file_(std::move(file)),
       draft_(file_ + ".part"),
-      descriptor_(::open(draft_.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600)) {
+      descriptor_(::open(draft_.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC,
+                         0600)) {
+  if (!is_replaceable(draft_)) return;
   if (descriptor_ < 0 || !lock() || ::ftruncate(descriptor_, 0) != 0 ||
       ::fchmod(descriptor_, 0600) != 0)
     fail(draft_, "written");
+}
+
+bool DraftFile::is_replaceable(const std::string& file) {
+  const int error = errno;
+  std::error_code ec;
+  if (std::filesystem::is_other(file, ec))
+    error_ = fmt::format("{} is a pipe or a device and is not replaced. Name another file", file);
+  errno = error;
+  return error_.empty();
 }
 
 // One process at a time: another one would write into what this one has checked. Who got the lock
@@ -81,7 +92,7 @@ int rename_new(const std::string& from, const std::string& to) {
 }
 
 bool DraftFile::finish(bool replace) {
-  if (!error_.empty()) return false;
+  if (!error_.empty() || !is_replaceable(file_)) return false;
   const auto rename = [this] {
     return std::rename(draft_.c_str(), file_.c_str()) == 0 ? 0 : errno;
   };

@@ -22,11 +22,13 @@ class DraftFile {
   const std::string& error() const { return error_; }
   bool write(std::string_view bytes);
   bool sync();
-  // REQUIRES: sync(). Without `replace` a file of that name is an error.
+  // REQUIRES: sync(). Without `replace` a file of that name is an error. A pipe or a device
+  // always is.
   bool finish(bool replace);
 
  private:
   bool lock();
+  bool is_replaceable(const std::string& file);
   bool fail(const std::string& file, std::string_view what);
 
   const std::string file_;

@@ -1,5 +1,6 @@
 cli_sources = ['allocation_commands.cpp', 'allocation_options.cpp', 'arguments.cpp',
-  'backup_commands.cpp', 'channel.cpp', 'client.cpp', 'cluster_commands.cpp', 'completion.cpp',
+  'backup_commands.cpp', 'backup_stream.cpp',
+  'channel.cpp', 'client.cpp', 'cluster_commands.cpp', 'completion.cpp',
   'draft_file.cpp', 'drawing.cpp', 'endpoint.cpp', 'event_stream.cpp', 'export_command.cpp', 'http_connection.cpp',
   'import_commands.cpp', 'import_spool.cpp', 'lease_commands.cpp', 'man_page.cpp', 'network_commands.cpp',
   'output.cpp', 'plan_commands.cpp', 'reference_commands.cpp', 'report_commands.cpp', 'reservation_commands.cpp',
