@@ -21,6 +21,15 @@ ipam::AllocationId id_of(ipam::U128 key) {
   return ipam::AllocationId(static_cast<std::uint64_t>(key));
 }
 
+std::uint64_t first_active_from(const ipam::StateMachine& state, std::uint64_t id) {
+  std::uint64_t first = ipam::number_max;
+  state.visit_allocations(ipam::AllocationId(id), [&first](const ipam::Allocation& found) {
+    first = found.id.value();
+    return false;
+  });
+  return first;
+}
+
 }  // namespace
 
 AllocationList::AllocationList(AllocationFilter filter, Caller caller, bool has_ended,
@@ -131,7 +140,11 @@ void AllocationList::gather_active(const View& view) {
     view.state.visit_allocations_in(*filter_.network_id, first, visit);
   else
     view.state.visit_allocations(id_of(first), visit);
-  if (view.applied == seen_) return;
+  if (view.applied == seen_) {
+    const auto first_from = [&view](std::uint64_t id) { return first_active_from(view.state, id); };
+    if (descending) window_begin_ = skip_unused_ids(id_of(window_begin_).value(), first_from);
+    return;
+  }
   AllocationsAt query{.at = seen_, .visits_max = list_visits_max, .only_superseded = true};
   if (by_address_) {
     query.network_id = filter_.network_id;
@@ -186,6 +199,8 @@ void AllocationList::take_piece(const ipam::PieceAt<ipam::Allocation>& piece) {
   auto* const query = base::get_if<AllocationsAt>(&*question_);
   ASSERT(query);
   for (const ipam::Allocation& allocation : piece.objects) find(allocation);
+  if (body_.page().descending && query->from == id_of(window_begin_))
+    window_begin_ = std::min<Key>(window_begin_, piece.unused_from.value());
   if (!(piece.next < query->to)) {
     question_.reset();
     seen_ = by_address_ ? seen_next_ : seen_;

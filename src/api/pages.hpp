@@ -59,6 +59,20 @@ class DescendingWindow {
   std::uint64_t size_ = 0;
 };
 
+// Moves `position` down over unused ids, of which a restore leaves millions (ipam/gap.hpp).
+// `first_from(id)` returns the lowest id in use that is not below `id`, or ipam::number_max.
+template <class FirstFrom>
+std::uint64_t skip_unused_ids(std::uint64_t position, const FirstFrom& first_from) {
+  if (position <= 1 || first_from(position - 1) < position) return position;
+  std::uint64_t low = 1;
+  while (low < position) {
+    const std::uint64_t middle = low + (position - low) / 2;
+    if (first_from(middle) < position) low = middle + 1;
+    else position = middle;
+  }
+  return position;
+}
+
 // The body of a list in the making: a page with the Link to the next one, or everything in pieces.
 class ListBody {
  public:

@@ -65,6 +65,8 @@ ListReader::Step PlanList::go_on(const View& view) {
     if (auto refusal = refuse(*plan)) return *std::move(refusal);
     begun_ = true;
   }
+  if (body_.page().descending)
+    position_ = skip_unused_ids(position_, [&](std::uint64_t id) { return first_from(*plan, id); });
   const std::uint64_t low = body_.page().descending ? window_before(position_) : position_;
   found_.clear();
   found_bytes_ = 0;
@@ -142,7 +144,25 @@ std::uint64_t NetworkList::window_before(std::uint64_t position) {
   return is_wide_ ? PlanList::window_before(position) : 1;
 }
 
+std::uint64_t NetworkList::first_from(const ipam::StateMachine& plan, std::uint64_t id) const {
+  std::uint64_t first = ipam::number_max;
+  plan.visit_networks(ipam::NetworkId(id), [&first](const ipam::Network& found) {
+    first = found.id.value();
+    return false;
+  });
+  return first;
+}
+
 // ---- VRFs ----
+
+std::uint64_t VrfList::first_from(const ipam::StateMachine& plan, std::uint64_t id) const {
+  std::uint64_t first = ipam::number_max;
+  plan.visit_vrfs(ipam::VrfId(id), [&first](const ipam::Vrf& found) {
+    first = found.id.value();
+    return false;
+  });
+  return first;
+}
 
 std::optional<std::uint64_t> VrfList::look(const ipam::StateMachine& plan, std::uint64_t first,
                                            std::uint64_t end) {

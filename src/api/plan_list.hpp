@@ -32,6 +32,8 @@ class PlanList : public ReaderAt {
   // Where the window begins that is looked at before those from `position` on.
   virtual std::uint64_t window_before(std::uint64_t position);
   virtual std::uint64_t next_id(const ipam::StateMachine& state) const = 0;
+  // The lowest id in use that is not below `id`, or ipam::number_max.
+  virtual std::uint64_t first_from(const ipam::StateMachine& plan, std::uint64_t id) const = 0;
   // Of this step: what is applied, of whatever revision the list is.
   const ipam::StateMachine& applied() const { return *applied_; }
   // Enough for this step.
@@ -89,6 +91,7 @@ class NetworkList : public PlanList {
   std::uint64_t next_id(const ipam::StateMachine& state) const override {
     return state.counters().next_network;
   }
+  std::uint64_t first_from(const ipam::StateMachine& plan, std::uint64_t id) const override;
 
   std::uint64_t window_before(std::uint64_t position) override;
 
@@ -109,6 +112,7 @@ class VrfList : public PlanList {
   std::uint64_t next_id(const ipam::StateMachine& state) const override {
     return state.counters().next_vrf;
   }
+  std::uint64_t first_from(const ipam::StateMachine& plan, std::uint64_t id) const override;
 
  private:
   const Caller caller_;

@@ -74,6 +74,11 @@ std::optional<ListReader::Step> ReaderAt::resolve(const View& view) {
   if (!known_) return Ask{ipam::RevisionQuery{*moment_}};
   revision_ = known_->revision;
   oldest_ = known_->oldest;
+  if (known_->is_in_gap)
+    return problem(Problem::revision_compacted,
+                   fmt::format("revision {} belongs to history that was lost in a restore or a "
+                               "forced recovery. Read the current state instead",
+                               revision_->value()));
   if (*revision_ >= oldest_) return std::nullopt;
   return compacted();
 }

@@ -18,9 +18,10 @@ namespace {
 
 http::Response compacted(ipam::Revision since, ipam::Revision oldest) {
   return problem(Problem::revision_compacted,
-                 fmt::format("what followed revision {} is no longer known here, only what "
-                             "followed revision {}: read the lists anew, then watch from the "
-                             "X-Ipam-Revision of that answer",
+                 fmt::format("the events after revision {} are no longer kept on this node, or "
+                             "were lost in a restore or a forced recovery. The earliest watch "
+                             "starts from revision {}. Read the lists again, then watch from the "
+                             "X-Ipam-Revision of that response",
                              since.value(), oldest.value()));
 }
 
@@ -34,6 +35,15 @@ http::Response event_stream(std::shared_ptr<http::BodySource> events) {
 }
 
 }  // namespace
+
+http::Response problem_revision_lost(ipam::Revision since, ipam::Revision latest) {
+  return problem(Problem::revision_compacted,
+                 fmt::format("revision {} is not part of this database, whose latest revision is "
+                             "{}. It may have been lost in a restore or a forced recovery. Read "
+                             "the lists again, then watch from the X-Ipam-Revision of that "
+                             "response",
+                             since.value(), latest.value()));
+}
 
 struct WatchHub::Shared {
   WatchRing ring;

@@ -25,6 +25,9 @@ inline constexpr std::size_t watchers_max = 512;
 // Of a piece of a body, at most: an event may take several.
 inline constexpr std::size_t watch_piece_bytes = 64 << 10;
 
+// 410 for a watch from a revision beyond the latest one of the cluster.
+http::Response problem_revision_lost(ipam::Revision since, ipam::Revision latest);
+
 class WatchHub {
  public:
   // `revision`: of the last event before this node began to keep them. Each event has an entry of

@@ -88,6 +88,8 @@ struct PieceAt {
   std::vector<Object> objects;  // by id: all that there are before `next`
   decltype(Object::id) next;    // AtQuery::to where this was the last piece
   Revision oldest = {};  // that is known: where it is later than `at`, some may be missing
+  // No object has an id from this one up to AtQuery::from. Only given for allocations.
+  decltype(Object::id) unused_from = decltype(Object::id)(number_max);
 };
 
 // The revision that was the last one at a time: by the audit log, in which every change of data is;
@@ -99,6 +101,7 @@ struct KnownRevision {
   Revision revision;
   TimeMs time = 0;  // of the last audit entry by then
   Revision oldest;
+  bool is_in_gap = false;  // a restore or a recovery skipped the revision (gap.hpp)
 };
 
 using HistoryQuery =

@@ -8,6 +8,7 @@ ipam_sources = files(
   'clock_decisions.cpp',
   'command.cpp',
   'free_blocks.cpp',
+  'gap.cpp',
   'holdings.cpp',
   'idempotency.cpp',
   'import_decisions.cpp',

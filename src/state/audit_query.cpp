@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ipam/gap.hpp"
 #include "state/rows.hpp"
 
 namespace state {
@@ -125,11 +126,13 @@ ipam::KnownRevision query_revision(sqlite::Connection& connection,
            : first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND revision <= ?",
                              base::as<ipam::Revision>(query.at).value(), all_entries(connection));
   ipam::KnownRevision known;
-  sqlite::Statement row = connection.prepare("SELECT revision, timestamp FROM audit WHERE id=?");
+  sqlite::Statement row =
+      connection.prepare("SELECT revision, timestamp, action FROM audit WHERE id=?");
   row.start(next - 1);
   if (row.step()) {
     known.revision = ipam::Revision(row.number(0));
     known.time = row.integer(1);
+    known.is_in_gap = row.text(2) == ipam::gap_begin_action;
   }
   if (!time) known.revision = base::as<ipam::Revision>(query.at);
   return known;

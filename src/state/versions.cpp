@@ -53,6 +53,7 @@ Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connect
       "SELECT id, until FROM old_{0} INDEXED BY old_{0}_by_until WHERE until <= ? LIMIT ?");
   delete_version_ = prepare("DELETE FROM old_{0} WHERE id=? AND until=?");
   if constexpr (Versioned<Object>::is_never_deleted) {
+    select_before_ = prepare("SELECT id FROM {0} WHERE id<? ORDER BY id DESC LIMIT 1");
     put_moved_ = prepare("INSERT OR IGNORE INTO moved_{0} VALUES(?,?,?,?)");
     select_moved_ = prepare(
         "SELECT DISTINCT id FROM moved_{0} INDEXED BY moved_{0}_by_network "
@@ -131,6 +132,11 @@ ipam::PieceAt<Object> Versions<Object>::at(const Query& query) {
     else add_superseded(query, piece);
   } else if (query.network_id) {
     add_moved(query, piece);
+  }
+  if constexpr (Versioned<Object>::is_never_deleted) {
+    select_before_.start(query.from.value());
+    piece.unused_from = Id(select_before_.step() ? select_before_.number(0) + 1 : 1);
+    select_before_.reset();
   }
   const auto by_id = [](const Object& a, const Object& b) { return a.id < b.id; };
   std::sort(piece.objects.begin(), piece.objects.end(), by_id);

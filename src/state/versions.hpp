@@ -81,7 +81,7 @@ class Versions {
   sqlite::Connection& connection_;
   sqlite::Statement select_head_, insert_, select_rows_, select_rows_of_network_, seek_,
       count_recent_, select_recent_, select_forgotten_, delete_version_, delete_ended_, put_moved_,
-      select_moved_, delete_moved_;
+      select_moved_, delete_moved_, select_before_;
 };
 
 }  // namespace state
