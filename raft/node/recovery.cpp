@@ -6,18 +6,23 @@
 
 namespace raft {
 
-std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
-                                      std::uint64_t epochs) {
-  ASSERT(epochs > 0);
-  Recovery recovery;
-  recovery.before = durable.applied.configuration;
+Configuration latest_configuration(const DurableState& durable) {
+  Configuration latest = durable.applied.configuration;
   for (const Entry& entry : durable.entries) {
     if (entry.kind != EntryKind::configuration || entry.index <= durable.applied.last.index)
       continue;
     const auto decoded = decode_configuration(*entry.data);
     ASSERT(decoded);  // its checksum was right, so we wrote it
-    recovery.before = *decoded;
+    latest = *decoded;
   }
+  return latest;
+}
+
+std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
+                                      std::uint64_t epochs) {
+  ASSERT(epochs > 0);
+  Recovery recovery;
+  recovery.before = latest_configuration(durable);
   const auto own = recovery.before.members.find(self);
   if (own == recovery.before.members.end()) return std::nullopt;
 
@@ -39,6 +44,15 @@ std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
   recovery.batch.entries.push_back({log.last_index() + 1, term, EntryKind::configuration,
                                     base::share(encode(recovery.after))});
   return recovery;
+}
+
+PersistBatch batch_after_gap(const Recovery& recovery, Index index) {
+  ASSERT(index > recovery.log_end.index);
+  PersistBatch batch = recovery.batch;
+  batch.snapshot = SnapshotMeta{{index, batch.hard_state->term}, recovery.before};
+  batch.hard_state->commit = index;
+  batch.entries.front().index = index + 1;
+  return batch;
 }
 
 Founding plan_founding(const SnapshotMeta& state, NodeId self, std::string address,

@@ -21,11 +21,18 @@ struct Recovery {
   PersistBatch batch;     // to be written to raft.db
 };
 
+// The last configuration in the log or the state, committed or not.
+Configuration latest_configuration(const DurableState& durable);
+
 // nullopt: `self` is no member, so that it has nothing to go on with. `epochs` (at least 1) go by
 // at once: random, so that two members of which each was recovered by somebody are not of one
 // epoch.
 std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
                                       std::uint64_t epochs);
+
+// Replaces `recovery.batch` for a host that has applied the whole log and then moved its state
+// ahead to `index`, in the term of that batch. The log then begins after `index`.
+PersistBatch batch_after_gap(const Recovery& recovery, Index index);
 
 // A new cluster, of `self` alone, that goes on from a copy of the state of another one.
 struct Founding {

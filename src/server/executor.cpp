@@ -381,11 +381,16 @@ void Executor::perform(api::ReadList&& read, Reply&& reply) {
   after_barrier(read.consistency, std::move(reply), std::move(start));
 }
 
-// Whoever says where to go on needs no barrier: what this node has not applied yet comes later.
+// A watch from a revision that this node has applied needs no barrier. A later revision either
+// arrives by the barrier or never existed in this history.
 void Executor::perform(api::Watch&& watch, Reply&& reply) {
-  const auto consistency = watch.since ? api::Consistency::stale : watch.consistency;
-  auto start = [this, watch](Reply answered) {
+  const bool is_known = watch.since && watch.since->value() <= replica_.applied().value();
+  const bool can_resume = is_known || (watch.since && watch.touched_interval_ms > 0);
+  const auto consistency = can_resume ? api::Consistency::stale : watch.consistency;
+  auto start = [this, watch, consistency](Reply answered) {
     const ipam::Revision applied(replica_.applied().value());
+    if (consistency != api::Consistency::stale && watch.since > applied)
+      return answered(api::problem_revision_lost(*watch.since, applied));
     const api::Viewer viewer{watch.caller, std::string(answered.client().name())};
     answered(watch.touched_interval_ms > 0
                  ? hub_.watch_touched(watch.since, applied, watch.touched_interval_ms, viewer)

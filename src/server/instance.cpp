@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "raft/node/envelope.hpp"
+#include "server/directory_use.hpp"
 #include "server/free_memory.hpp"
 #include "server/set_aside.hpp"
 
@@ -91,7 +92,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   const auto failed = [self](const std::string& reason) {
     if (self->replica_) self->replica_->on_failure(reason);
   };
-  auto files = open_node_files(self->file_system_, options.node, random_number(), post, failed);
+  auto files = open_for_use(self->file_system_, options.node, random_number(), post, failed);
   if (!files.ok()) return base::fail(files.error());
   if (!files->may_start) {
     if (!options.node.cluster_mode) save_log_in_state(logger, options.node, *files);

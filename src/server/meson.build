@@ -3,6 +3,7 @@ server_lib = static_library('server', 'backup_facts.cpp', 'backup_performer.cpp'
   'directory_lock.cpp', 'embedded.cpp', 'executor.cpp', 'free_memory.cpp', 'fullest_networks.cpp',
   'gate.cpp', 'instance.cpp', 'list_performer.cpp', 'local_token.cpp', 'machine_servers.cpp',
   'metrics_page.cpp', 'node_metrics.cpp', 'peer_tls.cpp', 'peer_watch.cpp', 'readiness.cpp',
+  'directory_use.cpp', 'forced_recovery.cpp', 'restore_source.cpp',
   'recover_command.cpp', 'restore_command.cpp', 'serve.cpp', 'unmade_database.cpp',
   dependencies: [usual, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)

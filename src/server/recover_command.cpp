@@ -11,9 +11,10 @@
 #include "raft/node/recovery.hpp"
 #include "server/cluster_config.hpp"
 #include "server/directory_lock.hpp"
+#include "server/forced_recovery.hpp"
+#include "server/gap_option.hpp"
 #include "server/node_files.hpp"
 #include "server/random_epochs.hpp"
-#include "server/set_aside.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 namespace server {
@@ -25,8 +26,11 @@ using cli::usage;
 
 struct Opened {
   ClusterConfig config;
+  NodeSpec spec;
   std::unique_ptr<DirectoryLock> lock;
   NodeFiles files;
+  raft::Index applied;  // before the recovery
+  std::string digest;   // as of `applied`
 };
 
 base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files) {
@@ -47,14 +51,18 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
   if (!*lock)
     return base::fail(failed(fmt::format("the node of {} is running: stop it first",
                                          spec.data_dir.string())));
-  auto opened = open_node_files(files, spec, 0, [](const std::function<void()>&) {},
-                                [](const std::string&) {});
+  auto opened = open_node_files(
+      files, spec, 0, [](const std::function<void()>& work) { work(); }, [](const std::string&) {},
+      state::Execution::caller);
   if (!opened) return base::fail(failed(opened.error()));
-  return Opened{std::move(*config), std::move(*lock), std::move(*opened)};
+  const raft::Index applied = opened->durable.applied.last.index;
+  std::string digest = api::digest_text(opened->state_machine.counters().digest);
+  return Opened{std::move(*config), spec, std::move(*lock), std::move(*opened), applied,
+                std::move(digest)};
 }
 
-void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file, bool done,
-                 cli::Io& io) {
+void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file,
+                 std::uint64_t gap, bool done, cli::Io& io) {
   io.out << fmt::format(
       "Node {} of cluster {} {} its only member, in epoch {} (now {}).\n"
       "Kept:  everything in its log, up to entry {} of term {} ({} were known to be committed).\n"
@@ -64,8 +72,8 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
       "       entry), recover that one instead.\n",
       node.config.node_id, node.config.cluster_id, done ? "is now" : "would become",
       plan.after.epoch, plan.before.epoch, plan.log_end.index.value(), plan.log_end.term.value(),
-      plan.known_committed.value(), node.files.durable.applied.last.index.value(),
-      api::digest_text(node.files.state_machine.counters().digest));
+      plan.known_committed.value(), node.applied.value(), node.digest);
+  io.out << describe_gap(gap);
   io.out << "Given up members (refused if they come back; keep what only they have, and add them\n"
             "anew with empty directories):\n";
   for (const raft::NodeId id : plan.dropped)
@@ -77,7 +85,8 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
     io.out << "\nNothing was changed. To do it, run the command again with --yes.\n";
 }
 
-void print_json(const Opened& node, const raft::Recovery& plan, bool done, cli::Io& io) {
+void print_json(const Opened& node, const raft::Recovery& plan, std::uint64_t gap, bool done,
+                cli::Io& io) {
   boost::json::array dropped;
   for (const raft::NodeId id : plan.dropped)
     dropped.push_back(boost::json::object{{"node_id", id.value()},
@@ -88,9 +97,9 @@ void print_json(const Opened& node, const raft::Recovery& plan, bool done, cli::
                                  {"log_index", plan.log_end.index.value()},
                                  {"log_term", plan.log_end.term.value()},
                                  {"known_committed", plan.known_committed.value()},
-                                 {"applied_index", node.files.durable.applied.last.index.value()},
-                                 {"digest", api::digest_text(
-                                                node.files.state_machine.counters().digest)},
+                                 {"applied_index", node.applied.value()},
+                                 {"digest", node.digest},
+                                 {"gap", gap},
                                  {"dropped", std::move(dropped)},
                                  {"done", done}};
   io.out << boost::json::serialize(text) << '\n';
@@ -99,6 +108,8 @@ void print_json(const Opened& node, const raft::Recovery& plan, bool done, cli::
 base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cli::Io& io) {
   const auto file = arguments.get("config");
   if (!file) return base::fail(usage("'ipam cluster recover' needs --config"));
+  const auto gap = read_gap(arguments);
+  if (!gap) return base::fail(gap.error());
   sqlite::PosixFileSystem files;
   auto node = open(*file, files);
   if (!node) return base::fail(node.error());
@@ -108,18 +119,17 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
     return base::fail(failed(fmt::format("node {} is no member of the cluster as far as it knows: "
                                          "recover one that is", node->config.node_id)));
   const bool done = arguments.has("yes");
-  try {
-    if (done) {
-      forget_set_back(files, data_directory(node->config, *file));
-      node->files.log_store->persist(plan->batch);
-    }
-  } catch (const raft::StorageFailure& failure) {
-    return base::fail(failed(failure.what()));
+  if (done) {
+    const auto forced = force_recovery(files, node->spec, std::move(node->files), *plan, *gap);
+    if (!forced)
+      return base::fail(failed(fmt::format(
+          "the recovery is incomplete. Fix this error, then run the command again: {}",
+          forced.error())));
   }
   if (arguments.get("output") == "json")
-    print_json(*node, *plan, done, io);
+    print_json(*node, *plan, *gap, done, io);
   else
-    print_table(*node, *plan, *file, done, io);
+    print_table(*node, *plan, *file, *gap, done, io);
   return base::Ok();
 }
 
@@ -130,7 +140,8 @@ cli::CommandSpec recover_spec() {
           "Go on with this node alone, after a majority of the members was lost for good.",
           {},
           {{"config", 0, "FILE", "cluster.json of the node; required. It must not be running"},
-           {"yes", 0, "", "do it; without, only say what would happen"}},
+           {"yes", 0, "", "do it; without, only say what would happen"},
+           gap_option()},
           {"ipam cluster recover --config node2-data/cluster.json",
            "ipam cluster recover --config node2-data/cluster.json --yes"}};
 }

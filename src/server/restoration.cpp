@@ -14,25 +14,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t copied_bytes_max = 1 << 20;  // in one go
 // What a start of the node deletes where the restoration was cut off.
 constexpr const char* draft_name = "incoming.db";
 // raft.db is made in there.
 constexpr const char* log_folder_name = "restoring";
-
-void copy(sqlite::FileSystem& files, const fs::path& from, const fs::path& to) {
-  sqlite::remove_database(files, to);
-  const auto source = files.open(from, sqlite::FileMode::read);
-  const auto target = files.open(to, sqlite::FileMode::create_new);
-  const std::uint64_t bytes = source->size();
-  for (std::uint64_t at = 0; at < bytes;) {
-    const std::string piece = source->read_at(at, copied_bytes_max);
-    if (piece.empty()) break;
-    target->write_at(at, piece);
-    at += piece.size();
-  }
-  target->sync();
-}
 
 // raft.db as a node finds it. Made in a folder of its own, so that it is there whole or not at all.
 base::Result<base::Ok, std::string> make_log(sqlite::FileSystem& files, const fs::path& folder,
@@ -68,15 +53,17 @@ void put_in_place(sqlite::FileSystem& files, const fs::path& folder, const fs::p
       throw std::system_error(std::make_error_code(std::errc::file_exists), to.string());
 }
 
-// What a node would find when it is started: the very state of the backup.
+// What a node would find when it is started: the state of the backup, with `counters`.
 base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, const NodeSpec& spec,
-                                                 const Restoration& restoration) {
+                                                 const Restoration& restoration,
+                                                 const ipam::Counters& counters) {
   auto opened = open_node_files(files, spec, 0, [](const std::function<void()>&) {},
                                 [](const std::string&) {});
   if (!opened) return base::fail(opened.error());
   const ipam::StateMachine& expected = restoration.backup.loaded.state_machine;
-  const bool is_same = opened->state_machine.digest() == expected.digest() &&
-                       opened->state_machine.counters() == expected.counters() &&
+  const bool has_counters = opened->state_machine.counters() == counters;
+  opened->state_machine.load_counters(expected.counters());  // the digest includes them
+  const bool is_same = has_counters && opened->state_machine.digest() == expected.digest() &&
                        opened->durable.applied.last == restoration.founding.batch.snapshot->last &&
                        opened->durable.entries.size() == 1;
   if (is_same) return base::Ok();
@@ -85,14 +72,9 @@ base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, cons
                                 spec.data_dir.string()));
 }
 
-bool is_within(const fs::path& file, const fs::path& folder) {
-  std::error_code unreadable;  // then nothing can be written there either
-  const fs::path relative = fs::weakly_canonical(file, unreadable)
-                                .lexically_relative(fs::weakly_canonical(folder, unreadable));
-  return !relative.empty() && *relative.begin() != "..";
-}
-
 }  // namespace
+
+fs::path restoration_draft(const fs::path& directory) { return directory / draft_name; }
 
 bool undo_cut_off_restoration(sqlite::FileSystem& files, const fs::path& directory) {
   const auto is_there = [&](const char* name) { return files.exists(directory / name); };
@@ -104,43 +86,43 @@ bool undo_cut_off_restoration(sqlite::FileSystem& files, const fs::path& directo
 }
 
 base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& files,
-                                                         const fs::path& backup,
                                                          state::CheckedBackup checked,
                                                          const NodeSpec& spec,
                                                          std::uint64_t incarnation,
-                                                         std::uint64_t epochs) {
-  if (is_within(backup, spec.data_dir))
-    return base::fail(fmt::format("{} is in the data directory, where a node deletes what it does "
-                                  "not know: move it elsewhere",
-                                  backup.string()));
+                                                         std::uint64_t epochs, std::uint64_t gap) {
+  const fs::path draft = restoration_draft(spec.data_dir);
   const state::Position& position = checked.loaded.position;
   auto members = raft::decode_configuration(position.configuration);
   if (position.index == 0 || !members)
     return base::fail(fmt::format("{}: is of a node on which nothing was done yet: there is "
                                   "nothing to restore",
-                                  backup.string()));
-  const raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},
-                                std::move(*members)};
+                                  draft.string()));
+  raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},
+                          std::move(*members)};
+  ipam::Counters counters = checked.loaded.state_machine.counters();
+  if (gap > 0) {
+    const auto skipped = state::write_gap(files, draft, position, gap, "a backup was restored");
+    if (!skipped) return base::fail(skipped.error());
+    meta.last.index = raft::Index(skipped->revision.value());
+    counters = skipped->counters;
+  }
   Restoration restoration{std::move(checked),
                           raft::plan_founding(meta, raft::NodeId(spec.node_id), spec.raft_addr,
                                               epochs)};
   const fs::path folder = spec.data_dir / log_folder_name;
   try {
-    if (!sqlite::has_room(files.space(spec.data_dir), restoration.backup.bytes))
-      return base::fail(fmt::format("{}: too little free disk space for {} bytes",
-                                    spec.data_dir.string(), restoration.backup.bytes));
-    copy(files, backup, spec.data_dir / draft_name);
+    sqlite::sync_file(files, draft);
     fs::remove_all(folder);  // of an attempt that was cut off
     fs::create_directory(folder);
     auto made = make_log(files, folder, spec, incarnation, restoration.founding.batch);
     if (made) put_in_place(files, folder, spec.data_dir);
-    if (!made) sqlite::remove_database(files, spec.data_dir / draft_name);
     fs::remove_all(folder);
     if (!made) return base::fail(made.error());
   } catch (const std::system_error& error) {
     return base::fail(std::string(error.what()));
   }
-  if (auto same = check_result(files, spec, restoration); !same) return base::fail(same.error());
+  if (auto same = check_result(files, spec, restoration, counters); !same)
+    return base::fail(same.error());
   return restoration;
 }
 

@@ -1,6 +1,6 @@
-// Makes the data directory of a node out of a backup: state.db is the backup itself, byte for byte,
-// and raft.db a log that begins behind it, whose first entry makes the node the only member, in an
-// epoch of its own. Works on a file system that is handed in, without a random number of its own.
+// Makes the data directory of a node from a backup. state.db is the backup followed by a gap
+// (ipam/gap.hpp). raft.db is a log that begins after the gap, whose first entry makes the node the
+// only member in a new epoch. The caller supplies the file system and the random numbers.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +18,19 @@ struct Restoration {
   raft::Founding founding;
 };
 
-// `checked` is of the file `backup`. `incarnation` and `epochs` are random numbers.
-// REQUIRES: spec.data_dir exists, holds no data, and is locked. The error is a text for the user;
-// what is left of an attempt that failed or was cut off is no data directory that a node would
-// start on.
+// The caller copies the backup to this path, and checks it there. A node deletes the file when it
+// starts.
+std::filesystem::path restoration_draft(const std::filesystem::path& directory);
+
+// `checked` describes the file at restoration_draft(). `incarnation` and `epochs` are random
+// numbers. A `gap` of 0 leaves state.db equal to the backup.
+// REQUIRES: spec.data_dir holds no other data, and is locked. The error is a message for the user.
+// No node starts on the files of an attempt that failed or was interrupted.
 base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& files,
-                                                         const std::filesystem::path& backup,
                                                          state::CheckedBackup checked,
                                                          const NodeSpec& spec,
                                                          std::uint64_t incarnation,
-                                                         std::uint64_t epochs);
+                                                         std::uint64_t epochs, std::uint64_t gap);
 
 // A restoration that was cut off after it had put state.db into place and before raft.db: no node
 // starts on that. True: it was one, and its state.db is gone, so that it can be begun anew.

@@ -8,6 +8,7 @@
 #include <optional>
 #include <random>
 
+#include "cli/backup_stream.hpp"
 #include "cli/client.hpp"
 #include "cli/commands.hpp"
 #include "cli/endpoint.hpp"
@@ -15,9 +16,13 @@
 #include "server/backup_facts.hpp"
 #include "server/cluster_commands.hpp"
 #include "server/directory_lock.hpp"
+#include "server/directory_use.hpp"
+#include "server/gap_option.hpp"
 #include "server/new_file.hpp"
 #include "server/random_epochs.hpp"
 #include "server/restoration.hpp"
+#include "server/restore_source.hpp"
+#include "sqlite/files.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 namespace server {
@@ -43,7 +48,7 @@ base::Result<std::optional<ClusterConfig>, CommandError> read_cluster(
   if (!arguments.has("raft-addr")) {
     for (const char* option : {"node-id", "cluster-id", "api-addr", "cluster"})
       if (arguments.has(option))
-        return base::fail(usage(fmt::format("--{} goes with --raft-addr alone", option)));
+        return base::fail(usage(fmt::format("--{} requires --raft-addr", option)));
     return std::optional<ClusterConfig>();
   }
   ClusterConfig config;
@@ -85,13 +90,15 @@ std::string start_command(const std::optional<ClusterConfig>& cluster,
 }
 
 void print_table(const Restoration& done, const std::optional<ClusterConfig>& cluster,
-                 const std::string& directory, cli::Io& io) {
+                 const std::string& directory, std::uint64_t gap, cli::Io& io) {
   const cli::BackupFacts facts = facts_of(done.backup);
   io.out << fmt::format(
       "Restored {} as of revision {}, digest {}\n"
       "Holds: {} VRFs, {} networks, {} active allocations, {} audit entries\n",
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
       facts.audit_entries);
+  io.out << describe_gap(gap);
+  if (gap > 0) io.out << "       If you restore this backup again later, use a larger gap.\n";
   if (cluster)
     io.out << fmt::format(
         "Node {} of cluster {} is its only member, in epoch {}. Nodes of the cluster that the\n"
@@ -104,7 +111,7 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
 }
 
 void print_json(const Restoration& done, const std::optional<ClusterConfig>& cluster,
-                const std::string& directory, cli::Io& io) {
+                const std::string& directory, std::uint64_t gap, cli::Io& io) {
   const cli::BackupFacts facts = facts_of(done.backup);
   boost::json::object text{{"data_dir", directory},
                            {"revision", facts.revision},
@@ -113,7 +120,8 @@ void print_json(const Restoration& done, const std::optional<ClusterConfig>& clu
                            {"networks", facts.networks},
                            {"allocations", facts.allocations},
                            {"audit_entries", facts.audit_entries},
-                           {"audit_hash", facts.audit_hash}};
+                           {"audit_hash", facts.audit_hash},
+                           {"gap", gap}};
   if (cluster) {
     text["node_id"] = cluster->node_id;
     text["cluster_id"] = cluster->cluster_id;
@@ -138,7 +146,43 @@ base::Result<base::Ok, CommandError> undo_cut_off(sqlite::FileSystem& files,
   return base::Ok();
 }
 
+// The copy in the new directory is checked, not the source, which may be readable only once.
+// REQUIRES: the directory holds no data, and is locked.
+base::Result<Restoration, std::string> fill_directory(sqlite::FileSystem& files,
+                                                      const std::string& source,
+                                                      const NodeSpec& spec, std::uint64_t gap,
+                                                      cli::Io& io) {
+  const std::filesystem::path draft = restoration_draft(spec.data_dir);
+  try {
+    if (!spec.cluster_mode && is_cluster_directory(files, spec.data_dir))
+      return base::fail(fmt::format("{} is prepared for a cluster node. Add --raft-addr to restore "
+                                    "a cluster, or choose another --data-dir",
+                                    spec.data_dir.string()));
+    if (auto copied = copy_restore_source(files, source, draft, io); !copied)
+      return base::fail(copied.error());
+  } catch (const std::system_error& error) {
+    return base::fail(std::string(error.what()));
+  }
+  auto checked = state::check_backup(files, draft);
+  if (!checked) return base::fail(checked.error());
+  std::random_device random;
+  const std::uint64_t incarnation = std::uint64_t{random()} << 32 | random();
+  return restore_directory(files, std::move(*checked), spec, incarnation, random_epochs(), gap);
+}
+
+// Removes what a failed attempt has left, so that it can be repeated.
+void discard_attempt(const std::filesystem::path& directory, bool was_created) {
+  std::error_code ec;
+  for (const char* suffix : {"-wal", "-journal", ""})
+    std::filesystem::remove(sqlite::with_suffix(restoration_draft(directory), suffix), ec);
+  if (!was_created) return;
+  std::filesystem::remove(directory / "lock", ec);
+  std::filesystem::remove(directory, ec);  // only if it is empty
+}
+
 base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cli::Io& io) {
+  const auto gap = read_gap(arguments);
+  if (!gap) return base::fail(gap.error());
   auto cluster = read_cluster(arguments);
   if (!cluster) return base::fail(cluster.error());
   std::string directory = *cluster ? cli::cluster_data_dir_default : cli::data_dir_default;
@@ -148,27 +192,33 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
   if (*cluster) (*cluster)->data_dir = directory;
   const std::string file = arguments.positional(0);
   sqlite::PosixFileSystem files;
-  auto checked = state::check_backup(files, file);  // before anything is made
-  if (!checked) return base::fail(failed(checked.error()));
+  if (auto usable = check_restore_source(file, directory); !usable)
+    return base::fail(failed(usable.error()));
+  std::error_code ec;
+  const bool is_new = !std::filesystem::exists(directory, ec);
   if (auto undone = undo_cut_off(files, directory, io); !undone) return undone;
   if (auto ready = prepare_directory(directory); !ready) return ready;
   auto lock = DirectoryLock::try_acquire(directory);
   if (!lock) return base::fail(failed(lock.error()));
   if (!*lock) return base::fail(failed(directory + " is in use by another ipam"));
-  std::random_device random;
-  const std::uint64_t incarnation = std::uint64_t{random()} << 32 | random();
-  auto done = restore_directory(files, file, std::move(*checked), spec_of(*cluster, directory),
-                                incarnation, random_epochs());
-  if (!done) return base::fail(failed(done.error()));
+  const auto done = fill_directory(files, file, spec_of(*cluster, directory), *gap, io);
+  if (!done) {
+    discard_attempt(directory, is_new);
+    return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));
+  }
+  if (is_node_database(file))
+    io.err << fmt::format("Note: {} is the database of a node, not a backup. If that node did not "
+                          "stop cleanly, its last writes may be missing.\n",
+                          file);
   if (*cluster) {
     const std::string config = (std::filesystem::path(directory) / cluster_config_name).string();
     if (auto written = write_new_file(config, serialize_cluster_config(**cluster)); !written)
       return base::fail(failed(written.error()));
   }
   if (arguments.get("output") == "json")
-    print_json(*done, *cluster, directory, io);
+    print_json(*done, *cluster, directory, *gap, io);
   else
-    print_table(*done, *cluster, directory, io);
+    print_table(*done, *cluster, directory, *gap, io);
   return base::Ok();
 }
 
@@ -178,15 +228,18 @@ cli::CommandSpec restore_spec() {
   return {"restore",
           "Make a new data directory from a backup: of a server alone, or with --raft-addr of the "
           "first node of a new cluster.",
-          {{"FILE", "a file that ipam backup made"}},
+          {{"FILE", "a backup, a pipe, - for standard input, or the state.db of a stopped node"}},
           {{"data-dir", 0, "DIR",
             "data directory to make (default ipam-data; ipam-cluster-data of a cluster)"},
            {"raft-addr", 0, "ADDR", "host:port where further nodes will reach it"},
            {"node-id", 0, "N", "with --raft-addr: this node's id (default 1)"},
            {"cluster-id", 0, "N", "with --raft-addr: the cluster's id (default 1)"},
            {"api-addr", 0, "ADDR",
-            "with --raft-addr: host:port of its API (default 0.0.0.0:8080)"}},
+            "with --raft-addr: host:port of its API (default 0.0.0.0:8080)"},
+           gap_option()},
           {"ipam restore ipam.db --data-dir ipam-data",
+           "gunzip -c ipam.db.gz | ipam restore - --data-dir ipam-data",
+           "ipam restore damaged-data/state.db --data-dir ipam-data",
            "ipam restore ipam.db --data-dir node1-data --node-id 1 --cluster-id 100 \\",
            "  --raft-addr node1.example.com:5001"}};
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/assert.hpp"
+#include "sqlite/files.hpp"
 #include "state/database.hpp"
 
 namespace state {
@@ -11,6 +13,15 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
   try {
     if (!files.exists(file))
       return base::fail(fmt::format("{}: there is no such file", file.string()));
+    if (files.kind(file) == sqlite::FileKind::regular) {
+      const std::string head = files.open(file, sqlite::FileMode::read)->read_at(0, 6);
+      if (head != "SQLite")
+        return base::fail(fmt::format(
+            "{}: {}", file.string(),
+            head.empty() ? "is empty. Check the command that produced it, or use another backup."
+                         : "is no SQLite database. If it is compressed or encrypted, pipe it "
+                           "through gunzip or gpg, and name - as the file."));
+    }
     auto database = Database::open_copy(files, file);
     if (!database) return base::fail(database.error());
     auto verification =
@@ -24,6 +35,42 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                          files.file_size(file)};
   } catch (const std::exception& error) {  // such as a disk that cannot be read
     return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+  }
+}
+
+base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& files,
+                                                         const std::filesystem::path& file) {
+  try {
+    sqlite::Connection connection(file, sqlite::OpenMode::existing, files.vfs());
+    connection.execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; "
+                       "PRAGMA trusted_schema=OFF");
+    connection.text("PRAGMA journal_mode=DELETE");
+  } catch (const sqlite::Error& error) {
+    // Without a write-ahead log nothing is missing, and check_backup() describes the file better.
+    if (files.exists(sqlite::with_suffix(file, "-wal")))
+      return base::fail(fmt::format("{}: cannot be read together with its write-ahead log ({}). "
+                                    "Restore a backup instead.",
+                                    file.string(), error.what()));
+  }
+  return base::Ok();
+}
+
+base::Result<ipam::Gap, std::string> write_gap(sqlite::FileSystem& files,
+                                               const std::filesystem::path& file, Position last,
+                                               std::uint64_t size, std::string_view cause) {
+  try {
+    auto opened = Database::open(files, file, sqlite::Check::later);
+    if (!opened) return base::fail(opened.error());
+    Database& database = **opened;
+    ASSERT(database.position().index == last.index);
+    ipam::Gap gap = ipam::make_gap(database.counters(), ipam::Revision(last.index), size, cause);
+    last.index = gap.revision.value();
+    database.append(gap.counters, std::move(last), gap.changes);
+    database.commit();
+    database.seal();
+    return gap;
+  } catch (const std::exception& error) {
+    return base::fail(Database::describe(file, error));
   }
 }
 

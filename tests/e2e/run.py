@@ -27,7 +27,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
-           'boot_clock', 'diagnosis', 'damage')
+           'boot_clock', 'diagnosis', 'damage', 'backups')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (

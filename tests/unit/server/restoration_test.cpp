@@ -67,10 +67,12 @@ server::NodeSpec standalone_in(const std::string& directory) {
 
 base::Result<server::Restoration, std::string> restore(const std::string& file,
                                                        const server::NodeSpec& spec,
-                                                       std::uint64_t epochs = 77) {
-  auto checked = state::check_backup(restored_files, file);
+                                                       std::uint64_t gap = 0) {
+  const fs::path draft = server::restoration_draft(spec.data_dir);
+  fs::copy_file(file, draft, fs::copy_options::overwrite_existing);
+  auto checked = state::check_backup(restored_files, draft);
   REQUIRE(checked.ok());
-  return server::restore_directory(restored_files, file, std::move(*checked), spec, 99, epochs);
+  return server::restore_directory(restored_files, std::move(*checked), spec, 99, 77, gap);
 }
 
 base::Result<server::NodeFiles, std::string> open_restored(const server::NodeSpec& spec) {
@@ -114,6 +116,26 @@ TEST_CASE("a restored directory holds the state of the backup, and a log that go
   REQUIRE(files->durable.entries.size() == 1);
   CHECK(files->durable.entries[0].index == raft::Index(4));
   CHECK(files->durable.entries[0].term == raft::Term(6));
+}
+
+TEST_CASE("a gap moves the ids and the log ahead, and leaves the clock and the report alone") {
+  const TemporaryDirectory source, target;
+  const std::string file = source / "ipam.db";
+  make_backup(source.path(), file);
+  const server::NodeSpec spec = standalone_in(target.path());
+  const auto restored = restore(file, spec, 1000);
+  REQUIRE_MESSAGE(restored.ok(), (restored.ok() ? "" : restored.error()));
+  CHECK(restored->backup.loaded.position.index == 3);
+  const auto files = open_restored(spec);
+  REQUIRE_MESSAGE(files.ok(), (files.ok() ? "" : files.error()));
+  const ipam::Counters& counters = files->state_machine.counters();
+  CHECK(counters.next_allocation == 1003);
+  CHECK(counters.next_network == 1002);
+  CHECK(counters.now == 1'700'000'000'000);
+  CHECK(files->last_audit_entry->revision == ipam::Revision(1004));
+  CHECK(files->durable.compacted.index == raft::Index(1004));
+  REQUIRE(files->durable.entries.size() == 1);
+  CHECK(files->durable.entries[0].index == raft::Index(1005));
 }
 
 TEST_CASE("a restoration that was cut off between its files is no data directory to start on") {
@@ -187,7 +209,8 @@ TEST_CASE("ipam restore refuses what is no backup, and options that do not go to
   const std::string directory = target / "new";
   CHECK(restore_by_command({source / "cut.db", "--data-dir", directory}).code == 1);
   CHECK(restore_by_command({source / "none.db", "--data-dir", directory}).code == 1);
-  CHECK(restore_by_command({source / "state.db", "--data-dir", directory}).code == 1);  // of a node
+  CHECK(restore_by_command({source.path(), "--data-dir", directory}).code == 1);
+  CHECK(restore_by_command({file, "--data-dir", directory, "--gap", "1000000000001"}).code == 2);
   CHECK(restore_by_command({file, "--data-dir", directory, "--node-id", "2"}).code == 2);
   CHECK(restore_by_command({file, "--data-dir", directory, "--raft-addr", "here"}).code == 2);
   CHECK(restore_by_command({file, "--data-dir", directory, "--raft-addr", "h:1", "--node-id", "0"})

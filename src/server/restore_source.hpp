@@ -1,0 +1,27 @@
+// Reads the source of `ipam restore`: a backup file, a stream, or the state.db of a stopped node
+// with its write-ahead log. The source is never changed. Errors are messages for the user.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "base/result.hpp"
+#include "cli/run.hpp"
+#include "sqlite/file_system.hpp"
+
+namespace server {
+
+// True if `source` is a file in SQLite's write-ahead mode, which a backup never is.
+bool is_node_database(const std::string& source);
+
+// The checks that are possible before `directory` is created.
+base::Result<base::Ok, std::string> check_restore_source(const std::string& source,
+                                                         const std::filesystem::path& directory);
+
+// Replaces `draft` with a self-contained copy of the source. Throws std::system_error.
+base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& files,
+                                                        const std::string& source,
+                                                        const std::filesystem::path& draft,
+                                                        cli::Io& io);
+
+}  // namespace server
