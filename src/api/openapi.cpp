@@ -6,12 +6,12 @@
 #include <map>
 #include <vector>
 
-#include "api/conditions.hpp"
-#include "api/forwarded.hpp"
+#include "api/core/conditions.hpp"
+#include "api/core/forwarded.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/openapi_text.hpp"
-#include "api/problems.hpp"
-#include "api/render.hpp"
-#include "api/route_table.hpp"
 #include "base/ascii.hpp"
 
 namespace api {

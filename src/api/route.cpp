@@ -6,12 +6,12 @@
 #include <array>
 #include <optional>
 
-#include "api/conditions.hpp"
-#include "api/first_outcome.hpp"
-#include "api/problems.hpp"
-#include "api/render.hpp"
-#include "api/route_table.hpp"
-#include "ipam/digest.hpp"
+#include "api/core/conditions.hpp"
+#include "api/query/first_outcome.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
+#include "ipam/model/digest.hpp"
 
 namespace api {
 

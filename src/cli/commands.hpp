@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/client.hpp"
-#include "cli/output.hpp"
+#include "cli/client/client.hpp"
+#include "cli/common/output.hpp"
 #include "cli/run.hpp"
 
 namespace cli {

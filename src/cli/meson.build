@@ -1,11 +1,15 @@
-cli_sources = ['allocation_commands.cpp', 'allocation_options.cpp', 'arguments.cpp',
-  'backup_commands.cpp', 'backup_stream.cpp',
-  'channel.cpp', 'client.cpp', 'cluster_commands.cpp', 'completion.cpp',
-  'draft_file.cpp', 'drawing.cpp', 'endpoint.cpp', 'event_stream.cpp', 'export_command.cpp', 'http_connection.cpp',
-  'import_commands.cpp', 'import_spool.cpp', 'lease_commands.cpp', 'man_page.cpp', 'network_commands.cpp',
-  'output.cpp', 'plan_commands.cpp', 'reference_commands.cpp', 'report_commands.cpp', 'reservation_commands.cpp',
-  'run.cpp', 'search_commands.cpp', 'target.cpp', 'token_commands.cpp',
-  'transaction_commands.cpp', 'vrf_commands.cpp', 'watch_command.cpp']
+cli_sources = files(
+  'client/channel.cpp', 'client/client.cpp', 'client/event_stream.cpp',
+  'client/http_connection.cpp', 'commands/allocation_commands.cpp',
+  'commands/allocation_options.cpp', 'commands/backup_commands.cpp', 'commands/backup_stream.cpp',
+  'commands/cluster_commands.cpp', 'commands/drawing.cpp', 'commands/export_command.cpp',
+  'commands/import_commands.cpp', 'commands/import_spool.cpp', 'commands/lease_commands.cpp',
+  'commands/network_commands.cpp', 'commands/plan_commands.cpp', 'commands/report_commands.cpp',
+  'commands/reservation_commands.cpp', 'commands/search_commands.cpp',
+  'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
+  'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
+  'common/endpoint.cpp', 'common/output.cpp', 'completion.cpp', 'man_page.cpp',
+  'reference_commands.cpp', 'run.cpp', 'target.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [calm, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

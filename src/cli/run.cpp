@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "cli/client.hpp"
+#include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "cli/reference_commands.hpp"
 #include "cli/target.hpp"

@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cli/arguments.hpp"
-#include "cli/connection.hpp"
-#include "cli/endpoint.hpp"
-#include "cli/http_connection.hpp"
-#include "cli/running_server.hpp"
+#include "cli/client/connection.hpp"
+#include "cli/client/http_connection.hpp"
+#include "cli/common/arguments.hpp"
+#include "cli/common/endpoint.hpp"
+#include "cli/common/running_server.hpp"
 
 namespace cli {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "cli/client.hpp"
+#include "cli/client/client.hpp"
 #include "cli/run.hpp"
 
 namespace cli {

@@ -1,6 +1,6 @@
 #include "ipam/pinned_view.hpp"
 
-#include "ipam/superseded.hpp"
+#include "ipam/index/superseded.hpp"
 
 namespace ipam {
 namespace {

@@ -7,17 +7,17 @@
 
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
-#include "ipam/address_plan.hpp"
-#include "ipam/audit_chain.hpp"
-#include "ipam/decision.hpp"
-#include "ipam/digest.hpp"
-#include "ipam/free_blocks.hpp"
-#include "ipam/idempotency.hpp"
-#include "ipam/limits.hpp"
-#include "ipam/occupancy.hpp"
-#include "ipam/outcome_codec.hpp"
-#include "ipam/precondition.hpp"
-#include "ipam/scope.hpp"
+#include "ipam/index/address_plan.hpp"
+#include "ipam/index/free_blocks.hpp"
+#include "ipam/index/idempotency.hpp"
+#include "ipam/index/occupancy.hpp"
+#include "ipam/model/audit_chain.hpp"
+#include "ipam/model/digest.hpp"
+#include "ipam/model/outcome_codec.hpp"
+#include "ipam/rules/decision.hpp"
+#include "ipam/rules/limits.hpp"
+#include "ipam/rules/precondition.hpp"
+#include "ipam/rules/scope.hpp"
 
 namespace ipam {
 

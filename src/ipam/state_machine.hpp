@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "ipam/change.hpp"
-#include "ipam/command.hpp"
-#include "ipam/model.hpp"
+#include "ipam/model/change.hpp"
+#include "ipam/model/command.hpp"
+#include "ipam/model/model.hpp"
 
 namespace ipam {
 

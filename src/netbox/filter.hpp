@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "api/matching.hpp"
+#include "api/query/matching.hpp"
 #include "netbox/objects.hpp"
 
 namespace netbox {

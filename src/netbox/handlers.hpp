@@ -1,7 +1,7 @@
 // The handlers behind the table of route.cpp. Pure.
 #pragma once
 
-#include "api/handlers.hpp"
+#include "api/core/handlers.hpp"
 
 namespace netbox {
 

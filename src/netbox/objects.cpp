@@ -4,9 +4,9 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "api/forwarded.hpp"
-#include "api/problems.hpp"
-#include "api/render.hpp"
+#include "api/core/forwarded.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "netbox/tags.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "api/handlers.hpp"
+#include "api/core/handlers.hpp"
 
 namespace netbox {
 

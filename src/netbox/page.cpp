@@ -4,8 +4,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "api/forwarded.hpp"
-#include "api/render.hpp"
+#include "api/core/forwarded.hpp"
+#include "api/core/render.hpp"
 
 namespace netbox {
 namespace {

@@ -2,7 +2,7 @@
 // `start`, an id, for which they are not. A page shows one revision. Pure.
 #pragma once
 
-#include "api/pinned_reader.hpp"
+#include "api/query/pinned_reader.hpp"
 #include "netbox/objects.hpp"
 
 namespace netbox {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "api/route_table.hpp"
+#include "api/core/route_table.hpp"
 
 namespace netbox {
 

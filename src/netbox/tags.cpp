@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "api/render.hpp"
+#include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "netbox/filter.hpp"
 #include "netbox/handlers.hpp"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "api/handlers.hpp"
+#include "api/core/handlers.hpp"
 
 namespace netbox {
 

@@ -3,9 +3,9 @@
 // free, and whether all is still as it was then, is decided where the command is applied.
 #include <fmt/format.h>
 
-#include "api/first_outcome.hpp"
-#include "api/json.hpp"
-#include "api/render.hpp"
+#include "api/query/first_outcome.hpp"
+#include "api/core/json.hpp"
+#include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "netbox/form.hpp"
 #include "netbox/handlers.hpp"

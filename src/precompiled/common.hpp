@@ -37,7 +37,7 @@
 #include <asio/use_awaitable.hpp>
 #include <boost/json.hpp>
 
-#include "api/action.hpp"
+#include "api/core/action.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/host_loop.hpp"
 

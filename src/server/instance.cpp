@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "raft/node/envelope.hpp"
-#include "server/directory_use.hpp"
-#include "server/free_memory.hpp"
-#include "server/set_aside.hpp"
+#include "server/datadir/directory_use.hpp"
+#include "server/replica/set_aside.hpp"
+#include "server/status/free_memory.hpp"
 
 namespace server {
 namespace {

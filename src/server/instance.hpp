@@ -11,14 +11,14 @@
 #include <memory>
 #include <string>
 
-#include "api/watch_hub.hpp"
+#include "api/watch/watch_hub.hpp"
 #include "base/log.hpp"
-#include "server/directory_lock.hpp"
-#include "server/executor.hpp"
-#include "server/gate.hpp"
-#include "server/node_files.hpp"
-#include "server/node_metrics.hpp"
-#include "server/replica.hpp"
+#include "server/datadir/directory_lock.hpp"
+#include "server/replica/node_files.hpp"
+#include "server/replica/replica.hpp"
+#include "server/requests/executor.hpp"
+#include "server/requests/gate.hpp"
+#include "server/status/node_metrics.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 namespace server {

@@ -14,17 +14,17 @@
 #include <memory>
 #include <utility>
 
-#include "api/action.hpp"
-#include "cli/endpoint.hpp"
+#include "api/core/action.hpp"
+#include "cli/common/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"
 #include "net/tls_context.hpp"
+#include "server/config/peer_tls.hpp"
+#include "server/config/secret.hpp"
+#include "server/datadir/local_token.hpp"
+#include "server/datadir/machine_servers.hpp"
 #include "server/instance.hpp"
-#include "server/local_token.hpp"
-#include "server/machine_servers.hpp"
-#include "server/peer_tls.hpp"
-#include "server/secret.hpp"
-#include "server/set_aside.hpp"
+#include "server/replica/set_aside.hpp"
 
 namespace server {
 namespace {

@@ -2,7 +2,7 @@
 // order that README.md gives.
 #pragma once
 
-#include "server/options.hpp"
+#include "server/config/options.hpp"
 
 namespace server {
 

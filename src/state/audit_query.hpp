@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "ipam/history.hpp"
+#include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
 
 namespace state {

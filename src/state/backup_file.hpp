@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "ipam/gap.hpp"
-#include "ipam/history.hpp"
+#include "ipam/model/gap.hpp"
+#include "ipam/model/history.hpp"
 #include "sqlite/file_system.hpp"
 #include "state/state_store.hpp"
 

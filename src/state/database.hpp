@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "ipam/history.hpp"
+#include "ipam/model/history.hpp"
 #include "sqlite/database.hpp"
 #include "sqlite/file_guard.hpp"
 #include "sqlite/file_system.hpp"

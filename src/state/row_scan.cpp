@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ipam/audit_chain.hpp"
+#include "ipam/model/audit_chain.hpp"
 #include "state/rows.hpp"
 #include "state/versions.hpp"
 

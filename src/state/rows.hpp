@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "ipam/model.hpp"
+#include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/row_checksum.hpp"
 #include "state/row_writer.hpp"

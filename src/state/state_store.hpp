@@ -18,8 +18,8 @@
 
 #include "base/log.hpp"
 #include "base/result.hpp"
-#include "ipam/change.hpp"
-#include "ipam/history.hpp"
+#include "ipam/model/change.hpp"
+#include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
 #include "sqlite/file_system.hpp"
 

@@ -2,8 +2,8 @@
 // of every row, the hash chain of the audit log.
 #pragma once
 
-#include "ipam/history.hpp"
-#include "ipam/model.hpp"
+#include "ipam/model/history.hpp"
+#include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/row_scan.hpp"
 

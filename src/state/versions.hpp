@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-#include "ipam/history.hpp"
+#include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/rows.hpp"
 

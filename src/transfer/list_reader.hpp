@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "ipam/address.hpp"
+#include "ipam/model/address.hpp"
 #include "transfer/format_reader.hpp"
 
 namespace transfer {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/variant.hpp"
-#include "ipam/address.hpp"
-#include "ipam/model.hpp"
+#include "ipam/model/address.hpp"
+#include "ipam/model/model.hpp"
 
 namespace transfer {
 

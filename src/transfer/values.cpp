@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/ascii.hpp"
-#include "ipam/model.hpp"
+#include "ipam/model/model.hpp"
 
 namespace transfer {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "ipam/address.hpp"
+#include "ipam/model/address.hpp"
 
 namespace transfer {
 

@@ -226,7 +226,7 @@ def texts_by_hand():
 def reasons_table():
     """All errors, also those that no route names."""
     rows = re.findall(r'ProblemRow\{P::\w+,\s*(\d+),\s*"(\w+)",\s*"([^"]+)"',
-                      read('src/api/problems.cpp'))
+                      read('src/api/core/problems.cpp'))
     check(len(rows) > 50, 'the table of problems is not where it was')
     rows.sort(key=lambda row: row[0])
     return table(('status', '`reason`', '`title`'),
@@ -236,7 +236,7 @@ def reasons_table():
 def metrics_table():
     """All metrics, also those that a server alone does not have."""
     rows = re.findall(r'\("((?:ipam|process)_\w+)",\s*(?:Type::\w+,\s*)?"([^"]+)"',
-                      read('src/server/metrics_page.cpp'))
+                      read('src/server/status/metrics_page.cpp'))
     check(len(rows) > 40, 'the metrics are not where they were')
     return table(('metric', 'what'), [(code(name), text) for name, text in rows])
 

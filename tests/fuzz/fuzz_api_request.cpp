@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <string>
 
-#include "api/action.hpp"
-#include "api/past_plan.hpp"
-#include "api/sign_in.hpp"
-#include "api/watch_hub.hpp"
+#include "api/auth/sign_in.hpp"
+#include "api/core/action.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/watch/watch_hub.hpp"
 #include "base/assert.hpp"
 #include "netbox/route.hpp"
 

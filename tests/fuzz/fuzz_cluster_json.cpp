@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "server/cluster_config.hpp"
+#include "server/config/cluster_config.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

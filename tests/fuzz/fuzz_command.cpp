@@ -2,7 +2,7 @@
 #include <cstdint>
 
 #include "base/assert.hpp"
-#include "ipam/command.hpp"
+#include "ipam/model/command.hpp"
 #include "ipam/state_machine.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "cli/event_stream.hpp"
+#include "cli/client/event_stream.hpp"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "base/assert.hpp"
-#include "ipam/command.hpp"
+#include "ipam/model/command.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/node/envelope.hpp"
 

@@ -2,7 +2,7 @@
 #include <cstdint>
 
 #include "base/assert.hpp"
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/outcome_codec.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const base::BytesView bytes(reinterpret_cast<const char*>(data), size);

@@ -34,7 +34,7 @@ def routes_served():
 
 
 def reasons():
-    return re.findall(r'ProblemRow\{P::\w+,\s*(\d+),\s*"(\w+)"', read('src/api/problems.cpp'))
+    return re.findall(r'ProblemRow\{P::\w+,\s*(\d+),\s*"(\w+)"', read('src/api/core/problems.cpp'))
 
 
 # ---- the tests ----

@@ -14,15 +14,15 @@ DOCUMENT = 'docs/limits.md'
 # Files that hold limits, and which of their constants are some: each needs a row.
 FILES = {
     'src/http/limits.hpp': r'\w+(?:_max|_min|_timeout)',
-    'src/ipam/model.hpp': r'\w+_max',
-    'src/ipam/decision.hpp': r'\w+_max',
-    'src/api/request_rate.hpp': r'\w+_max',
-    'src/api/failed_attempts.hpp': r'\w+_max',
-    'src/api/json.hpp': r'\w+_max',
-    'src/api/pages.hpp': r'\w+_max',
-    'src/api/list_reader.hpp': r'\w+_max',
-    'src/api/past_plan.hpp': r'\w+_max',
-    'src/api/watch_hub.hpp': r'\w+_max',
+    'src/ipam/model/model.hpp': r'\w+_max',
+    'src/ipam/rules/decision.hpp': r'\w+_max',
+    'src/api/auth/request_rate.hpp': r'\w+_max',
+    'src/api/auth/failed_attempts.hpp': r'\w+_max',
+    'src/api/core/json.hpp': r'\w+_max',
+    'src/api/query/pages.hpp': r'\w+_max',
+    'src/api/core/list_reader.hpp': r'\w+_max',
+    'src/api/query/past_plan.hpp': r'\w+_max',
+    'src/api/watch/watch_hub.hpp': r'\w+_max',
     'src/state/state_store.hpp': r'\w+_max',
     'src/transfer/limits.hpp': r'\w+_max',
     'raft/node/driver.hpp': r'\w+queue_max',
@@ -84,7 +84,7 @@ def value_of(text):
 
 def settings():
     """Option -> the text of its row in the table of settings."""
-    text = read('src/server/settings.cpp')
+    text = read('src/server/config/settings.cpp')
     rows = re.split(r'\{\.option = "', text)[1:]
     return {row[:row.index('"')]: row for row in rows}
 

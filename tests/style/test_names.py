@@ -34,12 +34,18 @@ def names(text):
                 yield re.sub(r' ?\w+(?=[,)])', '', signature)
 
 
+def group_of(path):
+    """The subfolders of a folder in src are compiled together."""
+    parts = path.split('/')
+    return '/'.join(parts[:2] if parts[0] == 'src' else parts[:-1])
+
+
 def twice(sources):
     """sources: (path, text)"""
     places = collections.defaultdict(set)
     for path, text in sources:
         for name in names(text):
-            places[os.path.dirname(path), name].add(path)
+            places[group_of(path), name].add(path)
     return [f'{name}: in {" and ".join(sorted(paths))}'
             for (folder, name), paths in places.items() if len(paths) > 1 and folder not in APART]
 
@@ -56,6 +62,7 @@ CANARIES = [
     ('a/x.cpp', 'int half(int of) { return of / 2; }', 'a/y.cpp',
      'double half(double of) { return of / 2; }', 0),
     ('a/x.cpp', 'constexpr int most = 1;', 'b/y.cpp', 'constexpr int most = 1;', 0),
+    ('src/a/b/x.cpp', 'struct Row {};', 'src/a/c/y.cpp', 'struct Row {};', 1),
     ('tools/x.cpp', 'struct Row {};', 'tools/y.cpp', 'struct Row {};', 0),
 ]
 

@@ -4,6 +4,7 @@
 `test_style.py` first checks itself: each rule must find its canary, a line that breaks it, and must
 let a good line pass. Then it reads every .hpp and .cpp of the tree. Prints one line a violation.
 """
+import collections
 import os
 import re
 import subprocess
@@ -33,9 +34,20 @@ LAYERS = {
     # A client needs a socket, and its answers are JSON.
     'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
+    'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
+                   'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
+                   'boost/json', 'openssl'},
     # None: everything. It wires all the others.
-    'src/server': None,
+    'src/app': None,
 }
+# The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
+SUBFOLDERS = {
+    'ipam': ('model', 'index', 'rules'),
+    'api': ('core', 'auth', 'query', 'watch', 'routes'),
+    'cli': ('common', 'client', 'commands'),
+    'server': ('config', 'replica', 'datadir', 'status', 'requests'),
+}
+FOLDER_FILES_MAX = 30
 ALWAYS = {'base', 'fmt'}
 LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options', 'fmt', 'doctest')
 
@@ -112,6 +124,22 @@ def target_of(included, quoted):
     return None
 
 
+def is_upward(path, included):
+    """Whether both are in subfolders of one layer, and the included one comes later."""
+    (layer, own, *_), (_, other, *_) = path.split('/'), included.split('/')
+    order = SUBFOLDERS.get(layer, ())
+    return own in order and other in order and order.index(other) > order.index(own)
+
+
+def crowded_folders(paths):
+    counts = collections.Counter(os.path.dirname(path) for path in paths
+                                 if path.endswith(('.hpp', '.cpp')))
+    for folder, count in sorted(counts.items()):
+        is_limited = folder.startswith(tuple(f'src/{layer}' for layer in SUBFOLDERS))
+        if is_limited and count > FOLDER_FILES_MAX:
+            yield f'{folder}: {count} source files; the limit is {FOLDER_FILES_MAX}'
+
+
 def check_includes(path, lines):
     layer = layer_of(path)
     if layer is None or LAYERS[layer] is None:
@@ -122,7 +150,11 @@ def check_includes(path, lines):
         if not match:
             continue
         target = target_of(match.group(2), match.group(1) == '"')
-        if target in (None, '.', own) or target in ALWAYS and layer != 'src/base':
+        if target == own and is_upward(path.removeprefix('src/'), match.group(2)):
+            yield number, f'{os.path.dirname(path)} may not include {match.group(2)}'
+        elif target == 'cli' and os.path.dirname(match.group(2)) in LAYERS[layer]:
+            pass
+        elif target in (None, '.', own) or target in ALWAYS and layer != 'src/base':
             pass
         elif layer == 'src/base' and target == 'fmt':
             pass
@@ -184,6 +216,7 @@ def files_of_tree():
 
 
 def violations_of_tree():
+    yield from crowded_folders(files_of_tree())
     for path in files_of_tree():
         if path.startswith('tests/fuzz/corpus/'):
             continue
@@ -202,7 +235,7 @@ def violations_of_tree():
 
 # ---- the canaries: path, text, and how many violations it must give ----
 CANARIES = [
-    ('raft/core/a.cpp', '#include "ipam/address.hpp"', 1),
+    ('raft/core/a.cpp', '#include "ipam/model/address.hpp"', 1),
     ('raft/core/a.cpp', '#include <sqlite3.h>', 1),
     ('raft/core/a.cpp', '#include "base/bytes.hpp"\n#include "raft/core/types.hpp"\n#include <map>', 0),
     ('raft/storage/a.cpp', '#include "sqlite/statement.hpp"\n#include "raft/core/types.hpp"', 0),
@@ -213,7 +246,7 @@ CANARIES = [
     ('raft/transport/handshake.cpp', 'getrandom(nonce.data(), 32, 0);', 1),
     ('raft/node/node.cpp', '#include <asio.hpp>\n#include "raft/storage/log_store.hpp"', 0),
     ('raft/node/driver.cpp', '#include <asio.hpp>', 1),
-    ('src/base/a.cpp', '#include "ipam/model.hpp"', 1),
+    ('src/base/a.cpp', '#include "ipam/model/model.hpp"', 1),
     ('src/ipam/a.cpp', '#include "state/state_store.hpp"', 1),
     ('src/http/parser.cpp', '#include <asio/buffer.hpp>', 1),
     ('src/http/session.cpp', '#include <asio/buffer.hpp>', 0),
@@ -226,6 +259,12 @@ CANARIES = [
     ('src/api/a.cpp', '#include "server/main.hpp"', 1),
     ('src/cli/a.cpp', '#include "state/state_store.hpp"', 1),
     ('src/server/a.cpp', '#include "state/state_store.hpp"\n#include <asio.hpp>', 0),
+    ('src/server/config/a.cpp', '#include "cli/common/output.hpp"', 0),
+    ('src/server/a.cpp', '#include "cli/client/client.hpp"', 1),
+    ('src/server/a.cpp', '#include "app/embedded.hpp"', 1),
+    ('src/app/a.cpp', '#include "cli/run.hpp"\n#include "server/instance.hpp"', 0),
+    ('src/ipam/model/a.cpp', '#include "ipam/rules/limits.hpp"', 1),
+    ('src/ipam/rules/a.cpp', '#include "ipam/model/model.hpp"', 0),
     ('raft/core/a.cpp', 'auto t = std::chrono::steady_clock::now();', 1),
     ('raft/core/a.cpp', 'auto t = time(nullptr);', 1),
     ('raft/core/a.cpp', 'auto t = command.time(); auto u = election_time(3); fmt::time(x);', 0),

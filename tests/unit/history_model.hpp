@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "ipam/change.hpp"
-#include "ipam/history.hpp"
+#include "ipam/model/change.hpp"
+#include "ipam/model/history.hpp"
 
 namespace unit {
 

@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "cli/http_connection.hpp"
+#include "cli/client/http_connection.hpp"
 
 namespace bench {
 namespace {

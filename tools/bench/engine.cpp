@@ -18,7 +18,7 @@
 #include "base/random.hpp"
 #include "base/variant.hpp"
 #include "bench/measurements.hpp"
-#include "ipam/address_set.hpp"
+#include "ipam/index/address_set.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace bench {

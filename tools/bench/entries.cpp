@@ -12,7 +12,7 @@
 #include "base/assert.hpp"
 #include "base/variant.hpp"
 #include "bench/measurements.hpp"
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/outcome_codec.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace bench {

@@ -8,11 +8,11 @@
 #include <ctime>
 #include <filesystem>
 
-#include "bench/machine.hpp"
 #include "bench/fixture.hpp"
+#include "bench/machine.hpp"
 #include "bench/measurements.hpp"
 #include "bench/report.hpp"
-#include "cli/arguments.hpp"
+#include "cli/common/arguments.hpp"
 
 namespace {
 

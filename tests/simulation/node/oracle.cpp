@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "ipam/command.hpp"
-#include "ipam/limits.hpp"
+#include "ipam/model/command.hpp"
+#include "ipam/rules/limits.hpp"
 #include "raft/node/envelope.hpp"
 #include "violation.hpp"
 

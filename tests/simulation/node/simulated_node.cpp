@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "server/node_files.hpp"
-#include "server/set_aside.hpp"
+#include "server/replica/node_files.hpp"
+#include "server/replica/set_aside.hpp"
 #include "state/backup_file.hpp"
 #include "state/worker.hpp"
 #include "violation.hpp"

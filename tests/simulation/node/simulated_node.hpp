@@ -28,7 +28,7 @@
 #include "raft/node/host_loop.hpp"
 #include "raft/transport/handshake.hpp"
 #include "recovery.hpp"
-#include "server/replica.hpp"
+#include "server/replica/replica.hpp"
 #include "simulated_files.hpp"
 #include "tests/simulation/world.hpp"
 

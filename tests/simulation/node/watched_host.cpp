@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "server/set_aside.hpp"
+#include "server/replica/set_aside.hpp"
 #include "violation.hpp"
 
 namespace simulation {

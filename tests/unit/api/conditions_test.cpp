@@ -1,10 +1,10 @@
 // If-Match, If-None-Match and ETag: nobody's change is lost, and nothing is sent twice in vain.
-#include "api/conditions.hpp"
+#include "api/core/conditions.hpp"
 
 #include <doctest/doctest.h>
 
+#include "api/core/route_table.hpp"
 #include "api/openapi_text.hpp"
-#include "api/route_table.hpp"
 #include "harness.hpp"
 
 using namespace api_test;

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "api/action.hpp"
-#include "api/past_plan.hpp"
-#include "api/watch_hub.hpp"
+#include "api/core/action.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/watch/watch_hub.hpp"
 #include "tests/unit/history_model.hpp"
 
 namespace api_test {

@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "api/sign_in.hpp"
-#include "api/route_table.hpp"
+#include "api/auth/sign_in.hpp"
+#include "api/core/route_table.hpp"
 #include "harness.hpp"
 
 using namespace api_test;

@@ -8,7 +8,7 @@
 #include <deque>
 #include <set>
 
-#include "api/render.hpp"
+#include "api/core/render.hpp"
 #include "both_apis.hpp"
 #include "ipam/pinned_view.hpp"
 #include "tests/unit/rounds.hpp"

@@ -1,7 +1,7 @@
 // A read that takes several steps shows one revision, whatever is written between the steps.
 #include "both_apis.hpp"
+#include "ipam/index/superseded.hpp"
 #include "ipam/pinned_view.hpp"
-#include "ipam/superseded.hpp"
 
 using namespace api_test;
 

@@ -8,8 +8,8 @@
 #include <set>
 #include <sstream>
 
-#include "api/problems.hpp"
-#include "api/route_table.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
 #include "harness.hpp"
 
 namespace {

@@ -1,5 +1,5 @@
 // The networks of a past: all who want the same one read and have it together.
-#include "api/past_plan.hpp"
+#include "api/query/past_plan.hpp"
 
 #include <doctest/doctest.h>
 

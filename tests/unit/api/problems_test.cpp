@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "api/problems.hpp"
+#include "api/core/problems.hpp"
 #include "harness.hpp"
 
 using namespace api;

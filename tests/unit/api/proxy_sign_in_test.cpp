@@ -1,7 +1,7 @@
 // Who is signed in by a proxy: each reason for and against, one at a time.
 #include <doctest/doctest.h>
 
-#include "api/sign_in.hpp"
+#include "api/auth/sign_in.hpp"
 #include "harness.hpp"
 
 using namespace api_test;

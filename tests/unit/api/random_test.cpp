@@ -1,7 +1,7 @@
 // Random requests: whatever comes, the answer is one of the documented ones and valid JSON.
 #include <doctest/doctest.h>
 
-#include "api/route_table.hpp"
+#include "api/core/route_table.hpp"
 #include "both_apis.hpp"
 #include "tests/unit/rounds.hpp"
 

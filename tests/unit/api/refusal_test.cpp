@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "harness.hpp"
-#include "ipam/model.hpp"
+#include "ipam/model/model.hpp"
 
 using namespace api_test;
 using http::Method;

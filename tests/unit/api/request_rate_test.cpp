@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "api/request_rate.hpp"
+#include "api/auth/request_rate.hpp"
 #include "base/random.hpp"
 #include "tests/unit/rounds.hpp"
 

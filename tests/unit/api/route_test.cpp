@@ -1,7 +1,7 @@
 // What every route answers where all is well.
 #include <doctest/doctest.h>
 
-#include "api/route_table.hpp"
+#include "api/core/route_table.hpp"
 #include "harness.hpp"
 #include "tests/unit/rounds.hpp"
 

@@ -3,10 +3,10 @@
 
 #include <boost/json/parse.hpp>
 
-#include "api/json.hpp"
-#include "api/json_writer.hpp"
-#include "api/render.hpp"
-#include "api/text.hpp"
+#include "api/core/json.hpp"
+#include "api/core/json_writer.hpp"
+#include "api/core/render.hpp"
+#include "api/core/text.hpp"
 #include "base/random.hpp"
 
 using namespace api;

@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "api/failed_attempts.hpp"
-#include "api/route_table.hpp"
-#include "api/sign_in.hpp"
+#include "api/auth/failed_attempts.hpp"
+#include "api/auth/sign_in.hpp"
+#include "api/core/route_table.hpp"
 #include "harness.hpp"
 
 using namespace api_test;

@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include "api/route_table.hpp"
+#include "api/core/route_table.hpp"
 #include "base/random.hpp"
 #include "harness.hpp"
 #include "tests/unit/rounds.hpp"

@@ -1,5 +1,5 @@
 // The change stream: gap-free and in order whenever a watcher reads, resumes, or is too slow.
-#include "api/watch_hub.hpp"
+#include "api/watch/watch_hub.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

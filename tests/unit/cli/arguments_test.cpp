@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "cli/arguments.hpp"
+#include "cli/common/arguments.hpp"
 
 using cli::parse_arguments;
 

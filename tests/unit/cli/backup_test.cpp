@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "cli/draft_file.hpp"
+#include "cli/common/draft_file.hpp"
 #include "world.hpp"
 
 namespace {

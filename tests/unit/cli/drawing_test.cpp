@@ -1,8 +1,8 @@
 // The pictures of `ipam tree` and `ipam map`, character by character.
 #include <doctest/doctest.h>
 
-#include "cli/drawing.hpp"
-#include "cli/output.hpp"
+#include "cli/commands/drawing.hpp"
+#include "cli/common/output.hpp"
 
 using cli::Canvas;
 using cli::Use;

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "cli/endpoint.hpp"
+#include "cli/common/endpoint.hpp"
 
 using cli::Endpoint;
 using cli::parse_endpoint;

@@ -6,7 +6,7 @@
 #include <string>
 #include <thread>
 
-#include "cli/http_connection.hpp"
+#include "cli/client/http_connection.hpp"
 
 using cli::ConnectionError;
 using cli::HttpConnection;

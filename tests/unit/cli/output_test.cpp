@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "cli/output.hpp"
+#include "cli/common/output.hpp"
 
 using cli::Column;
 using cli::field;

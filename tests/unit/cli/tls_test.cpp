@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "cli/http_connection.hpp"
+#include "cli/client/http_connection.hpp"
 #include "tests/unit/http/fixture.hpp"
 #include "tests/unit/net/certificates.hpp"
 #include "world.hpp"

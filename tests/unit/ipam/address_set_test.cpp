@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "ipam/address_set.hpp"
+#include "ipam/index/address_set.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "base/random.hpp"
-#include "ipam/address.hpp"
+#include "ipam/model/address.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "ipam/btree.hpp"
+#include "ipam/index/btree.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "base/random.hpp"
-#include "ipam/command.hpp"
+#include "ipam/model/command.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

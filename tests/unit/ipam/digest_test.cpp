@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "ipam/digest.hpp"
+#include "ipam/model/digest.hpp"
 #include "ipam/state_machine.hpp"
 
 using namespace ipam;

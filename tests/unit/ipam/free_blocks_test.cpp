@@ -5,7 +5,7 @@
 #include <set>
 
 #include "base/random.hpp"
-#include "ipam/free_blocks.hpp"
+#include "ipam/index/free_blocks.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

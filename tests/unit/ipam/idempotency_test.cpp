@@ -1,9 +1,9 @@
-#include "ipam/idempotency.hpp"
+#include "ipam/index/idempotency.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/outcome_codec.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {

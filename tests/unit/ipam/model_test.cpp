@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "ipam/model.hpp"
+#include "ipam/model/model.hpp"
 #include "tests/unit/rounds.hpp"
 
 TEST_CASE("ids are shown and read with their kind") {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/random.hpp"
-#include "ipam/occupancy.hpp"
+#include "ipam/index/occupancy.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "base/random.hpp"
-#include "ipam/packed_allocation.hpp"
+#include "ipam/index/packed_allocation.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "ipam/prefix_tree.hpp"
+#include "ipam/index/prefix_tree.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/outcome_codec.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {

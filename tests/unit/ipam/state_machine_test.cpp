@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
-#include "ipam/audit_chain.hpp"
-#include "ipam/decision.hpp"
+#include "ipam/model/audit_chain.hpp"
+#include "ipam/rules/decision.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {

@@ -4,9 +4,9 @@
 // Bytes are added for what is new; those of a release stay.
 #include <doctest/doctest.h>
 
-#include "ipam/command.hpp"
-#include "ipam/digest.hpp"
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/command.hpp"
+#include "ipam/model/digest.hpp"
+#include "ipam/model/outcome_codec.hpp"
 
 using namespace ipam;
 

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "base/random.hpp"
-#include "ipam/outcome_codec.hpp"
+#include "ipam/model/outcome_codec.hpp"
 #include "ipam/state_machine.hpp"
 
 using namespace ipam;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/random.hpp"
-#include "ipam/address_plan.hpp"
+#include "ipam/index/address_plan.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {

@@ -1,5 +1,5 @@
 // What becomes of a backup's file and of those who wait for it.
-#include "server/backup_performer.hpp"
+#include "server/requests/backup_performer.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "server/cluster_commands.hpp"
+#include "app/cluster_commands.hpp"
 #include "temporary_directory.hpp"
 
 namespace {

@@ -1,9 +1,9 @@
 #include <doctest/doctest.h>
 
 #include "base/random.hpp"
-#include "server/cluster_config.hpp"
-#include "server/duplicate_keys.hpp"
-#include "server/new_file.hpp"
+#include "server/config/cluster_config.hpp"
+#include "server/config/duplicate_keys.hpp"
+#include "server/config/new_file.hpp"
 #include "temporary_directory.hpp"
 
 using server::ClusterConfig;

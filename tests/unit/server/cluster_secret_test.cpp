@@ -1,6 +1,6 @@
 // Where a node's cluster secret comes from, what `cluster init` and `join` make of it, and what the
 // server does without.
-#include "server/cluster_secret.hpp"
+#include "server/config/cluster_secret.hpp"
 
 #include <doctest/doctest.h>
 #include <sys/stat.h>
@@ -8,8 +8,8 @@
 #include <map>
 #include <sstream>
 
-#include "server/cluster_commands.hpp"
-#include "server/options.hpp"
+#include "app/cluster_commands.hpp"
+#include "server/config/options.hpp"
 #include "temporary_directory.hpp"
 
 namespace {

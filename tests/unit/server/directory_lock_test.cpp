@@ -1,4 +1,4 @@
-#include "server/directory_lock.hpp"
+#include "server/datadir/directory_lock.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "server/explain.hpp"
+#include "app/explain.hpp"
 
 #include <doctest/doctest.h>
 
@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <sstream>
 
+#include "app/cluster_commands.hpp"
 #include "parse_options.hpp"
-#include "server/cluster_commands.hpp"
-#include "server/settings.hpp"
+#include "server/config/settings.hpp"
 #include "temporary_directory.hpp"
 
 namespace json = boost::json;

@@ -5,9 +5,9 @@
 
 #include <sstream>
 
+#include "app/cluster_commands.hpp"
 #include "cli/run.hpp"
-#include "server/cluster_commands.hpp"
-#include "server/options.hpp"
+#include "server/config/options.hpp"
 #include "temporary_directory.hpp"
 
 namespace {

@@ -1,4 +1,4 @@
-#include "server/ignored_variables.hpp"
+#include "server/config/ignored_variables.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "server/index_waiters.hpp"
+#include "server/replica/index_waiters.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "server/machine_servers.hpp"
+#include "server/datadir/machine_servers.hpp"
 
 #include <doctest/doctest.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 // What GET /metrics says, and that what it says of single networks is bounded.
-#include "server/metrics_page.hpp"
+#include "server/status/metrics_page.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 // What memory knows of addresses without history, against all that has ended.
-#include "server/no_history.hpp"
+#include "server/replica/no_history.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
-#include "server/node_files.hpp"
-#include "server/replica.hpp"
+#include "server/replica/node_files.hpp"
+#include "server/replica/replica.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 #include <doctest/doctest.h>

@@ -3,9 +3,9 @@
 #include <map>
 #include <sstream>
 
+#include "app/cluster_commands.hpp"
 #include "parse_options.hpp"
-#include "server/cluster_commands.hpp"
-#include "server/options.hpp"
+#include "server/config/options.hpp"
 #include "temporary_directory.hpp"
 
 using server::ServerOptions;

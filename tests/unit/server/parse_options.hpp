@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "server/options.hpp"
+#include "server/config/options.hpp"
 
 using Variables = std::map<std::string, std::string>;
 

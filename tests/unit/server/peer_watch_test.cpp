@@ -1,4 +1,4 @@
-#include "server/peer_watch.hpp"
+#include "server/status/peer_watch.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,13 +1,13 @@
 // A data directory out of a backup, as a node then finds it.
-#include "server/restoration.hpp"
+#include "server/replica/restoration.hpp"
 
 #include <doctest/doctest.h>
 
 #include <chrono>
 #include <sstream>
 
-#include "server/cluster_config.hpp"
-#include "server/restore_command.hpp"
+#include "app/restore_command.hpp"
+#include "server/config/cluster_config.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "temporary_directory.hpp"
 

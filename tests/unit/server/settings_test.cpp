@@ -1,6 +1,6 @@
 // The table of settings, walked row by row: what holds for each of them, whoever adds the next.
 #include "parse_options.hpp"
-#include "server/settings.hpp"
+#include "server/config/settings.hpp"
 
 #include <doctest/doctest.h>
 
@@ -9,8 +9,8 @@
 #include <set>
 #include <sstream>
 
-#include "server/cluster_commands.hpp"
-#include "server/options.hpp"
+#include "app/cluster_commands.hpp"
+#include "server/config/options.hpp"
 #include "temporary_directory.hpp"
 
 using server::ServerOptions;

@@ -1,11 +1,11 @@
-#include "server/unmade_database.hpp"
+#include "app/unmade_database.hpp"
 
 #include <doctest/doctest.h>
 
 #include <filesystem>
 #include <vector>
 
-#include "server/embedded.hpp"
+#include "app/embedded.hpp"
 #include "temporary_directory.hpp"
 
 namespace {

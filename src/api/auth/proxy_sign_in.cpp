@@ -1,0 +1,114 @@
+#include "api/auth/proxy_sign_in.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "api/core/text.hpp"
+
+namespace api {
+
+namespace {
+
+// The values of all fields of that name that are not empty.
+std::vector<std::string_view> values_of(const http::Request& request, std::string_view name) {
+  std::vector<std::string_view> values;
+  for (const http::Header& header : request.headers)
+    if (http::equal_ignoring_case(header.name, name) && !header.value.empty())
+      values.emplace_back(header.value);
+  return values;
+}
+
+bool is_trusted(const ProxyRules& rules, const http::Request& request) {
+  if (!rules.addresses.empty()) {
+    const auto address = ipam::parse_address(request.client_address);
+    const auto has_it = [&address](const ipam::Prefix& prefix) {
+      return prefix.contains(*address);
+    };
+    if (!address || std::none_of(rules.addresses.begin(), rules.addresses.end(), has_it))
+      return false;
+  }
+  if (!rules.secret_hash) return !rules.addresses.empty();
+  const auto secrets = values_of(request, proxy_secret_header);
+  return secrets.size() == 1 &&
+         base::equal_in_constant_time(*rules.secret_hash, base::sha256(secrets.front()));
+}
+
+// "a, b": blanks around a name do not count.
+std::vector<std::string_view> split_list(std::string_view text) {
+  std::vector<std::string_view> groups;
+  while (true) {
+    const std::size_t comma = text.find(',');
+    std::string_view group = text.substr(0, comma);
+    group.remove_prefix(std::min(group.find_first_not_of(" \t"), group.size()));
+    group = group.substr(0, group.find_last_not_of(" \t") + 1);
+    if (!group.empty()) groups.push_back(group);
+    if (comma == std::string_view::npos) return groups;
+    text.remove_prefix(comma + 1);
+  }
+}
+
+// Why the audit log cannot have this name, if so. Others there are called so.
+std::optional<std::string> check_person(const std::string& name) {
+  if (auto complaint = check_text("the name of who is signed in", name, ipam::actor_bytes_max))
+    return complaint;
+  if (name != "system" && name != "cli") return std::nullopt;
+  return fmt::format("nobody may sign in as {}: the audit log calls others so", name);
+}
+
+std::string why_no_token(const ProxyRules& rules, const std::string& name, std::string_view groups,
+                         const GroupToken* without_token) {
+  if (without_token != nullptr)
+    return fmt::format("{} is signed in, but the token {}, whose rights the group {} has here, is "
+                       "not there or has expired",
+                       quoted(name), quoted(without_token->token), quoted(without_token->group));
+  if (groups.empty())
+    return fmt::format("{} is signed in, but the proxy names no group in {}, and it is groups that "
+                       "have rights here (--proxy-groups)",
+                       quoted(name), rules.groups_header);
+  return fmt::format("{} is signed in, but none of their groups has rights here (--proxy-groups): "
+                     "{}",
+                     quoted(name), quoted(groups));
+}
+
+}  // namespace
+
+// The proxy adds its own word at the end; what stands before it is the client's.
+std::string address_of(const ProxyRules& rules, const http::Request& request) {
+  if (!is_trusted(rules, request)) return request.client_address;
+  const auto fields = values_of(request, "X-Forwarded-For");
+  const auto named = split_list(fields.empty() ? "" : fields.back());
+  const auto address = named.empty() ? std::nullopt : ipam::parse_address(named.back());
+  return address ? ipam::to_string(*address) : request.client_address;
+}
+
+std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
+                                           const ipam::StateMachine& state,
+                                           const ipam::ExpiryClock& clock) {
+  if (!rules.is_on()) return std::nullopt;
+  const auto names = values_of(request, rules.user_header);
+  if (names.empty() || !is_trusted(rules, request)) return std::nullopt;
+  const auto groups_given = values_of(request, rules.groups_header);
+  // One of them is the client's own.
+  if (names.size() > 1 || groups_given.size() > 1)
+    return Forbidden{fmt::format("{} came more than once: the proxy has to put its own in the "
+                                 "place of what clients send",
+                                 names.size() > 1 ? rules.user_header : rules.groups_header)};
+  const std::string name(names.front());
+  if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};
+  const std::string_view text = groups_given.empty() ? "" : groups_given.front();
+  const auto groups = split_list(text);
+  const GroupToken* without_token = nullptr;
+  for (const GroupToken& rule : rules.groups) {
+    if (rule.group != any_group &&
+        std::find(groups.begin(), groups.end(), rule.group) == groups.end())
+      continue;
+    const ipam::Token* const token = state.token(ipam::TokenReference(rule.token));
+    if (token != nullptr && !clock.has_expired(*token))
+      return Caller{name, token->role, token->vrfs, token->id, true};
+    if (without_token == nullptr) without_token = &rule;
+  }
+  return Forbidden{why_no_token(rules, name, text, without_token)};
+}
+
+}  // namespace api

@@ -1,0 +1,51 @@
+// People whom a proxy in front of this server has signed in: it names them, and the groups they are
+// in, in headers (oauth2-proxy, Authelia and their like do). From anybody but a proxy that is
+// trusted these headers say nothing.
+//
+// Who is in a group has the rights of one token: what that may do, for as long as it is valid. In
+// several groups it is that of the first in the order of the rules, so that whoever runs the server
+// decides, and nobody may ever do more than some token may. Rejected: to add up the rights of all
+// groups. Where a command is applied it has the limits of one token. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/core/caller.hpp"
+#include "base/sha256.hpp"
+#include "ipam/model/address.hpp"
+
+namespace api {
+
+inline constexpr std::string_view proxy_secret_header = "X-Ipam-Proxy-Secret";
+inline constexpr std::string_view any_group = "*";  // whoever is signed in
+
+struct GroupToken {
+  std::string group;
+  std::string token;  // its name
+
+  friend bool operator==(const GroupToken&, const GroupToken&) = default;
+};
+
+struct ProxyRules {
+  // What makes a proxy trusted: its address lies in one of these, it sends the secret of this hash,
+  // or both where both are there.
+  std::vector<ipam::Prefix> addresses = {};
+  std::optional<base::Sha256> secret_hash = {};
+  std::vector<GroupToken> groups = {};  // the first that fits counts; empty: no proxy signs in
+  std::string user_header = "X-Forwarded-User";
+  std::string groups_header = "X-Forwarded-Groups";  // their names, with commas between them
+
+  bool is_on() const { return !groups.empty(); }
+};
+
+// Where the request came from: as a trusted proxy says in X-Forwarded-For, or by its connection.
+std::string address_of(const ProxyRules& rules, const http::Request& request);
+
+// nullopt: no trusted proxy says who this is.
+std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
+                                           const ipam::StateMachine& state,
+                                           const ipam::ExpiryClock& clock);
+
+}  // namespace api

@@ -1,0 +1,129 @@
+#include "api/auth/sign_in.hpp"
+
+#include <fmt/format.h>
+
+#include "api/auth/cross_origin.hpp"
+#include "api/auth/failed_attempts.hpp"
+#include "api/core/route_table.hpp"
+#include "api/core/text.hpp"
+
+namespace api {
+
+namespace {
+
+// The longest secret that is looked at: any of ours is shorter.
+constexpr std::size_t secret_bytes_max = 512;
+
+// Whoever has the secret of the data directory.
+constexpr const char* local_actor = "cli";
+
+// The hash of the secret in `Authorization: Bearer SECRET`; nullopt where there is none, or
+// several, or something else (RFC 6750 §2.1). Clients of NetBox say `Token SECRET`.
+std::optional<base::Sha256> presented_hash(const http::Request& request) {
+  const std::string* found = nullptr;
+  for (const http::Header& header : request.headers) {
+    if (!http::equal_ignoring_case(header.name, "Authorization")) continue;
+    if (found != nullptr) return std::nullopt;
+    found = &header.value;
+  }
+  if (found == nullptr) return std::nullopt;
+  std::string_view secret = *found;
+  const std::string_view scheme = secret.substr(0, secret.find(' '));
+  if (!http::equal_ignoring_case(scheme, "Bearer") && !http::equal_ignoring_case(scheme, "Token"))
+    return std::nullopt;
+  secret.remove_prefix(scheme.size());
+  while (secret.starts_with(' ')) secret.remove_prefix(1);
+  if (secret.empty() || secret.size() > secret_bytes_max) return std::nullopt;
+  return base::sha256(secret);
+}
+
+// Whether a browser's page of another site wants to change something.
+bool is_of_foreign_page(const http::Request& request) {
+  using http::Method;
+  if (request.method == Method::get || request.method == Method::head ||
+      request.method == Method::options)
+    return false;
+  const std::string* const origin = request.header("Origin");  // no page can leave it out
+  if (origin == nullptr) return false;
+  // The browser itself says so, where a proxy has changed the Host.
+  const std::string* const site_of_page = request.header("Sec-Fetch-Site");
+  if (site_of_page != nullptr && *site_of_page == "same-origin") return false;
+  const std::size_t scheme_end = origin->find("://");
+  const std::string_view site = scheme_end == std::string::npos
+                                    ? std::string_view(*origin)
+                                    : std::string_view(*origin).substr(scheme_end + 3);
+  // A proxy may ask under another name.
+  for (const char* name : {"Host", "X-Forwarded-Host"})
+    if (const std::string* const host = request.header(name);
+        host != nullptr && http::equal_ignoring_case(*host, site))
+      return false;
+  return true;
+}
+
+// A proxy knows people by a cookie, which their browser adds to what any page sends.
+Identity person(const http::Request& request, Identity identity) {
+  if (!base::holds<Caller>(identity) || !is_of_foreign_page(request)) return identity;
+  return Forbidden{fmt::format("a page of {} may change nothing in the name of {}; if it is this "
+                               "server's own, the proxy has to pass on the Host with its port",
+                               quoted(*request.header("Origin")),
+                               quoted(base::as<Caller>(identity).actor))};
+}
+
+// A page of another site needs no more than that its user can reach this server.
+Identity anybody(const http::Request& request, Origins origins) {
+  if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
+  return Forbidden{fmt::format("a page of {} may change nothing here, where no token is asked for: "
+                             "start with --auth required or --cors-origins, or leave Origin out",
+                             quoted(*request.header("Origin")))};
+}
+
+}  // namespace
+
+Identity identify(const SignInRules& rules, const http::Request& request,
+                  const ipam::StateMachine& state,
+                  const ipam::ExpiryClock& clock) {
+  if (!rules.is_required) return anybody(request, rules.origins);
+  if (is_open(request)) return Caller{"nobody", ipam::Role::viewer};
+  // Before a token: some proxies send one of their own beside the name.
+  if (auto identity = signed_in_by_proxy(rules.proxy, request, state, clock))
+    return person(request, *std::move(identity));
+  const auto hash = presented_hash(request);
+  if (!hash)
+    return rules.proxy.is_on() && request.header(rules.proxy.user_header) != nullptr
+               ? Denial::untrusted_proxy
+               : Denial::no_token;
+  if (rules.local_hash && base::equal_in_constant_time(*rules.local_hash, *hash))
+    return Caller{.actor = local_actor};
+  const ipam::Token* const token = state.token_of(*hash);
+  if (token == nullptr) return Denial::unknown_token;
+  if (clock.has_expired(*token)) return Denial::expired_token;
+  return Caller{token->name, token->role, token->vrfs, token->id};
+}
+
+std::string counted_as(const SignInRules& rules, const http::Request& request,
+                       const Caller& caller) {
+  if (is_open(request)) return "";
+  if (caller.is_person) return "person " + caller.actor;
+  if (caller.token) return ipam::to_string(caller.token);
+  return rules.is_required ? "" : source_of(address_of(rules.proxy, request));
+}
+
+std::string client_name(std::string_view actor) { return std::string("@").append(actor); }
+
+// A load balancer's check waits behind nothing else that comes from its address.
+http::Sender sender_of(const SignInRules& rules, const http::Request& request,
+                       const Identity& identity) {
+  const auto* const caller = base::get_if<Caller>(&identity);
+  const bool is_check = is_open(request);
+  if (caller != nullptr && !is_check && rules.is_required) return {client_name(caller->actor)};
+  std::string source = source_of(address_of(rules.proxy, request));
+  if (caller != nullptr && !is_check) return {std::move(source)};
+  return {(is_check ? "check of " : "stranger at ") + source, true};
+}
+
+bool is_open(const http::Request& request) {
+  const Route* const route = find_route(request);
+  return route != nullptr && !route->access.role;
+}
+
+}  // namespace api

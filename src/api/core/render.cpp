@@ -1,0 +1,399 @@
+#include "api/core/render.hpp"
+
+#include <fmt/format.h>
+
+#include "api/core/problems.hpp"
+
+namespace api {
+
+namespace {
+
+// ETag, Location and X-Ipam-Revision.
+constexpr std::size_t json_headers_usual = 3;
+
+void write_tags(JsonWriter& json, const std::vector<std::string>& tags) {
+  json.key("tags");
+  json.begin_array();
+  for (const std::string& tag : tags) json.text(tag);
+  json.end_array();
+}
+
+void write_time_or_null(JsonWriter& json, std::string_view name,
+                        const std::optional<ipam::TimeMs>& time) {
+  if (time)
+    json.moment(name, *time);
+  else
+    json.null(name);
+}
+
+void write_address_or_null(JsonWriter& json, std::string_view name,
+                           const std::optional<ipam::Address>& address) {
+  if (address)
+    json.address(name, *address);
+  else
+    json.null(name);
+}
+
+std::string_view status_name(ipam::AllocationStatus status) {
+  switch (status) {
+    case ipam::AllocationStatus::allocated: return "allocated";
+    case ipam::AllocationStatus::released: return "released";
+    case ipam::AllocationStatus::expired: return "expired";
+  }
+  UNREACHABLE();
+}
+
+void write_member(JsonWriter& json, const MemberStatus& member, bool seen_by_leader) {
+  json.begin_object();
+  json.count("node_id", member.node_id);
+  json.text("addr", member.address);
+  json.text("role", member.role);
+  json.boolean("voter", member.voter);
+  if (seen_by_leader) {
+    json.count("match_index", member.match_index);
+    json.count("lag", member.lag);
+  } else {
+    json.null("match_index");
+    json.null("lag");
+  }
+  if (member.last_heard_ms >= 0)
+    json.count("last_heard_ms", static_cast<std::uint64_t>(member.last_heard_ms));
+  else
+    json.null("last_heard_ms");
+  json.count("command_version", member.command_version);
+  if (member.clock_offset_ms) {
+    json.key("clock_offset_ms");
+    json.raw(std::to_string(*member.clock_offset_ms));
+  }
+  if (!member.connection_error.empty()) json.text("connection_error", member.connection_error);
+  json.end_object();
+}
+
+void write_service(JsonWriter& json, const NodeStatus& status) {
+  json.text("service", "ipam");
+  json.boolean("cluster_mode", status.cluster_mode);
+  json.text("version", IPAM_VERSION);
+  json.text("uptime", duration_text(status.uptime_seconds));
+}
+
+// One text, as it was when there could be but one. Nothing where there is none.
+void write_warning(JsonWriter& json, const NodeStatus& status) {
+  if (status.warnings.empty()) return;
+  json.text("warning", fmt::format("{}", fmt::join(status.warnings, "; ")));
+}
+
+// Nothing where it is empty.
+void write_metadata(JsonWriter& json, const ipam::Metadata& metadata) {
+  if (metadata.empty()) return;
+  json.key("metadata");
+  json.begin_object();
+  for (const auto& [key, value] : metadata) {
+    json.text_key(key);
+    json.text(value);
+  }
+  json.end_object();
+}
+
+void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
+  if (!extras.name.empty()) json.text("name", extras.name);
+  if (!extras.owner.empty()) json.text("owner", extras.owner);
+  if (!extras.comments.empty()) json.text("comments", extras.comments);
+  write_metadata(json, extras.metadata);
+}
+
+// What is not the default.
+void write_extras(JsonWriter& json, const ipam::NetworkExtras& extras) {
+  if (extras.strategy != ipam::Strategy::first)
+    json.text("strategy", to_string(extras.strategy));
+  if (extras.gateway) json.address("gateway", *extras.gateway);
+  if (extras.threshold_percent > 0) json.count("threshold_percent", extras.threshold_percent);
+  if (extras.is_pool) json.boolean("pool", true);
+  if (!extras.comments.empty()) json.text("comments", extras.comments);
+  write_metadata(json, extras.metadata);
+}
+
+}  // namespace
+
+void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_count) {
+  json.begin_object();
+  json.id("id", vrf.id);
+  json.text("name", vrf.name);
+  json.text("description", vrf.description);
+  json.count("network_count", network_count);
+  json.moment("created_at", vrf.created_at);
+  json.moment("updated_at", vrf.updated_at);
+  json.count("revision", vrf.revision.value());
+  json.end_object();
+}
+
+namespace {
+
+void write_fields(JsonWriter& json, const ipam::Network& network) {
+  json.id("id", network.id);
+  json.prefix("cidr", network.prefix);
+  json.text("description", network.description);
+  write_tags(json, network.tags);
+  json.text("status", to_string(network.status()));
+  json.moment("created_at", network.created_at);
+  json.moment("updated_at", network.updated_at);
+  json.count("revision", network.revision.value());
+  if (network.quarantine_seconds > 0)
+    json.count("quarantine_seconds", network.quarantine_seconds);
+  if (network.extras) write_extras(json, *network.extras);
+}
+
+}  // namespace
+
+void write_network_record(JsonWriter& json, const ipam::Network& network) {
+  json.begin_object();
+  write_fields(json, network);
+  json.id("vrf_id", network.vrf);
+  json.end_object();
+}
+
+namespace {
+
+void write_context(JsonWriter& json, const ipam::NetworkContext& context) {
+  json.text("vrf", context.vrf);
+  if (context.parent_id)
+    json.id("parent_id", *context.parent_id);
+  else
+    json.null("parent_id");
+  json.count("children_count", context.children_count);
+}
+
+}  // namespace
+
+void write_network(JsonWriter& json, const ipam::NetworkView& network) {
+  json.begin_object();
+  write_fields(json, network);
+  write_context(json, network.context);
+  if (network.moved_allocations > 0) json.count("moved_allocations", network.moved_allocations);
+  json.end_object();
+}
+
+void write_network(JsonWriter& json, const ipam::Network& network,
+                   const ipam::NetworkContext& context,
+                   const std::optional<ipam::NetworkStats>& stats, const FreeAround& free) {
+  json.begin_object();
+  write_fields(json, network);
+  write_context(json, context);
+  if (free.before) json.prefix("free_before", *free.before);
+  if (free.after) json.prefix("free_after", *free.after);
+  if (stats) {
+    json.key("stats");
+    write_stats(json, *stats);
+  }
+  json.end_object();
+}
+
+void write_networks(JsonWriter& json, const std::vector<ipam::NetworkView>& networks) {
+  json.begin_array();
+  for (const ipam::NetworkView& network : networks) write_network(json, network);
+  json.end_array();
+}
+
+void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
+  json.begin_object();
+  json.id("id", allocation.id);
+  json.id("network_id", allocation.network_id);
+  json.address("ip", allocation.first);
+  if (allocation.last == allocation.first)
+    json.null("end_ip");
+  else
+    json.address("end_ip", allocation.last);
+  json.text("hostname", allocation.hostname);
+  json.text("description", allocation.description);
+  write_tags(json, allocation.tags);
+  json.text("status", status_name(allocation.status));
+  json.moment("allocated_at", allocation.allocated_at);
+  write_time_or_null(json, "expires_at", allocation.expires_at);
+  write_time_or_null(json, "released_at", allocation.released_at);
+  json.count("fence", allocation.fence());
+  json.count("revision", allocation.revision.value());
+  if (allocation.extras) write_extras(json, *allocation.extras);
+  json.end_object();
+}
+
+void write_allocations(JsonWriter& json, const std::vector<ipam::Allocation>& allocations) {
+  json.begin_array();
+  for (const ipam::Allocation& allocation : allocations) write_allocation(json, allocation);
+  json.end_array();
+}
+
+std::string allocation_json(const ipam::Allocation& allocation) {
+  std::string body;
+  body.reserve(object_bytes_usual);
+  JsonWriter json(body);
+  write_allocation(json, allocation);
+  return body;
+}
+
+void write_release_report(JsonWriter& json, const ipam::ReleaseReport& report) {
+  json.begin_object();
+  json.id("id", report.id);
+  json.count("released", report.released);
+  json.count("remaining", report.remaining);
+  json.end_object();
+}
+
+void write_reservation(JsonWriter& json, const ipam::Reservation& reservation) {
+  json.begin_object();
+  json.id("id", reservation.id);
+  json.id("network_id", reservation.network_id);
+  json.address("start", reservation.first);
+  json.address("end", reservation.last);
+  json.text("reason", reservation.reason);
+  write_tags(json, reservation.tags);
+  json.moment("created_at", reservation.created_at);
+  json.count("revision", reservation.revision.value());
+  write_metadata(json, reservation.metadata);
+  json.end_object();
+}
+
+void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry) {
+  json.begin_object();
+  json.id("id", entry.id);
+  json.moment("timestamp", entry.timestamp);
+  json.text("action", entry.action);
+  json.text("resource", entry.resource);
+  json.text("details", entry.details);
+  json.text("user", entry.user);
+  json.count("revision", entry.revision.value());
+  json.text("previous_hash", base::to_hex(entry.previous_hash));
+  json.text("hash", base::to_hex(entry.hash));
+  json.end_object();
+}
+
+void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr) {
+  json.begin_object();
+  json.id("network_id", stats.network_id);
+  if (!cidr.empty()) json.text("cidr", cidr);
+  json.count("total_ips", stats.total);
+  json.count("allocated_ips", stats.allocated);
+  json.count("available_ips", stats.available);
+  json.count("reserved_ips", stats.reserved);
+  json.count("quarantined_ips", stats.quarantined);
+  json.count("delegated_ips", stats.delegated);
+  json.key("utilization_percent");
+  json.raw(utilization_percent(stats.allocated_within, stats.total_within));
+  if (stats.threshold_percent > 0) {
+    json.count("threshold_percent", stats.threshold_percent);
+    json.boolean("threshold_reached", stats.threshold_reached);
+  }
+  write_address_or_null(json, "first_available", stats.first_available);
+  write_address_or_null(json, "last_allocated", stats.last_allocated);
+  json.end_object();
+}
+
+void write_cluster_status(JsonWriter& json, const NodeStatus& status) {
+  json.begin_object();
+  json.count("node_id", status.node_id);
+  json.count("cluster_id", status.cluster_id);
+  json.text("role", status.role);
+  json.text("raft_state", status.raft_state);
+  json.boolean("has_leader", status.leader_id != 0);
+  json.count("leader_id", status.leader_id);
+  json.count("term", status.term);
+  json.count("commit_index", status.commit_index);
+  json.count("applied_index", status.applied_index);
+  json.text("digest", digest_text(status.digest));
+  json.count("last_log_index", status.last_log_index);
+  json.count("snapshot_index", status.snapshot_index);
+  json.count("command_version", status.command_version);
+  json.key("members");
+  json.begin_array();
+  for (const MemberStatus& member : status.members)
+    write_member(json, member, status.role == "leader");
+  json.end_array();
+  json.key("warnings");
+  json.begin_array();
+  for (const std::string& warning : status.warnings) json.text(warning);
+  json.end_array();
+  if (!status.not_ready_reason.empty()) json.text("not_ready_reason", status.not_ready_reason);
+  json.end_object();
+}
+
+std::string utilization_percent(ipam::U128 allocated, ipam::U128 total) {
+  // Scaled down so that times 1000 fits; the bits lost are far below a tenth of a percent.
+  while (total >> 100) {
+    total >>= 1;
+    allocated >>= 1;
+  }
+  if (total == 0) return "0";
+  const auto tenths = static_cast<std::uint64_t>((allocated * 1000 + total / 2) / total);
+  if (tenths % 10 == 0) return fmt::format("{}", tenths / 10);
+  return fmt::format("{}.{}", tenths / 10, tenths % 10);
+}
+
+std::string duration_text(std::int64_t seconds) {
+  const std::int64_t hours = seconds / 3600;
+  const std::int64_t minutes = seconds / 60 % 60;
+  if (hours > 0) return fmt::format("{}h{}m{}s", hours, minutes, seconds % 60);
+  if (minutes > 0) return fmt::format("{}m{}s", minutes, seconds % 60);
+  return fmt::format("{}s", seconds);
+}
+
+http::Response json_response(int status, std::string body) {
+  http::Response response;
+  response.status = status;
+  response.content_type = "application/json";
+  response.headers.reserve(json_headers_usual);
+  response.body = std::move(body);
+  return response;
+}
+
+http::Response created(std::string location, std::string body) {
+  http::Response response = json_response(201, std::move(body));
+  response.headers.push_back({"Location", std::move(location)});
+  return response;
+}
+
+http::Response no_content() {
+  http::Response response;
+  response.status = 204;
+  return response;
+}
+
+std::string entity_tag(ipam::Revision revision) {
+  std::string tag = "\"";
+  tag += fmt::format_int(revision.value()).str();
+  tag += '"';
+  return tag;
+}
+
+std::string digest_text(std::uint64_t digest) { return fmt::format("{:016x}", digest); }
+
+http::Response with_entity_tag(http::Response response, ipam::Revision revision) {
+  response.headers.push_back({"ETag", entity_tag(revision)});
+  return response;
+}
+
+http::Response health_response(const NodeStatus& status) {
+  std::string body;
+  JsonWriter json(body);
+  json.begin_object();
+  if (status.not_ready_reason.empty()) {
+    json.text("status", "healthy");
+    write_service(json, status);
+    write_warning(json, status);
+    json.end_object();
+    return json_response(200, std::move(body));
+  }
+  http::Response response = problem(Problem::not_ready, status.not_ready_reason);
+  const ProblemRow& row = row_of(Problem::not_ready);
+  json.text("type", type_of(row));
+  json.text("title", row.title);
+  json.text("status", "unhealthy");
+  json.text("detail", status.not_ready_reason);
+  json.text("error", status.not_ready_reason);
+  json.count("code", static_cast<unsigned>(row.status));
+  json.text("reason", row.reason);
+  write_service(json, status);
+  write_warning(json, status);
+  json.end_object();
+  response.body = std::move(body);
+  return response;
+}
+
+}  // namespace api

@@ -1,0 +1,54 @@
+// The networks of one level of the plan, by address, in steps: those right below a network, or
+// those of a VRF that lie in no other. What a tree shows when something is unfolded. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "api/core/handlers.hpp"
+#include "api/core/render.hpp"
+#include "api/query/pages.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/query/reader_at.hpp"
+
+namespace api {
+
+struct Level {
+  std::optional<ipam::NetworkId> parent = {};  // none: those of the VRF that have no parent
+  ipam::VrfReference vrf = ipam::vrf_default;
+  std::optional<ipam::Address> from = {};  // those that begin there or above
+  bool has_stats = false;             // each with its stats, as of when it is read
+  bool has_free = false;              // and with the free space around it; only below a parent
+};
+
+// With what the query says of `from`, `stats`, `free`, `at` and the page.
+Body list_level(const Call& call, Level level);
+
+class LevelList : public ReaderAt {
+ public:
+  LevelList(Level level, Caller caller, PageRequest page, std::optional<Moment> moment);
+  ListBody& body() { return body_; }
+
+ protected:
+  Step go_on(const View& view) override;
+  void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
+  http::Response in_future(ipam::Revision wanted, ipam::Revision applied) const override;
+
+ private:
+  std::optional<http::Response> begin(const ipam::StateMachine& plan);
+  FreeAround free_around(const ipam::Prefix& network, const ipam::StateMachine& plan,
+                         const ipam::StateMachine& applied) const;
+  void visit(const ipam::StateMachine& plan,
+             const std::function<bool(const ipam::Network&)>& visit) const;
+
+  const Level level_;
+  const Caller caller_;
+  PlanAt plan_;
+  ListBody body_;
+  ipam::VrfId vrf_;
+  ipam::Address from_;
+  ipam::U128 free_from_ = 0;  // behind what was shown last
+  bool begun_ = false;
+};
+
+}  // namespace api

@@ -1,0 +1,93 @@
+#include "api/query/matching.hpp"
+
+#include <algorithm>
+
+#include "base/ascii.hpp"
+
+namespace api {
+
+namespace {
+
+constexpr std::size_t mac_digits = 12;
+
+bool is_separator(char c) { return c == ':' || c == '-' || c == '.'; }
+bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
+
+// The digits of a text that is a MAC address in some notation and nothing else; else empty.
+std::string mac_of(std::string_view text) {
+  std::string digits;
+  for (const char c : text) {
+    if (is_hex_digit(c))
+      digits += c;
+    else if (!is_separator(c) || digits.size() % 2 != 0)
+      return {};
+  }
+  return digits.size() == mac_digits ? digits : std::string();
+}
+
+// Whether the text has the digits in a row, with separators among them or without.
+bool has_mac(std::string_view text, std::string_view digits) {
+  for (std::size_t begin = 0; begin + digits.size() <= text.size(); ++begin) {
+    std::size_t found = 0;
+    for (std::size_t at = begin; at < text.size() && found < digits.size(); ++at) {
+      if (base::lower_case(text[at]) == digits[found])
+        ++found;
+      else if (found == 0 || !is_separator(text[at]))
+        break;
+    }
+    if (found == digits.size()) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags) {
+  for (const std::string& tag : wanted)
+    if (std::find(tags.begin(), tags.end(), tag) == tags.end()) return false;
+  return true;
+}
+
+TextMatch::TextMatch(std::string_view wanted)
+    : wanted_(base::lower_case(wanted)), mac_(mac_of(wanted_)) {}
+
+bool TextMatch::in(std::string_view text) const {
+  if (!mac_.empty()) return has_mac(text, mac_);
+  const auto found = std::search(text.begin(), text.end(), wanted_.begin(), wanted_.end(),
+                                 [](char a, char b) { return base::lower_case(a) == b; });
+  return found != text.end() || wanted_.empty();
+}
+
+bool TextMatch::in(const ipam::Network& network) const {
+  if (network.extras)
+    for (const auto& [key, value] : network.extras->metadata)
+      if (in(value)) return true;
+  if (network.extras && in(network.extras->comments)) return true;
+  return in(network.description) || in(ipam::to_string(network.prefix)) ||
+         std::any_of(network.tags.begin(), network.tags.end(),
+                     [&](const std::string& tag) { return in(tag); });
+}
+
+bool TextMatch::in(const ipam::Reservation& reservation) const {
+  if (in(reservation.reason)) return true;
+  for (const std::string& tag : reservation.tags)
+    if (in(tag)) return true;
+  for (const auto& [key, value] : reservation.metadata)
+    if (in(value)) return true;
+  return in(ipam::to_string(reservation.first)) || in(ipam::to_string(reservation.last));
+}
+
+bool TextMatch::in(const ipam::Allocation& allocation) const {
+  if (in(allocation.hostname) || in(allocation.description)) return true;
+  for (const std::string& tag : allocation.tags)
+    if (in(tag)) return true;
+  if (allocation.extras) {
+    const ipam::AllocationExtras& extras = *allocation.extras;
+    if (in(extras.owner) || in(extras.name) || in(extras.comments)) return true;
+    for (const auto& [key, value] : allocation.extras->metadata)
+      if (in(value)) return true;
+  }
+  return in(ipam::to_string(allocation.first)) || in(ipam::to_string(allocation.last));
+}
+
+}  // namespace api

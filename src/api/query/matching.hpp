@@ -1,0 +1,44 @@
+// What a text that a client looks for means: found in whatever case of ASCII letters, anywhere in a
+// text; a MAC address also where it is written otherwise (00:1c:c4:78:ec:46, 001c.c478.ec46). Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/model.hpp"
+
+namespace api {
+
+// Of a filter that may be given several times: whether one of its values passes, or there is none.
+template <class Value, class Test>
+bool any(const std::vector<Value>& wanted, Test test) {
+  for (const Value& one : wanted)
+    if (test(one)) return true;
+  return wanted.empty();
+}
+template <class Value, class Other>
+bool among(const std::vector<Value>& wanted, const Other& value) {
+  return any(wanted, [&value](const Value& one) { return one == value; });
+}
+// Tags narrow a list down: each must be there.
+bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags);
+
+class TextMatch {
+ public:
+  explicit TextMatch(std::string_view wanted);
+
+  bool in(std::string_view text) const;
+  // In its CIDR, description, comments, a tag, or a value of its metadata.
+  bool in(const ipam::Network& network) const;
+  // In its addresses, reason, a tag, or a value of its metadata.
+  bool in(const ipam::Reservation& reservation) const;
+  // In its addresses, one of its texts, a tag, or a value of its metadata.
+  bool in(const ipam::Allocation& allocation) const;
+
+ private:
+  std::string wanted_;  // in lower case
+  std::string mac_;     // its 12 digits, where it is one
+};
+
+}  // namespace api

@@ -1,0 +1,52 @@
+#include "api/query/network_name.hpp"
+
+#include <fmt/format.h>
+
+#include "api/core/problems.hpp"
+
+namespace api {
+
+base::Result<NetworkName, http::Response> NetworkName::read(const Call& call) {
+  NetworkName name;
+  name.caller_ = call.caller;
+  if (const std::string* vrf = call.query.find("vrf")) name.vrf_ = parse_vrf(*vrf);
+  if (call.id.find('/') != std::string_view::npos) {
+    const auto prefix = parse_cidr(call.id);
+    if (!prefix) return base::fail(invalid_cidr(prefix.error()));
+    name.prefix_ = *prefix;
+    return name;
+  }
+  name.id_ = ipam::parse_network_id(call.id);
+  if (!name.id_) return base::fail(network_not_found(call.id));
+  if (name.vrf_) return base::fail(invalid_parameter("vrf goes with a CIDR, not with an id"));
+  return name;
+}
+
+base::Result<const ipam::Network*, http::Response> NetworkName::find(
+    const ipam::StateMachine& plan) const {
+  if (id_) {
+    if (const ipam::Network* const network = caller_.network(plan, *id_)) return network;
+    return base::fail(network_not_found(ipam::to_string(*id_)));
+  }
+  std::vector<const ipam::Network*> found;
+  const auto look_in = [&](const ipam::Vrf& vrf) {
+    const ipam::Network* const network = plan.network(prefix_, vrf.id);
+    if (network != nullptr && caller_.may_see(vrf.id)) found.push_back(network);
+  };
+  if (vrf_) {
+    const ipam::Vrf* const vrf = plan.vrf(*vrf_);
+    if (vrf == nullptr || !caller_.may_see(vrf->id)) return base::fail(vrf_not_found(*vrf_));
+    look_in(*vrf);
+  } else {
+    plan.for_each_vrf(look_in);
+  }
+  if (found.size() == 1) return found.front();
+  const std::string cidr = ipam::to_string(prefix_);
+  if (found.empty())
+    return base::fail(problem(Problem::network_not_found, "network not found: " + cidr));
+  return base::fail(invalid_parameter(fmt::format(
+      "{} VRFs have the network {}, such as {} and {}: say which with ?vrf=", found.size(), cidr,
+      quoted(plan.vrf(found[0]->vrf)->name), quoted(plan.vrf(found[1]->vrf)->name))));
+}
+
+}  // namespace api

@@ -1,0 +1,22 @@
+#include "api/query/pinned_reader.hpp"
+
+#include "api/core/problems.hpp"
+
+namespace api {
+
+ListReader::Step PinnedReader::next(const View& view) {
+  if (!plan_) {
+    plan_.emplace(view.state);
+    revision_ = view.applied;
+  }
+  if (!plan_->is_valid())
+    return problem(Problem::overloaded,
+                   "too much changed while the list was being read; send the request again");
+  Step next = step(*plan_);
+  // A slow client must not keep old versions in memory after the last step.
+  const auto* const piece = base::get_if<Piece>(&next);
+  if (piece ? piece->is_last : base::holds<http::Response>(next)) plan_.reset();
+  return next;
+}
+
+}  // namespace api

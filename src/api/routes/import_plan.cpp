@@ -1,0 +1,274 @@
+#include "api/routes/import_plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "api/routes/import_rows.hpp"
+#include "transfer/fields.hpp"
+
+namespace api {
+
+namespace {
+
+using transfer::AllocationRow;
+using transfer::NetworkRow;
+using transfer::ReservationRow;
+using transfer::VrfRow;
+
+std::string vrf_named_by(const transfer::Object& object) {
+  return base::visit(
+      [](const auto& row) {
+        if constexpr (requires { row.vrf; }) return row.vrf;
+        else return std::string();
+      },
+      object);
+}
+
+// nullptr also where the caller may not see it.
+const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
+                             const std::string& name) {
+  const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
+  return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
+}
+
+// ---- what rows would change ----
+
+class Comparison {
+ public:
+  Comparison(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
+      : fields_(fields), terms_(terms) {}
+
+  // What a row has as a new object has it stays as it is, unless the row resets it.
+  void text(std::string_view name, const std::string& before, const std::string& after,
+            std::string_view in_new = {}) {
+    if (after != before && (after != in_new || resets(name)))
+      fields_.push_back({std::string(name), before, after});
+  }
+  void tags(const std::vector<std::string>& before, const std::vector<std::string>& after) {
+    text("tags", transfer::join_tags(before), transfer::join_tags(after));
+  }
+  void number(std::string_view name, std::uint64_t before, std::uint64_t after) {
+    text(name, std::to_string(before), std::to_string(after), "0");
+  }
+  void flag(std::string_view name, bool before, bool after) {
+    text(name, before ? "true" : "false", after ? "true" : "false", "false");
+  }
+  void metadata(const ipam::Metadata& before, const ipam::Metadata& after) {
+    for (const auto& [key, value] : before)
+      if (!after.contains(key) && (resets("metadata") || resets("metadata." + key)))
+        fields_.push_back({"metadata." + key, value, ""});
+    for (const auto& [key, value] : after) {
+      const auto held = before.find(key);
+      text("metadata." + key, held == before.end() ? "" : held->second, value);
+    }
+  }
+
+ private:
+  bool resets(std::string_view name) const {
+    return std::find(terms_.resets.begin(), terms_.resets.end(), name) != terms_.resets.end();
+  }
+
+  std::vector<ImportChange::Field>& fields_;
+  const ipam::RowTerms& terms_;
+};
+
+struct Describe {
+  const ipam::StateMachine& state;
+  const Caller& caller;
+  const ipam::RowTerms& terms;
+  ImportChange& change;
+
+  // True: it is there, and its fields were compared.
+  bool operator()(const VrfRow& row) const {
+    change.object = "vrf " + row.name;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
+    if (vrf != nullptr)
+      Comparison(change.fields, terms).text("description", vrf->description, row.description);
+    return vrf != nullptr;
+  }
+  bool operator()(const NetworkRow& row) const {
+    change.object = "network " + ipam::to_string(row.prefix) + in_vrf(row.vrf);
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
+    if (network == nullptr) return false;
+    const ipam::NetworkExtras extras = network->extras.value_or_default();
+    Comparison compare(change.fields, terms);
+    compare.text("description", network->description, row.description);
+    compare.tags(network->tags, row.tags);
+    const std::string active(ipam::to_string(ipam::NetworkStatus::active));
+    compare.text("status", std::string(ipam::to_string(network->status())),
+                 row.status.empty() ? active : row.status, active);
+    const std::string first(ipam::to_string(ipam::Strategy::first));
+    compare.text("strategy", std::string(ipam::to_string(extras.strategy)),
+                 row.strategy.empty() ? first : row.strategy, first);
+    compare.text("gateway", extras.gateway ? ipam::to_string(*extras.gateway) : "",
+                 row.gateway ? ipam::to_string(*row.gateway) : "");
+    compare.number("quarantine_seconds", network->quarantine_seconds, row.quarantine_seconds);
+    compare.number("threshold_percent", extras.threshold_percent, row.threshold_percent);
+    compare.text("comments", extras.comments, row.comments);
+    compare.flag("pool", extras.is_pool, row.is_pool);
+    compare.metadata(extras.metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const AllocationRow& row) const {
+    change.object = "allocation " + range_of(row.first, row.last) + in_vrf(row.vrf);
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
+    if (!held) return false;
+    const ipam::AllocationExtras extras = held->extras.value_or_default();
+    Comparison compare(change.fields, terms);
+    compare.text("hostname", held->hostname, row.hostname);
+    compare.text("description", held->description, row.description);
+    compare.tags(held->tags, row.tags);
+    compare.text("owner", extras.owner, row.owner);
+    compare.text("name", extras.name, row.name);
+    compare.text("comments", extras.comments, row.comments);
+    const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
+    compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
+    compare.metadata(extras.metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const ReservationRow& row) const {
+    change.object = "reservation " + range_of(row.first, row.last) + in_vrf(row.vrf);
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    if (held == nullptr) return false;
+    Comparison compare(change.fields, terms);
+    compare.text("reason", held->reason, row.reason);
+    compare.tags(held->tags, row.tags);
+    compare.metadata(held->metadata, row.metadata);
+    return true;
+  }
+
+  static std::string in_vrf(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
+  static std::string range_of(const ipam::Address& first, const ipam::Address& last) {
+    return ipam::to_string(first) + (last == first ? "" : "-" + ipam::to_string(last));
+  }
+};
+
+// The most specific network that the file implies for the row, of those that the plan had.
+std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
+                                               const transfer::Object& object) {
+  const auto* const allocation = base::get_if<AllocationRow>(&object);
+  const auto* const reservation = base::get_if<ReservationRow>(&object);
+  if (plan.implied.empty() || (allocation == nullptr && reservation == nullptr))
+    return std::nullopt;
+  const ipam::Address& first = allocation ? allocation->first : reservation->first;
+  for (int length = ipam::bits_of(first.family); length >= 0; --length) {
+    ipam::Prefix prefix{first, length};
+    prefix.base.value &= prefix.mask();
+    if (plan.implied.contains({vrf_named_by(object), prefix})) return prefix;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const auto is_implied = [](const transfer::Row& row) {
+    const auto* network = base::get_if<NetworkRow>(&row.object);
+    return network != nullptr && network->is_implied;
+  };
+  if (std::ranges::none_of(plan.rows, is_implied)) return;
+  decltype(plan.implied) made;
+  const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+      if (!network->is_implied) made.insert(key_of(*network));
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!is_implied(row)) return false;
+    const auto* network = &base::as<NetworkRow>(row.object);
+    if (!made.insert(key_of(*network)).second) return true;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
+    if (vrf == nullptr || state.network(network->prefix, vrf->id) == nullptr) return false;
+    plan.implied.emplace(network->vrf, network->prefix);
+    return true;
+  });
+}
+
+void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  if (caller.is_limited()) return;
+  std::set<std::string> there = {std::string(ipam::vrf_default_name), ""};
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* vrf = base::get_if<VrfRow>(&row.object)) there.insert(vrf->name);
+  std::vector<transfer::Row> missing;
+  for (const transfer::Row& row : plan.rows) {
+    const std::string name = vrf_named_by(row.object);
+    if (there.insert(name).second && state.vrf(import_vrf_of(name)) == nullptr)
+      missing.push_back({row.position, VrfRow{name, {}}});
+  }
+  plan.rows.insert(plan.rows.begin(), std::make_move_iterator(missing.begin()),
+                   std::make_move_iterator(missing.end()));
+}
+
+void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const auto names_network = [](const transfer::Row& row) {
+    const auto* allocation = base::get_if<AllocationRow>(&row.object);
+    return allocation != nullptr && allocation->has_network;
+  };
+  if (std::ranges::none_of(plan.rows, names_network)) return;
+  std::set<std::pair<std::string, std::string>> made;
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+      made.emplace(network->vrf, ipam::to_string(network->prefix));
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!names_network(row)) return false;
+    const auto* allocation = &base::as<AllocationRow>(row.object);
+    const std::string named = ipam::to_string(allocation->network);
+    if (made.contains({allocation->vrf, named})) return false;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
+    if (vrf == nullptr && caller.is_limited()) return false;
+    // It may have been split since: a narrower one will do.
+    const ipam::Network* const network =
+        vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
+    if (network != nullptr && network->prefix.length >= allocation->network.length) return false;
+    plan.refused.push_back(
+        {row.position, Problem::network_not_found,
+         fmt::format("network not found: {}, which the row of {} names: add it, or a row for it",
+                     named, ipam::to_string(allocation->first))});
+    return true;
+  });
+}
+
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan) {
+  std::vector<ipam::RowTerms> terms;
+  terms.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows) {
+    terms.push_back(import_terms_of(row));
+    if (!terms.back().network) terms.back().network = implied_network_of(plan, row.object);
+  }
+  if (std::count(terms.begin(), terms.end(), ipam::RowTerms()) == std::ssize(terms)) terms.clear();
+  return terms;
+}
+
+ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
+                        std::vector<ipam::RowTerms> terms) {
+  ipam::Import import{{}, on_conflict, std::move(terms)};
+  import.rows.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows)
+    import.rows.push_back({import_command_of(row.object), {}});
+  return import;
+}
+
+std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
+                                     const std::vector<ipam::RowTerms>& terms) {
+  const ipam::RowTerms none;
+  std::vector<ImportChange> changes;
+  changes.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows) {
+    const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
+    ImportChange change{.position = row.position, .object = {}, .action = "create", .fields = {}};
+    if (base::visit(Describe{state, caller, of_row, change}, row.object)) {
+      const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
+      change.action = is_update ? "update" : "keep";
+      if (!is_update) change.fields.clear();
+    }
+    changes.push_back(std::move(change));
+  }
+  return changes;
+}
+
+}  // namespace api

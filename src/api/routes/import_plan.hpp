@@ -1,0 +1,66 @@
+// The rows of a file beside the plan that they go into: what they need that is not there, and what
+// they would change. Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/core/caller.hpp"
+#include "api/core/problems.hpp"
+#include "ipam/model/command.hpp"
+#include "transfer/row.hpp"
+
+namespace api {
+
+// A file on its way into one command.
+struct ImportPlan {
+  std::vector<transfer::Row> rows;  // those of the command, in its order
+  struct Refused {
+    std::uint64_t position = 0;
+    Problem problem = Problem::invalid_argument;
+    std::string detail;
+  };
+  std::vector<Refused> refused;  // rows that no command has
+  // Networks that the file implies and the plan has, with the names of their VRFs.
+  std::set<std::pair<std::string, ipam::Prefix>> implied;
+};
+
+// Takes out the networks that the file only implies, where it or the plan has them; the latter are
+// noted.
+void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+// Rows before the others for VRFs that rows name and nobody has made. Only those that the caller
+// may see are looked at: the command is refused for others.
+void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+// Takes out the addresses whose rows name a network that neither the rows nor the plan have: they
+// would land in a wider one.
+void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+
+// What the rows say beside their objects: one for each, or none where no row says anything. The
+// plan may change until the command is decided: by these no row lands in another network than the
+// one that its file names or implies.
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan);
+
+// `terms`: those, or none.
+ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
+                        std::vector<ipam::RowTerms> terms);
+
+// What a row does, for a person to look at first.
+struct ImportChange {
+  std::uint64_t position = 0;
+  std::string object;  // "network 10.0.0.0/24"
+  std::string action;  // create, update, keep
+  struct Field {
+    std::string name;
+    std::string before;
+    std::string after;
+  };
+  std::vector<Field> fields;  // of an update
+};
+std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
+                                     const std::vector<ipam::RowTerms>& terms);
+
+}  // namespace api

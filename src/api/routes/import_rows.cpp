@@ -1,0 +1,152 @@
+#include "api/routes/import_rows.hpp"
+
+#include <fmt/format.h>
+
+#include "api/core/text.hpp"
+#include "base/assert.hpp"
+
+namespace api {
+
+namespace {
+
+class Complaints {
+ public:
+  void add(Complaint complaint) {
+    if (complaint) all_.push_back(*std::move(complaint));
+  }
+  void text(std::string_view field, std::string_view value) {
+    add(check_text(field, value, ipam::description_bytes_max));
+  }
+  void tags(const std::vector<std::string>& tags) {
+    if (tags.size() > ipam::tags_max)
+      add(fmt::format("there are more than {} tags", ipam::tags_max));
+    for (const std::string& tag : tags) add(check_tag("a tag", tag));
+  }
+  void metadata(const ipam::Metadata& metadata) {
+    if (metadata.size() > ipam::metadata_entries_max)
+      add(fmt::format("metadata has more than {} entries", ipam::metadata_entries_max));
+    for (const auto& [key, value] : metadata) {
+      add(check_text("a key of metadata", key, ipam::metadata_key_bytes_max));
+      add(check_tag("a key of metadata", key));
+      add(check_text("a value of metadata", value, ipam::metadata_value_bytes_max));
+    }
+  }
+
+  void operator()(const transfer::VrfRow& row) {
+    add(check_tag("name", row.name));
+    text("description", row.description);
+  }
+  void operator()(const transfer::NetworkRow& row) {
+    text("description", row.description);
+    tags(row.tags);
+    metadata(row.metadata);
+    if (!row.status.empty() && !ipam::parse_network_status(row.status))
+      add(fmt::format("the status of a network must be {}, not {}", ipam::network_status_names,
+                      quoted(row.status)));
+    add(check_text("comments", row.comments, ipam::comments_bytes_max));
+    if (!row.strategy.empty() && !ipam::parse_strategy(row.strategy))
+      add(fmt::format("{} is no strategy of allocations", quoted(row.strategy)));
+  }
+  void operator()(const transfer::AllocationRow& row) {
+    add(check_hostname("hostname", row.hostname));
+    text("description", row.description);
+    add(check_text("owner", row.owner, ipam::owner_bytes_max));
+    add(check_text("name", row.name, ipam::name_bytes_max));
+    add(check_text("comments", row.comments, ipam::comments_bytes_max));
+    tags(row.tags);
+    metadata(row.metadata);
+    if (row.last.value - row.first.value >= UINT64_MAX) add("the block is too large");
+  }
+  void operator()(const transfer::ReservationRow& row) {
+    text("reason", row.reason);
+    tags(row.tags);
+    metadata(row.metadata);
+  }
+
+  std::vector<std::string> take() { return std::move(all_); }
+
+ private:
+  std::vector<std::string> all_;
+};
+
+struct CommandOf {
+  ipam::CommandBody operator()(const transfer::VrfRow& row) const {
+    return ipam::CreateVrf{row.name, row.description};
+  }
+  ipam::CommandBody operator()(const transfer::NetworkRow& row) const {
+    ipam::NetworkExtras extras;
+    if (const auto status = ipam::parse_network_status(row.status)) extras.status = *status;
+    if (const auto strategy = ipam::parse_strategy(row.strategy)) extras.strategy = *strategy;
+    extras.gateway = row.gateway;
+    extras.threshold_percent = row.threshold_percent;
+    extras.is_pool = row.is_pool;
+    extras.comments = row.comments;
+    extras.metadata = row.metadata;
+    ipam::CreateNetwork command;
+    command.prefix = row.prefix;
+    command.description = row.description;
+    command.tags = row.tags;
+    command.vrf = import_vrf_of(row.vrf);
+    command.quarantine_seconds = row.quarantine_seconds;
+    command.extras.set(std::move(extras));
+    return command;
+  }
+  ipam::CommandBody operator()(const transfer::AllocationRow& row) const {
+    ipam::Allocate command;
+    command.vrf = import_vrf_of(row.vrf);
+    command.count = static_cast<std::uint64_t>(row.last.value - row.first.value) + 1;
+    command.hostname = row.hostname;
+    command.description = row.description;
+    command.tags = row.tags;
+    ipam::AllocateOptions options;
+    options.ip = row.first;
+    options.owner = row.owner;
+    options.metadata = row.metadata;
+    options.name = row.name;
+    options.comments = row.comments;
+    options.expires_at = row.expires_at;
+    command.options.set(std::move(options));
+    return command;
+  }
+  ipam::CommandBody operator()(const transfer::ReservationRow& row) const {
+    return ipam::CreateReservation{.network_id = {},
+                                   .first = row.first,
+                                   .last = row.last,
+                                   .reason = row.reason,
+                                   .tags = row.tags,
+                                   .metadata = row.metadata,
+                                   .vrf = import_vrf_of(row.vrf)};
+  }
+};
+
+}  // namespace
+
+std::vector<std::string> complaints_of(const transfer::Object& object) {
+  Complaints complaints;
+  base::visit(complaints, object);
+  return complaints.take();
+}
+
+ipam::CommandBody import_command_of(const transfer::Object& object) {
+  return base::visit(CommandOf(), object);
+}
+
+ipam::RowTerms import_terms_of(const transfer::Row& row) {
+  ipam::RowTerms terms{.network = {}, .resets = row.resets};
+  if (const auto* network = base::get_if<transfer::NetworkRow>(&row.object)) {
+    if (network->status == ipam::to_string(ipam::NetworkStatus::active))
+      terms.resets.emplace_back("status");
+    if (network->strategy == ipam::to_string(ipam::Strategy::first))
+      terms.resets.emplace_back("strategy");
+  }
+  const auto* const allocation = base::get_if<transfer::AllocationRow>(&row.object);
+  if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
+  return terms;
+}
+
+ipam::VrfReference import_vrf_of(const std::string& name) {
+  if (name.empty() || name == ipam::vrf_default_name) return ipam::vrf_default;
+  return name;
+}
+
+}  // namespace api

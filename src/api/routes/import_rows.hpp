@@ -1,0 +1,26 @@
+// A row of an imported file as the command that makes its object, and what is wrong with its texts,
+// which have the rules of a request's. Pure; `ipam import` checks a file by this, too, before it
+// sends anything.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "ipam/model/command.hpp"
+#include "transfer/row.hpp"
+
+namespace api {
+
+// All that is wrong with it, each a sentence that names the field; empty: nothing.
+std::vector<std::string> complaints_of(const transfer::Object& object);
+
+// REQUIRES: there are no complaints.
+ipam::CommandBody import_command_of(const transfer::Object& object);
+// What it says beside that.
+ipam::RowTerms import_terms_of(const transfer::Row& row);
+
+// Files name VRFs: a name that looks like an id is one all the same.
+ipam::VrfReference import_vrf_of(const std::string& name);
+
+}  // namespace api

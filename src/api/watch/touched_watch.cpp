@@ -1,0 +1,167 @@
+#include "api/watch/touched_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <set>
+#include <utility>
+
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/watch/watchers.hpp"
+#include "base/assert.hpp"
+
+namespace api {
+namespace {
+
+struct Touched {
+  ipam::NetworkId network;
+  bool is_plan = false;  // the network itself, not only its addresses
+  ipam::VrfId place;
+  ipam::VrfId left;
+
+  friend bool operator==(const Touched&, const Touched&) = default;
+};
+
+}  // namespace
+
+struct TouchedWatches::Watchers {
+  std::set<Watcher*> all;
+};
+
+class TouchedWatches::Watcher : public http::BodySource {
+ public:
+  Watcher(std::shared_ptr<Watchers> watchers, ipam::Revision revision, bool knows_all,
+          std::uint32_t interval_ms, Viewer viewer)
+      : watchers_(std::move(watchers)),
+        interval_ms_(interval_ms),
+        viewer_(std::move(viewer)),
+        revision_(revision),
+        is_more_(!knows_all) {
+    watchers_->all.insert(this);
+  }
+  ~Watcher() override { watchers_->all.erase(this); }
+
+  void next(std::function<void(Piece)> done) override {
+    ASSERT(!waiting_);
+    waiting_ = std::move(done);
+    if (!is_greeted_) {
+      is_greeted_ = true;
+      give({fmt::format("retry: 1000\nid: {}\n\n", revision_.value()), After::more});
+    } else if (!last_words_.empty()) {
+      end(std::move(last_words_));
+    }
+  }
+  void cancel() override { end({}); }
+  bool is_of_events() const override { return true; }
+  const std::string& client() const { return viewer_.client; }
+
+  void add(ipam::Revision revision, const Touched& touched) {
+    if (!viewer_.caller.may_see(touched.place) && !viewer_.caller.may_see(touched.left)) return;
+    revision_ = revision;
+    is_plan_ = is_plan_ || touched.is_plan;
+    if (!is_more_) networks_.insert(touched.network);
+    if (networks_.size() > touched_networks_max) add_all(revision);
+  }
+  void add_all(ipam::Revision revision) {
+    revision_ = revision;
+    is_more_ = true;
+    networks_.clear();
+  }
+
+  void tick(std::uint32_t ms) {
+    since_last_ms_ += ms;
+    if (!waiting_ || since_last_ms_ < interval_ms_ || (networks_.empty() && !is_more_)) return;
+    since_last_ms_ = 0;
+    give({event(), After::more});
+  }
+  void keep_alive(const DenialOf& denial_of) {
+    if (const auto denial = denial_of(viewer_.caller.token))
+      return end(last_event(denied(*denial)));
+    if (waiting_) give({": still here\n\n", After::more});
+  }
+  void end(std::string text) {
+    if (waiting_)
+      give({std::move(text), After::end});
+    else
+      last_words_ = std::move(text);
+  }
+
+ private:
+  std::string event() {
+    std::string text = fmt::format("id: {}\ndata: ", revision_.value());
+    JsonWriter json(text);
+    json.begin_object();
+    json.count("revision", revision_.value());
+    json.key("networks");
+    json.begin_array();
+    for (const ipam::NetworkId id : std::exchange(networks_, {})) json.id(id);
+    json.end_array();
+    if (std::exchange(is_plan_, false)) json.boolean("plan", true);
+    if (std::exchange(is_more_, false)) json.boolean("more", true);
+    json.end_object();
+    return text + "\n\n";
+  }
+  void give(Piece piece) { std::exchange(waiting_, nullptr)(std::move(piece)); }
+
+  const std::shared_ptr<Watchers> watchers_;
+  const std::uint32_t interval_ms_;
+  const Viewer viewer_;
+  ipam::Revision revision_;
+  std::set<ipam::NetworkId> networks_;
+  bool is_plan_ = false;
+  bool is_more_ = false;
+  bool is_greeted_ = false;
+  std::uint32_t since_last_ms_ = 0;
+  std::string last_words_;
+  std::function<void(Piece)> waiting_;
+};
+
+TouchedWatches::TouchedWatches() : watchers_(std::make_shared<Watchers>()) {}
+
+TouchedWatches::~TouchedWatches() { close(); }
+
+void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
+                             const std::vector<ipam::VrfId>& places) {
+  if (watchers_->all.empty()) return;
+  Touched last;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const Touched touched{network_of(changes[i]), ipam::changes_plan(changes[i]), places[i],
+                          vrf_left_by(changes[i])};
+    if (!touched.network || std::exchange(last, touched) == touched) continue;
+    for (Watcher* watcher : watchers_->all) watcher->add(revision, touched);
+  }
+}
+
+void TouchedWatches::restart(ipam::Revision revision) {
+  for (Watcher* watcher : watchers_->all) watcher->add_all(revision);
+}
+
+void TouchedWatches::tick(std::uint32_t ms) {
+  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.tick(ms); });
+}
+
+void TouchedWatches::keep_alive(const DenialOf& denial_of) {
+  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
+}
+
+void TouchedWatches::close() {
+  const std::string last_words = last_event(problem_shutting_down());
+  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.end(last_words); });
+}
+
+std::shared_ptr<http::BodySource> TouchedWatches::watch(std::optional<ipam::Revision> since,
+                                                        ipam::Revision applied,
+                                                        std::uint32_t interval_ms,
+                                                        const Viewer& viewer) {
+  const bool knows_all = !since || *since >= applied;
+  return std::make_shared<Watcher>(watchers_, since.value_or(applied), knows_all, interval_ms,
+                                   viewer);
+}
+
+std::size_t TouchedWatches::count() const { return watchers_->all.size(); }
+
+std::size_t TouchedWatches::count(std::string_view client) const {
+  return count_of(watchers_->all, client);
+}
+
+}  // namespace api

@@ -1,0 +1,20 @@
+// The database of a data directory in this very process: what the CLI works on where no server
+// runs. A standalone node without a port, asked by the same API.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "base/result.hpp"
+#include "cli/client/connection.hpp"
+
+namespace server {
+
+// Waits a while for another `ipam` that holds the directory (lock_timeout). Where a server comes up
+// in it meanwhile, the result is a connection to that server. A directory without a database gets
+// one by the first write; `note` is told of that, for the user.
+base::Result<std::unique_ptr<cli::Connection>, std::string> open_embedded(
+    const std::string& data_dir, std::function<void(const std::string&)> note);
+
+}  // namespace server

@@ -1,0 +1,128 @@
+// The program: fills the CLI's hooks with what this folder can do and runs it.
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <iostream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/backup_facts.hpp"
+#include "app/cluster_commands.hpp"
+#include "app/commit.hpp"
+#include "app/embedded.hpp"
+#include "app/explain.hpp"
+#include "app/recover_command.hpp"
+#include "app/restore_command.hpp"
+#include "app/unmade_database.hpp"
+#include "cli/commands/drawing.hpp"
+#include "cli/run.hpp"
+#include "server/config/options.hpp"
+#include "server/datadir/directory_lock.hpp"
+#include "server/datadir/local_token.hpp"
+#include "server/datadir/machine_servers.hpp"
+#include "server/serve.hpp"
+
+namespace {
+
+// Of the terminal; of one that does not tell, the usual 80 characters.
+std::size_t terminal_width() {
+  winsize size{};
+  return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+}
+
+int run_server(const std::vector<std::string>& args, const cli::Environment& environment) {
+  auto options = server::parse_server_options(args, environment);
+  if (!options.ok()) {
+    std::cerr << "Error: " << options.error().message << '\n';
+    return static_cast<int>(options.error().code);
+  }
+  if (options->help) {
+    std::cout << server::server_help();
+    return 0;
+  }
+  if (options->explain) {
+    std::cout << server::explain_config(*options, *options->explain);
+    return 0;
+  }
+  return server::serve(*options);
+}
+
+base::Result<cli::ClusterEndpoint, std::string> read_endpoint(const std::string& file) {
+  auto config = server::read_cluster_config(file);
+  if (!config.ok()) return base::fail(config.error());
+  cli::ClusterEndpoint endpoint;
+  endpoint.data_dir = server::data_directory(*config, file);
+  if (auto listen = cli::parse_endpoint(config->api_addr); listen.ok())
+    endpoint.url = cli::local_url(*listen, config->settings.contains("tls_cert"));
+  return endpoint;
+}
+
+// `ps` shows the arguments of a process to everybody on the machine. Who read them before this had
+// a moment for it: a variable or a file is better.
+void hide_secrets(char** first, char** last) {
+  constexpr std::string_view option = "--token";
+  for (char** argument = first; argument != last; ++argument) {
+    const std::string_view text = *argument;
+    if (text == option && argument + 1 != last) {
+      ++argument;
+      std::fill_n(*argument, std::strlen(*argument), '*');
+    } else if (text.starts_with("--token=")) {
+      std::fill_n(*argument + option.size() + 1, text.size() - option.size() - 1, '*');
+    }
+  }
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::vector<std::string> arguments(argv + 1, argv + argc);
+  hide_secrets(argv + 1, argv + argc);
+  cli::Environment environment;
+  environment.lookup = [](const std::string& name) -> std::optional<std::string> {
+    const char* value = std::getenv(name.c_str());
+    if (value == nullptr) return std::nullopt;
+    return std::string(value);
+  };
+  const bool is_terminal = ::isatty(STDOUT_FILENO) != 0;
+  cli::Io io{std::cout, std::cerr, is_terminal ? terminal_width() : 0};
+  io.has_colors = is_terminal && cli::wants_colors(environment);
+  io.has_user = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
+  cli::Hooks hooks;
+  hooks.open_embedded = [&io](const std::string& data_dir) {
+    return server::open_embedded(data_dir, [&io](const std::string& note) {
+      io.err << "Note: " << note << '\n';
+    });
+  };
+  hooks.server_of = [](const std::string& data_dir) { return server::server_of(data_dir); };
+  hooks.has_database = [](const std::string& directory) {
+    return !server::is_hidden(directory) && server::has_database(directory);
+  };
+  hooks.machine_servers = [] { return server::machine_servers(); };
+  hooks.local_token_of = [](const std::string& data_dir) {
+    return server::read_local_token(data_dir);
+  };
+  hooks.run_server = [&](const std::vector<std::string>& args) {
+    return run_server(args, environment);
+  };
+  hooks.cluster_init = [&](const std::vector<std::string>& args) {
+    return server::cluster_init(args, io, environment);
+  };
+  hooks.cluster_join = [&](const std::vector<std::string>& args) {
+    return server::cluster_join(args, io, environment);
+  };
+  hooks.cluster_recover = [&](const std::vector<std::string>& args) {
+    return server::cluster_recover(args, io);
+  };
+  hooks.restore = [&](const std::vector<std::string>& args) { return server::restore(args, io); };
+  hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),
+                         server::cluster_join_spec(), server::recover_spec(),
+                         server::restore_spec()};
+  hooks.commit = server::source_commit();
+  hooks.check_backup = server::check_backup;
+  hooks.read_cluster_config = read_endpoint;
+  return cli::run(arguments, environment, hooks, io);
+}

@@ -1,0 +1,98 @@
+#include "app/unmade_database.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <utility>
+
+#include "api/core/action.hpp"
+#include "api/core/route_table.hpp"
+#include "base/variant.hpp"
+
+namespace server {
+namespace {
+
+bool changes_something(const http::Request& request) {
+  const api::Body body = api::route(request).body;
+  return base::holds<api::Write>(body) || base::holds<api::IssueToken>(body);
+}
+
+bool needs_stored_data(const http::Request& request) {
+  const api::Route* const route = api::find_route(request);
+  return route != nullptr && (route->pattern == "/cluster/backup" || route->pattern == "/export" ||
+                              route->pattern == "/audit/verify");
+}
+
+}  // namespace
+
+bool has_database(const std::filesystem::path& directory) {
+  for (const char* name : {"raft.db", "state.db", "cluster.json", "cluster.secret"}) {
+    std::error_code ec;
+    if (std::filesystem::status(directory / name, ec).type() !=
+        std::filesystem::file_type::not_found)
+      return true;
+  }
+  return false;
+}
+
+bool is_hidden(const std::filesystem::path& directory) {
+  std::error_code ec;
+  (void)std::filesystem::status(directory, ec);
+  return ec == std::errc::permission_denied;
+}
+
+UnmadeDatabase::~UnmadeDatabase() {
+  connection_.reset();
+  std::error_code ec;
+  if (!empty_directory_.empty()) std::filesystem::remove_all(empty_directory_, ec);
+}
+
+base::Result<std::unique_ptr<cli::Connection>, std::string> UnmadeDatabase::open_empty() {
+  std::error_code ec;
+  std::string path = std::filesystem::temp_directory_path(ec) / "ipam-empty-XXXXXX";
+  if (ec || ::mkdtemp(path.data()) == nullptr)
+    return base::fail(fmt::format("cannot make a temporary directory: {}",
+                                  ec ? ec.message() : std::strerror(errno)));
+  empty_directory_ = path;
+  return open_(path);
+}
+
+base::Result<cli::Connection*, std::string> UnmadeDatabase::connection_for(
+    const http::Request& request) {
+  const std::string where = std::filesystem::absolute(data_dir_);
+  if (!is_made_ && needs_stored_data(request))
+    return base::fail(fmt::format("there is no database in {}. Name the data directory with --db "
+                                  "DIR, or a server with --server URL",
+                                  where));
+  const bool makes_it = !is_made_ && changes_something(request);
+  if (makes_it || !connection_) {
+    auto opened = makes_it ? open_(data_dir_) : open_empty();
+    if (!opened.ok()) return base::fail(opened.error());
+    connection_ = std::move(*opened);
+    is_made_ = makes_it;
+    note_(makes_it ? fmt::format("made a new database in {}", where)
+                   : fmt::format("there is no database in {}; the first change makes one, and "
+                                 "--server URL or --db DIR name another",
+                                 where));
+  }
+  return connection_.get();
+}
+
+base::Result<http::Response, cli::ConnectionError> UnmadeDatabase::perform(
+    const http::Request& request) {
+  const auto connection = connection_for(request);
+  if (!connection.ok()) return api::problem_for_status(500, connection.error());
+  return (*connection)->perform(request);
+}
+
+base::Result<http::Response, cli::ConnectionError> UnmadeDatabase::stream(
+    const http::Request& request, Wait wait, const TakeBytes& take) {
+  const auto connection = connection_for(request);
+  if (!connection.ok()) return api::problem_for_status(500, connection.error());
+  return (*connection)->stream(request, wait, take);
+}
+
+}  // namespace server

@@ -1,0 +1,238 @@
+#include "cli/commands/drawing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <cmath>
+#include <string_view>
+
+#include "cli/common/output.hpp"
+
+namespace cli {
+
+namespace {
+
+constexpr std::size_t bar_cells = 20;
+constexpr std::size_t map_lines = 16;
+constexpr std::size_t map_row_cells_max = 64;
+constexpr std::size_t map_row_cells_min = 8;  // narrower terminals break the lines
+
+// What is in use, in the order of a bar: how it is drawn, in which colour (ECMA-48 SGR), its name.
+struct Kind {
+  std::string_view mark;
+  std::string_view color;
+  std::string_view name;
+};
+constexpr std::array<Kind, 4> kinds = {{{"█", "32", "allocated"},
+                                        {"▒", "34", "in networks within"},
+                                        {"x", "33", "kept back"},
+                                        {"·", "2", "free"}}};
+
+double used_of(const Use& use) { return use.allocated + use.delegated + use.kept_back; }
+
+std::array<double, 4> parts_of(const Use& use) {
+  constexpr double least = 1e-12;  // below, it is what rounding has left
+  const double free = 1 - used_of(use);
+  return {use.allocated, use.delegated, use.kept_back, free < least ? 0 : free};
+}
+
+std::string paint(std::string_view text, std::string_view color, const Canvas& canvas) {
+  if (!canvas.has_colors || text.empty()) return std::string(text);
+  return fmt::format("\x1b[{}m{}\x1b[0m", color, text);
+}
+
+std::string repeat(std::string_view mark, std::size_t count) {
+  std::string text;
+  while (count-- > 0) text += mark;
+  return text;
+}
+
+// Each part in proportion, but none that is there is left out.
+std::string bar_of(const Use& use, const Canvas& canvas) {
+  const auto parts = parts_of(use);
+  std::array<std::size_t, 4> cells{};
+  std::size_t total = 0;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const auto share = static_cast<std::size_t>(std::lround(parts[i] * bar_cells));
+    cells[i] = parts[i] > 0 ? std::max<std::size_t>(1, share) : 0;
+    total += cells[i];
+  }
+  for (; total > bar_cells; --total) --*std::max_element(cells.begin(), cells.end());
+  for (; total < bar_cells; ++total) ++*std::max_element(cells.begin(), cells.end());
+  std::string bar;
+  for (std::size_t i = 0; i < cells.size(); ++i)
+    bar += paint(repeat(kinds[i].mark, cells[i]), kinds[i].color, canvas);
+  return bar;
+}
+
+// "<1%" is not nothing, and "99%" not all.
+std::string percent_of(const Use& use) {
+  const double used = 100 * (parts_of(use).back() == 0 ? 1 : used_of(use));
+  return used > 0 && used < 1 ? "<1%" : fmt::format("{}%", std::floor(used));
+}
+
+// What stands before the name of each row: lines to the rows that it lies in and beside.
+std::vector<std::string> branches_of(const std::vector<TreeRow>& rows) {
+  std::vector<std::string> branches(rows.size());
+  std::vector<bool> goes_on;  // by depth: another row comes below at that depth
+  for (std::size_t i = rows.size(); i-- > 0;) {
+    const std::size_t depth = rows[i].depth;
+    goes_on.resize(std::max(goes_on.size(), depth + 1));
+    for (std::size_t outer = 1; outer < depth; ++outer)
+      branches[i] += goes_on[outer] ? "│  " : "   ";
+    if (depth > 0) branches[i] += goes_on[depth] ? "├─ " : "└─ ";
+    goes_on.resize(depth + 1);
+    goes_on[depth] = true;
+  }
+  return branches;
+}
+
+std::string legend(const Canvas& canvas) {
+  std::string text;
+  for (const Kind& kind : kinds)
+    text += fmt::format("{}{} {}", text.empty() ? "" : "  ", paint(kind.mark, kind.color, canvas),
+                        kind.name);
+  return text + "\n";
+}
+
+// ---- maps ----
+
+struct State {
+  char letter;
+  std::string_view color;
+  std::string_view name;
+};
+constexpr State states[] = {
+    {'a', "32", "allocated"},   {'d', "34", "in a network within"}, {'g', "33", "gateway"},
+    {'r', "33", "reserved"},    {'q', "33", "in quarantine"},       {'-', "2", "never handed out"},
+    {'.', "2", "free"},
+};
+
+// Of the address that a line begins with: the last of sixteen lines has the longest.
+std::size_t label_width(const ipam::Prefix& network) {
+  const ipam::U128 size = network.last().value - network.base.value;
+  const ipam::Address last{network.base.family, network.last().value - size / map_lines};
+  return std::max(ipam::to_string(network.base).size(), ipam::to_string(last).size());
+}
+
+std::size_t row_cells(const ipam::Prefix& network, const Canvas& canvas) {
+  if (canvas.width == 0) return map_row_cells_max;
+  const std::size_t label = label_width(network) + 1;
+  const std::size_t room = canvas.width > label ? canvas.width - label : 0;
+  return std::bit_floor(std::clamp(room, map_row_cells_min, map_row_cells_max));
+}
+
+// How much of a cell is in use, in five steps: none, and all, are nothing else. What is mostly in
+// other networks may be free there.
+std::string_view shade_of(const Use& use) {
+  constexpr std::array<std::string_view, 3> between = {"░", "▒", "▓"};
+  const double used = used_of(use);
+  if (use.delegated > 0.5) return "d";
+  if (used <= 0) return "·";
+  if (used >= 1) return "█";
+  return between.at(static_cast<std::size_t>(used * between.size()));
+}
+
+// By what there is most of in it.
+std::string_view color_of(const Use& use) {
+  if (used_of(use) <= 0) return kinds.back().color;
+  const auto parts = parts_of(use);
+  const auto most = std::max_element(parts.begin(), parts.end() - 1);
+  return kinds.at(static_cast<std::size_t>(most - parts.begin())).color;
+}
+
+std::string map_legend(const AddressMap& map, const Canvas& canvas) {
+  std::string text;
+  if (map.states.empty()) {
+    text = "· free  ░ up to a third in use  ▒ up to two  ▓ more  █ all  d in networks within\n";
+    if (!canvas.has_colors) return text;
+    text += "mostly";
+    for (const Kind& kind : kinds)
+      if (kind.name != "free") text += "  " + paint(kind.name, kind.color, canvas);
+    return text + "\n";
+  }
+  for (const State& state : states) {
+    const auto count = std::count(map.states.begin(), map.states.end(), state.letter);
+    if (count == 0) continue;
+    text += fmt::format("{}{} {} ({})", text.empty() ? "" : "  ",
+                        paint(std::string_view(&state.letter, 1), state.color, canvas), state.name,
+                        count);
+  }
+  return text + "\n";
+}
+
+std::string cell_text(const AddressMap& map, std::size_t cell, const Canvas& canvas) {
+  if (map.states.empty()) {
+    const Use& use = map.cells[cell];
+    return paint(shade_of(use), color_of(use), canvas);
+  }
+  const char letter = map.states[cell];
+  const auto* const state = std::find_if(std::begin(states), std::end(states),
+                                         [letter](const State& it) { return it.letter == letter; });
+  return paint(std::string_view(&letter, 1), state == std::end(states) ? "0" : state->color,
+               canvas);
+}
+
+}  // namespace
+
+bool wants_colors(const Environment& environment) {
+  return !environment.get("NO_COLOR") && environment.get("TERM").value_or("dumb") != "dumb";
+}
+
+std::string draw_tree(const std::vector<TreeRow>& rows, const Canvas& canvas) {
+  const std::vector<std::string> branches = branches_of(rows);
+  std::size_t name_width = 0;
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    name_width = std::max(name_width, width_of(branches[i]) + rows[i].name.size());
+  std::string out;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const TreeRow& row = rows[i];
+    const std::size_t used = width_of(branches[i]) + row.name.size();
+    std::string line = branches[i] + row.name;
+    std::size_t width = used;
+    if (row.use || !row.text.empty()) {
+      line += std::string(name_width - used + 2, ' ');
+      width = name_width + 2;
+    }
+    if (row.use) {
+      line += fmt::format("{} {:>4}  ", bar_of(*row.use, canvas), percent_of(*row.use));
+      width += bar_cells + 7;
+    }
+    const std::string text = printable(row.text);
+    if (canvas.width == 0)
+      line += text;
+    else if (canvas.width > width)
+      line += cut(text, canvas.width - width);
+    line.erase(line.find_last_not_of(' ') + 1);
+    out += line + "\n";
+  }
+  return out + "\n" + legend(canvas);
+}
+
+std::size_t map_cells(const ipam::Prefix& network, const Canvas& canvas) {
+  return map_lines * row_cells(network, canvas);
+}
+
+std::string draw_map(const AddressMap& map, const Canvas& canvas) {
+  const std::size_t count = map.states.empty() ? map.cells.size() : map.states.size();
+  const std::size_t in_row = row_cells(map.network, canvas);
+  const int bits = map.network.base.family == ipam::Family::ipv4 ? 32 : 128;
+  const int cell_length = map.network.length + std::bit_width(count) - 1;
+  std::string out = ipam::to_string(map.network);
+  out += cell_length == bits ? ": each character is an address\n"
+                             : fmt::format(": each character is a /{}\n", cell_length);
+  for (std::size_t cell = 0; cell < count; ++cell) {
+    if (cell % in_row == 0) {
+      ipam::Address first = map.network.base;
+      first.value += ipam::U128{cell} << (bits - cell_length);
+      out += fmt::format("{}{:<{}} ", cell == 0 ? "" : "\n", ipam::to_string(first),
+                         label_width(map.network));
+    }
+    out += cell_text(map, cell, canvas);
+  }
+  return out + "\n" + map_legend(map, canvas);
+}
+
+}  // namespace cli

@@ -1,0 +1,50 @@
+// The address plan as pictures of characters: networks as a tree with a bar each, and the map of
+// one. Pure: from what the API answered and what the terminal can do to text.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/common/arguments.hpp"
+#include "ipam/model/address.hpp"
+
+namespace cli {
+
+struct Canvas {
+  std::size_t width = 0;  // characters in a line; 0: as many as it takes
+  bool has_colors = false;
+};
+
+// Whether whoever sits at this terminal wants colours: no NO_COLOR, and no terminal without them.
+bool wants_colors(const Environment& environment);
+
+// Which parts of some addresses are in use, each from 0 to 1; the rest is free.
+struct Use {
+  double allocated = 0;
+  double delegated = 0;  // to networks within
+  double kept_back = 0;  // reservations, quarantine, what is never handed out
+};
+
+struct TreeRow {
+  std::size_t depth = 0;  // at most one more than that of the row before
+  std::string name;
+  std::optional<Use> use = {};  // its bar; none: there is only the text
+  std::string text = {};        // cut where the line is too long
+};
+
+std::string draw_tree(const std::vector<TreeRow>& rows, const Canvas& canvas);
+
+struct AddressMap {
+  ipam::Prefix network;
+  std::string states = {};      // of each address a letter, as the API has them; or else
+  std::vector<Use> cells = {};  // as many equal parts, a power of two
+};
+
+// How many cells a map of some sixteen lines has there; a power of two.
+std::size_t map_cells(const ipam::Prefix& network, const Canvas& canvas);
+
+std::string draw_map(const AddressMap& map, const Canvas& canvas);
+
+}  // namespace cli

@@ -1,0 +1,432 @@
+// `ipam import`: reads the file here, whatever its format, and checks all of it before anything is
+// sent. A file that one command has room for is made as a whole or not at all; the rows of a larger
+// one go in pieces, each a command with a key of its own, so that it is done once however often it
+// is sent. A repeated import finds the pieces that are there, and goes on behind them.
+// If the server refuses a request with 413, its rows are sent in smaller pieces.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <random>
+
+#include "api/routes/import_rows.hpp"
+#include "base/stable_sort.hpp"
+#include "cli/commands.hpp"
+#include "cli/commands/import_spool.hpp"
+#include "transfer/reader.hpp"
+
+namespace cli {
+
+namespace {
+
+// What one command takes, and one request.
+constexpr std::size_t whole_rows_max = ipam::operations_max;
+constexpr std::size_t whole_bytes_max = 8u << 20;
+// One piece of a larger file is one entry of the log, and holds up each node while it is applied.
+constexpr std::size_t piece_rows_max = 2000;
+constexpr std::size_t piece_bytes_max = 4u << 20;
+constexpr std::size_t read_bytes = 64u << 10;  // their rows take twenty times that
+constexpr std::uint64_t progress_rows = 100'000;
+
+struct Totals {
+  std::uint64_t rows = 0;
+  std::uint64_t created = 0;
+  std::uint64_t updated = 0;
+  std::uint64_t unchanged = 0;
+  std::uint64_t skipped = 0;
+  boost::json::array refused;
+  boost::json::array ignored;
+  boost::json::array changes;  // of a dry run
+};
+
+class Importer {
+ public:
+  Importer(Context& context, transfer::Format format, const transfer::CodePage* page)
+      : context_(context),
+        clears_empty_(context.arguments.has("clear-empty")),
+        reader_(format, std::vector<transfer::Row>().max_size(), page, clears_empty_),
+        is_dry_run_(context.arguments.has("dry-run")),
+        on_conflict_(context.arguments.get("on-conflict").value_or("fail")),
+        key_(fmt::format("import-{:08x}{:08x}", device_(), device_())) {}
+
+  CommandResult import(Input& input) {
+    if (auto read = read_file(input); !read) return read;
+    for (const transfer::Ignored& ignored : reader_.findings().ignored())
+      totals_.ignored.push_back({{"kind", ignored.kind}, {"count", ignored.count}});
+    if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
+    return send_rows();
+  }
+
+  const Totals& totals() const { return totals_; }
+
+ private:
+  // Checks all of it; what is wrong is told line by line.
+  CommandResult read_file(Input& input) {
+    std::istream& stream = input.stream();
+    std::string bytes(read_bytes, '\0');
+    while (stream && !reader_.findings().is_over()) {
+      stream.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+      const std::uint64_t before = spool_.count();
+      reader_.feed(std::string_view(bytes).substr(0, static_cast<std::size_t>(stream.gcount())));
+      if (auto kept = keep_rows(); !kept) return kept;
+      if (before / progress_rows != spool_.count() / progress_rows)
+        context_.io.err << fmt::format("{} rows are read so far, and none is sent yet\n",
+                                       spool_.count());
+    }
+    if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
+    reader_.finish();
+    if (auto kept = keep_rows(); !kept) return kept;
+    const transfer::Findings& findings = reader_.findings();
+    error_count_ += findings.error_count();
+    errors_.insert(errors_.end(), findings.errors().begin(), findings.errors().end());
+    if (error_count_ == 0) return base::Ok{};
+    base::stable_sort(errors_,
+                      [](const auto& a, const auto& b) { return a.position < b.position; });
+    for (const transfer::ReadError& error : errors_) print_error(error.position, error.text);
+    return base::fail(nothing_imported(error_count_));
+  }
+
+  CommandResult keep_rows() {
+    for (const transfer::Row& row : reader_.take_rows()) {
+      // Else the server refuses the row alone.
+      if (on_conflict_ == "fail")
+        for (std::string& complaint : api::complaints_of(row.object)) {
+          if (errors_.size() < transfer::Findings::errors_max)
+            errors_.push_back({row.position, std::move(complaint)});
+          ++error_count_;
+        }
+      if (error_count_ == 0 && !spool_.add(row))
+        return base::fail(failed("there is no room for temporary files: nothing was imported"));
+    }
+    return base::Ok{};
+  }
+
+  void print_error(std::uint64_t position, std::string_view text) {
+    context_.io.err << (position == 0 ? printable(text) + "\n"
+                                      : fmt::format("at {}: {}\n", position, printable(text)));
+  }
+  static CommandError nothing_imported(std::uint64_t count) {
+    return failed(fmt::format("nothing was imported: {} {} wrong in the file", count,
+                              count == 1 ? "thing is" : "things are"));
+  }
+
+  std::string so_far() const {
+    const auto count = [](std::uint64_t number, std::string_view what) {
+      return number == 0 ? "" : fmt::format(", {} {}", number, what);
+    };
+    if (is_whole_ && !is_dry_run_) return ": nothing was imported";
+    return fmt::format(" ({} rows before it {} created{}, {} skipped{})", totals_.created,
+                       is_dry_run_ ? "would be" : "were", count(totals_.updated, "updated"),
+                       totals_.skipped, count(totals_.refused.size(), "refused"));
+  }
+
+  CommandResult send_rows() {
+    is_whole_ = spool_.is_in_memory();
+    const std::size_t rows_max = is_whole_ || is_dry_run_ ? whole_rows_max : piece_rows_max;
+    std::size_t bytes_max = is_whole_ || is_dry_run_ ? whole_bytes_max : piece_bytes_max;
+    while (has_unsent(0)) {
+      if (is_dry_run_ && totals_.rows > 0)
+        return base::fail(failed(fmt::format(
+            "a dry run checks the first {} rows alone, for what they would make, and later rows "
+            "may need, is not made{}",
+            totals_.rows, so_far())));
+      const std::string body = next_piece(rows_max, bytes_max);
+      auto answer = post(body, on_conflict_, is_dry_run_);
+      if (answer && answer->status == 413 && positions_.size() > 1) {
+        if (std::exchange(is_whole_, false) && !is_dry_run_)
+          context_.io.err << "the file is too large for one request, so it is sent in pieces\n";
+        bytes_max = body.size() / 2;
+        continue;
+      }
+      if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
+        answer = post(body, "skip", is_dry_run_);
+      if (auto sent = take_answer(std::move(answer), body); !sent) return sent;
+      unsent_.erase(unsent_.begin(), unsent_.begin() + std::ssize(positions_));
+      const std::uint64_t rows = totals_.rows + positions_.size();
+      if (totals_.rows / progress_rows != rows / progress_rows)
+        context_.io.err << fmt::format("{} of {} rows are there\n", rows, spool_.count());
+      totals_.rows = rows;
+    }
+    if (spool_.is_broken()) return base::fail(failed("a temporary file broke" + so_far()));
+    return base::Ok{};
+  }
+
+  // Returns whether unsent_[index] exists, and reads it from the spool if necessary.
+  bool has_unsent(std::size_t index) {
+    for (ImportSpool::Line line; unsent_.size() <= index && spool_.next(line); line = {})
+      unsent_.push_back(std::move(line));
+    return index < unsent_.size();
+  }
+
+  // Returns a body with at least one row, and notes the positions of its rows.
+  std::string next_piece(std::size_t rows_max, std::size_t bytes_max) {
+    std::string body;
+    positions_.clear();
+    for (std::size_t i = 0; i < rows_max && has_unsent(i); ++i) {
+      if (i > 0 && body.size() + unsent_[i].json.size() > bytes_max) break;
+      body += unsent_[i].json;
+      positions_.push_back(unsent_[i].position);
+    }
+    return body;
+  }
+
+  CommandResult take_answer(base::Result<http::Response, CommandError> answer,
+                            const std::string& body) {
+    if (!answer) {
+      // What was sent may have been done: only what was before it is certain.
+      if (!is_whole_) answer.error().message += so_far();
+      return base::fail(answer.error());
+    }
+    boost::system::error_code error;
+    const boost::json::value value = boost::json::parse(answer->body, error);
+    const boost::json::object* report = error ? nullptr : value.if_object();
+    if (answer->status != 200) return base::fail(refusal(*answer, report, body));
+    if (!report) return base::fail(failed("the answer is not ipam's" + so_far()));
+    totals_.created += number_of(*report, "created");
+    totals_.updated += number_of(*report, "updated");
+    totals_.unchanged += number_of(*report, "unchanged");
+    totals_.skipped += number_of(*report, "skipped");
+    for (const std::string_view list : {"refused", "changes"}) {
+      const boost::json::value* rows = report->if_contains(list);
+      if (!rows || !rows->is_array()) continue;
+      for (const boost::json::value& row : rows->as_array())
+        (list == "refused" ? totals_.refused : totals_.changes).push_back(in_file(row));
+    }
+    return base::Ok{};
+  }
+
+  base::Result<http::Response, CommandError> post(const std::string& body,
+                                                  std::string_view on_conflict, bool is_dry_run) {
+    const std::string query =
+        fmt::format("format=json&on_conflict={}{}{}", on_conflict,
+                    is_dry_run ? "&dry_run=true" : "",
+                    clears_empty_ && on_conflict == "update" ? "&clear_empty=true" : "");
+    return context_.client.post_exactly_once(
+        text_post("/import", query, "application/x-ndjson", body),
+        fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
+  }
+
+  // The report of a dry run, if there is one.
+  std::optional<boost::json::object> tried(const std::string& body, std::string_view on_conflict) {
+    const auto answer = post(body, on_conflict, true);
+    if (!answer || answer->status != 200) return std::nullopt;
+    boost::system::error_code ec;
+    boost::json::value value = boost::json::parse(answer->body, ec);
+    if (ec || !value.is_object()) return std::nullopt;
+    return std::move(value.as_object());
+  }
+
+  // What is there of the piece is just as the file says. The plan is asked, rather than a note of
+  // the earlier run: the file may have been corrected since, or what it made deleted.
+  bool is_of_an_earlier_run(const std::string& body) {
+    if (is_whole_) return false;
+    const auto report = tried(body, "update");
+    if (!report || number_of(*report, "updated") > 0) return false;
+    const boost::json::value* const refused = report->if_contains("refused");
+    return refused != nullptr && refused->is_array() && refused->as_array().empty();
+  }
+
+  // With its position in the file in place of that in the piece.
+  boost::json::value in_file(const boost::json::value& row) const {
+    if (!row.is_object()) return row;
+    boost::json::object object = row.as_object();
+    object["position"] = position_of(object);
+    return object;
+  }
+  std::uint64_t position_of(const boost::json::object& object) const {
+    const std::uint64_t in_piece = number_of(object, "position");
+    return in_piece >= 1 && in_piece <= positions_.size() ? positions_[in_piece - 1] : 0;
+  }
+
+  // A row was refused, and with it all of them.
+  CommandError refusal(const http::Response& response, const boost::json::object* problem,
+                       const std::string& body) {
+    CommandError error = context_.client.refused(response);
+    if (!problem || !problem->contains("position")) {
+      error.message += so_far();
+      return error;
+    }
+    std::uint64_t count = 0;
+    const auto print = [&](std::uint64_t position, std::string_view text) {
+      if (++count <= transfer::Findings::errors_max) print_error(position, text);
+    };
+    if (!print_all_refused(body, print))
+      print(position_of(*problem), without_position(error.message));
+    error.message = fmt::format("{} rows cannot be made{}", count, so_far());
+    return error;
+  }
+
+  // A command says no more than the first row that is in the way: one that skips what is there, and
+  // is only tried, tells all. False: it did not.
+  template <class Print>
+  bool print_all_refused(const std::string& body, const Print& print) {
+    const auto report = tried(body, "skip");
+    if (!report) return false;
+    bool is_any = false;
+    for (const std::string_view list : {"refused", "changes"}) {
+      const boost::json::value* rows = report->if_contains(list);
+      if (!rows || !rows->is_array()) continue;
+      for (const boost::json::value& row : rows->as_array()) {
+        if (!row.is_object()) continue;
+        const boost::json::object& object = row.as_object();
+        const bool is_there = text_of(object, "action") == "keep";
+        if (list == "changes" && !is_there) continue;
+        print(position_of(object), is_there ? text_of(object, "object") + " is there already"
+                                            : text_of(object, "detail"));
+        is_any = true;
+      }
+    }
+    return is_any;
+  }
+
+  // What the server says of a piece, which is not what happened to the file.
+  static std::string_view without_position(std::string_view message) {
+    constexpr std::string_view of_piece = "nothing was imported: at ";
+    const std::size_t end =
+        message.starts_with(of_piece) ? message.find(": ", of_piece.size()) : message.npos;
+    return end == message.npos ? message : message.substr(end + 2);
+  }
+
+  static std::uint64_t number_of(const boost::json::object& object, std::string_view name) {
+    const boost::json::value* value = object.if_contains({name.data(), name.size()});
+    return value && value->is_int64() ? static_cast<std::uint64_t>(value->as_int64()) : 0;
+  }
+
+  Context& context_;
+  const bool clears_empty_;
+  transfer::Reader reader_;
+  const bool is_dry_run_;
+  const std::string on_conflict_;
+  std::random_device device_;
+  const std::string key_;  // of this run: the same file may be imported again later
+  ImportSpool spool_{whole_rows_max, whole_bytes_max};
+  std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
+  bool is_whole_ = true;                  // The file is sent as one request.
+  std::vector<transfer::ReadError> errors_;
+  std::uint64_t error_count_ = 0;
+  std::uint64_t pieces_ = 0;
+  std::vector<std::uint64_t> positions_;  // in the file, of the rows of the piece
+  Totals totals_;
+};
+
+CommandResult check_import(const Arguments& arguments) {
+  const std::string format = arguments.get("format").value_or("auto");
+  if (!transfer::parse_format(format))
+    return base::fail(usage(
+        fmt::format("--format must be {}, not '{}'", transfer::format_names, format)));
+  if (const auto encoding = arguments.get("encoding");
+      encoding && transfer::find_code_page(*encoding) == nullptr)
+    return base::fail(usage(
+        fmt::format("--encoding must be {}, not '{}'", transfer::code_page_names, *encoding)));
+  const std::string on_conflict = arguments.get("on-conflict").value_or("fail");
+  if (on_conflict != "fail" && on_conflict != "skip" && on_conflict != "update")
+    return base::fail(
+        usage("--on-conflict must be fail, skip or update, not '" + on_conflict + "'"));
+  if (arguments.has("clear-empty") && on_conflict != "update")
+    return base::fail(usage("--clear-empty needs --on-conflict update"));
+  return base::Ok{};
+}
+
+// "description: Old → New, gateway: → 10.0.0.1"
+std::string fields_of(const boost::json::object& change) {
+  std::string text;
+  const boost::json::value* fields = change.if_contains("fields");
+  if (!fields || !fields->is_object()) return text;
+  for (const auto& field : fields->as_object()) {
+    if (!field.value().is_array() || field.value().as_array().size() != 2) continue;
+    const boost::json::object values = {{"old", field.value().as_array()[0]},
+                                        {"new", field.value().as_array()[1]}};
+    text += fmt::format("{}{}: {} → {}", text.empty() ? "" : ", ",
+                        std::string_view(field.key()), text_of(values, "old"),
+                        text_of(values, "new"));
+  }
+  return text;
+}
+
+void print_changes(Context& context, const Totals& totals) {
+  if (totals.changes.empty()) return;
+  print_rows(context,
+             {{"At", field("position")},
+              {"Action", field("action")},
+              {"Object", field("object")},
+              {.title = "Changes", .text = fields_of, .hidden_if_empty = true}},
+             totals.changes);
+}
+
+void print_totals(Context& context, const Totals& totals) {
+  if (context.format == OutputFormat::json) {
+    boost::json::object report = {{"created", totals.created},
+                                        {"updated", totals.updated},
+                                        {"unchanged", totals.unchanged},
+                                        {"skipped", totals.skipped},
+                                        {"refused", totals.refused},
+                                        {"ignored", totals.ignored}};
+    if (context.arguments.has("dry-run")) report["changes"] = totals.changes;
+    return print_json(context.io, boost::json::serialize(report));
+  }
+  if (context.format == OutputFormat::csv)
+    return print_rows(
+        context, {{"Position", field("position")}, {"Reason", field("reason")},
+                  {"Detail", field("detail")}},
+        totals.refused);
+  const bool dry_run = context.arguments.has("dry-run");
+  const bool updates = context.arguments.get("on-conflict").value_or("fail") == "update";
+  print_changes(context, totals);
+  context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
+                                dry_run ? "would be created" : "created",
+                                updates ? fmt::format("{} updated, {} unchanged", totals.updated,
+                                                      totals.unchanged)
+                                        : fmt::format("{} skipped", totals.skipped),
+                                totals.refused.size());
+  for (const boost::json::value& row : totals.refused)
+    context.io.out << fmt::format("at {}: {}\n", text_of(row.as_object(), "position"),
+                                  printable(text_of(row.as_object(), "detail")));
+  for (const boost::json::value& kind : totals.ignored)
+    context.io.out << fmt::format("ignored: {} of {}\n", text_of(kind.as_object(), "count"),
+                                  printable(text_of(kind.as_object(), "kind")));
+}
+
+CommandResult import_file(Context& context) {
+  const std::string name = context.arguments.positional(0);
+  auto input = Input::open(context, name);
+  if (!input) return base::fail(input.error());
+  const auto format = context.arguments.get("format").value_or("auto");
+  const auto encoding = context.arguments.get("encoding");
+  Importer importer(context, *transfer::parse_format(format),
+                    encoding ? transfer::find_code_page(*encoding) : nullptr);
+  const auto done = importer.import(*input);
+  if (done || !importer.totals().refused.empty()) print_totals(context, importer.totals());
+  if (!done) return done;
+  const std::size_t refused = importer.totals().refused.size();
+  if (refused == 0) return base::Ok{};
+  return base::fail(failed(fmt::format("{} rows were refused", refused)));
+}
+
+}  // namespace
+
+std::vector<Command> import_commands() {
+  return {
+      {{"import",
+        "Make the networks and allocations of a file of another tool.",
+        {{"FILE", "the file; - is standard input"}},
+        {{"format", 'f', "FORMAT", "what the file is: " + std::string(transfer::format_names),
+          {"auto", "prefixes", "csv", "json", "netbox", "phpipam", "hosts", "dnsmasq", "dhcpd",
+           "kea"}},
+         {"encoding", 0, "NAME", "of a file that is not Unicode, such as windows-1252"},
+         {"on-conflict", 0, "WHAT",
+          "fail: stop at what is there already (default); skip: leave it as it is; update: change "
+          "it to what the file says",
+          {"fail", "skip", "update"}},
+         {"clear-empty", 0, "",
+          "with --on-conflict update: what the file has a column or key for, and leaves empty, is "
+          "emptied, too"},
+         {"dry-run", 0, "", "say what it would do, of 10,000 rows at most, and do nothing"}},
+        {"ipam import networks.csv", "ipam import --dry-run --on-conflict update networks.csv",
+         "gunzip -c prefixes.txt.gz | ipam import -f prefixes --on-conflict skip -"}},
+       check_import,
+       import_file},
+  };
+}
+
+}  // namespace cli

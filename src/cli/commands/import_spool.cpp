@@ -1,0 +1,71 @@
+#include "cli/commands/import_spool.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/stable_sort.hpp"
+
+namespace cli {
+
+bool ImportSpool::add(const transfer::Row& row) {
+  Line line{row.position, {}};
+  writer_.write(line.json, row.object, row.resets);
+  const std::size_t rank = transfer::rank_of(row.object);
+  ++count_;
+  if (!spilled_ && (held_.size() >= rows_max_ || bytes_ + line.json.size() > bytes_max_))
+    if (!spill()) return false;
+  if (spilled_) return write(rank, line);
+  bytes_ += line.json.size();
+  held_.push_back({rank, std::move(line)});
+  return true;
+}
+
+bool ImportSpool::spill() {
+  spilled_ = true;
+  for (const Held& held : std::exchange(held_, {}))
+    if (!write(held.rank, held.line)) return false;
+  return true;
+}
+
+// The position and the size come first, for a value may hold line ends.
+bool ImportSpool::write(std::size_t rank, const Line& line) {
+  auto& file = files_[rank];
+  if (!file) file.reset(std::tmpfile());
+  const std::array<std::uint64_t, 2> head = {line.position, line.json.size()};
+  const bool is_written = file &&
+                          std::fwrite(head.data(), sizeof head, 1, file.get()) == 1 &&
+                          std::fwrite(line.json.data(), line.json.size(), 1, file.get()) == 1;
+  if (!is_written) is_broken_ = true;
+  return is_written;
+}
+
+bool ImportSpool::read(std::FILE* file, Line& line) {
+  std::array<std::uint64_t, 2> head{};
+  if (std::fread(head.data(), sizeof head, 1, file) != 1) {
+    if (std::ferror(file) != 0) is_broken_ = true;
+    return false;
+  }
+  line.position = head[0];
+  line.json.resize(head[1]);
+  if (std::fread(line.json.data(), line.json.size(), 1, file) == 1) return true;
+  is_broken_ = true;
+  return false;
+}
+
+bool ImportSpool::next(Line& line) {
+  if (!std::exchange(is_reading_, true)) {
+    base::stable_sort(held_, [](const Held& a, const Held& b) { return a.rank < b.rank; });
+    for (const auto& file : files_)
+      if (file && std::fseek(file.get(), 0, SEEK_SET) != 0) is_broken_ = true;  // writes what waits
+  }
+  if (!spilled_) {
+    if (next_ == held_.size()) return false;
+    line = std::move(held_[next_++].line);
+    return true;
+  }
+  for (; next_ < files_.size() && !is_broken_; ++next_)
+    if (files_[next_] && read(files_[next_].get(), line)) return true;
+  return false;
+}
+
+}  // namespace cli

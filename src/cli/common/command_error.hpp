@@ -1,0 +1,24 @@
+// The ways in which a command can fail: an exit code and one line for the user.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "cli/common/arguments.hpp"
+
+namespace cli {
+
+// Scripts test for these values, so they never change.
+enum class ExitCode : int { ok = 0, failed = 1, usage = 2, not_reachable = 3 };
+
+// One line for stderr, without "Error: ".
+struct CommandError {
+  ExitCode code = ExitCode::failed;
+  std::string message;
+};
+
+inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }
+inline CommandError usage(std::string message) { return {ExitCode::usage, std::move(message)}; }
+inline CommandError usage(const UsageError& error) { return usage(error.message); }
+
+}  // namespace cli

@@ -1,0 +1,561 @@
+#include "ipam/index/address_plan.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "base/ascii.hpp"
+#include "base/assert.hpp"
+#include "ipam/model/digest.hpp"
+
+namespace ipam {
+
+namespace {
+
+// What is usable of [first, last]; false: nothing.
+bool cut_to_usable(const NetworkState& state, U128& first, U128& last) {
+  first = std::max(first, state.usable.first.value);
+  last = std::min(last, state.usable.last.value);
+  return first <= last;
+}
+
+std::uint64_t hash_of(std::string_view hostname) {
+  Digest digest;
+  digest.add(std::string_view(base::lower_case(hostname)));
+  return digest.value();
+}
+
+}  // namespace
+
+NetworkState::NetworkState(Network n)
+    : network(std::move(n)),
+      usable(usable_range(network.prefix, network.is_pool())),
+      free(usable.first.value, usable.last.value) {}
+
+PackedAllocation NetworkState::first_allocation_in(U128 first, U128 last) const {
+  auto it = allocations.upper_bound(first);
+  if (it != allocations.begin()) {
+    auto before = it;
+    --before;
+    if ((*before).last().value >= first) return *before;
+  }
+  return it != allocations.end() && (*it).first_value() <= last ? *it : PackedAllocation();
+}
+
+const Reservation* NetworkState::first_reservation_in(U128 first, U128 last) const {
+  return withheld ? withheld->first_reservation_in(first, last) : nullptr;
+}
+
+U128 NetworkState::withheld_in(U128 first, U128 last) const {
+  return withheld ? withheld->nobodys.free_count(first, last) : 0;
+}
+
+bool NetworkState::is_threshold_reached() const {
+  return network.extras && reaches(allocated, usable.count, network.extras->threshold_percent);
+}
+
+AddressPlan::AddressPlan() {
+  Vrf vrf;
+  vrf.id = vrf_default;
+  vrf.name = vrf_default_name;
+  put_vrf(std::move(vrf));
+}
+
+const VrfState* AddressPlan::vrf(VrfId id) const {
+  const auto it = vrfs_.find(id);
+  return it == vrfs_.end() ? nullptr : &it->second;
+}
+
+const VrfState* AddressPlan::vrf(const VrfReference& reference) const {
+  if (const auto* id = base::get_if<VrfId>(&reference)) return vrf(*id);
+  const auto it = vrf_names_.find(base::as<std::string>(reference));
+  return it == vrf_names_.end() ? nullptr : vrf(it->second);
+}
+
+const NetworkState* AddressPlan::network(NetworkId id) const {
+  // One that was just made is asked for most, and lies deepest.
+  if (!networks_.empty() && networks_.rbegin()->first == id) return &networks_.rbegin()->second;
+  const auto it = networks_.find(id);
+  return it == networks_.end() ? nullptr : &it->second;
+}
+
+const NetworkState* AddressPlan::network(VrfId id, const Prefix& prefix) const {
+  const VrfState* state = vrf(id);
+  return state != nullptr ? state->tree.find(prefix) : nullptr;
+}
+
+const NetworkState* AddressPlan::network_of(VrfId id, const Address& address) const {
+  const VrfState* state = vrf(id);
+  return state != nullptr ? state->tree.longest_match(address) : nullptr;
+}
+
+const NetworkState* AddressPlan::parent_of(VrfId id, const Prefix& prefix) const {
+  const VrfState* state = vrf(id);
+  return state != nullptr ? state->tree.parent_of(prefix) : nullptr;
+}
+
+NetworkContext AddressPlan::context(const Network& network) const {
+  NetworkContext context;
+  context.vrf = vrfs_.at(network.vrf).vrf.name;
+  if (const NetworkState* parent = parent_of(network.vrf, network.prefix))
+    context.parent_id = parent->network.id;
+  const NetworkState* const state = this->network(network.id);
+  ASSERT(state != nullptr);
+  context.children_count = state->children_count;
+  return context;
+}
+
+PackedAllocation AddressPlan::allocation(AllocationId id) const {
+  return allocations_.by_id().find(id);
+}
+
+bool AddressPlan::is_held(const NetworkState& state, U128 address) const {
+  return state.first_allocation_in(address, address) ||
+         first_quarantine_in(state.network.id, address, address) != nullptr;
+}
+
+bool AddressPlan::is_available(const NetworkState& state, U128 first, U128 last) const {
+  const Prefix& prefix = state.network.prefix;
+  if (first < prefix.base.value || last > prefix.last().value) return false;
+  for (const U128 end : {first, last}) {
+    if (state.usable.first.value <= end && end <= state.usable.last.value) continue;
+    const Address beside{prefix.base.family, end};
+    if (is_held(state, end) || first_child_in(state, beside, beside) != nullptr) return false;
+  }
+  if (!cut_to_usable(state, first, last) || state.free.is_free(first, last)) return true;
+  return state.free.free_count(first, last) + state.withheld_in(first, last) == last - first + 1;
+}
+
+NetworkStats AddressPlan::stats(const NetworkState& state) const {
+  NetworkStats stats;
+  stats.network_id = state.network.id;
+  stats.total = state.usable.count;
+  const Prefix& prefix = state.network.prefix;
+  for (const Address& end : {prefix.base, prefix.last()}) {
+    const bool is_usable = state.usable.first <= end && end <= state.usable.last;
+    if (!is_usable && is_held(state, end.value)) ++stats.total;
+  }
+  stats.allocated = state.allocated;
+  stats.available = state.free.free_count();
+  if (state.network.extras) stats.threshold_percent = state.network.extras->threshold_percent;
+  stats.threshold_reached = state.is_threshold_reached();
+  stats.quarantined = state.quarantined;
+  stats.reserved = stats.total - stats.allocated - stats.available;
+  const U128 withheld = state.withheld_in(state.usable.first.value, state.usable.last.value);
+  stats.delegated = stats.reserved - stats.quarantined - withheld;
+  const Family family = state.network.prefix.base.family;
+  const auto first = state.free.first_free();
+  if (first && hands_out_addresses(state.network.status()))
+    stats.first_available = Address{family, *first};
+  // Allocations do not overlap, so the one that begins last also ends last.
+  if (!state.allocations.empty()) stats.last_allocated = (*--state.allocations.end()).last();
+  stats.total_within = stats.total;
+  stats.allocated_within = stats.allocated;
+  return stats;
+}
+
+NetworkStats AddressPlan::stats_within(const NetworkState& state) const {
+  NetworkStats all = stats(state);
+  all.total_within -= all.delegated;
+  const Network& network = state.network;
+  if (state.children_count == 0) return all;
+  vrfs_.at(network.vrf).tree.for_each_within(network.prefix, [&](const NetworkState& within) {
+    if (&within == &state) return;
+    const NetworkStats part = stats(within);
+    all.total_within += part.total - part.delegated;
+    all.allocated_within += part.allocated;
+  });
+  return all;
+}
+
+void AddressPlan::keep_for_views(const NetworkState* state) {
+  if (state != nullptr && superseded_->needs<NetworkVersion>(state->network.id))
+    superseded_->keep(NetworkVersion{state->network, stats(*state), state->children_count});
+}
+
+void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
+  if (!cut_to_usable(state, first, last)) return;
+  if (!state.withheld) return state.free.take(first, last);
+  steps_ += take_runs(state.free, first, last);
+  steps_ += take_runs(state.withheld->nobodys, first, last);
+}
+
+void AddressPlan::give_back(NetworkState& state, U128 first, U128 last) {
+  if (!cut_to_usable(state, first, last)) return;
+  if (!state.withheld) return state.free.give_back(first, last);
+  while (true) {
+    const Withheld::Part part = state.withheld->part_at(first, last);
+    ++steps_;
+    (part.is_withheld ? state.withheld->nobodys : state.free).give_back(first, part.last);
+    if (part.last == last) return;
+    first = part.last + 1;
+  }
+}
+
+void AddressPlan::delegate(NetworkState& parent, const Prefix& child) {
+  take(parent, child.base.value, child.last().value);
+}
+
+void AddressPlan::take_back(NetworkState& parent, const Prefix& child) {
+  give_back(parent, child.base.value, child.last().value);
+}
+
+void AddressPlan::move_gateway(NetworkState& state, const std::optional<Address>& before) {
+  const auto after = state.network.gateway();
+  const auto is_usable = [&](const std::optional<Address>& address) {
+    return address && state.usable.first <= *address && *address <= state.usable.last;
+  };
+  if (before == after) return;
+  if (is_usable(after) && !state.withheld)
+    state.withheld = std::make_unique<Withheld>(state.usable);
+  if (!state.withheld) return;
+  Withheld& withheld = *state.withheld;
+  withheld.gateway.reset();
+  if (is_usable(before) && !withheld.has(before->value))
+    move_runs(withheld.nobodys, state.free, before->value, before->value);
+  if (is_usable(after)) {
+    withheld.gateway = after->value;
+    move_runs(state.free, withheld.nobodys, after->value, after->value);
+  }
+  if (withheld.is_empty()) state.withheld.reset();
+}
+
+void AddressPlan::put_vrf(Vrf vrf) {
+  const VrfId id = vrf.id;
+  const auto [it, is_new] = vrfs_.try_emplace(id, VrfState{vrf});
+  if (is_new) {
+    journal_.note([id](AddressPlan& plan) { plan.remove_vrf(id); });
+  } else {
+    if (journal_.is_open())
+      journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
+    superseded_->keep(it->second.vrf);
+    vrf_names_.erase(it->second.vrf.name);
+  }
+  const bool is_free = vrf_names_.emplace(vrf.name, id).second;
+  ASSERT(is_free);
+  it->second.vrf = std::move(vrf);
+}
+
+void AddressPlan::remove_vrf(VrfId id) {
+  const auto it = vrfs_.find(id);
+  ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
+  if (journal_.is_open())
+    journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
+  superseded_->keep(it->second.vrf);
+  vrf_names_.erase(it->second.vrf.name);
+  vrfs_.erase(it);
+}
+
+const Network& AddressPlan::add_network(Network network) {
+  const NetworkId id = network.id;
+  const std::size_t count = networks_.size();
+  NetworkState& state = networks_.try_emplace(networks_.end(), id, std::move(network))->second;
+  ASSERT(networks_.size() > count);
+  const Prefix& prefix = state.network.prefix;
+  PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
+  NetworkState* const parent = tree.parent_of(prefix);
+  keep_for_views(parent);
+  tree.for_each_child_of(prefix, [&](NetworkState& child) {
+    child.placed_at = revision_;
+    if (parent != nullptr) take_back(*parent, child.network.prefix);
+    delegate(state, child.network.prefix);
+    ++state.children_count;
+    ++steps_;
+  });
+  if (parent != nullptr) {
+    delegate(*parent, prefix);
+    parent->children_count = parent->children_count - state.children_count + 1;
+    parent->placed_at = revision_;
+  }
+  state.placed_at = revision_;
+  const bool is_inserted = tree.insert(prefix, &state);
+  ASSERT(is_inserted);
+  move_gateway(state, std::nullopt);
+  journal_.note([id](AddressPlan& plan) { plan.remove_network(id); });
+  return state.network;
+}
+
+const Network& AddressPlan::replace_network(Network network) {
+  NetworkState& state = networks_.at(network.id);
+  Network& there = state.network;
+  ASSERT(there.prefix == network.prefix && there.vrf == network.vrf);
+  keep_for_views(&state);
+  if (journal_.is_open())
+    journal_.note([old = there](AddressPlan& plan) { plan.replace_network(old); });
+  const auto gateway = there.gateway();
+  const bool was_pool = there.is_pool();
+  there = std::move(network);
+  state.placed_at = revision_;
+  move_gateway(state, gateway);
+  if (there.is_pool() != was_pool) resize_free_set(state, there.prefix);
+  return there;
+}
+
+void AddressPlan::remove_network(NetworkId id) {
+  const auto it = networks_.find(id);
+  ASSERT(it != networks_.end() && it->second.allocations.empty() && it->second.quarantined == 0 &&
+         it->second.reservation_count() == 0);
+  while (const LastHeld* const held = any_last_held(id))
+    remove_last_held(id, std::string(held->owner));
+  const Prefix prefix = it->second.network.prefix;
+  if (journal_.is_open())
+    journal_.note([network = it->second.network](AddressPlan& plan) { plan.add_network(network); });
+  PrefixTree<NetworkState>& tree = vrfs_.at(it->second.network.vrf).tree;
+  const std::uint64_t children_count = it->second.children_count;
+  keep_for_views(&it->second);
+  keep_for_views(tree.parent_of(prefix));
+  tree.erase(prefix);
+  networks_.erase(it);
+  tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
+  NetworkState* const parent = tree.parent_of(prefix);
+  if (parent == nullptr) return;
+  parent->children_count = parent->children_count - 1 + children_count;
+  parent->placed_at = revision_;
+  take_back(*parent, prefix);
+  tree.for_each_child_of(prefix, [&](const NetworkState& child) {
+    delegate(*parent, child.network.prefix);
+    ++steps_;
+  });
+}
+
+PackedAllocation AddressPlan::hostname_holder(NetworkId id, std::string_view hostname,
+                                              AllocationId except) {
+  NetworkState& state = networks_.at(id);
+  if (!state.hostnames) {
+    std::vector<HostnameIndex::value_type> entries;
+    entries.reserve(state.allocations.size());
+    for (const PackedAllocation allocation : state.allocations)
+      if (!allocation.hostname().empty())
+        entries.emplace_back(hash_of(allocation.hostname()), allocation.id());
+    // In order, so that each goes to the end: several times as fast as where it belongs.
+    std::sort(entries.begin(), entries.end());
+    state.hostnames = std::make_unique<HostnameIndex>(entries.begin(), entries.end());
+  }
+  const std::uint64_t hash = hash_of(hostname);
+  for (auto it = state.hostnames->lower_bound({hash, AllocationId()});
+       it != state.hostnames->end() && it->first == hash; ++it) {
+    const PackedAllocation holder = allocation(it->second);
+    if (it->second != except && base::equal_ignoring_case(holder.hostname(), hostname))
+      return holder;
+  }
+  return {};
+}
+
+void AddressPlan::add_allocation(const Allocation& allocation) {
+  const AllocationId id = allocation.id;
+  const auto network = networks_.find(allocation.network_id);
+  ASSERT(network != networks_.end());
+  NetworkState& state = network->second;
+  keep_for_views(&state);
+  take(state, allocation.first.value, allocation.last.value);
+  const bool is_new = state.allocations.insert(allocations_.add(allocation));
+  ASSERT(is_new);
+  state.allocated += allocation.last.value - allocation.first.value + 1;
+  if (state.hostnames && !allocation.hostname.empty())
+    state.hostnames->emplace(hash_of(allocation.hostname), id);
+  if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
+  journal_.note([id](AddressPlan& plan) { plan.remove_allocation(id); });
+}
+
+void AddressPlan::replace_allocation(const Allocation& allocation) {
+  const AllocationId id = allocation.id;
+  const PackedAllocation held = this->allocation(id);
+  ASSERT(held);
+  Allocation before = held.unpacked();
+  ASSERT(before.network_id == allocation.network_id && before.first == allocation.first &&
+         before.last == allocation.last);
+  superseded_->keep(before);
+  NetworkState& state = networks_.at(before.network_id);
+  if (state.hostnames && before.hostname != allocation.hostname) {
+    if (!before.hostname.empty()) state.hostnames->erase({hash_of(before.hostname), id});
+    if (!allocation.hostname.empty())
+      state.hostnames->emplace(hash_of(allocation.hostname), id);
+  }
+  if (before.expires_at != allocation.expires_at) {
+    if (before.expires_at) leases_.erase({*before.expires_at, id});
+    if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
+  }
+  const PackedAllocation after = allocations_.make(allocation);
+  state.allocations.replace(after);  // while the one before can still be read
+  allocations_.replace(after);
+  if (journal_.is_open())
+    journal_.note([before = std::move(before)](AddressPlan& plan) {
+      plan.replace_allocation(before);
+    });
+}
+
+Allocation AddressPlan::remove_allocation(AllocationId id) {
+  const PackedAllocation held = allocation(id);
+  ASSERT(held);
+  Allocation removed = held.unpacked();
+  NetworkState& state = networks_.at(removed.network_id);
+  keep_for_views(&state);
+  superseded_->keep(removed);
+  const bool was_there = state.allocations.erase(removed.first.value);
+  ASSERT(was_there);  // what stays behind would be read after it is gone
+  allocations_.remove(id);
+  state.allocated -= removed.last.value - removed.first.value + 1;
+  give_back(state, removed.first.value, removed.last.value);
+  if (state.hostnames && !removed.hostname.empty())
+    state.hostnames->erase({hash_of(removed.hostname), id});
+  if (removed.expires_at) leases_.erase({*removed.expires_at, id});
+  if (journal_.is_open())
+    journal_.note([removed](AddressPlan& plan) { plan.add_allocation(removed); });
+  return removed;
+}
+
+const Reservation* AddressPlan::reservation(ReservationId id) const {
+  const auto it = reservations_.find(id);
+  return it == reservations_.end() ? nullptr : &it->second;
+}
+
+const NetworkState* AddressPlan::first_child_in(const NetworkState& state, const Address& first,
+                                                const Address& last) const {
+  const Network& network = state.network;
+  const NetworkState* const around = network_of(network.vrf, first);
+  if (around != &state) return around;
+  return vrfs_.at(network.vrf).tree.first_beginning_in(network.prefix, first, last);
+}
+
+const Reservation& AddressPlan::add_reservation(Reservation reservation) {
+  const ReservationId id = reservation.id;
+  NetworkState& state = networks_.at(reservation.network_id);
+  keep_for_views(&state);
+  const auto [it, is_new] = reservations_.try_emplace(id, std::move(reservation));
+  ASSERT(is_new);
+  const Reservation& added = it->second;
+  if (!state.withheld) state.withheld = std::make_unique<Withheld>(state.usable);
+  ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
+  state.withheld->reservations.emplace(added.first.value, &added);
+  steps_ += move_runs(state.free, state.withheld->nobodys, added.first.value, added.last.value);
+  journal_.note([id](AddressPlan& plan) { plan.remove_reservation(id); });
+  return added;
+}
+
+const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
+  Reservation& there = reservations_.at(reservation.id);
+  ASSERT(there.network_id == reservation.network_id && there.first == reservation.first &&
+         there.last == reservation.last);
+  superseded_->keep(there);
+  std::swap(there, reservation);
+  if (journal_.is_open())
+    journal_.note([before = std::move(reservation)](AddressPlan& plan) {
+      plan.replace_reservation(before);
+    });
+  return there;
+}
+
+void AddressPlan::remove_reservation(ReservationId id) {
+  const auto it = reservations_.find(id);
+  ASSERT(it != reservations_.end());
+  const Reservation removed = std::move(it->second);
+  NetworkState& state = networks_.at(removed.network_id);
+  keep_for_views(&state);
+  superseded_->keep(removed);
+  Withheld& withheld = *state.withheld;
+  withheld.reservations.erase(removed.first.value);
+  reservations_.erase(it);
+  U128 first = removed.first.value;
+  U128 last = removed.last.value;
+  if (cut_to_usable(state, first, last)) {
+    steps_ += move_runs(withheld.nobodys, state.free, first, last);
+    // The gateway is still kept back.
+    if (withheld.gateway)
+      move_runs(state.free, withheld.nobodys, *withheld.gateway, *withheld.gateway);
+  }
+  if (withheld.is_empty()) state.withheld.reset();
+  if (journal_.is_open())
+    journal_.note([removed](AddressPlan& plan) { plan.add_reservation(removed); });
+}
+
+void AddressPlan::add_quarantine(Quarantine quarantine) {
+  const NetworkId id = quarantine.network_id;
+  const U128 first = quarantine.first.value;
+  NetworkState& state = networks_.at(id);
+  keep_for_views(&state);
+  take(state, first, quarantine.last.value);
+  state.quarantined += quarantine.last.value - first + 1;
+  quarantine_ends_.insert({quarantine.ends_at, id, first});
+  const bool is_new = quarantines_.emplace(std::pair(id, first), std::move(quarantine)).second;
+  ASSERT(is_new);
+  journal_.note([id, first](AddressPlan& plan) { plan.remove_quarantine(id, first); });
+}
+
+Quarantine AddressPlan::remove_quarantine(NetworkId id, U128 first) {
+  const auto it = quarantines_.find({id, first});
+  ASSERT(it != quarantines_.end());
+  const Quarantine removed = it->second;
+  keep_for_views(network(id));
+  quarantines_.erase(it);
+  ++steps_;
+  quarantine_ends_.erase({removed.ends_at, id, first});
+  NetworkState& state = networks_.at(id);
+  state.quarantined -= removed.last.value - first + 1;
+  give_back(state, first, removed.last.value);
+  journal_.note([removed](AddressPlan& plan) { plan.add_quarantine(removed); });
+  return removed;
+}
+
+const Quarantine* AddressPlan::first_quarantine_in(NetworkId id, U128 first, U128 last) const {
+  auto it = quarantines_.upper_bound({id, first});
+  if (it != quarantines_.begin()) {
+    const Quarantine& before = std::prev(it)->second;
+    if (before.network_id == id && before.last.value >= first) return &before;
+  }
+  const bool is_found =
+      it != quarantines_.end() && it->first.first == id && it->first.second <= last;
+  return is_found ? &it->second : nullptr;
+}
+
+const LastHeld* AddressPlan::last_held(NetworkId id, const std::string& owner) const {
+  const auto it = last_held_.find({id, owner});
+  return it == last_held_.end() ? nullptr : &it->second;
+}
+
+const LastHeld* AddressPlan::any_last_held(NetworkId id) const {
+  const auto it = last_held_.lower_bound({id, std::string()});
+  return it == last_held_.end() || it->first.first != id ? nullptr : &it->second;
+}
+
+void AddressPlan::put_last_held(LastHeld held) {
+  if (last_held(held.network_id, held.owner) != nullptr)
+    remove_last_held(held.network_id, held.owner);
+  const OwnerKey key(held.network_id, held.owner);
+  last_held_by_age_.emplace(held.revision, key);
+  last_held_.emplace(key, std::move(held));
+  if (journal_.is_open())
+    journal_.note([key](AddressPlan& plan) { plan.remove_last_held(key.first, key.second); });
+}
+
+void AddressPlan::remove_last_held(NetworkId id, const std::string& owner) {
+  const auto it = last_held_.find({id, owner});
+  ASSERT(it != last_held_.end());
+  const LastHeld removed = std::move(it->second);
+  last_held_by_age_.erase({removed.revision, it->first});
+  last_held_.erase(it);
+  if (journal_.is_open())
+    journal_.note([removed](AddressPlan& plan) { plan.put_last_held(removed); });
+}
+
+void AddressPlan::put_token(Token token) {
+  const TokenId id = token.id;
+  if (const Token* const before = tokens_.find(id)) {
+    if (journal_.is_open())
+      journal_.note([old = *before](AddressPlan& plan) { plan.put_token(old); });
+  } else {
+    journal_.note([id](AddressPlan& plan) { plan.remove_token(id); });
+  }
+  tokens_.put(std::move(token));
+}
+
+void AddressPlan::remove_token(TokenId id) {
+  Token removed = tokens_.remove(id);
+  if (journal_.is_open())
+    journal_.note([removed = std::move(removed)](AddressPlan& plan) { plan.put_token(removed); });
+}
+
+const LastHeld& AddressPlan::oldest_last_held() const {
+  ASSERT(!last_held_by_age_.empty());
+  return last_held_.at(last_held_by_age_.begin()->second);
+}
+
+}  // namespace ipam

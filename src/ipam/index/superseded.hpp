@@ -1,0 +1,110 @@
+// Old versions of the objects that changed while a PinnedView (pinned_view.hpp) is open. The
+// address plan reports each object before it changes it. Nothing is kept while no view is open, and
+// all views share one copy, so the cost of a write does not grow with the number of readers.
+// The history in state.db was rejected for this job because it has no reservations or statistics.
+// This is not part of the replicated state. Pure; lives on the io thread.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// Beyond this much memory, the oldest view is invalidated. It is enough for about 200,000 objects.
+inline constexpr std::size_t superseded_bytes_max = 128u << 20;
+
+// Numbers the views in the order in which they were opened.
+using Pin = std::uint64_t;
+
+// A network and the figures that change with its contents.
+struct NetworkVersion : Network {
+  NetworkStats stats;
+  std::uint64_t children_count = 0;
+};
+
+// The sort key of an object among its neighbours. The first part identifies its container.
+using RangePlace = std::pair<NetworkId, U128>;
+using NetworkPlace = std::pair<VrfId, Prefix>;
+inline VrfId place_of(const Vrf& vrf) { return vrf.id; }
+inline NetworkPlace place_of(const Network& network) { return {network.vrf, network.prefix}; }
+inline RangePlace place_of(const Allocation& one) { return {one.network_id, one.first.value}; }
+inline RangePlace place_of(const Reservation& one) { return {one.network_id, one.first.value}; }
+
+// Each version is stored under the newest view that was open when it was replaced.
+template <class Object>
+struct Versions {
+  using Id = decltype(Object::id);
+  using Place = decltype(place_of(std::declval<Object>()));
+
+  std::map<std::pair<Id, Pin>, Object> by_id;
+  std::map<std::tuple<Place, Id, Pin>, const Object*> by_place;
+
+  // Returns nullptr if the object has not changed since the view was opened.
+  const Object* find(Id id, Pin pin) const {
+    const auto it = by_id.lower_bound({id, pin});
+    return it != by_id.end() && it->first.first == id ? &it->second : nullptr;
+  }
+};
+
+// Whether the object had been created when the counters had these values.
+inline bool existed(VrfId id, const Counters& then) { return id.value() < then.next_vrf; }
+inline bool existed(NetworkId id, const Counters& then) { return id.value() < then.next_network; }
+inline bool existed(AllocationId id, const Counters& then) {
+  return id.value() < then.next_allocation;
+}
+inline bool existed(ReservationId id, const Counters& then) {
+  return id.value() < then.next_reservation;
+}
+
+class Superseded {
+ public:
+  Pin open(const Counters& counters);
+  void close(Pin pin);
+  // Returns false if the view was closed or invalidated.
+  bool is_open(Pin pin) const { return pins_.contains(pin); }
+  std::size_t bytes() const { return bytes_; }
+
+  // Whether an open view sees the current version of the object, which is about to change.
+  template <class Object>
+  bool needs(decltype(Object::id) id) const {
+    if (pins_.empty()) return false;
+    const auto& [newest, counters] = *pins_.rbegin();
+    return existed(id, counters) && versions<Object>().find(id, newest) == nullptr;
+  }
+  // Stores the current version of an object if a view needs it. It is defined for Vrf,
+  // NetworkVersion, Allocation and Reservation.
+  template <class Object>
+  void keep(const Object& object) {
+    if (needs<Object>(object.id)) store(object);
+  }
+
+  template <class Object>
+  const Versions<Object>& versions() const {
+    return std::get<Versions<Object>>(versions_);
+  }
+
+ private:
+  struct Stored {
+    Pin pin = 0;
+    std::size_t bytes = 0;
+    std::function<void()> erase;
+  };
+
+  template <class Object>
+  void store(const Object& object);
+
+  std::map<Pin, Counters> pins_;  // the open views
+  Pin last_pin_ = 0;
+  std::tuple<Versions<Vrf>, Versions<NetworkVersion>, Versions<Allocation>, Versions<Reservation>>
+      versions_;
+  std::deque<Stored> stored_;  // the oldest first
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace ipam

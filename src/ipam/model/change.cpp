@@ -1,0 +1,18 @@
+// Small, but not inline: each would instantiate much for a variant, in every source that sees it.
+#include "ipam/model/change.hpp"
+
+namespace ipam {
+
+SharedChanges share(std::vector<Change> changes) {
+  return std::make_shared<const std::vector<Change>>(std::move(changes));
+}
+
+bool changes_plan(const Change& change) {
+  return base::holds<NetworkPut>(change) ||
+         base::holds<NetworkDeleted>(change) ||
+         base::holds<VrfPut>(change) || base::holds<VrfDeleted>(change);
+}
+
+bool operator==(const Outcomes& a, const Outcomes& b) { return a.of_operations == b.of_operations; }
+
+}  // namespace ipam

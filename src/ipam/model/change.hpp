@@ -1,0 +1,180 @@
+// The change stream: what applying a command did, in order. Three consumers read it: the writer of
+// state.db, the watch hub, the audit log. Pure.
+#pragma once
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/variant.hpp"
+#include "ipam/model/errors.hpp"
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+struct NetworkPut {
+  Network network;
+  VrfId left = {};  // where it was until now, if it moved: for watches, no part of the state
+  static void fields(auto& it, auto visit) { visit(it.network); }
+  friend bool operator==(const NetworkPut& a, const NetworkPut& b) {
+    return a.network == b.network;
+  }
+};
+struct NetworkDeleted {
+  NetworkId id;
+  VrfId left = {};  // as NetworkPut's
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const NetworkDeleted& a, const NetworkDeleted& b) { return a.id == b.id; }
+};
+// Also with status released or expired: memory then forgets it, state.db keeps it as history.
+struct AllocationPut {
+  Allocation allocation;
+  static void fields(auto& it, auto visit) { visit(it.allocation); }
+  friend bool operator==(const AllocationPut&, const AllocationPut&) = default;
+};
+struct QuarantinePut {
+  Quarantine quarantine;
+  static void fields(auto& it, auto visit) { visit(it.quarantine); }
+  friend bool operator==(const QuarantinePut&, const QuarantinePut&) = default;
+};
+// NetworkDeleted ends those of the network without a word.
+struct QuarantineEnded {
+  NetworkId network_id;
+  Address first;
+  static void fields(auto& it, auto visit) { visit(it.network_id, it.first); }
+  friend bool operator==(const QuarantineEnded&, const QuarantineEnded&) = default;
+};
+struct LastHeldPut {
+  LastHeld held;
+  static void fields(auto& it, auto visit) { visit(it.held); }
+  friend bool operator==(const LastHeldPut&, const LastHeldPut&) = default;
+};
+// NetworkDeleted forgets those of the network without a word.
+struct LastHeldForgotten {
+  NetworkId network_id;
+  std::string owner;
+  static void fields(auto& it, auto visit) { visit(it.network_id, it.owner); }
+  friend bool operator==(const LastHeldForgotten&, const LastHeldForgotten&) = default;
+};
+struct AuditAppended {
+  AuditEntry entry;
+  static void fields(auto& it, auto visit) { visit(it.entry); }
+  friend bool operator==(const AuditAppended&, const AuditAppended&) = default;
+};
+
+struct OutcomeStored {
+  StoredOutcome stored;
+  static void fields(auto& it, auto visit) { visit(it.stored); }
+  friend bool operator==(const OutcomeStored&, const OutcomeStored&) = default;
+};
+struct OutcomeForgotten {
+  std::string key;
+  static void fields(auto& it, auto visit) { visit(it.key); }
+  friend bool operator==(const OutcomeForgotten&, const OutcomeForgotten&) = default;
+};
+
+struct VrfPut {
+  Vrf vrf;
+  static void fields(auto& it, auto visit) { visit(it.vrf); }
+  friend bool operator==(const VrfPut&, const VrfPut&) = default;
+};
+struct VrfDeleted {
+  VrfId id;
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const VrfDeleted&, const VrfDeleted&) = default;
+};
+
+struct TokenPut {
+  Token token;
+  static void fields(auto& it, auto visit) { visit(it.token); }
+  friend bool operator==(const TokenPut&, const TokenPut&) = default;
+};
+struct TokenRevoked {
+  TokenId id;
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const TokenRevoked&, const TokenRevoked&) = default;
+};
+
+// For those who watch: a network's utilization rose to its threshold, or fell below it. Nothing of
+// it is stored.
+struct ThresholdCrossed {
+  NetworkId network_id;
+  std::uint32_t threshold_percent = 0;
+  bool is_reached = false;
+  static void fields(auto& it, auto visit) {
+    visit(it.network_id, it.threshold_percent, it.is_reached);
+  }
+  friend bool operator==(const ThresholdCrossed&, const ThresholdCrossed&) = default;
+};
+
+struct ReservationPut {
+  Reservation reservation;
+  static void fields(auto& it, auto visit) { visit(it.reservation); }
+  friend bool operator==(const ReservationPut&, const ReservationPut&) = default;
+};
+// Also of each one of a network that is deleted, before NetworkDeleted.
+struct ReservationDeleted {
+  ReservationId id;
+  NetworkId network_id;
+  static void fields(auto& it, auto visit) { visit(it.id, it.network_id); }
+  friend bool operator==(const ReservationDeleted&, const ReservationDeleted&) = default;
+};
+
+using Change =
+    base::Variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
+                  OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
+                  LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
+                  TokenRevoked>;
+
+// Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
+using SharedChanges = std::shared_ptr<const std::vector<Change>>;
+SharedChanges share(std::vector<Change> changes);
+
+// A VRF or a network is made, changed or deleted.
+bool changes_plan(const Change& change);
+
+struct ReleaseReport {
+  NetworkId id;
+  std::uint64_t released = 0;
+  std::uint64_t remaining = 0;  // for another command
+
+  static void fields(auto& it, auto visit) { visit(it.id, it.released, it.remaining); }
+  friend bool operator==(const ReleaseReport&, const ReleaseReport&) = default;
+};
+
+// What the client is told: CreateNetwork, UpdateNetwork and MergeNetworks give the network,
+// CarveNetworks and SplitNetwork a list of them, CreateVrf and UpdateVrf the VRF, Allocate the
+// Allocation (or a list of them, where scattered ones were wanted), CreateReservation and
+// UpdateReservation the reservation, CreateToken the token, ReleaseNetwork a report; every other
+// command nothing (std::monostate) where it succeeds. A transaction gives the outcomes of its
+// operations.
+struct Outcomes;
+struct ImportReport {
+  std::uint64_t created = 0;
+  std::uint64_t skipped = 0;   // was there already
+  std::vector<Error> refused;  // Error::operation is the row, counted from 0
+  // Was there already, and has another value now, or just the same: with OnConflict::update, and of
+  // the VRF default also with the others.
+  std::uint64_t updated = 0;
+  std::uint64_t unchanged = 0;
+
+  friend bool operator==(const ImportReport&, const ImportReport&) = default;
+};
+using Outcome = base::Variant<Error, NetworkView, Allocation, std::monostate,
+                              std::vector<Allocation>, Outcomes, ImportReport, VrfView,
+                              std::vector<NetworkView>, Reservation, Token, ReleaseReport>;
+struct Outcomes {
+  std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
+
+  friend bool operator==(const Outcomes& a, const Outcomes& b);
+};
+
+struct Applied {
+  Outcome outcome;
+  // Where the outcome is an Error, at most what concerns the idempotency key.
+  std::vector<Change> changes;
+  bool replayed = false;  // the outcome is that of an earlier command with the same key
+  friend bool operator==(const Applied&, const Applied&) = default;
+};
+
+}  // namespace ipam

@@ -1,0 +1,215 @@
+#include "ipam/model/command.hpp"
+
+#include "base/codec.hpp"
+#include "ipam/model/binary.hpp"
+
+namespace ipam {
+
+namespace {
+
+// Beside the kind of a whole command, where few have one.
+constexpr std::uint8_t has_precondition = 128;
+constexpr std::uint8_t has_token = 64;
+// Beside the status of an update, where few have a prefix.
+constexpr std::uint8_t has_prefix = 128;
+enum class NetworkReference : std::uint8_t {
+  by_id = 0,
+  by_prefix = 1,
+  by_prefix_in_vrf = 2,
+  by_id_in_vrf = 3,
+};
+// In the place of the family, which is 4 or 6: what few networks have comes before the prefix, the
+// VRF or the VRF and the extras.
+constexpr std::uint8_t vrf_before_prefix = 0;
+constexpr std::uint8_t extras_before_prefix = 1;
+
+// 1 + the index in CommandBody, for which values are never used again.
+std::uint8_t kind_of(const CommandBody& body) {
+  return static_cast<std::uint8_t>(1 + body.index());
+}
+template <class Body>
+bool is_kind_of(std::uint8_t kind) {
+  return kind == kind_of(Body());
+}
+
+}  // namespace
+
+// ---- what is written otherwise than field by field ----
+
+// u8 0 and the id, or u8 1 and the name.
+void put(base::Encoder& out, const VrfReference& vrf) {
+  out.u8(static_cast<std::uint8_t>(vrf.index()));
+  put_alternative(out, vrf);
+}
+void get(base::Decoder& in, VrfReference& vrf) { get_alternative(in, in.u8(), vrf); }
+
+// Where the default one is not written.
+static void get_other_vrf(base::Decoder& in, VrfReference& vrf) {
+  get(in, vrf);
+  if (vrf == VrfReference(vrf_default)) in.fail();
+}
+
+// Whether it is the id, and that or the name.
+void put(base::Encoder& out, const TokenReference& token) {
+  out.boolean(token.index() == 0);
+  put_alternative(out, token);
+}
+void get(base::Decoder& in, TokenReference& token) {
+  get_alternative(in, in.boolean() ? 0 : 1, token);
+}
+
+void put(base::Encoder& out, const CreateNetwork& command) {
+  const bool is_in_default = command.vrf == VrfReference(vrf_default);
+  if (command.extras || !is_in_default) {
+    out.u8(command.extras ? extras_before_prefix : vrf_before_prefix);
+    put(out, command.vrf);
+    if (command.extras) put(out, *command.extras);
+  }
+  put_fields(out, command);
+}
+void get(base::Decoder& in, CreateNetwork& command) {
+  base::Decoder ahead = in;
+  const std::uint8_t first = ahead.u8();
+  if (ahead.ok() && (first == vrf_before_prefix || first == extras_before_prefix)) {
+    in = ahead;
+    if (first == vrf_before_prefix) {
+      get_other_vrf(in, command.vrf);
+    } else {
+      get(in, command.vrf);
+      NetworkExtras extras;
+      get(in, extras);
+      command.extras = std::move(extras);
+      if (!command.extras) in.fail();
+    }
+  }
+  get_fields(in, command);
+}
+
+void put(base::Encoder& out, const Allocate& command) {
+  const bool by_id = base::holds<NetworkId>(command.network);
+  const bool is_in_default = command.vrf == VrfReference(vrf_default);
+  const NetworkReference reference =
+      by_id ? (is_in_default ? NetworkReference::by_id : NetworkReference::by_id_in_vrf)
+            : (is_in_default ? NetworkReference::by_prefix : NetworkReference::by_prefix_in_vrf);
+  out.u8(static_cast<std::uint8_t>(reference));
+  put_alternative(out, command.network);
+  if (!is_in_default) put(out, command.vrf);
+  put_fields(out, command);
+}
+void get(base::Decoder& in, Allocate& command) {
+  const auto reference = static_cast<NetworkReference>(in.u8());
+  if (reference > NetworkReference::by_id_in_vrf) in.fail();
+  const bool by_id =
+      reference == NetworkReference::by_id || reference == NetworkReference::by_id_in_vrf;
+  get_alternative(in, by_id ? 0 : 1, command.network);
+  if (reference >= NetworkReference::by_prefix_in_vrf) get_other_vrf(in, command.vrf);
+  get_fields(in, command);
+}
+
+void put(base::Encoder& out, const StatusAndPrefix<const std::optional<NetworkStatus>,
+                                                   const std::optional<Prefix>>& field) {
+  out.u8(static_cast<std::uint8_t>(field.status.value_or(NetworkStatus())) |
+         (field.prefix ? has_prefix : std::uint8_t{0}));
+  if (field.prefix) put(out, *field.prefix);
+}
+void get(base::Decoder& in,
+         StatusAndPrefix<std::optional<NetworkStatus>, std::optional<Prefix>>& field) {
+  const std::uint8_t byte = in.u8();
+  const auto status = static_cast<NetworkStatus>(byte & ~has_prefix);
+  if (status != NetworkStatus()) field.status = status;
+  if (field.status && !is_valid(status)) in.fail();
+  if (byte & has_prefix) get(in, field.prefix.emplace());
+}
+
+void get(base::Decoder& in, Reference& reference) {
+  get_fields(in, reference);
+  if (reference.operation >= operations_max) in.fail();
+}
+
+void put(base::Encoder& out, const Operation& operation) {
+  out.u8(kind_of(operation.body));
+  put_alternative(out, operation.body);
+  put(out, operation.references);
+}
+void get(base::Decoder& in, Operation& operation) {
+  const std::uint8_t kind = in.u8();
+  // Before it is read: transactions in transactions would nest as deep as the bytes go.
+  if (is_kind_of<Transaction>(kind) || is_kind_of<Import>(kind)) return in.fail();
+  get_alternative(in, kind - std::size_t{1}, operation.body);
+  if (!may_be_operation(operation.body)) in.fail();
+  get(in, operation.references);
+}
+void get(base::Decoder& in, std::vector<Operation>& operations) {
+  const std::size_t count = in.count(3);
+  if (count > operations_max) return in.fail();
+  operations.reserve(count);
+  for (std::size_t left = count; left > 0 && in.ok(); --left) get(in, operations.emplace_back());
+}
+
+Metadata patched(Metadata metadata, const MetadataPatch& patch) {
+  if (patch.clears) metadata.clear();
+  for (const auto& [key, value] : patch.entries) {
+    if (value)
+      metadata[key] = *value;
+    else
+      metadata.erase(key);
+  }
+  return metadata;
+}
+
+bool may_be_operation(const CommandBody& body) {
+  return !base::holds<ExpireLeases>(body) &&
+         !base::holds<AdvanceClock>(body) && !base::holds<StepClock>(body) &&
+         !base::holds<RecordRefusal>(body) &&
+         !base::holds<RecordEvent>(body) && !base::holds<Transaction>(body) &&
+         !base::holds<Import>(body) && !base::holds<CreateToken>(body) &&
+         !base::holds<RevokeToken>(body) && !base::holds<TouchTokens>(body);
+}
+
+std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
+                                  const std::optional<BootGuard>& boot_guard) {
+  constexpr std::size_t bytes_mostly = 128;  // at most, of those that come in numbers
+  base::Bytes bytes;
+  bytes.reserve(bytes_mostly);
+  base::Encoder out(bytes, version);
+  out.u8(version);
+  out.u8(kind_of(command.body) | (command.precondition ? has_precondition : std::uint8_t{0}) |
+         (command.token ? has_token : std::uint8_t{0}));
+  put(out, command.actor);
+  put(out, command.idempotency);
+  if (command.precondition) put(out, *command.precondition);
+  if (command.token) put(out, command.token);
+  put_alternative(out, command.body);
+  if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) {
+    if (version < command_version_with_boot_guard) return std::nullopt;
+    put(out, *guard);
+  }
+  if (!out.ok()) return std::nullopt;
+  return bytes;
+}
+
+std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVersion latest) {
+  if (bytes.empty()) return std::nullopt;
+  const auto version = static_cast<CommandVersion>(bytes.front());
+  if (version < command_version_first || version > latest) return std::nullopt;
+  base::Decoder in(bytes.substr(1), version);
+  const std::uint8_t kind = in.u8();
+  Command command;
+  get(in, command.actor);
+  get(in, command.idempotency);
+  if (kind & has_precondition) get(in, command.precondition.emplace());
+  if (kind & has_token) get(in, command.token);
+  get_alternative(in, (kind & ~(has_precondition | has_token)) - std::size_t{1}, command.body);
+  if (version >= command_version_with_boot_guard && in.ok() && !in.at_end())
+    get(in, command.boot_guard.emplace());
+  if (!in.at_end() || ((kind & has_token) && !command.token)) return std::nullopt;
+  return VersionedCommand{std::move(command), version};
+}
+
+bool operator==(const Transaction& a, const Transaction& b) { return a.operations == b.operations; }
+
+bool operator==(const Import& a, const Import& b) {
+  return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms;
+}
+
+}  // namespace ipam

@@ -1,0 +1,524 @@
+// What can be asked of the state machine. A command is an entry of the Raft log: encoded once by
+// the node that the client reached, decided by every node when it is applied. The log has what
+// fields() names, in that order. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "base/variant.hpp"
+#include "ipam/model/boot_guard.hpp"
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// By its id or by its name.
+using VrfReference = base::Variant<VrfId, std::string>;
+
+struct CreateVrf {
+  std::string name;
+  std::string description;
+
+  static void fields(auto& it, auto visit) { visit(it.name, it.description); }
+  friend bool operator==(const CreateVrf&, const CreateVrf&) = default;
+};
+
+// What is absent stays as it is.
+struct UpdateVrf {
+  VrfReference vrf;
+  std::optional<std::string> name;
+  std::optional<std::string> description;
+
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.name, it.description); }
+  friend bool operator==(const UpdateVrf&, const UpdateVrf&) = default;
+};
+
+// 409 where networks are in it.
+struct DeleteVrf {
+  VrfReference vrf;
+
+  static void fields(auto& it, auto visit) { visit(it.vrf); }
+  friend bool operator==(const DeleteVrf&, const DeleteVrf&) = default;
+};
+
+// By its id or by its name.
+using TokenReference = base::Variant<TokenId, std::string>;
+
+struct CreateToken {
+  std::string name;
+  Role role = Role::viewer;
+  std::vector<VrfReference> vrfs = {};  // at most token_vrfs_max; empty: it is not limited
+  base::Sha256 hash{};                  // of its secret, which no command holds
+  // When it expires, in one of two ways or never.
+  std::optional<std::uint64_t> ttl_seconds = {};
+  std::optional<TimeMs> expires_at = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.name, it.role, it.vrfs, it.hash, it.ttl_seconds, it.expires_at);
+  }
+  friend bool operator==(const CreateToken&, const CreateToken&) = default;
+};
+
+struct RevokeToken {
+  TokenReference token;
+
+  static void fields(auto& it, auto visit) { visit(it.token); }
+  friend bool operator==(const RevokeToken&, const RevokeToken&) = default;
+};
+
+// Proposed by a node: these were used. Those that are gone meanwhile are left out.
+struct TouchTokens {
+  std::vector<TokenId> tokens;  // at most tokens_max
+
+  static void fields(auto& it, auto visit) { visit(it.tokens); }
+  friend bool operator==(const TouchTokens&, const TouchTokens&) = default;
+};
+
+struct CreateNetwork {
+  Prefix prefix;
+  std::string description;
+  std::vector<std::string> tags;
+  std::uint32_t quarantine_seconds = 0;
+  VrfReference vrf = vrf_default;
+  base::Boxed<NetworkExtras> extras = {};
+
+  // The VRF and the extras come before them, where there are any (command.cpp).
+  static void fields(auto& it, auto visit) {
+    visit(it.prefix, it.description, it.tags, it.quarantine_seconds);
+  }
+  friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
+};
+
+// What becomes of metadata (RFC 7396): first nothing is left of it where it is cleared, then each
+// entry is put, or goes where it has no value.
+struct MetadataPatch {
+  bool clears = false;
+  std::map<std::string, std::optional<std::string>> entries;
+
+  static void fields(auto& it, auto visit) { visit(it.clears, it.entries); }
+  friend bool operator==(const MetadataPatch&, const MetadataPatch&) = default;
+};
+Metadata patched(Metadata metadata, const MetadataPatch& patch);
+
+// Few updates have either: one byte says the status and whether there is a prefix.
+template <class Status, class NewPrefix>
+struct StatusAndPrefix {
+  Status& status;
+  NewPrefix& prefix;
+};
+template <class Status, class NewPrefix>
+StatusAndPrefix(Status&, NewPrefix&) -> StatusAndPrefix<Status, NewPrefix>;
+
+// What is not given stays as it is.
+struct UpdateNetwork {
+  NetworkId id;
+  std::optional<std::string> description = {};
+  std::optional<std::vector<std::string>> tags = {};
+  std::optional<NetworkStatus> status = {};
+  std::optional<Strategy> strategy = {};
+  std::optional<std::optional<Address>> gateway = {};    // none within: it has none any more
+  std::optional<std::uint32_t> quarantine_seconds = {};  // of allocations that end from then on
+  std::optional<std::uint32_t> threshold_percent = {};   // 0: none any more
+  std::optional<MetadataPatch> metadata = {};
+  std::optional<Prefix> prefix = {};  // contains the one it has, or is contained in it
+  std::optional<VrfReference> vrf = {};  // goes there, with all that is in it; not with a prefix
+  std::optional<bool> is_pool = {};
+  std::optional<std::string> comments = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.description, it.tags, StatusAndPrefix{it.status, it.prefix}, it.strategy,
+          it.gateway, it.quarantine_seconds, it.threshold_percent, it.metadata);
+    visit(base::since(2, it.vrf), base::since(2, it.is_pool), base::since(2, it.comments));
+  }
+  friend bool operator==(const UpdateNetwork&, const UpdateNetwork&) = default;
+};
+
+// Which of the free blocks of a network. Values are written to the log: never reuse one.
+enum class CarveStrategy : std::uint8_t {
+  first = 1,  // the lowest
+  best = 2,   // from the smallest free block that has room
+};
+constexpr bool is_valid(CarveStrategy strategy) {
+  return strategy == CarveStrategy::first || strategy == CarveStrategy::best;
+}
+
+// Makes `count` child networks where the network is free: all of them or none.
+struct CarveNetworks {
+  NetworkId parent;
+  std::uint8_t prefix_length = 0;  // longer than the parent's
+  std::uint64_t count = 1;         // 1 to subnets_max
+  CarveStrategy strategy = CarveStrategy::first;
+  std::string description;
+  std::vector<std::string> tags;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.parent, it.prefix_length, it.count, it.strategy, it.description, it.tags);
+  }
+  friend bool operator==(const CarveNetworks&, const CarveNetworks&) = default;
+};
+
+// Puts all the blocks of this length in the place of the network: each is as it was, and holds what
+// it held there. 409 where one of them could not hold something.
+struct SplitNetwork {
+  NetworkId id;
+  std::uint8_t prefix_length = 0;  // longer than the network's
+
+  static void fields(auto& it, auto visit) { visit(it.id, it.prefix_length); }
+  friend bool operator==(const SplitNetwork&, const SplitNetwork&) = default;
+};
+
+// Puts one network in the place of several that are one block together. It is as the first of them
+// was, with the tags of all, and holds what they held.
+struct MergeNetworks {
+  std::vector<NetworkId> ids;  // 2 to subnets_max, each once
+
+  static void fields(auto& it, auto visit) { visit(it.ids); }
+  friend bool operator==(const MergeNetworks&, const MergeNetworks&) = default;
+};
+
+// 409 where allocations of it are active, and no parent gets them.
+struct DeleteNetwork {
+  NetworkId id;
+  bool to_parent = false;  // what it holds goes there
+
+  static void fields(auto& it, auto visit) { visit(it.id, base::since(2, it.to_parent)); }
+  friend bool operator==(const DeleteNetwork&, const DeleteNetwork&) = default;
+};
+
+struct AddressRange {
+  Address first;
+  Address last;
+
+  static void fields(auto& it, auto visit) { visit(it.first, it.last); }
+  friend bool operator==(const AddressRange&, const AddressRange&) = default;
+};
+
+// What most requests for an address leave out.
+struct AllocateOptions {
+  std::optional<Address> ip;  // this one, or the start of the block
+  bool force = false;         // with ip: also one that next-free would not hand out
+  std::optional<Address> range_start;
+  std::optional<Address> range_end;
+  std::vector<AddressRange> exclude;
+  std::uint64_t align = 1;  // a power of two: the first address is a multiple of it
+  bool scattered = false;   // `count` records of one address each
+  std::optional<Strategy> strategy;
+  bool unique_hostname = false;
+  std::string owner;
+  Metadata metadata;
+  std::string name = {};
+  std::string comments = {};
+  std::optional<TimeMs> expires_at = {};  // in place of a time to live
+
+  static void fields(auto& it, auto visit) {
+    visit(it.ip, it.force, it.range_start, it.range_end, it.exclude, it.align, it.scattered,
+          it.strategy, it.unique_hostname, it.owner, it.metadata);
+    visit(base::since(2, it.name), base::since(2, it.comments), base::since(2, it.expires_at));
+  }
+  friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
+};
+
+struct Allocate {
+  base::Variant<NetworkId, Prefix> network;  // by id or by its exact CIDR
+  std::uint64_t count = 1;                  // > 1: one contiguous block as one record
+  std::string hostname;
+  std::string description;
+  std::vector<std::string> tags;
+  std::optional<std::uint64_t> ttl_seconds;  // 1 to ttl_seconds_max
+  base::Boxed<AllocateOptions> options = {};
+  VrfReference vrf = vrf_default;  // where the network is not named by its id
+
+  // The network and the VRF come before them (command.cpp).
+  static void fields(auto& it, auto visit) {
+    visit(it.count, it.hostname, it.description, it.tags, it.ttl_seconds, it.options);
+  }
+  friend bool operator==(const Allocate&, const Allocate&) = default;
+};
+
+// Withholds the addresses from next-free. REQUIRES of a client: a network.
+struct CreateReservation {
+  NetworkId network_id;  // 0, in an import: the most specific one of the VRF that contains `first`
+  Address first;
+  Address last;
+  std::string reason;
+  std::vector<std::string> tags = {};
+  Metadata metadata = {};
+  VrfReference vrf = vrf_default;  // where network_id is 0
+
+  static void fields(auto& it, auto visit) {
+    visit(it.network_id, it.vrf, it.first, it.last, it.reason, it.tags, it.metadata);
+  }
+  friend bool operator==(const CreateReservation&, const CreateReservation&) = default;
+};
+
+// What is not given stays as it is.
+struct UpdateReservation {
+  ReservationId id;
+  NetworkId network_id = {};  // another than the reservation's is refused; 0: whichever
+  std::optional<std::string> reason = {};
+  std::optional<std::vector<std::string>> tags = {};
+  std::optional<MetadataPatch> metadata = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.network_id, it.reason, it.tags, it.metadata);
+  }
+  friend bool operator==(const UpdateReservation&, const UpdateReservation&) = default;
+};
+
+struct DeleteReservation {
+  ReservationId id;
+  NetworkId network_id = {};  // another than the reservation's is refused; 0: whichever
+
+  static void fields(auto& it, auto visit) { visit(it.id, it.network_id); }
+  friend bool operator==(const DeleteReservation&, const DeleteReservation&) = default;
+};
+
+struct Release {
+  AllocationId id;
+  std::optional<std::uint64_t> fence = std::nullopt;  // another than the allocation's is refused
+
+  static void fields(auto& it, auto visit) { visit(it.id, it.fence); }
+  friend bool operator==(const Release&, const Release&) = default;
+};
+
+// All allocations of a network, but not those of networks in it: the lowest releases_max of them.
+struct ReleaseNetwork {
+  NetworkId id;
+
+  static void fields(auto& it, auto visit) { visit(base::since(2, it.id)); }
+  friend bool operator==(const ReleaseNetwork&, const ReleaseNetwork&) = default;
+};
+
+// What is not given stays as it is.
+struct UpdateAllocation {
+  AllocationId id;
+  std::optional<std::uint64_t> fence = {};  // another than the allocation's is refused
+  std::optional<std::string> hostname = {};
+  bool unique_hostname = false;  // with hostname: 409 where another of the network has it
+  std::optional<std::string> description = {};
+  std::optional<std::vector<std::string>> tags = {};
+  std::optional<std::string> owner = {};
+  std::optional<MetadataPatch> metadata = {};
+  std::optional<std::string> name = {};
+  std::optional<std::string> comments = {};
+  std::optional<std::optional<TimeMs>> expires_at = {};  // none within: it stays for ever
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.fence, it.hostname, it.unique_hostname, it.description, it.tags, it.owner,
+          it.metadata);
+    visit(base::since(2, it.name), base::since(2, it.comments), base::since(2, it.expires_at));
+  }
+  friend bool operator==(const UpdateAllocation&, const UpdateAllocation&) = default;
+};
+
+// The lease ends so long after this command, whether or not it had an end before.
+struct RenewLease {
+  AllocationId id;
+  std::uint64_t ttl_seconds = 0;       // 1 to ttl_seconds_max
+  std::optional<std::uint64_t> fence = {};  // another than the allocation's is refused
+
+  static void fields(auto& it, auto visit) { visit(it.id, it.ttl_seconds, it.fence); }
+  friend bool operator==(const RenewLease&, const RenewLease&) = default;
+};
+
+// Proposed by the leader when a lease is due; what has expired by the command's timestamp ends.
+struct ExpireLeases {
+  static void fields(auto&, auto) {}
+  friend bool operator==(const ExpireLeases&, const ExpireLeases&) = default;
+};
+
+// Proposed by the leader where its time is behind the time of day. No time passes: whatever runs,
+// such as leases, goes on for as long as it would have.
+struct AdvanceClock {
+  TimeMs to = 0;
+
+  static void fields(auto& it, auto visit) { visit(base::since(2, it.to)); }
+  friend bool operator==(const AdvanceClock&, const AdvanceClock&) = default;
+};
+
+// Proposed by a standalone server whose clock was set, forward or back. No time passes: every
+// deadline moves by the same amount, except those that the command's boot guard protects.
+struct StepClock {
+  TimeMs by = 0;
+
+  static void fields(auto& it, auto visit) { visit(base::since(3, it.by)); }
+  friend bool operator==(const StepClock&, const StepClock&) = default;
+};
+
+// Something about the cluster for the audit log, such as leader_elected.
+struct RecordEvent {
+  std::string action;
+  std::string resource;
+  std::string details;
+
+  static void fields(auto& it, auto visit) { visit(it.action, it.resource, it.details); }
+  friend bool operator==(const RecordEvent&, const RecordEvent&) = default;
+};
+
+// The API refused a request after looking at the address plan. This command changes nothing, and
+// stores the refusal under the request's idempotency key. If the key already has an outcome, that
+// outcome is replayed as for any other command.
+struct RecordRefusal {
+  std::string response;  // The state machine does not interpret it (api/query/first_outcome.cpp).
+
+  static constexpr std::size_t bytes_max = 4u << 20;  // enough for an error in each imported row
+  static void fields(auto& it, auto visit) { visit(base::since(3, it.response)); }
+  friend bool operator==(const RecordRefusal&, const RecordRefusal&) = default;
+};
+
+// All of its operations or none of them, as one command. Only what a client may ask for alone may
+// be an operation, and no transaction.
+struct Operation;
+struct Transaction {
+  std::vector<Operation> operations;  // 1 to operations_max
+
+  static void fields(auto& it, auto visit) { visit(it.operations); }
+  friend bool operator==(const Transaction& a, const Transaction& b);
+};
+
+// Values are written to the log: never reuse one.
+enum class OnConflict : std::uint8_t {
+  fail = 1,  // all rows or none
+  skip = 2,  // what is there already stays; what is refused for another reason is reported
+  update = 3,  // what is there already takes what the row says; as with skip for the rest
+};
+constexpr bool is_valid(OnConflict on_conflict) {
+  return on_conflict >= OnConflict::fail && on_conflict <= OnConflict::update;
+}
+
+// What a row of an import says beside the object that it makes.
+struct RowTerms {
+  // The network that the row names: no wider one gets what it makes.
+  std::optional<Prefix> network = {};
+  // What the row gives although it is what a new object has: with `update`, an object that is there
+  // takes it, too. Fields by their names in the API; "metadata" is all of it, "metadata.KEY" an
+  // entry.
+  std::vector<std::string> resets = {};  // at most resets_max
+
+  static void fields(auto& it, auto visit) { visit(it.network, it.resets); }
+  friend bool operator==(const RowTerms&, const RowTerms&) = default;
+};
+
+// Objects that shall exist: CreateVrf, CreateNetwork, CreateReservation and Allocate, without
+// references. An Allocate of network 0 is of the most specific network of its VRF that contains its
+// ip; so is a reservation.
+struct Import {
+  std::vector<Operation> rows;  // at most operations_max
+  OnConflict on_conflict = OnConflict::fail;
+  std::vector<RowTerms> terms = {};  // of each row; or none at all
+
+  static void fields(auto& it, auto visit) {
+    visit(it.on_conflict, it.rows, base::since(2, it.terms));
+  }
+  friend bool operator==(const Import& a, const Import& b);
+};
+
+using CommandBody = base::Variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
+                                  RecordEvent, UpdateAllocation, RenewLease, Transaction, Import,
+                                  CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
+                                  CreateReservation, UpdateReservation, DeleteReservation,
+                                  SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
+                                  TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
+                                  RecordRefusal>;
+
+// Values are written to the log: never reuse one.
+enum class OperationField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, vrf = 5 };
+inline constexpr OperationField operation_field_last = OperationField::vrf;
+constexpr bool is_valid(OperationField field) {
+  return field >= OperationField::id && field <= operation_field_last;
+}
+enum class ResultField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, end_ip = 5 };
+constexpr bool is_valid(ResultField field) {
+  return field >= ResultField::id && field <= ResultField::end_ip;
+}
+
+// "$0.id": what is known only once an earlier operation was decided. Until then `into` holds any
+// valid value.
+struct Reference {
+  OperationField into = OperationField::id;
+  std::uint32_t operation = 0;  // counted from 0; before the one that refers to it
+  ResultField field = ResultField::id;
+
+  static void fields(auto& it, auto visit) { visit(it.into, it.operation, it.field); }
+  friend bool operator==(const Reference&, const Reference&) = default;
+};
+
+struct Operation {
+  CommandBody body;
+  std::vector<Reference> references;
+
+  static void fields(auto& it, auto visit) { visit(it.body, it.references); }
+  friend bool operator==(const Operation&, const Operation&) = default;
+};
+bool may_be_operation(const CommandBody& body);
+
+// Exactly once: a command whose key the state already knows gives the stored outcome again. Without
+// one (an empty key) a command that is sent twice is decided twice.
+struct IdempotencyKey {
+  std::string key;                      // 1 to idempotency_key_bytes_max printable ASCII; or empty
+  std::uint64_t request_hash = 0;       // of the request that it came with: another one is refused
+  std::uint32_t retention_seconds = 0;  // how long the outcome is kept, by the replicated clock
+
+  static void fields(auto& it, auto visit) {
+    visit(it.key);
+    if (!it.key.empty()) visit(base::fixed(it.request_hash), it.retention_seconds);
+  }
+  friend bool operator==(const IdempotencyKey&, const IdempotencyKey&) = default;
+};
+
+// Only where the object that the command is about is still as the client saw it: its revision is
+// one of these (If-Match, RFC 9110 §13.1.1). Where there are none, never.
+struct Precondition {
+  std::vector<Revision> revisions;  // at most precondition_revisions_max
+
+  static void fields(auto& it, auto visit) { visit(it.revisions); }
+  friend bool operator==(const Precondition&, const Precondition&) = default;
+};
+
+struct Command {
+  std::string actor = "system";  // for the audit log
+  CommandBody body;
+  IdempotencyKey idempotency{};
+  std::optional<Precondition> precondition{};  // only where takes_precondition(body)
+  // That the client came with, if so: it must be valid still when the command is applied, which
+  // does nothing outside the VRFs that it is limited to.
+  TokenId token{};
+  std::optional<BootGuard> boot_guard{};  // from version 3 on
+
+  friend bool operator==(const Command&, const Command&) = default;
+};
+
+// In which version an entry of the log is written, and by whose rules it is decided (README.md).
+using CommandVersion = std::uint8_t;
+inline constexpr CommandVersion command_version_first = 1;
+// The first version with StepClock and boot guards.
+inline constexpr CommandVersion command_version_with_boot_guard = 3;
+// The latest that this program knows.
+inline constexpr CommandVersion command_version_latest = 3;
+
+struct VersionedCommand {
+  Command command;
+  CommandVersion version = command_version_first;
+
+  friend bool operator==(const VersionedCommand&, const VersionedCommand&) = default;
+};
+
+// u8 version, then in version 1: u8 kind (1 + index in CommandBody; + 128 where there is a
+// precondition, + 64 where there is a token), string actor, string idempotency key; where that is
+// not empty u64 request hash and varint retention; the revisions of the precondition, if there is
+// one, as varints behind their number; the token, if there is one; then the fields of the body.
+// From version 3 on, a boot guard may follow the body.
+//
+// nullopt where that version cannot say all that the command holds. `boot_guard` is written if the
+// command has none of its own, which saves the server a copy of the command.
+std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
+                                  const std::optional<BootGuard>& boot_guard = {});
+// nullopt where the bytes are no command of a version up to `latest`.
+std::optional<VersionedCommand> decode_command(base::BytesView bytes,
+                                               CommandVersion latest = command_version_latest);
+
+}  // namespace ipam

@@ -1,0 +1,124 @@
+// A 64-bit digest of records in a fixed order, equal on every machine. It finds nodes that have
+// come apart; it is no protection against somebody who wants two states to look alike. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <type_traits>
+
+#include "ipam/model/change.hpp"
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+class Digest {
+ public:
+  // Goes on from the value of an earlier one.
+  explicit Digest(std::uint64_t value = 0) : value_(value) {}
+
+  void add(std::uint64_t word) {  // one step of splitmix64 over the sum so far
+    std::uint64_t z = (value_ ^ word) + 0x9e3779b97f4a7c15;
+    z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
+    z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
+    value_ = z ^ (z >> 31);
+  }
+
+  void add(std::string_view text) {
+    add(text.size());
+    for (; text.size() >= 8; text.remove_prefix(8)) add(word_of(text, 8));
+    if (!text.empty()) add(word_of(text, text.size()));
+  }
+
+  // A number, an enum, an id, a text, or all fields() of a struct (base/fields.hpp).
+  template <class T>
+  void add(const T& value) {
+    if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
+      add(static_cast<std::uint64_t>(value));
+    } else if constexpr (std::is_convertible_v<T, std::string_view>) {
+      add(std::string_view(value));
+    } else {
+      std::uint64_t place = 0;
+      T::fields(value, [&](const auto&... field) { (add_at(++place, field), ...); });
+    }
+  }
+
+  template <class Tag>
+  void add(const base::Strong<Tag>& id) {
+    add(id.value());
+  }
+
+  template <class T>
+  void add(const std::vector<T>& values) {
+    add(values.size());
+    for (const T& value : values) add(value);
+  }
+
+  void add(const std::optional<TimeMs>& time) {
+    add(std::uint64_t{time.has_value()});
+    add(static_cast<std::uint64_t>(time.value_or(0)));
+  }
+
+  void add(const std::optional<Address>& address) {
+    add(std::uint64_t{address.has_value()});
+    if (address) add(*address);
+  }
+
+  template <class T>
+  void add(const base::Boxed<T>& value) {
+    if (value) add(*value);
+  }
+
+  void add(const Address& address) {
+    add(static_cast<std::uint64_t>(address.family));
+    add(static_cast<std::uint64_t>(address.value));
+    add(static_cast<std::uint64_t>(address.value >> 64));
+  }
+
+  void add(const Prefix& prefix) {
+    add(prefix.base);
+    add(static_cast<std::uint64_t>(prefix.length));
+  }
+
+  void add(const base::Sha256& hash) {
+    add(std::string_view(reinterpret_cast<const char*>(hash.data()), hash.size()));
+  }
+
+  void add(const Metadata& metadata) {
+    add(metadata.size());
+    for (const auto& [key, value] : metadata) {
+      add(std::string_view(key));
+      add(std::string_view(value));
+    }
+  }
+
+  void add(const Change& change) {
+    add(change.index());
+    base::visit([this](const auto& one) { add(one); }, change);
+  }
+
+  std::uint64_t value() const { return value_; }
+
+ private:
+  void add_at(std::uint64_t, const auto& field) { add(field); }
+  // What came later counts only where it is no default: the digest is that of programs which do not
+  // know it, as long as nobody uses it. Its place tells it from its neighbours.
+  template <class T>
+  void add_at(std::uint64_t place, const base::Since<T>& field) {
+    if (field.value == std::remove_const_t<T>()) return;
+    add(place);
+    add(field.value);
+  }
+
+  // Its first bytes as a number, the highest one first.
+  static std::uint64_t word_of(std::string_view text, std::size_t bytes) {
+    std::uint64_t word = 0;
+    for (std::size_t i = 0; i < bytes; ++i)
+      word = word << 8 | static_cast<unsigned char>(text[i]);
+    return word;
+  }
+
+  std::uint64_t value_;
+};
+
+}  // namespace ipam

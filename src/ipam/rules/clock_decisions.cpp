@@ -1,0 +1,137 @@
+// Decides what is due at a given time, and moves the deadlines when the time is corrected.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/coverage.hpp"
+#include "base/mutant.hpp"
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+
+namespace {
+
+// Two leaders may have proposed the same advance. What remains of the second one is ignored.
+constexpr TimeMs clock_advance_min_ms = 500;
+constexpr CommandVersion tokens_move_with_clock = 3;
+// The difference that is tolerated between replicated time and the time since the boot.
+constexpr TimeMs boot_slack_ms = 2000;
+
+bool is_guarded(const ExpiryClock& clock, AllocationId lease) {
+  return clock.guard && lease < clock.guard->first_allocation;
+}
+
+// A quarantine that began after the boot moves with every correction, so its beginning stays
+// between the boot and now.
+bool is_guarded(const ExpiryClock& clock, const AddressPlan& plan, NetworkId network,
+                TimeMs ends_at) {
+  if (!clock.guard) return false;
+  const TimeMs began = ends_at - TimeMs{1000} * plan.network(network)->network.quarantine_seconds;
+  return began > clock.now + boot_slack_ms || clock.now - began > clock.guard->uptime_ms;
+}
+
+TimeMs moved_by(TimeMs deadline, TimeMs by) {
+  return std::clamp<TimeMs>(deadline + by, 0, time_ms_max);
+}
+
+// Returns the number of leases that moved.
+std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by) {
+  std::vector<AllocationId> leases;
+  for (const Lease& lease : decision.plan.leases()) leases.push_back(lease.id);
+  if (NODE_MUTANT(leases_stay_behind)) leases.clear();
+  std::size_t count = 0;
+  for (const AllocationId id : leases) {
+    Allocation allocation = decision.plan.allocation(id).unpacked();
+    // An old lease that changed after the boot may have been renewed or only edited. It gets the
+    // later of the two possible deadlines.
+    const bool stays =
+        is_guarded(clock, id) && (by < 0 || allocation.revision <= clock.guard->revision);
+    if (stays && !NODE_MUTANT(step_moves_old_deadlines)) continue;
+    allocation.expires_at = moved_by(*allocation.expires_at, by);
+    decision.put_allocation(allocation);
+    ++count;
+  }
+  return count;
+}
+
+void move_quarantines(Decision& decision, const ExpiryClock& clock, TimeMs by) {
+  std::vector<Quarantine> waiting;
+  for (const auto& [key, quarantine] : decision.plan.quarantines())
+    if (!is_guarded(clock, decision.plan, quarantine.network_id, quarantine.ends_at))
+      waiting.push_back(quarantine);
+  for (Quarantine& quarantine : waiting) {
+    decision.plan.remove_quarantine(quarantine.network_id, quarantine.first.value);
+    quarantine.ends_at = moved_by(quarantine.ends_at, by);
+    decision.put_quarantine(quarantine);
+  }
+}
+
+void move_tokens(Decision& decision, const ExpiryClock& clock, TimeMs by) {
+  std::vector<Token> expiring;
+  for (const auto& [id, token] : decision.plan.tokens().all())
+    if (token.expires_at && (!clock.guard || token.revision > clock.guard->revision))
+      expiring.push_back(token);
+  for (Token& token : expiring) {
+    token.expires_at = moved_by(*token.expires_at, by);
+    decision.changes.push_back(TokenPut{token});
+    decision.plan.put_token(std::move(token));
+  }
+}
+
+// All deadlines move in one entry, however many there are, because one that moved later could
+// expire in between. StateMachine::apply moves the idempotency keys. Returns the number of leases.
+std::size_t move_time(Decision& decision, TimeMs by) {
+  const ExpiryClock before{decision.counters.now, decision.boot_guard};
+  decision.counters.now += by;
+  const std::size_t leases = move_leases(decision, before, by);
+  move_quarantines(decision, before, by);
+  if (decision.version >= tokens_move_with_clock) move_tokens(decision, before, by);
+  return leases;
+}
+
+void audit_advance(Decision& decision, TimeMs by, std::size_t leases) {
+  decision.audit("clock_advanced", "cluster",
+                 fmt::format("Moved the time on by {}.{:03} s, as the clocks say, and the ends of "
+                             "{} leases with it",
+                             by / 1000, by % 1000, leases));
+}
+
+}  // namespace
+
+Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limit) {
+  Due due;
+  for (const Lease& lease : plan.leases()) {
+    if (lease.expires_at > clock.now || due.leases.size() == limit) break;
+    COVER_IF(lease_kept_after_boot, is_guarded(clock, lease.id));
+    if (!is_guarded(clock, lease.id)) due.leases.push_back(lease.id);
+  }
+  for (const QuarantineEnd& end : plan.quarantine_ends()) {
+    if (end.ends_at > clock.now || due.quarantines.size() == limit) break;
+    if (!is_guarded(clock, plan, end.network_id, end.ends_at)) due.quarantines.push_back(end);
+  }
+  return due;
+}
+
+Outcome Decision::decide(const AdvanceClock& command) {
+  const TimeMs by = std::min(command.to, time_ms_max) - counters.now;
+  if (by < clock_advance_min_ms) return std::monostate();
+  COVER(time_advanced);
+  audit_advance(*this, by, move_time(*this, by));
+  return std::monostate();
+}
+
+Outcome Decision::decide(const StepClock& command) {
+  // A time of 0 would mean that nothing is stored.
+  const TimeMs by = std::clamp(command.by, 1 - counters.now, time_ms_max - counters.now);
+  if (by == 0) return std::monostate();
+  const std::size_t leases = move_time(*this, by);
+  if (by > 0)
+    audit_advance(*this, by, leases);
+  else
+    audit("clock_set_back", "cluster",
+          fmt::format("Set the time back by {}.{:03} s to match the clock; leases moved: {}",
+                      -by / 1000, -by % 1000, leases));
+  return std::monostate();
+}
+
+}  // namespace ipam

@@ -1,0 +1,274 @@
+// Rows of a file that shall exist: each is decided as its command alone would be, or changes what
+// is there already.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ipam/rules/decision.hpp"
+#include "ipam/rules/limits.hpp"
+#include "ipam/rules/scope.hpp"
+
+namespace ipam {
+
+namespace {
+
+// The row asks for what is there already.
+bool is_conflict(const Error& error) {
+  return error.code == ErrorCode::network_exists || error.code == ErrorCode::address_in_use ||
+         error.code == ErrorCode::vrf_exists || error.code == ErrorCode::vrf_is_default ||
+         error.code == ErrorCode::reservation_overlaps;
+}
+
+// The most specific network of the VRF that contains the address, which a row leaves to us.
+base::Result<const NetworkState*, Error> network_for(const AddressPlan& plan,
+                                                     const VrfReference& reference,
+                                                     const Address& address,
+                                                     const RowTerms& terms) {
+  const VrfState* vrf = plan.vrf(reference);
+  if (vrf == nullptr) return base::fail(vrf_not_found(reference));
+  const NetworkState* state = plan.network_of(vrf->vrf.id, address);
+  // The one that the row names may have been split since: a narrower one will do.
+  const bool is_too_wide = state != nullptr && terms.network &&
+                           state->network.prefix.length < terms.network->length;
+  if (state != nullptr && !is_too_wide) return state;
+  if (terms.network) return base::fail(named_network_not_found(*terms.network, address));
+  return base::fail(
+      Error{ErrorCode::network_not_found,
+            fmt::format("network not found: none contains {}", to_string(address))});
+}
+
+Outcome decide_reservation(Decision& decision, CreateReservation row, const RowTerms& terms) {
+  if (auto error = check_scope(decision.plan, decision.vrfs, row, decision.version))
+    return *std::move(error);
+  if (row.network_id) return decision.decide(row);
+  const auto state = network_for(decision.plan, row.vrf, row.first, terms);
+  if (!state) return state.error();
+  row.network_id = state.value()->network.id;
+  return decision.decide(row);
+}
+
+Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms) {
+  if (auto error = check_limits(body, decision.version)) return *std::move(error);
+  if (const auto* reservation = base::get_if<CreateReservation>(&body))
+    return decide_reservation(decision, *reservation, terms);
+  if (!base::holds<Allocate>(body)) return decision.decide_any(body);
+  const Allocate& allocate = base::as<Allocate>(body);
+  if (allocate.network != decltype(allocate.network)(NetworkId())) return decision.decide_any(body);
+  if (auto error = check_scope(decision.plan, decision.vrfs, body, decision.version))
+    return *std::move(error);
+  const Address& ip = *allocate.options->ip;
+  const auto found = network_for(decision.plan, allocate.vrf, ip, terms);
+  if (!found) return found.error();
+  const NetworkState* const state = found.value();
+  AllocateOptions options = *allocate.options;
+  // The file says what is so: also in a network that hands out nothing by itself, or reserved.
+  options.force = decision.plan.first_quarantine_in(state->network.id, ip.value,
+                                                    ip.value + (allocate.count - 1)) == nullptr;
+  Allocate in_network = allocate;
+  in_network.network = state->network.id;
+  in_network.options.set(std::move(options));
+  return decision.decide(in_network);
+}
+
+// ---- a row as a change of what is there already ----
+
+// What a row holds of an object, as a change of one: a field that is as in a new object stays as it
+// is, unless the row resets it.
+class Given {
+ public:
+  explicit Given(const RowTerms& terms) : terms_(terms) {}
+
+  template <typename Value>
+  std::optional<Value> field(std::string_view name, const Value& value,
+                             const Value& in_new = Value()) const {
+    if (value == in_new && !resets(name)) return std::nullopt;
+    return std::optional<Value>(std::in_place, value);
+  }
+  std::optional<MetadataPatch> metadata(const Metadata& entries) const {
+    constexpr std::string_view of_entry = "metadata.";
+    MetadataPatch patch{.clears = resets("metadata"), .entries = {}};
+    for (const std::string& name : terms_.resets)
+      if (name.starts_with(of_entry)) patch.entries[name.substr(of_entry.size())] = std::nullopt;
+    for (const auto& [key, value] : entries) patch.entries[key] = value;
+    if (patch == MetadataPatch()) return std::nullopt;
+    return patch;
+  }
+
+ private:
+  bool resets(std::string_view name) const {
+    return std::find(terms_.resets.begin(), terms_.resets.end(), name) != terms_.resets.end();
+  }
+
+  const RowTerms& terms_;
+};
+
+// What holds the first address of a row; false or nullptr: nothing.
+PackedAllocation holder_of(const AddressPlan& plan, const Allocate& row) {
+  const VrfState* const vrf = plan.vrf(row.vrf);
+  const Address& first = *row.options->ip;
+  const NetworkState* const state =
+      vrf == nullptr ? nullptr : plan.network_of(vrf->vrf.id, first);
+  if (state == nullptr) return {};
+  return state->first_allocation_in(first.value, first.value);
+}
+
+const Reservation* holder_of(const AddressPlan& plan, const CreateReservation& row) {
+  const VrfState* const vrf = plan.vrf(row.vrf);
+  const NetworkState* state = plan.network(row.network_id);
+  if (!row.network_id && vrf != nullptr) state = plan.network_of(vrf->vrf.id, row.first);
+  if (state == nullptr) return nullptr;
+  return state->first_reservation_in(row.first.value, row.first.value);
+}
+
+struct UpdateOf {
+  const AddressPlan& plan;
+  const Given given;
+
+  std::optional<CommandBody> operator()(const CreateVrf& row) const {
+    return UpdateVrf{VrfReference(row.name), std::nullopt,
+                     given.field("description", row.description)};
+  }
+  std::optional<CommandBody> operator()(const CreateNetwork& row) const {
+    const VrfState* const vrf = plan.vrf(row.vrf);
+    const NetworkState* const state =
+        vrf == nullptr ? nullptr : plan.network(vrf->vrf.id, row.prefix);
+    if (state == nullptr) return std::nullopt;
+    const NetworkExtras extras = row.extras.value_or_default();
+    UpdateNetwork update{.id = state->network.id};
+    update.description = given.field("description", row.description);
+    update.tags = given.field("tags", row.tags);
+    update.status = given.field("status", extras.status, NetworkStatus::active);
+    update.strategy = given.field("strategy", extras.strategy, Strategy::first);
+    update.gateway = given.field("gateway", extras.gateway);
+    update.quarantine_seconds = given.field("quarantine_seconds", row.quarantine_seconds);
+    update.threshold_percent = given.field("threshold_percent", extras.threshold_percent);
+    update.metadata = given.metadata(extras.metadata);
+    update.is_pool = given.field("pool", extras.is_pool);
+    update.comments = given.field("comments", extras.comments);
+    return update;
+  }
+  // Where just these addresses are an allocation; one that has others too is another one.
+  std::optional<CommandBody> operator()(const Allocate& row) const {
+    const Address& first = *row.options->ip;
+    const PackedAllocation held = holder_of(plan, row);
+    const bool is_same = held && held.first() == first &&
+                         held.last().value - first.value == row.count - 1;
+    if (!is_same) return std::nullopt;
+    UpdateAllocation update{.id = held.id()};
+    update.hostname = given.field("hostname", row.hostname);
+    update.description = given.field("description", row.description);
+    update.tags = given.field("tags", row.tags);
+    update.owner = given.field("owner", row.options->owner);
+    update.metadata = given.metadata(row.options->metadata);
+    update.name = given.field("name", row.options->name);
+    update.comments = given.field("comments", row.options->comments);
+    update.expires_at = given.field("expires_at", row.options->expires_at);
+    return update;
+  }
+  // Where just these addresses are a reservation.
+  std::optional<CommandBody> operator()(const CreateReservation& row) const {
+    const Reservation* const there = holder_of(plan, row);
+    const bool is_same =
+        there != nullptr && there->first == row.first && there->last == row.last;
+    if (!is_same) return std::nullopt;
+    UpdateReservation update{.id = there->id};
+    update.reason = given.field("reason", row.reason);
+    update.tags = given.field("tags", row.tags);
+    update.metadata = given.metadata(row.metadata);
+    return update;
+  }
+  template <typename Other>
+  std::optional<CommandBody> operator()(const Other&) const {
+    return std::nullopt;
+  }
+};
+
+// Whether what a row was refused for is there in all of its range: were a block that is taken in
+// part called there already, nobody would know that the rest of it may be handed out to others.
+struct IsThere {
+  const AddressPlan& plan;
+
+  bool operator()(const Allocate& row) const {
+    if (row.count <= 1) return true;
+    const PackedAllocation held = holder_of(plan, row);
+    return held && held.last().value >= row.options->ip->value + (row.count - 1);
+  }
+  bool operator()(const CreateReservation& row) const {
+    const Reservation* const there = holder_of(plan, row);
+    return there != nullptr && there->last.value >= row.last.value;
+  }
+  template <typename Other>
+  bool operator()(const Other&) const {
+    return true;
+  }
+};
+
+// nullopt where what is there is not what the row asks for.
+std::optional<Outcome> update_row(Decision& decision, const CommandBody& row,
+                                  const RowTerms& terms, ImportReport& report) {
+  const auto update = base::visit(UpdateOf{decision.plan, Given(terms)}, row);
+  if (!update) return std::nullopt;
+  const std::size_t changes_before = decision.changes.size();
+  Outcome outcome = decision.decide_any(*update);
+  if (!base::holds<Error>(outcome))
+    ++(decision.changes.size() > changes_before ? report.updated : report.unchanged);
+  return outcome;
+}
+
+// The VRF default is always there: what a row says of it is taken where nothing is said of it yet.
+bool fills_default_vrf(const AddressPlan& plan, const CommandBody& row) {
+  const auto* const vrf = base::get_if<CreateVrf>(&row);
+  return vrf != nullptr && vrf->name == vrf_default_name &&
+         plan.vrf(vrf_default)->vrf.description.empty();
+}
+
+}  // namespace
+
+Error named_network_not_found(const Prefix& network, const Address& address) {
+  return {ErrorCode::network_not_found,
+          fmt::format("network not found: {}, which the row of {} names: add it, or a row for it",
+                      to_string(network), to_string(address))};
+}
+
+Outcome Decision::decide(const Import& command) {
+  const RowTerms no_terms;
+  ImportReport report;
+  changes.reserve(changes.size() + changes_per_operation * command.rows.size());
+  Attempt attempt(*this);
+  for (std::size_t row = 0; row < command.rows.size(); ++row) {
+    if (auto too_much = check_cost()) {
+      too_much->operation = static_cast<std::uint32_t>(row);
+      attempt.undo();
+      return *std::move(too_much);
+    }
+    const RowTerms& terms = command.terms.empty() ? no_terms : command.terms[row];
+    Outcome outcome = decide_row(*this, command.rows[row].body, terms);
+    auto* error = base::get_if<Error>(&outcome);
+    if (error == nullptr) {
+      ++report.created;
+      continue;
+    }
+    const bool updates = command.on_conflict == OnConflict::update ||
+                         fills_default_vrf(plan, command.rows[row].body);
+    if (updates && is_conflict(*error)) {
+      if (auto updated = update_row(*this, command.rows[row].body, terms, report))
+        outcome = *std::move(updated);
+      error = base::get_if<Error>(&outcome);
+      if (error == nullptr) continue;
+    }
+    error->operation = static_cast<std::uint32_t>(row);
+    if (command.on_conflict == OnConflict::fail) {
+      attempt.undo();
+      return outcome;
+    }
+    if (command.on_conflict == OnConflict::skip && is_conflict(*error) &&
+        base::visit(IsThere{plan}, command.rows[row].body))
+      ++report.skipped;
+    else
+      report.refused.push_back(std::move(*error));
+  }
+  attempt.keep();
+  return report;
+}
+
+}  // namespace ipam

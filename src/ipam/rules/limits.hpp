@@ -1,0 +1,24 @@
+// The limits of model.hpp and the form of what a command carries, checked once more where it is
+// applied: commands come from the log, and an older or a broken API may have written them. Pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "ipam/model/command.hpp"
+#include "ipam/model/errors.hpp"
+
+namespace ipam {
+
+// Not one that the audit log gives a meaning of its own, nor the form of an id, nor a slash, which
+// could not be in a path.
+bool is_token_name(std::string_view name);
+
+// The reason to refuse the command whatever the state is; always ErrorCode::invalid_argument. The
+// limits are those of the version that its entry was written in.
+std::optional<Error> check_limits(const Command& command, CommandVersion version);
+// Of an operation, once its references have their values: those of a transaction are not checked
+// with it, so that the error can say which one it is.
+std::optional<Error> check_limits(const CommandBody& body, CommandVersion version);
+
+}  // namespace ipam

@@ -1,0 +1,44 @@
+#include "server/config/ignored_variables.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "cli/common/output.hpp"
+
+namespace server {
+namespace {
+
+bool is_number(const std::string& text, std::uint64_t number) {
+  std::uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return error == std::errc() && end == text.data() + text.size() && value == number;
+}
+
+}  // namespace
+
+std::vector<std::string> ignored_variables(const ClusterConfig& config, const std::string& file,
+                                           const cli::Environment& environment) {
+  std::vector<std::string> ignored;
+  const auto check = [&](const char* variable, const std::string& kept, const auto& is_equal,
+                         const char* way_out) {
+    const auto given = environment.get(variable);
+    if (!given || given->empty() || is_equal(*given)) return;
+    ignored.push_back(
+        fmt::format("{} is {}, but counts only on the first start: this node stays {} ({}); {}",
+                    variable, cli::printable(*given), kept, file, way_out));
+  };
+  const auto equals = [](std::uint64_t number) {
+    return [number](const std::string& text) { return is_number(text, number); };
+  };
+  check("IPAM_NODE_ID", fmt::format("node {}", config.node_id), equals(config.node_id),
+        "another node needs a data directory of its own");
+  check("IPAM_CLUSTER_ID", fmt::format("in cluster {}", config.cluster_id),
+        equals(config.cluster_id), "another cluster needs a data directory of its own");
+  check("IPAM_RAFT_ADDR", fmt::format("at {}", config.raft_addr),
+        [&config](const std::string& text) { return text == config.raft_addr; },
+        "to move it: docs/operations.md, Change a node's address");
+  return ignored;
+}
+
+}  // namespace server

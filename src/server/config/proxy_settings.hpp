@@ -1,0 +1,18 @@
+// The settings of a proxy that signs people in (api/auth/proxy_sign_in.hpp): how they are read,
+// shown, and what they need of one another.
+#pragma once
+
+#include "server/config/settings.hpp"
+
+namespace server {
+
+Kind proxy_addresses_kind();  // "10.0.0.5,10.1.0.0/24"
+Kind proxy_groups_kind();     // "netops=editors,*=readers"
+Kind proxy_user_header_kind();
+Kind proxy_groups_header_kind();
+Kind cors_origins_kind();  // "https://a.example.com,http://localhost:5173"
+
+// After all sources: checks them, and reads the proxy's secret.
+Step complete_proxy_settings(ServerOptions& options);
+
+}  // namespace server

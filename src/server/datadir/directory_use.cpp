@@ -1,0 +1,73 @@
+#include "server/datadir/directory_use.hpp"
+
+#include <fmt/format.h>
+
+#include <system_error>
+#include <utility>
+
+#include "raft/node/recovery.hpp"
+#include "server/config/cluster_config.hpp"
+#include "server/config/cluster_secret.hpp"
+
+namespace server {
+namespace {
+
+// A node whose cluster.json is kept elsewhere leaves this empty file in its data directory.
+constexpr std::string_view cluster_marker_name = "cluster-node";
+
+std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::path& directory) {
+  const std::filesystem::path config = directory / cluster_config_name;
+  return fmt::format(
+      "{} is the data directory of a cluster node and cannot be used as a standalone database. "
+      "Start the node with `ipam server --cluster --config {}`, or send commands to a running node "
+      "with --server URL",
+      directory.string(), files.exists(config) ? config.string() : "FILE");
+}
+
+bool can_run_standalone(const NodeSpec& spec, const NodeFiles& opened, bool is_of_cluster) {
+  // Without stored members, a standalone server would make itself the only member.
+  if (is_of_cluster && !opened.configuration_stored) return false;
+  const raft::Configuration latest = raft::latest_configuration(opened.durable);
+  return latest.members.size() == 1 && latest.contains(raft::NodeId(spec.node_id));
+}
+
+}  // namespace
+
+bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path& directory) {
+  return files.exists(directory / cluster_config_name) ||
+         files.exists(directory / cluster_secret_name) ||
+         files.exists(directory / cluster_marker_name);
+}
+
+base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
+                                                  std::uint64_t incarnation, state::Post post,
+                                                  state::OnFailure on_failure) {
+  const std::filesystem::path& directory = spec.data_dir;
+  try {
+    if (files.exists(directory / recovery_marker_name))
+      return base::fail(fmt::format("`ipam cluster recover` was interrupted in {}. Run it again "
+                                    "with --yes before you start the node",
+                                    directory.string()));
+    const bool is_of_cluster = is_cluster_directory(files, directory);
+    const bool is_suspect = is_of_cluster && !spec.cluster_mode;
+    const bool has_files =
+        files.exists(directory / "raft.db") && files.exists(directory / "state.db");
+    if (is_suspect && !has_files) return base::fail(refuse_standalone(files, directory));
+    auto opened = open_node_files(files, spec, incarnation, std::move(post), std::move(on_failure));
+    if (!opened && is_suspect)
+      return base::fail(fmt::format("{}. Opening it failed: {}",
+                                    refuse_standalone(files, directory), opened.error()));
+    if (!opened) return opened;
+    if (!spec.cluster_mode && !can_run_standalone(spec, *opened, is_of_cluster))
+      return base::fail(refuse_standalone(files, directory));
+    if (spec.cluster_mode && !is_of_cluster) {
+      files.open(directory / cluster_marker_name, sqlite::FileMode::create);
+      files.sync_directory(directory);
+    }
+    return opened;
+  } catch (const std::system_error& error) {
+    return base::fail(std::string(error.what()));
+  }
+}
+
+}  // namespace server

@@ -1,0 +1,38 @@
+#include "server/datadir/machine_servers.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <string>
+#include <utility>
+
+namespace server {
+
+std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger) {
+  const char* const given = std::getenv("RUNTIME_DIRECTORY");
+  // That of another service may have come down to us.
+  if (given == nullptr || !std::string(given).starts_with("/run/ipam/")) return nullptr;
+  auto lock = DirectoryLock::try_acquire(given);
+  if (lock.ok() && *lock) {
+    (*lock)->let_all_read();
+    return std::move(*lock);
+  }
+  logger.warning("server", "commands of this machine need --server: {}",
+                 lock.ok() ? std::string(given) + " is in use by another ipam" : lock.error());
+  return nullptr;
+}
+
+std::vector<cli::RunningServer> machine_servers(const std::filesystem::path& directory) {
+  std::error_code ec;
+  std::vector<std::filesystem::path> found;
+  for (std::filesystem::directory_iterator entry(directory, ec), end; !ec && entry != end;
+       entry.increment(ec))
+    found.push_back(entry->path());
+  std::sort(found.begin(), found.end());
+  std::vector<cli::RunningServer> servers;
+  for (const std::filesystem::path& path : found) {
+    if (auto server = server_of(path)) servers.push_back(std::move(*server));
+  }
+  return servers;
+}
+
+}  // namespace server

@@ -1,0 +1,59 @@
+// Supplies the boot guard (ipam/model/boot_guard.hpp) of a standalone server during the first ten
+// minutes after its machine has booted. Pure; owned by Replica.
+#pragma once
+
+#include <optional>
+
+#include "base/mutant.hpp"
+#include "ipam/state_machine.hpp"
+#include "raft/node/replicated_clock.hpp"
+
+namespace server {
+
+class BootWatch {
+ public:
+  // `stored` is the last entry of the log when the process starts, and `plan` the loaded state.
+  BootWatch(ipam::Revision stored, const ipam::StateMachine& plan)
+      : guard_{stored, plan.counters().now, {}, 0} {}
+
+  // Whether the entries that were stored at the start are still being applied.
+  bool is_replaying() const { return !guard_.first_allocation; }
+
+  ipam::Revision last_stored() const { return guard_.revision; }
+
+  // Called once the stored commands are applied, and before any new one is.
+  void finish_replay(const ipam::StateMachine& plan, const raft::ClockReading& now) {
+    if (!is_replaying()) return;
+    guard_.stored_at = plan.counters().now;
+    // An earlier process may have run since the boot, as each local CLI command does.
+    const ipam::TimeMs booted_at = now.wall_ms - now.monotonic_ms;
+    const bool ran_since_boot = guard_.stored_at >= booted_at && guard_.stored_at <= now.wall_ms;
+    guard_.first_allocation = ran_since_boot && is_young(now)
+                                  ? plan.first_lease_since(booted_at)
+                                  : ipam::AllocationId(plan.counters().next_allocation);
+  }
+
+  // nullopt once the clock is trusted. While is_replaying(), the guard is valid only for tokens and
+  // idempotency keys.
+  std::optional<ipam::BootGuard> guard(const raft::ClockReading& now) const {
+    if (!is_young(now) || NODE_MUTANT(boot_guard_is_missing)) return std::nullopt;
+    ipam::BootGuard current = guard_;
+    current.uptime_ms = now.monotonic_ms;
+    return current;
+  }
+
+  // Protects everything that was stored at the start, whatever the uptime is.
+  ipam::BootGuard guard_of_everything(const ipam::StateMachine& plan) const {
+    return {guard_.revision, guard_.stored_at, ipam::AllocationId(plan.counters().next_allocation),
+            -ipam::time_ms_max};
+  }
+
+ private:
+  static bool is_young(const raft::ClockReading& now) {
+    return now.monotonic_ms < raft::ReplicatedClock::clock_is_set_after_ms;
+  }
+
+  ipam::BootGuard guard_;
+};
+
+}  // namespace server

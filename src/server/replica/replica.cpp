@@ -1,0 +1,494 @@
+#include "server/replica/replica.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/mutant.hpp"
+#include "server/replica/storage_advice.hpp"
+
+namespace server {
+namespace {
+
+// The members before the first change of a cluster: its founders, who all voted. A node that was
+// added later learns of them from that change alone.
+raft::Configuration founders(const raft::Configuration& after_first_change) {
+  raft::Configuration before;
+  for (const auto& [id, member] : after_first_change.members)
+    if (after_first_change.joint ? member.outgoing : member.voter) before.members[id] = member;
+  return before;
+}
+
+// Before all founders have said what they know, it is the first one.
+ipam::CommandVersion version_in_force(const raft::Configuration& members) {
+  return static_cast<ipam::CommandVersion>(
+      std::max<std::uint32_t>(ipam::command_version_first, members.command_version()));
+}
+
+// Asks for whatever has ended, in all networks: where that is nothing, it is learned.
+bool is_for_all_ended(const ipam::AddressQuery& query) {
+  return query.only_ended && !query.networks.is_given() && !query.before && !query.from;
+}
+
+// Changes that state.db has not taken up yet; beyond, writes are refused until it has caught up,
+// and the node takes nothing from a leader.
+constexpr std::size_t queued_changes_max = 500'000;
+
+// Which version of commands knows AdvanceClock.
+constexpr ipam::CommandVersion clock_advances = 2;
+
+constexpr ipam::TimeMs day_ms = 86'400'000;
+// The number of audit entries that one step of the search for a client write reads.
+constexpr std::size_t client_record_page = 1000;
+
+}  // namespace
+
+Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origin,
+                 NodeFiles& files, ReplicaEvents events)
+    : logger_(logger),
+      spec_(spec),
+      origin_(origin),
+      events_(std::move(events)),
+      state_machine_(std::move(files.state_machine)),
+      store_(std::move(files.state_store)),
+      applied_(files.durable.applied.last),
+      plan_changed_(files.durable.applied.last.index),
+      configuration_(files.durable.applied.configuration),
+      configuration_stored_(files.configuration_stored),
+      lost_(files.durable.lost) {
+  records_.load(files.first_audit_entry, files.last_audit_entry);
+  store_->on_durable([this](std::uint64_t index) {
+    if (node_ != nullptr) node_->on_state_durable(raft::Index(index));
+  });
+  state::ProblemListeners listeners;
+  listeners.on_damage = [this](const std::string& what) {
+    set_problem(state_damage_, what.empty() ? what : explain_state_damage(spec_, what));
+  };
+  listeners.on_receive_failure = [this](std::string text) {
+    set_problem(receive_failure_, std::move(text));
+  };
+  store_->on_problems(std::move(listeners));
+  if (files.may_start) set_problem(missing_log_, files.missing_log);
+}
+
+// ---- storage problems ----
+
+void Replica::set_problem(std::string& problem, std::string text) {
+  if (!text.empty() && text != problem) logger_.warning("server", "{}", text);
+  problem = std::move(text);
+}
+
+void Replica::on_log_damage(const std::string& what) {
+  set_problem(log_damage_, what.empty() ? what : explain_log_damage(spec_, what));
+}
+
+void Replica::on_caught_up_further() {
+  receive_failure_.clear();
+  if (!missing_log_.empty() && raft::up_to_date(applied_, lost_)) missing_log_.clear();
+}
+
+std::vector<std::string> Replica::storage_warnings() const {
+  std::vector<std::string> warnings;
+  if (!state_damage_.empty()) warnings.push_back(state_damage_);
+  if (!log_damage_.empty()) warnings.push_back(log_damage_);
+  if (send_failure_.empty() || is_damaged()) return warnings;
+  const raft::RaftCore& core = node_->core();
+  const auto needs_snapshot = [&core](const raft::ProgressStatus& peer) {
+    return peer.id != core.id() && peer.match < core.log().compacted().index;
+  };
+  if (std::ranges::any_of(core.status().progress, needs_snapshot))
+    warnings.push_back(send_failure_);
+  return warnings;
+}
+
+void Replica::attach(raft::Proposer& node) {
+  node_ = &node;
+  if (follows_own_clock() && node.machine_clocks())
+    boot_.emplace(ipam::Revision(node.core().log().last_index().value()), state_machine_);
+}
+
+// ---- clients ----
+
+void Replica::write(const ipam::Command& command, Written done) {
+  if (node_->stopping() || !failure_.empty()) return done(WriteFailure::stopping);
+  if (is_behind()) return done(WriteFailure::overloaded);
+  const ipam::CommandVersion version =
+      NODE_MUTANT(writes_own_version) ? spec_.command_version : command_version();
+  auto bytes = NODE_MUTANT(key_is_dropped) ? ipam::encode({command.actor, command.body}, version)
+                                           : ipam::encode(command, version, boot_guard());
+  if (!bytes) return done(WriteFailure::too_new);
+  const auto id = node_->propose(base::share(*std::move(bytes)));
+  if (!id) return done(WriteFailure::overloaded);
+  writes_.emplace(id->sequence, std::move(done));
+}
+
+// A node that is alone need not wait until its log says what it knows itself. Who is in its log is
+// with it already, applied or not.
+ipam::CommandVersion Replica::command_version() const {
+  return is_only_member() ? spec_.command_version : version_in_force(configuration_);
+}
+
+bool Replica::is_only_member() const {
+  const raft::Configuration& latest = node_->core().configuration();
+  return latest.members.size() == 1 && latest.contains(raft::NodeId(spec_.node_id));
+}
+
+bool Replica::is_behind() const { return store_->queued_changes() > queued_changes_max; }
+
+void Replica::complete(const raft::ProposalId& id, WriteResult result) {
+  if (id.origin != origin_) return;
+  if (auto waiting = writes_.extract(id.sequence)) waiting.mapped()(std::move(result));
+}
+
+void Replica::on_proposal_failed(const raft::FailedProposal& failed) {
+  complete(failed.id, failed.failure == raft::ProposalFailure::refused ? WriteFailure::refused
+                                                                       : WriteFailure::unknown);
+}
+
+IndexWaiters::Ticket Replica::when_applied(raft::Index index, IndexWaiters::Done done) {
+  ASSERT(index > applied_.index);
+  return waiters_.add(index, std::move(done));
+}
+
+void Replica::ask(ipam::HistoryQuery query, Answered done) {
+  if (auto answer = answer_from_memory(query)) return done(*std::move(answer));
+  const auto shared = std::make_shared<Answered>(std::move(done));
+  const auto* const asked = base::get_if<ipam::AddressQuery>(&query);
+  if (asked == nullptr || !is_for_all_ended(*asked))
+    return ask_store(std::move(query),
+                     [shared](base::Result<ipam::HistoryAnswer, std::string> answer) {
+                       (*shared)(std::move(answer));
+                     });
+  ASSERT(asked->limit > 0);
+  auto learn = [this, shared, address = asked->address, ticket = no_history_.ask(asked->address)](
+                   base::Result<ipam::HistoryAnswer, std::string> answer) {
+    if (answer.ok() && base::as<std::vector<ipam::Allocation>>(*answer).empty())
+      no_history_.learn(address, ticket);
+    (*shared)(std::move(answer));
+  };
+  ask_store(std::move(query), std::move(learn));
+}
+
+// state.db is as of the same entry when it comes to the question, which stands behind all appends.
+void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
+  if (auto* const asked = base::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
+    for (const ipam::Allocation& holder : state_machine_.allocations_holding(asked->address))
+      asked->held_by.push_back(holder.id);
+  store_->query(std::move(query), std::move(done));
+}
+
+// What is active is in memory, just as state.db has it; what has ended is in state.db alone.
+std::optional<ipam::HistoryAnswer> Replica::answer_from_memory(
+    const ipam::HistoryQuery& query) const {
+  std::vector<ipam::Allocation> found;
+  if (const auto* one = base::get_if<ipam::AllocationQuery>(&query)) {
+    auto active = state_machine_.allocation(one->id);
+    if (active) found.push_back(*std::move(active));
+    else if (state_machine_.allocation_existed(one->id)) return std::nullopt;
+    return found;
+  }
+  const auto* const asked = base::get_if<ipam::AddressQuery>(&query);
+  if (asked && asked->only_ended && no_history_.contains(asked->address)) return found;
+  return std::nullopt;
+}
+
+void Replica::fail_waiting() {
+  waiters_.fail_all();
+  for (auto& [sequence, done] : std::exchange(writes_, {})) done(WriteFailure::unknown);
+}
+
+void Replica::flush(std::function<void()> done) {
+  if (!failure_.empty()) return done();
+  // Where it fails on_failure() is told, and the end is the same.
+  store_->flush([done = std::move(done)](const state::StateStore::Flushed&) { done(); });
+}
+
+// ---- time ----
+
+bool Replica::follows_own_clock() const {
+  return is_only_member() && spec_.command_version >= ipam::command_version_with_boot_guard;
+}
+
+std::optional<ipam::BootGuard> Replica::boot_guard() const {
+  return boot_ && is_only_member() ? boot_->guard(*node_->machine_clocks()) : std::nullopt;
+}
+
+// A clock that is behind at the start reports a negative downtime, and downtime moves no deadline.
+base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
+  if (!follows_own_clock()) return nullptr;
+  if (boot_) boot_->finish_replay(state_machine_, *node_->machine_clocks());
+  const bool is_downtime = boot_ && step.is_at_start && step.by_ms < 0;
+  const auto guard = is_downtime ? boot_->guard_of_everything(state_machine_) : boot_guard();
+  return base::share(
+      *ipam::encode({"system", ipam::StepClock{step.by_ms}}, command_version(), guard));
+}
+
+bool Replica::has_due_leases() const {
+  // Until the log is replayed, it is not known which leases there are.
+  if (boot_ && boot_->is_replaying() && node_->core().is_leader()) return true;
+  return state_machine_.is_anything_due(expiry_clock());
+}
+
+void Replica::expire_leases() {
+  if (boot_ && boot_->is_replaying()) return;
+  // A clock that is years ahead at boot must not delete the history either.
+  if (!boot_guard() && !std::exchange(prunes_history_, true))
+    store_->keep_history(spec_.history_days * day_ms);
+  if (expiring_ || !node_->core().is_leader()) return;
+  const auto done = [this](WriteResult) { expiring_ = false; };
+  const auto late = node_->time_to_advance_to();
+  if (late && command_version() >= clock_advances && !follows_own_clock()) {
+    expiring_ = true;
+    return write({"system", ipam::AdvanceClock{*late}}, done);
+  }
+  if (!has_due_leases()) return;
+  expiring_ = true;
+  write({"system", ipam::ExpireLeases{}}, done);
+}
+
+// ---- the log ----
+
+void Replica::apply(const raft::AppliedEntry& entry) {
+  if (!failure_.empty()) return;
+  std::vector<ipam::Change> changes;
+  state::Position position{entry.position.index.value(), entry.position.term.value(), {}};
+  const raft::LogPosition before = std::exchange(applied_, entry.position);
+  if (entry.kind == raft::EntryKind::command) apply_command(entry, changes);
+  if (entry.kind == raft::EntryKind::configuration) apply_configuration(entry, changes);
+  if (!failure_.empty()) {  // not applied, and state.db must not say so: a newer program will
+    applied_ = before;
+    return;
+  }
+  // The members as of the beginning of the log are written with the first entry.
+  if (entry.kind == raft::EntryKind::configuration || !configuration_stored_) {
+    position.configuration = raft::encode(configuration_);
+    configuration_stored_ = true;
+  }
+  if (std::any_of(changes.begin(), changes.end(), ipam::changes_plan))
+    plan_changed_ = applied_.index;
+  if (boot_ && boot_->is_replaying() && applied_.index.value() >= boot_->last_stored().value())
+    boot_->finish_replay(state_machine_, *node_->machine_clocks());
+  records_.apply(changes);
+  no_history_.apply(changes);
+  ipam::SharedChanges shared = ipam::share(std::move(changes));
+  if (events_.on_changed) events_.on_changed(ipam::Revision(applied_.index.value()), shared);
+  store_->append(state_machine_.counters(), std::move(position), std::move(shared));
+}
+
+void Replica::apply_command(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes) {
+  const auto logged = ipam::decode_command(entry.content, spec_.command_version);
+  if (!logged)
+    return on_failure(fmt::format("entry {} holds a command that this version of ipam does not "
+                                  "know: install the version that the other nodes run",
+                                  entry.position.index.value()));
+  ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
+                                               entry.timestamp_ms, logged->command,
+                                               NODE_MUTANT(decides_by_own_version)
+                                                   ? spec_.command_version
+                                                   : logged->version);
+  changes = std::move(applied.changes);
+  if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
+    events_.on_write_elsewhere(logged->command.actor);
+  complete(entry.id, Decided{std::move(applied.outcome), applied.replayed});
+}
+
+void Replica::apply_configuration(const raft::AppliedEntry& entry,
+                                  std::vector<ipam::Change>& changes) {
+  auto next = raft::decode_configuration(entry.content);
+  ASSERT(next);  // the core has decoded it before
+  if (const std::string reason = check_program(spec_, *next); !reason.empty())
+    return on_failure(reason);
+  // What a node's own file says of its founders is its own: the audit log has what all nodes have.
+  const bool is_of_file = std::all_of(
+      configuration_.members.begin(), configuration_.members.end(),
+      [](const auto& member) { return member.second.incarnation == 0; });
+  if (is_of_file && !NODE_MUTANT(founders_are_forgotten)) configuration_ = founders(*next);
+  const ipam::Revision revision(entry.position.index.value());
+  const ipam::CommandVersion version = version_in_force(*next);
+  for (const auto& [id, member] : next->members)
+    if (!configuration_.contains(id))
+      record_event({"node_added", fmt::format("node-{}", id.value()),
+                    fmt::format("Added node {} at {}", id.value(), member.address)},
+                   revision, version, changes);
+  for (const auto& [id, member] : configuration_.members)
+    if (!next->contains(id))
+      record_event({"node_removed", fmt::format("node-{}", id.value()),
+                    fmt::format("Removed node {}", id.value())},
+                   revision, version, changes);
+  for (const auto& [id, member] : next->members) {
+    const auto before = configuration_.members.find(id);
+    if (before == configuration_.members.end()) continue;
+    if (before->second.address != member.address)
+      record_event({"node_moved", fmt::format("node-{}", id.value()),
+                    fmt::format("Node {} is at {} now, and was at {}", id.value(), member.address,
+                                before->second.address)},
+                   revision, version, changes);
+    if (before->second.learner() && member.voter)
+      record_event({"node_promoted", fmt::format("node-{}", id.value()),
+                    fmt::format("Node {} has caught up and votes now", id.value())},
+                   revision, version, changes);
+    if (before->second.voter && !member.voter && member.promote)
+      record_event({"node_demoted", fmt::format("node-{}", id.value()),
+                    fmt::format("Node {} came with another data directory: it votes again once it "
+                                "has caught up",
+                                id.value())},
+                   revision, version, changes);
+  }
+  configuration_ = std::move(*next);
+}
+
+void Replica::record_event(ipam::RecordEvent event, ipam::Revision revision,
+                           ipam::CommandVersion version,
+                           std::vector<ipam::Change>& changes) {
+  ipam::Applied applied = state_machine_.apply(revision, state_machine_.counters().now,
+                                               {"system", std::move(event)}, version);
+  for (ipam::Change& change : applied.changes) changes.push_back(std::move(change));
+}
+
+void Replica::on_applied_batch() {
+  on_caught_up_further();
+  if (events_.on_batch) events_.on_batch();
+  waiters_.on_applied(applied_.index);
+}
+
+void Replica::on_became_leader(raft::Term term, const std::string& why) {
+  if (!spec_.cluster_mode) return;
+  ipam::RecordEvent event{"leader_elected", fmt::format("node-{}", spec_.node_id),
+                          fmt::format("Node {} leads in term {}: {}", spec_.node_id, term.value(),
+                                      why)};
+  write({"system", std::move(event)}, [](WriteResult) {});
+}
+
+void Replica::on_removed() {
+  events_.on_stop_wanted("this node was removed from the cluster", false);
+}
+
+void Replica::on_set_back(const std::string& reason) {
+  if (!events_.on_data_outdated) return on_failure(reason);
+  events_.on_data_outdated(reason);
+}
+
+void Replica::find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) {
+  if (const auto found = records_.find(number)) return done(*found);
+  ipam::AuditQuery query;
+  query.from = ipam::AuditId(number);
+  query.before = ipam::AuditId(number + 1);
+  query.limit = 1;
+  ask_store(std::move(query), [done = std::move(done)](
+                                  const base::Result<ipam::HistoryAnswer, std::string>& answer) {
+    if (!answer.ok()) return;
+    const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
+    if (!entries.empty()) done(record_of(entries.front()));
+  });
+}
+
+std::optional<std::uint64_t> Replica::latest_client_record() {
+  if (!records_.latest_of_client() && !std::exchange(finds_client_record_, true))
+    find_client_record(records_.latest().number + 1);
+  return records_.latest_of_client();
+}
+
+// An entry that cannot be read counts as a client write, because that never discards data.
+void Replica::find_client_record(std::uint64_t before) {
+  ipam::AuditQuery query;
+  query.before = ipam::AuditId(before);
+  query.limit = client_record_page;
+  ask_store(query, [this, before](const base::Result<ipam::HistoryAnswer, std::string>& answer) {
+    std::uint64_t number = before - 1;
+    if (answer.ok()) {
+      const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
+      const auto found = std::ranges::find_if(entries, is_client_write);
+      if (found == entries.end() && entries.size() == client_record_page)
+        return find_client_record(entries.back().id.value());
+      number = found == entries.end() ? 0 : found->id.value();
+    }
+    records_.on_client_record_found(number);
+    finds_client_record_ = false;
+  });
+}
+
+void Replica::on_failure(const std::string& reason) {
+  if (!failure_.empty()) return;
+  failure_ = with_advice(spec_, reason);
+  events_.on_stop_wanted(failure_, true);
+  fail_waiting();  // nothing is applied any more
+}
+
+// ---- snapshots ----
+
+void Replica::make_snapshot(Made done) {
+  auto finished = [this, done = std::move(done)](
+                      base::Result<state::StateStore::SnapshotFile, std::string> file) {
+    if (!file.ok()) {
+      logger_.warning("server", "no snapshot could be made: {}", file.error());
+      send_failure_ = fmt::format("another node needs a snapshot to catch up, but {}. Check the "
+                                  "disk of this node, or run `ipam cluster transfer-leader`.",
+                                  file.error());
+      return done(std::nullopt, 0);
+    }
+    send_failure_.clear();
+    raft::SnapshotMeta meta;
+    meta.last = {raft::Index(file->position.index), raft::Term(file->position.term)};
+    if (NODE_MUTANT(snapshot_meta_is_latest)) meta.last = applied_;
+    const auto configuration = raft::decode_configuration(file->position.configuration);
+    ASSERT(configuration);  // written with the first entry
+    meta.configuration = *configuration;
+    done(std::move(meta), file->bytes);
+  };
+  store_->make_snapshot(std::move(finished));
+}
+
+void Replica::read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) {
+  auto finished = [this, done = std::move(done)](base::Result<base::Bytes, std::string> bytes) {
+    if (bytes.ok()) return done(base::share(std::move(*bytes)));
+    logger_.warning("server", "the snapshot cannot be read: {}", bytes.error());
+    done(std::nullopt);
+  };
+  store_->read_snapshot(offset, size, std::move(finished));
+}
+
+void Replica::drop_snapshot() { store_->delete_snapshot(); }
+
+void Replica::begin_receive(std::uint64_t total_bytes, Done done) {
+  store_->begin_receive(total_bytes, [this, done = std::move(done)](bool ok) {
+    if (ok) receive_failure_.clear();
+    done(ok);
+  });
+}
+
+void Replica::drop_received() { store_->drop_received(); }
+
+void Replica::write_chunk(std::uint64_t offset, base::SharedBytes data, Done done) {
+  store_->write_chunk(offset, std::move(data), std::move(done));
+}
+
+void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
+  const state::Position expected{meta.last.index.value(), meta.last.term.value(),
+                                 raft::encode(meta.configuration)};
+  auto finished = [this, meta,
+                   done = std::move(done)](base::Result<state::Loaded, std::string> loaded) {
+    if (!loaded.ok()) {
+      // The core has taken the snapshot's place in the log already; a restart goes on from what is
+      // on the disk, which is whole.
+      on_failure("the received snapshot cannot be installed: " + loaded.error());
+      return done(false);
+    }
+    state_machine_ = std::move(loaded->state_machine);
+    records_.load(loaded->first_audit_entry, loaded->last_audit_entry);
+    applied_ = meta.last;
+    plan_changed_ = meta.last.index;
+    no_history_.clear();
+    if (!NODE_MUTANT(members_not_of_snapshot)) configuration_ = meta.configuration;
+    configuration_stored_ = true;
+    if (events_.on_replaced)
+      events_.on_replaced(ipam::Revision(applied_.index.value()),
+                          loaded->last_audit_entry.value_or(ipam::AuditEntry()).revision);
+    done(true);
+    on_applied_batch();
+  };
+  store_->install_received(expected, std::move(finished));
+}
+
+}  // namespace server

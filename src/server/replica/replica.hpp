@@ -1,0 +1,187 @@
+// The replicated address plan of one node: applies committed entries to the state machine, hands
+// the changes to state.db, and tells the clients of this node what became of their commands.
+// The raft::Host of this program. Everything runs on the io thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "base/log.hpp"
+#include "base/unique_function.hpp"
+#include "base/variant.hpp"
+#include "ipam/state_machine.hpp"
+#include "raft/node/host.hpp"
+#include "server/replica/audit_records.hpp"
+#include "server/replica/boot_watch.hpp"
+#include "server/replica/index_waiters.hpp"
+#include "server/replica/no_history.hpp"
+#include "server/replica/node_files.hpp"
+#include "state/state_store.hpp"
+
+namespace server {
+
+// Why there is no outcome.
+enum class WriteFailure : std::uint8_t {
+  refused,     // certainly not appended
+  overloaded,  // certainly not appended
+  unknown,
+  stopping,    // certainly not appended
+  too_new,     // certainly not appended: a member may not know what is asked for
+};
+struct Decided {
+  ipam::Outcome outcome;
+  bool replayed = false;  // ipam::Applied
+};
+using WriteResult = base::Variant<Decided, WriteFailure>;
+
+struct ReplicaEvents {
+  // The process is to stop; `reason` is a sentence, `failed` whether something is broken.
+  std::function<void(const std::string& reason, bool failed)> on_stop_wanted;
+  // See raft::Host.
+  std::function<void()> on_stands_aside;
+  std::function<void(const std::set<raft::NodeId>&)> on_undecided_forks;
+  // It is to set its data aside, and start again without.
+  std::function<void(const std::string& reason)> on_data_outdated;
+  // The change stream; each may be empty. An entry was applied; a batch of them was; the state was
+  // replaced by one of that revision.
+  std::function<void(ipam::Revision, const ipam::SharedChanges&)> on_changed;
+  std::function<void()> on_batch;
+  std::function<void(ipam::Revision, ipam::Revision last_audited)> on_replaced;
+  // Somebody with a token has written, by way of another node. May be empty.
+  std::function<void(const std::string& actor)> on_write_elsewhere;
+};
+
+class Replica : public raft::Host {
+ public:
+  // `origin` is the one in the node's DriverOptions.
+  Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origin, NodeFiles& files,
+          ReplicaEvents events);
+
+  // Must be called once before anything else: the node needs its host, and the host its node.
+  void attach(raft::Proposer& node);
+
+  using Written = base::UniqueFunction<void(WriteResult)>;
+  void write(const ipam::Command& command, Written done);
+  // What the command would give as the next entry, on what is applied here; nothing is changed.
+  ipam::Outcome preview(ipam::Command command) {
+    command.boot_guard = boot_guard();
+    return state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(),
+                                  command, command_version());
+  }
+  // In which this node writes, and decides: all members know it.
+  ipam::CommandVersion command_version() const;
+  // Answers within the call where memory knows all that state.db does, otherwise by state.db, as of
+  // what is applied now.
+  using Answered = base::UniqueFunction<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  void ask(ipam::HistoryQuery query, Answered done);
+  // The same, always by state.db. All questions go to it by this way: some lack what memory adds.
+  using AnsweredByStore = std::function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  void ask_store(ipam::HistoryQuery query, AnsweredByStore done);
+  // Calls `done(true)` once this index is applied, `done(false)` when the process stops.
+  // REQUIRES: index > applied().
+  IndexWaiters::Ticket when_applied(raft::Index index, IndexWaiters::Done done);
+  void stop_waiting(const IndexWaiters::Ticket& ticket) { waiters_.remove(ticket); }
+  // Called now and then: a leader proposes the end of leases that are due, and to move the time on
+  // where that is behind.
+  void expire_leases();
+  bool has_due_leases() const;
+  ipam::ExpiryClock expiry_clock() const { return {node_->time_ms(), boot_guard()}; }
+  // Answers whoever waits for an outcome or an index: there will be none here.
+  void fail_waiting();
+  // Everything applied so far is in state.db, durably; at the end of a process.
+  void flush(std::function<void()> done);
+
+  const ipam::StateMachine& state_machine() const { return state_machine_; }
+  state::StateStore& store() { return *store_; }
+  const base::Logger& logger() const { return logger_; }
+  // After it no VRF and no network was changed; at most applied().
+  raft::Index plan_changed() const { return plan_changed_; }
+  raft::Index applied() const { return applied_.index; }
+  const std::string& failure() const { return failure_; }
+  // The storage problem that keeps this node from catching up, with the next step, or an empty
+  // string. It is the cause to report if the node cannot serve.
+  const std::string& catch_up_problem() const {
+    return receive_failure_.empty() ? missing_log_ : receive_failure_;
+  }
+  // The storage problems with which the node can still serve, each with the next step.
+  std::vector<std::string> storage_warnings() const;
+
+  // ---- raft::Host ----
+  void apply(const raft::AppliedEntry& entry) override;
+  bool is_behind() const override;
+  bool is_damaged() const override { return !state_damage_.empty(); }
+  void on_log_damage(const std::string& what) override;
+  std::optional<std::uint64_t> digest() const override {
+    return state_machine_.counters().digest;
+  }
+  raft::Record first_record() const override { return records_.first(); }
+  raft::Record latest_record() const override { return records_.latest(); }
+  void find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) override;
+  std::int64_t time_ms() const override { return state_machine_.counters().now; }
+  std::optional<std::uint64_t> latest_client_record() override;
+  base::SharedBytes time_step_command(const raft::TimeStep& step) override;
+  void on_applied_batch() override;
+  void on_proposal_failed(const raft::FailedProposal& failed) override;
+  void on_became_leader(raft::Term term, const std::string& why) override;
+  void on_removed() override;
+  void on_stands_aside() override {
+    if (events_.on_stands_aside) events_.on_stands_aside();
+  }
+  void on_undecided_forks(const std::set<raft::NodeId>& nodes) override {
+    if (events_.on_undecided_forks) events_.on_undecided_forks(nodes);
+  }
+  void on_set_back(const std::string& reason) override;
+  void on_failure(const std::string& reason) override;
+  void make_snapshot(Made done) override;
+  void read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) override;
+  void drop_snapshot() override;
+  void begin_receive(std::uint64_t total_bytes, Done done) override;
+  void drop_received() override;
+  void write_chunk(std::uint64_t offset, base::SharedBytes data, Done done) override;
+  void install_snapshot(const raft::SnapshotMeta& meta, Done done) override;
+
+ private:
+  std::optional<ipam::HistoryAnswer> answer_from_memory(const ipam::HistoryQuery& query) const;
+  void apply_command(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes);
+  void apply_configuration(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes);
+  void record_event(ipam::RecordEvent event, ipam::Revision revision,
+                    ipam::CommandVersion version, std::vector<ipam::Change>& changes);
+  bool is_only_member() const;
+  // It is the only member, and its commands can step the time and carry a boot guard.
+  bool follows_own_clock() const;
+  std::optional<ipam::BootGuard> boot_guard() const;
+  void find_client_record(std::uint64_t before);
+  void complete(const raft::ProposalId& id, WriteResult result);
+  void set_problem(std::string& problem, std::string text);
+  void on_caught_up_further();
+
+  base::Logger& logger_;
+  const NodeSpec spec_;
+  const std::uint64_t origin_;
+  const ReplicaEvents events_;
+  raft::Proposer* node_ = nullptr;
+  ipam::StateMachine state_machine_;
+  std::unique_ptr<state::StateStore> store_;
+  AuditRecords records_;
+  bool finds_client_record_ = false;  // state.db is being searched for it
+  std::optional<BootWatch> boot_;     // only if this node was the only member at its start
+  bool prunes_history_ = false;
+  NoHistory no_history_;
+  raft::LogPosition applied_;
+  raft::Index plan_changed_;  // where it is not known: what was applied when it began to be
+  raft::Configuration configuration_;  // as of applied_
+  bool configuration_stored_;
+  bool expiring_ = false;  // an ExpireLeases or AdvanceClock of ours is under way
+  std::string failure_;
+  // Each of these explains a storage problem, and is empty while there is none.
+  std::string state_damage_, log_damage_, missing_log_, receive_failure_, send_failure_;
+  const raft::LogPosition lost_;  // The log had reached this position before it lost entries.
+  std::unordered_map<std::uint64_t, Written> writes_;  // by sequence
+  IndexWaiters waiters_;
+};
+
+}  // namespace server

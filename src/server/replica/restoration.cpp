@@ -1,0 +1,129 @@
+#include "server/replica/restoration.hpp"
+
+#include <fmt/format.h>
+
+#include <system_error>
+#include <utility>
+
+#include "raft/storage/log_store.hpp"
+#include "sqlite/files.hpp"
+
+namespace server {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+// What a start of the node deletes where the restoration was cut off.
+constexpr const char* draft_name = "incoming.db";
+// raft.db is made in there.
+constexpr const char* log_folder_name = "restoring";
+
+// raft.db as a node finds it. Made in a folder of its own, so that it is there whole or not at all.
+base::Result<base::Ok, std::string> make_log(sqlite::FileSystem& files, const fs::path& folder,
+                                             const NodeSpec& spec, std::uint64_t incarnation,
+                                             const raft::PersistBatch& batch) {
+  raft::Identity identity;
+  identity.cluster_id = spec.cluster_id;
+  identity.node_id = raft::NodeId(spec.node_id);
+  identity.incarnation = incarnation;
+  if (auto made = raft::LogStore::create(files, folder, identity); !made) return made;
+  auto store = raft::LogStore::open(files, folder);
+  if (!store) return base::fail(store.error());
+  if (auto loaded = (*store)->load(); !loaded) return base::fail(loaded.error());
+  try {
+    (*store)->persist(batch);
+    (*store)->checkpoint();
+  } catch (const raft::StorageFailure& failure) {
+    return base::fail(std::string(failure.what()));
+  }
+  store.value().reset();  // which folds its write-ahead log in
+  if (files.exists(folder / "raft.db-wal"))
+    return base::fail(fmt::format("{}: its write-ahead log cannot be closed",
+                                  (folder / "raft.db").string()));
+  sqlite::sync_file(files, folder / "raft.db");
+  return base::Ok();
+}
+
+// state.db first: without raft.db beside it, no node starts.
+void put_in_place(sqlite::FileSystem& files, const fs::path& folder, const fs::path& directory) {
+  for (const auto& [from, to] : {std::pair{directory / draft_name, directory / "state.db"},
+                                 {folder / "raft.db", directory / "raft.db"}})
+    if (!sqlite::rename_new_durably(files, from, to))
+      throw std::system_error(std::make_error_code(std::errc::file_exists), to.string());
+}
+
+// What a node would find when it is started: the state of the backup, with `counters`.
+base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, const NodeSpec& spec,
+                                                 const Restoration& restoration,
+                                                 const ipam::Counters& counters) {
+  auto opened = open_node_files(files, spec, 0, [](const std::function<void()>&) {},
+                                [](const std::string&) {});
+  if (!opened) return base::fail(opened.error());
+  const ipam::StateMachine& expected = restoration.backup.loaded.state_machine;
+  const bool has_counters = opened->state_machine.counters() == counters;
+  opened->state_machine.load_counters(expected.counters());  // the digest includes them
+  const bool is_same = has_counters && opened->state_machine.digest() == expected.digest() &&
+                       opened->durable.applied.last == restoration.founding.batch.snapshot->last &&
+                       opened->durable.entries.size() == 1;
+  if (is_same) return base::Ok();
+  return base::fail(fmt::format("{} does not hold what the backup holds: check the disk, delete "
+                                "the directory, and try again",
+                                spec.data_dir.string()));
+}
+
+}  // namespace
+
+fs::path restoration_draft(const fs::path& directory) { return directory / draft_name; }
+
+bool undo_cut_off_restoration(sqlite::FileSystem& files, const fs::path& directory) {
+  const auto is_there = [&](const char* name) { return files.exists(directory / name); };
+  // The one moment at which all of this is so: state.db is in its place, and raft.db is not yet.
+  const bool has_log = files.exists(directory / log_folder_name / "raft.db");
+  if (!has_log || !is_there("state.db") || is_there("raft.db")) return false;
+  sqlite::remove_database(files, directory / "state.db");
+  return true;
+}
+
+base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& files,
+                                                         state::CheckedBackup checked,
+                                                         const NodeSpec& spec,
+                                                         std::uint64_t incarnation,
+                                                         std::uint64_t epochs, std::uint64_t gap) {
+  const fs::path draft = restoration_draft(spec.data_dir);
+  const state::Position& position = checked.loaded.position;
+  auto members = raft::decode_configuration(position.configuration);
+  if (position.index == 0 || !members)
+    return base::fail(fmt::format("{}: is of a node on which nothing was done yet: there is "
+                                  "nothing to restore",
+                                  draft.string()));
+  raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},
+                          std::move(*members)};
+  ipam::Counters counters = checked.loaded.state_machine.counters();
+  if (gap > 0) {
+    const auto skipped = state::write_gap(files, draft, position, gap, "a backup was restored");
+    if (!skipped) return base::fail(skipped.error());
+    meta.last.index = raft::Index(skipped->revision.value());
+    counters = skipped->counters;
+  }
+  Restoration restoration{std::move(checked),
+                          raft::plan_founding(meta, raft::NodeId(spec.node_id), spec.raft_addr,
+                                              epochs)};
+  const fs::path folder = spec.data_dir / log_folder_name;
+  try {
+    sqlite::sync_file(files, draft);
+    fs::remove_all(folder);  // of an attempt that was cut off
+    fs::create_directory(folder);
+    auto made = make_log(files, folder, spec, incarnation, restoration.founding.batch);
+    if (made) put_in_place(files, folder, spec.data_dir);
+    fs::remove_all(folder);
+    if (!made) return base::fail(made.error());
+  } catch (const std::system_error& error) {
+    return base::fail(std::string(error.what()));
+  }
+  if (auto same = check_result(files, spec, restoration, counters); !same)
+    return base::fail(same.error());
+  return restoration;
+}
+
+}  // namespace server

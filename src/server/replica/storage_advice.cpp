@@ -1,0 +1,102 @@
+#include "server/replica/storage_advice.hpp"
+
+#include <fmt/format.h>
+
+namespace server {
+namespace {
+
+std::string path_of(const NodeSpec& spec, std::string_view name) {
+  return (spec.data_dir / name).string();
+}
+
+std::string refill_advice(const NodeSpec& spec) {
+  // Without its data, the only initial member would bootstrap a new cluster.
+  if (spec.initial_members.size() == 1 && spec.initial_members.contains(spec.node_id))
+    return fmt::format("If the other nodes form a majority, run `ipam cluster remove-node {}` and "
+                       "add a new node with an empty data directory.", spec.node_id);
+  return "If the other nodes form a majority, stop this node, move its raft.* and state.db* files "
+         "away and start it again. It then gets all data from the leader.";
+}
+
+std::string rescue_command(const NodeSpec& spec) {
+  return fmt::format("`ipam restore {} --data-dir NEW`", path_of(spec, "state.db"));
+}
+
+}  // namespace
+
+std::string advice_for_lost_log(const NodeSpec& spec) {
+  if (spec.cluster_mode)
+    return fmt::format("{} If no other node has the data, recover it with {}.", refill_advice(spec),
+                       rescue_command(spec));
+  return fmt::format("To recover the data that is left, run {} and start the server on NEW. The "
+                     "latest writes may be missing there, so check which addresses are in use.",
+                     rescue_command(spec));
+}
+
+std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains) {
+  if (remains.is_log_complete)
+    return "Move state.db and state.db-wal out of the data directory and start the server again. "
+           "It rebuilds them from raft.db, which still holds every write.";
+  if (!spec.cluster_mode && remains.has_state_wal)
+    return "If the directory was copied while the server was running, move state.db-wal away and "
+           "start the server again, because raft.db may hold the same writes. Otherwise restore a "
+           "backup with `ipam restore BACKUP --data-dir NEW`, and start the server on NEW.";
+  if (!spec.cluster_mode)
+    return "Restore a backup with `ipam restore BACKUP --data-dir NEW`, and start the server on "
+           "NEW.";
+  return fmt::format("{} If no other node has the data, restore a backup with `ipam restore BACKUP "
+                     "--data-dir NEW`.", refill_advice(spec));
+}
+
+std::string with_advice(const NodeSpec& spec, std::string error, const Remains& remains) {
+  const auto replace = [&error](std::string_view remedy, const std::string& advice) {
+    if (error.ends_with(remedy)) error.replace(error.size() - remedy.size(), remedy.size(), advice);
+  };
+  replace(raft::LogStore::remedy, advice_for_lost_log(spec));
+  replace(state::StateStore::remedy, advice_for_lost_state(spec, remains));
+  return error;
+}
+
+std::string explain_missing_entries(const NodeSpec& spec, raft::Index found, raft::Index written) {
+  const std::string missing =
+      written > found ? fmt::format("entries {} to {}", found.value() + 1, written.value())
+                      : fmt::format("the entries of the latest term, up to {}", written.value());
+  const std::string cause = fmt::format(
+      "{}: the log lacks {}, which may hold acknowledged writes. Either raft.db-wal was lost, or "
+      "the directory was copied while the server was running.",
+      path_of(spec, "raft.db"), missing);
+  if (!spec.cluster_mode) return fmt::format("{} {}", cause, advice_for_lost_log(spec));
+  return fmt::format("{} This node cannot lead until another node has sent them, so start the "
+                     "other nodes. If no other node has them, recover the remaining data with {}.",
+                     cause, rescue_command(spec));
+}
+
+std::string explain_unknown_end(const NodeSpec& spec, raft::Index found) {
+  return fmt::format(
+      "{}: comes from a server that was running or had crashed, but raft.db-wal and raft.last are "
+      "missing. Any writes after entry {} were in raft.db-wal. If you still have the complete data "
+      "directory, use all of its files. {}",
+      path_of(spec, "raft.db"), found.value(), advice_for_lost_log(spec));
+}
+
+std::string explain_state_damage(const NodeSpec& spec, std::string_view what) {
+  return fmt::format("{} is damaged ({}). Requests that need the damaged record fail{}. Check the "
+                     "disk. {}",
+                     path_of(spec, "state.db"), what,
+                     spec.cluster_mode ? ", and this node leads only if no other node can" : "",
+                     spec.cluster_mode
+                         ? refill_advice(spec)
+                         : "Save the current data with `ipam export`, and restore an intact "
+                           "backup with `ipam restore BACKUP --data-dir NEW`.");
+}
+
+std::string explain_log_damage(const NodeSpec& spec, std::string_view what) {
+  return fmt::format("{} is damaged ({}), so the next start would fail. Check the disk. {}",
+                     path_of(spec, "raft.db"), what,
+                     spec.cluster_mode
+                         ? refill_advice(spec)
+                         : fmt::format("Stop the server, run {} and start the server on NEW.",
+                                       rescue_command(spec)));
+}
+
+}  // namespace server

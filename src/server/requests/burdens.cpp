@@ -1,0 +1,78 @@
+#include "server/requests/burdens.hpp"
+
+#include <algorithm>
+
+namespace server {
+namespace {
+
+constexpr std::size_t body_bytes_per_record = 64;
+
+struct RecordsOf {
+  const ipam::StateMachine& state;
+
+  std::size_t operator()(const ipam::Allocate& allocate) const {
+    return allocate.options && allocate.options->scattered ? bounded(allocate.count) : 1;
+  }
+  // The hosts of its parent may move into it.
+  std::size_t operator()(const ipam::CreateNetwork& create) const {
+    const ipam::Vrf* const vrf = state.vrf(create.vrf);
+    const ipam::Network* const parent =
+        vrf != nullptr ? state.network_of(create.prefix.base, vrf->id) : nullptr;
+    if (parent == nullptr) return 1;
+    return 1 + bounded(std::min(state.stats(parent->id).allocated,
+                                create.prefix.last().value - create.prefix.base.value));
+  }
+  std::size_t operator()(const ipam::UpdateNetwork& update) const {
+    return update.prefix || update.vrf ? ipam::moves_max : 1;
+  }
+  std::size_t operator()(const ipam::DeleteNetwork& deletion) const {
+    return deletion.to_parent ? ipam::moves_max : 1;
+  }
+  std::size_t operator()(const ipam::CarveNetworks& carve) const { return bounded(carve.count); }
+  std::size_t operator()(const ipam::SplitNetwork&) const { return ipam::moves_max; }
+  std::size_t operator()(const ipam::MergeNetworks&) const { return ipam::moves_max; }
+  std::size_t operator()(const ipam::ReleaseNetwork&) const { return ipam::releases_max; }
+  std::size_t operator()(const ipam::Transaction& all) const { return sum(all.operations); }
+  std::size_t operator()(const ipam::Import& all) const { return sum(all.rows); }
+  std::size_t operator()(const auto&) const { return 1; }
+
+  std::size_t sum(const std::vector<ipam::Operation>& operations) const {
+    std::size_t records = 0;
+    for (auto it = operations.begin(); it != operations.end() && records < http::burden_max; ++it)
+      records += base::visit(*this, it->body);
+    return records;
+  }
+  static std::size_t bounded(ipam::U128 count) {
+    return static_cast<std::size_t>(std::min<ipam::U128>(count, ipam::moves_max));
+  }
+};
+
+// What is still to be prepared has no rows yet: of those, a file may have one in 16 bytes.
+std::size_t records_of(const auto& write, std::size_t body_bytes, const ipam::StateMachine& state) {
+  return std::max(burden_of(write.command, state),
+                  body_bytes / (write.prepare ? 16 : body_bytes_per_record));
+}
+
+}  // namespace
+
+std::size_t burden_of(const ipam::Command& command, const ipam::StateMachine& state) {
+  return std::min(base::visit(RecordsOf{state}, command.body), http::burden_max);
+}
+
+std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
+                      const ipam::StateMachine& state) {
+  if (const auto* write = base::get_if<api::Write>(&body))
+    return records_of(*write, body_bytes, state);
+  const auto* const dry_run = base::get_if<api::DryRun>(&body);
+  return dry_run != nullptr ? records_of(*dry_run, body_bytes, state) : 0;
+}
+
+std::size_t burden_of(const ipam::HistoryQuery& query) {
+  if (const auto* address = base::get_if<ipam::AddressQuery>(&query))
+    return std::max<std::size_t>(address->limit, http::burden_timed_min);
+  const bool is_of_one = base::holds<ipam::AllocationQuery>(query) ||
+                         base::holds<ipam::RevisionQuery>(query);
+  return is_of_one ? http::burden_timed_min : http::burden_max / 2;
+}
+
+}  // namespace server

@@ -1,0 +1,602 @@
+#include "server/requests/executor.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <asio/post.hpp>
+#include <asio/steady_timer.hpp>
+#include <memory>
+#include <utility>
+
+#include "api/core/problems.hpp"
+#include "metrics/text_format.hpp"
+#include "server/config/secret.hpp"
+#include "server/requests/burdens.hpp"
+#include "server/status/metrics_page.hpp"
+
+namespace server {
+namespace {
+
+static_assert(raft::members_max == 31, "api::member_change_response names this limit");
+
+constexpr auto min_revision_timeout = std::chrono::seconds(5);
+
+std::string_view role_name(const raft::RaftCore& core) {
+  switch (core.role()) {
+    case raft::Role::leader: return "leader";
+    case raft::Role::candidate:
+    case raft::Role::pre_candidate: return "candidate";
+    case raft::Role::follower: break;
+  }
+  return core.configuration().is_voter(core.id()) ? "follower" : "learner";
+}
+
+// The words that users of the first release know from its status page.
+std::string_view raft_state_name(raft::Role role) {
+  switch (role) {
+    case raft::Role::leader: return "StateLeader";
+    case raft::Role::candidate: return "StateCandidate";
+    case raft::Role::pre_candidate: return "StatePreCandidate";
+    case raft::Role::follower: break;
+  }
+  return "StateFollower";
+}
+
+raft::MemberAction action_of(api::MemberAction action) {
+  switch (action) {
+    case api::MemberAction::add: return raft::MemberAction::add;
+    case api::MemberAction::remove: return raft::MemberAction::remove;
+    case api::MemberAction::move: return raft::MemberAction::move;
+    case api::MemberAction::lead: break;
+  }
+  return raft::MemberAction::lead;
+}
+
+// `named`: the change is of a member that the client named.
+api::MemberChangeResult result_of(const raft::MemberChangeReply& reply, bool named) {
+  using Result = api::MemberChangeResult;
+  switch (reply.outcome) {
+    case raft::MemberChangeOutcome::committed: return Result::done;
+    case raft::MemberChangeOutcome::no_leader: return Result::no_leader;
+    case raft::MemberChangeOutcome::unknown: return Result::outcome_unknown;
+    case raft::MemberChangeOutcome::refused: break;
+  }
+  switch (reply.refusal) {
+    case raft::Refusal::already_member: return Result::already_member;
+    case raft::Refusal::not_a_member:
+      return named ? Result::not_a_member : Result::no_successor;
+    case raft::Refusal::would_lose_quorum: return Result::would_lose_quorum;
+    case raft::Refusal::change_in_progress: return Result::change_in_progress;
+    case raft::Refusal::too_many_members: return Result::too_many_members;
+    default: return Result::no_leader;
+  }
+}
+
+// Changes the cluster rather than the plan.
+bool is_of_cluster(const api::Body& body) {
+  return base::holds<api::ChangeMembers>(body) ||
+         base::holds<api::CutLog>(body);
+}
+
+// For those who want to copy what they call.
+template <class Reply>
+std::function<void(http::Response)> shared(Reply reply) {
+  return [held = std::make_shared<Reply>(std::move(reply))](http::Response response) {
+    (*held)(std::move(response));
+  };
+}
+
+double seconds_since(std::chrono::steady_clock::time_point began) {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+}
+
+}  // namespace
+
+// What was read is told to nobody whose token went meanwhile: at the latest by the read barrier
+// this node has heard of it. A write was checked where it was applied.
+Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
+                       http::Client client)
+    : executor_(&executor),
+      route_(action.route),
+      done_(std::move(done)),
+      client_(std::move(client)) {
+  const bool is_write = base::holds<api::Write>(action.body) ||
+                        base::holds<api::IssueToken>(action.body) ||
+                        is_of_cluster(action.body);
+  if (!is_write) token_ = action.token;
+}
+
+void Executor::Reply::operator()(http::Response response) {
+  if (const auto denial = executor_->denial_of(token_)) response = api::denied(*denial);
+  executor_->metrics_.on_answered(route_, response.status, seconds_since(began_));
+  if (!response.header("X-Ipam-Revision"))  // a list is of its own
+    response.headers.push_back(executor_->revision_header());
+  executor_->keep_until_stored(*std::move(burden_));
+  executor_->deliver(std::move(done_), std::move(response));
+}
+
+// Or one client could fill the queue of state.db for all. Any question stands behind the changes.
+void Executor::keep_until_stored(http::Burden burden) {
+  if (!burden.is_timed() || is_over()) return;
+  replica_.ask(ipam::AuditQuery{.limit = 1}, [kept = std::move(burden)](const auto&) mutable {
+    const http::Burden ended = std::move(kept);  // here, on the io thread
+  });
+}
+
+http::Header Executor::revision_header() const {
+  return {"X-Ipam-Revision", fmt::format_int(replica_.applied().value()).str()};
+}
+
+// Answers leave by way of the queue of the io thread: a session that goes on with its next request
+// does not run inside the loop that applies entries. Those of one turn go through it together.
+void Executor::deliver(Done done, http::Response response) {
+  deliveries_.push_back({std::move(done), std::move(response)});
+  if (deliveries_.size() > 1) return;
+  asio::post(io_, [this] {
+    delivering_.swap(deliveries_);
+    for (Delivery& delivery : delivering_) delivery.done(std::move(delivery.response));
+    delivering_.clear();
+  });
+}
+
+void Executor::perform(api::Action action, Done done, const http::Client& client,
+                       std::size_t body_bytes) {
+  Reply reply(*this, action, std::move(done), client);
+  reply.bear(burden_of(action.body, body_bytes, replica_.state_machine()));
+  if (raft::Index(action.min_revision) > replica_.applied())
+    return perform_when_applied(std::move(action), std::move(reply));
+  perform_for(action.token, std::move(action.body), std::move(reply));
+}
+
+void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
+  struct Wait {
+    asio::steady_timer timer;
+    Reply reply;
+    api::Action action;
+    bool over = false;
+  };
+  const raft::Index revision(action.min_revision);
+  const std::size_t records = reply.burden();
+  reply.bear(0);  // to wait is no work
+  auto wait = std::make_shared<Wait>(Wait{asio::steady_timer(io_, min_revision_timeout),
+                                          std::move(reply), std::move(action)});
+  auto proceed = [this, wait, records](bool ok) {
+    if (std::exchange(wait->over, true)) return;
+    wait->timer.cancel();
+    if (!ok) return wait->reply(api::problem_shutting_down());
+    line_up(records, std::move(wait->reply), [this, wait](Reply now) {
+      perform_for(wait->action.token, std::move(wait->action.body), std::move(now));
+    });
+  };
+  const IndexWaiters::Ticket ticket = replica_.when_applied(revision, std::move(proceed));
+  wait->timer.async_wait([this, wait, ticket](const std::error_code& ec) {
+    if (ec || std::exchange(wait->over, true)) return;
+    replica_.stop_waiting(ticket);
+    wait->reply(api::problem_revision_not_reached(wait->action.min_revision,
+                                                  replica_.applied().value()));
+  });
+}
+
+// What is no command is not checked where it is applied: then whether the token is good is asked
+// behind a barrier, before anything is done.
+void Executor::perform_for(ipam::TokenId token, api::Body&& body, Reply&& reply) {
+  if (!token || !is_of_cluster(body)) return perform_now(std::move(body), std::move(reply));
+  auto act = [this, token, body = std::move(body)](Reply answered) mutable {
+    if (const auto denial = denial_of(token)) return answered(api::denied(*denial));
+    perform_now(std::move(body), std::move(answered));
+  };
+  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(act));
+}
+
+void Executor::perform_now(api::Body&& body, Reply&& reply) {
+  const auto act = [&](auto& action) {
+    using Kind = std::remove_cvref_t<decltype(action)>;
+    if constexpr (std::is_same_v<Kind, api::Answer>) reply(std::move(action.response));
+    else if constexpr (std::is_same_v<Kind, api::ReadStatus>) reply(action.render(status()));
+    else if constexpr (std::is_same_v<Kind, api::ReadMetrics>) reply(metrics_answer());
+    else perform(std::move(action), std::move(reply));
+  };
+  base::visit(act, body);
+}
+
+void Executor::start() {
+  if (spec_.cluster_mode) readiness_.start();
+}
+
+void Executor::stop() {
+  readiness_.stop();
+  lists_.stop();
+  backups_.stop();
+}
+
+std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
+  if (!id) return std::nullopt;
+  const ipam::Token* const token = replica_.state_machine().token(id);
+  if (token == nullptr) return api::Denial::revoked_token;
+  if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
+  return std::nullopt;
+}
+
+bool Executor::is_over() const { return node_.stopping() || !replica_.failure().empty(); }
+
+http::Response Executor::problem_of(WriteFailure failure) const {
+  switch (failure) {
+    case WriteFailure::refused: return api::problem_no_leader(missing_voters(surroundings()));
+    case WriteFailure::overloaded: return api::problem_overloaded();
+    case WriteFailure::stopping: return api::problem_shutting_down();
+    case WriteFailure::too_new: return api::problem_too_new();
+    case WriteFailure::unknown: break;
+  }
+  return api::problem_outcome_unknown();
+}
+
+template <class Then>
+void Executor::in_turn(http::Lane lane, Reply&& reply, Then then) {
+  const http::Client client = reply.client();
+  client.in_turn(lane, [reply = std::move(reply), then = std::move(then)]() mutable {
+    then(std::move(reply));
+  });
+}
+
+template <class Then>
+void Executor::line_up(std::size_t records, Reply&& reply, Then then) {
+  reply.bear(0);
+  in_turn(records > 0 ? http::Lane::writes : http::Lane::reads, std::move(reply),
+          [records, then = std::move(then)](Reply now) mutable {
+            now.bear(records);
+            then(std::move(now));
+          });
+}
+
+template <class Then>
+void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then then) {
+  if (consistency == api::Consistency::stale) return then(std::move(reply));
+  if (is_over()) return reply(api::problem_shutting_down());
+  auto read = [this, reply = std::move(reply), then = std::move(then)](bool ok) mutable {
+    if (is_over()) return reply(api::problem_shutting_down());
+    if (ok) return in_turn(http::Lane::reads, std::move(reply), std::move(then));
+    reply(api::problem_read_timeout());
+  };
+  node_.read(std::move(read));
+}
+
+// Looks at the plan before a command that needs it, and goes on with the command.
+template <class Action>
+void Executor::prepare(Action&& action, Reply&& reply) {
+  auto then = [this, look = std::exchange(action.prepare, {}),
+               action = std::move(action)](Reply answered) mutable {
+    if (auto refusal = look(replica_.state_machine(), replica_.command_version(), action.command))
+      return answered(*std::move(refusal));
+    const std::size_t records = burden_of(action.command, replica_.state_machine());
+    if (records <= std::max(answered.burden(), http::burden_timed_min))
+      return perform(std::move(action), std::move(answered));
+    // More than its request showed: it lines up again as what it is.
+    auto again = [this, prepared = std::move(action)](Reply now) mutable {
+      perform(std::move(prepared), std::move(now));
+    };
+    line_up(records, std::move(answered), std::move(again));
+  };
+  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(then));
+}
+
+void Executor::survey(api::Write&& write, Reply&& reply) {
+  auto start = [this, write = std::move(write)](Reply answered) mutable {
+    const auto reader = std::exchange(write.survey, nullptr);
+    const http::Client client = answered.client();
+    auto then = [this, write = std::move(write),
+                 answered = std::move(answered)](http::Response response) mutable {
+      if (response.status != 204) return answered(std::move(response));
+      perform(std::move(write), std::move(answered));
+    };
+    lists_.perform(reader, client, shared(std::move(then)));
+  };
+  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(start));
+}
+
+void Executor::perform(api::Write&& write, Reply&& reply) {
+  if (write.survey) return survey(std::move(write), std::move(reply));
+  if (write.prepare) return prepare(std::move(write), std::move(reply));
+  if (const std::string why = two_histories(); !why.empty())
+    return reply(api::problem(api::Problem::not_ready, why));
+  if (!write.command.idempotency.key.empty())
+    write.command.idempotency.retention_seconds = spec_.idempotency_seconds;
+  const bool is_allocate = base::holds<ipam::Allocate>(write.command.body);
+  auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
+                   render = std::move(write.render), replay = std::move(write.replay),
+                   reply = std::move(reply)](WriteResult result) mutable {
+    metrics_.on_write(is_allocate, result, seconds_since(began));
+    if (const auto* failure = base::get_if<WriteFailure>(&result))
+      return reply(problem_of(*failure));
+    const auto& decided = base::as<Decided>(result);
+    if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
+      const http::Client client = reply.client();
+      return lists_.perform(std::move(reader), client, shared(std::move(reply)));
+    }
+    reply(api::rendered(render, decided.outcome, decided.replayed));
+  };
+  replica_.write(write.command, std::move(finished));
+}
+
+// The secret is in this process until the answer is sent, and nowhere else.
+void Executor::perform(api::IssueToken&& issue, Reply&& reply) {
+  std::string secret = new_secret();
+  base::as<ipam::CreateToken>(issue.command.body).hash = base::sha256(secret);
+  auto render = [render = std::move(issue.render),
+                 secret = std::move(secret)](const ipam::Outcome& outcome) {
+    return render(outcome, secret);
+  };
+  perform(api::Write{std::move(issue.command), std::move(render)}, std::move(reply));
+}
+
+void Executor::perform(api::DryRun&& dry_run, Reply&& reply) {
+  if (dry_run.prepare) return prepare(std::move(dry_run), std::move(reply));
+  auto answer = [this, dry_run = std::move(dry_run)](Reply answered) {
+    answered(dry_run.render(replica_.preview(dry_run.command)));
+  };
+  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(answer));
+}
+
+void Executor::perform(api::Read&& read, Reply&& reply) {
+  auto answer = [this, render = std::move(read.render)](Reply answered) {
+    answered(render(replica_.state_machine()));
+  };
+  after_barrier(read.consistency, std::move(reply), std::move(answer));
+}
+
+void Executor::perform(api::ReadHistory&& read, Reply&& reply) {
+  const api::Consistency consistency = read.consistency;
+  auto start = [this, read = std::move(read)](Reply answered) mutable {
+    ask_in_turn(std::move(read), std::move(answered));
+  };
+  after_barrier(consistency, std::move(reply), std::move(start));
+}
+
+void Executor::ask_in_turn(api::ReadHistory&& read, Reply&& reply) {
+  in_turn(http::Lane::lists, std::move(reply), [this, read = std::move(read)](Reply now) mutable {
+    ask(std::move(read), std::move(now));
+  });
+}
+
+void Executor::ask(api::ReadHistory&& read, Reply&& reply) {
+  // The answer is as of what is applied now, also where state.db gives it (state/README.md).
+  if (read.look) read.look(replica_.state_machine(), read.query);
+  ipam::HistoryQuery query = std::move(read.query);
+  http::Burden burden = reply.client().bear(http::Lane::lists, burden_of(query));
+  auto finished = [this, read = std::move(read), reply = std::move(reply),
+                   burden = std::move(burden)](
+                      base::Result<ipam::HistoryAnswer, std::string> answer) mutable {
+    const http::Burden ended = std::move(burden);
+    if (!answer.ok()) return reply(api::problem_for_status(500, answer.error()));
+    if (auto response = read.render(*answer)) return reply(*std::move(response));
+    ask_in_turn(std::move(read), std::move(reply));
+  };
+  replica_.ask(std::move(query), std::move(finished));
+}
+
+void Executor::perform(api::ReadList&& read, Reply&& reply) {
+  auto start = [this, reader = std::move(read.reader)](Reply answered) {
+    const http::Client client = answered.client();
+    lists_.perform(reader, client, shared(std::move(answered)));
+  };
+  after_barrier(read.consistency, std::move(reply), std::move(start));
+}
+
+// A watch from a revision that this node has applied needs no barrier. A later revision either
+// arrives by the barrier or never existed in this history.
+void Executor::perform(api::Watch&& watch, Reply&& reply) {
+  const bool is_known = watch.since && watch.since->value() <= replica_.applied().value();
+  const bool can_resume = is_known || (watch.since && watch.touched_interval_ms > 0);
+  const auto consistency = can_resume ? api::Consistency::stale : watch.consistency;
+  auto start = [this, watch, consistency](Reply answered) {
+    const ipam::Revision applied(replica_.applied().value());
+    if (consistency != api::Consistency::stale && watch.since > applied)
+      return answered(api::problem_revision_lost(*watch.since, applied));
+    const api::Viewer viewer{watch.caller, std::string(answered.client().name())};
+    answered(watch.touched_interval_ms > 0
+                 ? hub_.watch_touched(watch.since, applied, watch.touched_interval_ms, viewer)
+                 : hub_.watch(watch.since, applied, viewer));
+  };
+  after_barrier(consistency, std::move(reply), std::move(start));
+}
+
+void Executor::perform(api::ChangeMembers&& change, Reply&& reply) {
+  if (!spec_.cluster_mode) return reply(change.render(api::MemberChangeResult::not_a_cluster, {}));
+  if (is_over()) return reply(api::problem_shutting_down());
+  auto finished = [render = std::move(change.render), done = shared(std::move(reply)),
+                   named = change.node_id != 0](const raft::MemberChangeReply& result) {
+    std::vector<std::uint64_t> silent;
+    for (const raft::NodeId id : result.silent) silent.push_back(id.value());
+    done(render(result_of(result, named), silent));
+  };
+  node_.change_members({action_of(change.action), raft::NodeId(change.node_id),
+                        std::move(change.address)},
+                       std::move(finished));
+}
+
+void Executor::perform(api::MakeBackup&& backup, Reply&& reply) {
+  const api::Consistency consistency = backup.consistency;
+  auto make = [this, backup = std::move(backup)](Reply answered) {
+    backups_.perform(backup, shared(std::move(answered)));
+  };
+  after_barrier(consistency, std::move(reply), std::move(make));
+}
+
+void Executor::perform(api::CutLog&& cut, Reply&& reply) {
+  if (is_over()) return reply(api::problem_shutting_down());
+  // The node was told how far state.db is durable before this is called.
+  auto flushed = [this, render = std::move(cut.render),
+                  done = shared(std::move(reply))](const state::StateStore::Flushed& durable) {
+    if (node_.stopping() || !durable) return done(api::problem_shutting_down());
+    node_.cut_log();
+    done(render({*durable, node_.core().log().compacted().index.value()}));
+  };
+  replica_.store().flush(std::move(flushed));
+}
+
+// ---- status ----
+
+http::Response Executor::metrics_answer() {
+  NodeReadings readings;
+  readings.status = status();
+  readings.plan = &replica_.state_machine();
+  readings.http = connections_();
+  readings.watchers = hub_.watchers();
+  readings.log_lines_dropped = replica_.logger().dropped_lines();
+  readings.proposals_pending = node_.pending_proposals();
+  readings.state_changes_queued = replica_.store().queued_changes();
+  readings.refusals = node_.refusals();
+  readings.snapshot = node_.snapshot_progress();
+  readings.data_dir = spec_.data_dir;
+  readings.other_histories = node_.forks().size();
+  http::Response response;
+  response.content_type = metrics::content_type;
+  response.body = metrics_page(metrics_, readings, fullest_);
+  return response;
+}
+
+// Why nothing is written after histories have diverged. Empty on the side that continues.
+std::string Executor::two_histories() const {
+  if (node_.core().leader() && !node_.is_set_back()) return {};
+  const std::vector<raft::Fork> forks = node_.forks();
+  std::string text;
+  for (const raft::Fork& fork : forks) text += fork.describe() + ' ';
+  for (const raft::NodeId id : node_.undecided_forks())
+    if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
+      text += fmt::format("an earlier run found that the histories of this node and node {} have "
+                          "diverged, and nothing showed which was rolled back. ",
+                          id.value());
+  if (text.empty() && node_.is_set_back())
+    text = "an earlier run found that this node was rolled back to an old disk snapshot. ";
+  if (text.empty()) return {};
+  return text + "No writes are accepted until a quorum has one history. To choose it, see `Disks "
+                "that were set back` in docs/operations.md";
+}
+
+Surroundings Executor::surroundings() const {
+  const raft::RaftCore& core = node_.core();
+  const raft::Configuration& members = core.configuration();
+  Surroundings now;
+  now.own_address = spec_.raft_addr;
+  now.is_member = members.members.contains(core.id());
+  now.has_leader = static_cast<bool>(core.leader()) || members.members.empty();
+  now.is_founding = core.log().last_index() == raft::Index();
+  now.is_voter = members.is_voter(core.id());
+  now.lacks_entries = core.lacks_entries();
+  const auto has_new_directory = [&](raft::NodeId id, const raft::ProcessInfo& process) {
+    return members.contains(id) && !raft::is_of(members.members.at(id), process);
+  };
+  now.has_new_directory = has_new_directory(core.id(), core.process());
+  if (now.is_member) now.recorded_address = members.members.at(core.id()).address;
+  for (const raft::PeerStatus& peer : node_.peers())
+    now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
+                         peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process)});
+  return now;
+}
+
+std::vector<std::string> Executor::look_at_peers() {
+  if (is_over()) return {};
+  Surroundings now = surroundings();
+  now.not_ready_reason = not_ready_reason();
+  const auto uptime = std::chrono::steady_clock::now() - started_;
+  return peer_watch_.look(std::chrono::duration_cast<PeerWatch::Time>(uptime), now);
+}
+
+std::string Executor::not_ready_reason() const {
+  if (!replica_.failure().empty()) return "storage failed: " + replica_.failure();
+  if (node_.stopping()) return "shutting down";
+  if (const std::string forked = two_histories(); !forked.empty()) return forked;
+  const raft::RaftCore& core = node_.core();
+  if (!readiness_.answers() && !replica_.catch_up_problem().empty())
+    return replica_.catch_up_problem();
+  if (core.configuration().members.empty())
+    return "this node is not a member yet: add it with `ipam cluster add-node` or POST "
+           "/api/v1/cluster/nodes";
+  if (const std::string twins = node_.twins(); !core.leader() && !twins.empty()) return twins;
+  if (!core.leader()) return why_no_leader(surroundings());
+  if (node_.is_commit_stalled())
+    return fmt::format("node {} is the leader but cannot commit, so writes time out. A majority of "
+                       "the nodes must store each write: check their disks and the network between "
+                       "them",
+                       core.leader().value());
+  if (!spec_.cluster_mode || readiness_.answers()) return "";
+  if (const raft::Index wanted = node_.awaited(); wanted > replica_.applied())
+    return fmt::format("this node is catching up: it has applied entry {} of {}",
+                       replica_.applied().value(), wanted.value());
+  return fmt::format("node {} is the leader, but has not responded to this node yet. If this "
+                     "lasts, check the leader's /health and the network to it",
+                     core.leader().value());
+}
+
+std::vector<std::string> Executor::warnings() const {
+  std::vector<std::string> warnings = peer_watch_.warnings();
+  warnings.insert(warnings.end(), standing_warnings_.begin(), standing_warnings_.end());
+  if (std::string twins = node_.twins(); !twins.empty()) warnings.push_back(std::move(twins));
+  for (std::string& warning : replica_.storage_warnings()) warnings.push_back(std::move(warning));
+  if (node_.is_disk_low())
+    warnings.emplace_back("the disk is nearly full: make room; this node leads only where nobody "
+                          "else can");
+  return warnings;
+}
+
+api::NodeStatus Executor::status() const {
+  const raft::RaftCore& core = node_.core();
+  api::NodeStatus status;
+  status.cluster_mode = spec_.cluster_mode;
+  status.node_id = spec_.node_id;
+  status.cluster_id = spec_.cluster_id;
+  status.role = role_name(core);
+  status.raft_state = raft_state_name(core.role());
+  status.leader_id = core.leader().value();
+  status.term = core.term().value();
+  status.commit_index = core.commit().value();
+  status.applied_index = replica_.applied().value();
+  status.digest = replica_.state_machine().counters().digest;
+  status.last_log_index = core.log().last_index().value();
+  status.snapshot_index = core.log().compacted().index.value();
+  status.command_version = replica_.command_version();
+  status.disk_low = node_.is_disk_low();
+  status.not_ready_reason = not_ready_reason();
+  status.warnings = warnings();
+  status.uptime_seconds = std::chrono::duration_cast<std::chrono::seconds>(
+                              std::chrono::steady_clock::now() - started_)
+                              .count();
+  fill_members(status);
+  return status;
+}
+
+void Executor::fill_members(api::NodeStatus& status) const {
+  const raft::RaftCore& core = node_.core();
+  std::map<raft::NodeId, raft::ProgressStatus> progress;
+  for (const raft::ProgressStatus& peer : core.status().progress) progress.emplace(peer.id, peer);
+  std::map<raft::NodeId, std::string> failures;
+  for (const raft::PeerStatus& peer : node_.peers()) failures.emplace(peer.id, peer.failure);
+  const std::uint64_t last = status.last_log_index;
+  for (const auto& [id, member] : core.configuration().members) {
+    api::MemberStatus out;
+    out.node_id = id.value();
+    out.address = member.address;
+    out.role = id == core.leader() ? "leader" : member.learner() ? "learner" : "follower";
+    out.voter = !member.learner();
+    out.command_version = member.command_version;
+    out.clock_offset_ms = node_.clock_offset_ms(id);
+    if (const auto found = failures.find(id); found != failures.end())
+      out.connection_error = found->second;
+    if (id == core.id() && core.is_leader()) {
+      out.match_index = core.log().persisted().value();
+      out.lag = last - out.match_index;
+      out.last_heard_ms = 0;
+    } else if (const auto it = progress.find(id); it != progress.end()) {
+      out.match_index = it->second.match.value();
+      out.lag = last - out.match_index;
+      const auto milliseconds = [this](std::uint64_t ticks) {
+        return static_cast<std::int64_t>(ticks) * tick_.count();
+      };
+      out.silent_ms = milliseconds(it->second.ticks_silent);
+      if (it->second.ticks_since_heard)
+        out.last_heard_ms = milliseconds(*it->second.ticks_since_heard);
+    }
+    status.members.push_back(std::move(out));
+  }
+}
+
+}  // namespace server

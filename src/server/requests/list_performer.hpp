@@ -1,0 +1,51 @@
+// Performs api::ReadList on this node: step by step, so that nothing else waits long for it, and
+// what is too long for one answer as a body in pieces. Runs on the io thread.
+#pragma once
+
+#include <asio/io_context.hpp>
+#include <asio/steady_timer.hpp>
+#include <functional>
+#include <memory>
+
+#include "api/query/past_plan.hpp"
+#include "base/variant.hpp"
+#include "server/replica/replica.hpp"
+
+namespace server {
+
+class ListPerformer {
+ public:
+  ListPerformer(asio::io_context& io, Replica& replica)
+      : io_(io), replica_(replica), timer_(io) {}
+
+  using Reader = std::shared_ptr<api::ListReader>;
+  // `done` gets the first response, whose body may be a stream that outlives this call but not the
+  // performer's io_context.
+  void perform(Reader reader, http::Client client, std::function<void(http::Response)> done);
+  // Ends what is under way, and lets io_context::run() end.
+  void stop();
+
+ private:
+  class Stream;
+  // What leaves: a piece, or a response.
+  using Output = base::Variant<api::ListReader::Piece, http::Response>;
+  struct List {
+    Reader reader;
+    http::Client client;
+    bool has_begun = false;  // its head is sent
+    bool is_wanted = true;   // until then it may take any number of steps
+  };
+  using Done = std::function<void(Output)>;
+  void advance(const std::shared_ptr<List>& list, Done done);
+  void step(const std::shared_ptr<List>& list, const Done& done);
+
+  void drop_past_plans_later();
+
+  asio::io_context& io_;
+  Replica& replica_;
+  api::PastPlans past_plans_;
+  asio::steady_timer timer_;
+  bool stopping_ = false;
+};
+
+}  // namespace server

@@ -1,0 +1,153 @@
+#include "server/status/peer_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "net/loopback.hpp"
+#include "raft/transport/address.hpp"
+
+namespace server {
+namespace {
+
+using Time = PeerWatch::Time;
+
+constexpr Time patience{5000};             // a node restarts within it
+constexpr Time not_ready_interval{10000};  // nobody reads the lines of the first seconds
+constexpr Time repeat_interval{600000};
+
+bool is_loopback(const std::string& address) {
+  const auto parts = raft::split_address(address);
+  return parts && net::is_loopback(parts->host);
+}
+
+// How to get out of an address that others cannot use.
+constexpr const char* change_it =
+    "give it one that they reach (docs/operations.md, From localhost to several machines)";
+
+// Empty where both connections stand.
+std::string warning_of(const PeerView& peer, const Surroundings& now) {
+  if (!peer.is_reached) {
+    if (is_loopback(peer.address) && !is_loopback(now.own_address))
+      return fmt::format("node {} is known as {}, where no other machine finds it: {}",
+                         peer.node_id, peer.address, change_it);
+    const std::string why = peer.failure.empty() ? "no answer yet" : peer.failure;
+    if (peer.reaches_us)
+      return fmt::format("node {} reaches this node, but is not reached: {}; tell the cluster "
+                         "where it is (ipam cluster set-address), or see to that name",
+                         peer.node_id, why);
+    return fmt::format("node {} is not reached: {}", peer.node_id, why);
+  }
+  if (peer.reaches_us || !now.is_member) return {};
+  if (is_loopback(now.own_address) && !is_loopback(peer.address))
+    return fmt::format("node {} does not get through to this node, which is known as {}, where no "
+                       "other machine finds it: {}",
+                       peer.node_id, now.own_address, change_it);
+  return fmt::format("node {} does not get through to this node at {}: does that address lead here "
+                     "from there, and does a firewall let it in? `ipam cluster status` there says "
+                     "why",
+                     peer.node_id, now.own_address);
+}
+
+constexpr const char* recover_advice =
+    "`ipam cluster recover` on a node that has the data (docs/operations.md, Loss of a quorum)";
+
+// "node 2", "node 2 and node 3". Empty if no voter has a new data directory.
+std::string voters_with_new_directory(const Surroundings& now) {
+  std::string text = now.is_voter && now.has_new_directory ? "this node" : "";
+  for (const PeerView& peer : now.peers)
+    if (peer.is_voter && peer.is_reached && peer.has_new_directory)
+      text += fmt::format("{}node {}", text.empty() ? "" : " and ", peer.node_id);
+  return text;
+}
+
+std::string why_not_founded(const std::string& missing) {
+  const std::string rule = "the first one is elected once all initial members are running";
+  if (missing.empty()) return rule + "; they all are, so try again in a moment";
+  return fmt::format("{}, and {}. Start the missing nodes, or see docs/operations.md, A founder "
+                     "that never comes",
+                     rule, missing);
+}
+
+// The causes are ordered so that the one which explains the others comes first.
+std::string cause_of_no_leader(const Surroundings& now) {
+  const std::string missing = missing_voters(now);
+  const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';
+  if (!missing.empty() && !now.recorded_address.empty() && now.recorded_address != now.own_address)
+    return fmt::format(
+        "the address of this node changed to {}, but the other nodes still connect to {}. Run "
+        "`ipam cluster set-address` against a node that has a leader. If a majority of the "
+        "addresses changed, stop all nodes and run {}.{}",
+        now.own_address, now.recorded_address, recover_advice, besides);
+  if (const std::string wiped = voters_with_new_directory(now); !wiped.empty())
+    return fmt::format(
+        "the data directory of {} is new or was emptied, and such a node cannot vote. If the "
+        "remaining voters are no majority, stop all nodes and run {}.{}",
+        wiped, recover_advice, besides);
+  if (now.lacks_entries)
+    return fmt::format(
+        "this node lacks log entries that the cluster has committed, so it waits for a leader that "
+        "has them. Start the other nodes. If a majority lost its data, stop all nodes and run "
+        "{}.{}",
+        recover_advice, besides);
+  if (now.is_founding) return why_not_founded(missing);
+  if (!missing.empty())
+    return fmt::format("{}. Start the missing nodes or repair the network. If a majority is "
+                       "permanently lost, run {}",
+                       missing, recover_advice);
+  if (!now.is_voter)
+    return "this node does not vote yet, and the voters have not elected a leader. Run `ipam "
+           "cluster status` against a voter to see why";
+  return "all voters are reachable, and an election is in progress. If it does not end within "
+         "seconds, check each node's /health and disk, or raise --election-timeout-ms";
+}
+
+}  // namespace
+
+std::string missing_voters(const Surroundings& now) {
+  std::string text;
+  for (const PeerView& peer : now.peers) {
+    const std::string warning = peer.is_voter ? warning_of(peer, now) : std::string();
+    if (!warning.empty()) text += (text.empty() ? "" : "; ") + warning;
+  }
+  return text;
+}
+
+std::string why_no_leader(const Surroundings& now) {
+  return "no leader: " + cause_of_no_leader(now);
+}
+
+std::vector<std::string> PeerWatch::look(Time now, const Surroundings& surroundings) {
+  std::vector<std::string> lines;
+  std::map<std::uint64_t, Warning> before = std::exchange(of_peer_, {});
+  for (const PeerView& peer : surroundings.peers) {
+    std::string text = warning_of(peer, surroundings);
+    if (text.empty()) continue;
+    const auto [found, is_new] = before.try_emplace(peer.node_id, Warning{{}, now, {}, false});
+    Warning& warning = of_peer_[peer.node_id] = std::move(found->second);
+    warning.text = std::move(text);
+    if (now - warning.since < patience) continue;
+    const bool is_due = std::exchange(warning.is_due, true);
+    if (is_due && now - warning.logged < repeat_interval) continue;
+    warning.logged = now;
+    if (surroundings.has_leader) lines.push_back(warning.text);  // else the line below has it
+  }
+  const bool is_ready = surroundings.not_ready_reason.empty();
+  if (is_ready || std::exchange(was_ready_, false)) {
+    was_ready_ = is_ready;
+    not_ready_since_ = now - not_ready_interval + patience;  // the first line comes sooner
+  } else if (now - not_ready_since_ >= not_ready_interval) {
+    not_ready_since_ = now;
+    lines.push_back(surroundings.not_ready_reason);
+  }
+  return lines;
+}
+
+std::vector<std::string> PeerWatch::warnings() const {
+  std::vector<std::string> warnings;
+  for (const auto& [id, warning] : of_peer_)
+    if (warning.is_due) warnings.push_back(warning.text);
+  return warnings;
+}
+
+}  // namespace server

@@ -1,0 +1,47 @@
+#include "server/status/readiness.hpp"
+
+#include <utility>
+
+namespace server {
+namespace {
+
+using namespace std::chrono_literals;
+
+// With a leader on another continent it takes a second; a node that is slower still catches up.
+constexpr auto prompt = 2s;
+constexpr auto pause_after_answer = 500ms;
+constexpr auto pause_after_failure = 50ms;
+// Three questions, or one that was lost on the way and asked again.
+constexpr auto answer_holds = 3s;
+
+}  // namespace
+
+void Readiness::stop() {
+  stopped_ = true;
+  pause_.cancel();
+}
+
+bool Readiness::answers() const {
+  const auto now = Clock::now();
+  return answered_ != Clock::time_point() && now - answered_ < answer_holds &&
+         (!waits_since_ || now - *waits_since_ < prompt);
+}
+
+void Readiness::ask() {
+  if (stopped_) return;
+  waits_since_ = Clock::now();
+  node_.read([this](bool ok) { on_answer(ok); });
+}
+
+void Readiness::on_answer(bool ok) {
+  if (stopped_) return;
+  const auto now = Clock::now();
+  const bool is_ready = ok && now - *std::exchange(waits_since_, std::nullopt) < prompt;
+  if (is_ready) answered_ = now;
+  pause_.expires_after(is_ready ? pause_after_answer : pause_after_failure);
+  pause_.async_wait([this](const std::error_code& ec) {
+    if (!ec) ask();
+  });
+}
+
+}  // namespace server
