@@ -137,8 +137,8 @@ void RaftCore::request_votes(Term term, bool pre_vote, bool transfer) {
 }
 
 void RaftCore::count_votes() {
-  auto* pre_candidate = base::get_if<PreCandidate>(&role_);
-  auto* candidate = base::get_if<Candidate>(&role_);
+  auto* pre_candidate = std::get_if<PreCandidate>(&role_);
+  auto* candidate = std::get_if<Candidate>(&role_);
   const auto& votes = pre_candidate != nullptr ? pre_candidate->votes : candidate->votes;
   const auto answer = [&votes](NodeId voter, bool unknown) {
     const auto it = votes.find(voter);
@@ -187,8 +187,8 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
                       const RequestVoteResponse& response) {
   const auto member = membership_.current().members.find(from);
   if (member == membership_.current().members.end() || !is_of(member->second, voter)) return;
-  auto* pre_candidate = base::get_if<PreCandidate>(&role_);
-  auto* candidate = base::get_if<Candidate>(&role_);
+  auto* pre_candidate = std::get_if<PreCandidate>(&role_);
+  auto* candidate = std::get_if<Candidate>(&role_);
   if (MUTANT(pre_vote_counts_as_vote) && candidate != nullptr && response.pre_vote) {
     candidate->votes.emplace(from, response.granted);
     return count_votes();
@@ -231,7 +231,7 @@ void RaftCore::become_follower(Term term, NodeId leader) {
   if (new_leader) leader_connection_broken_ = false;
   // A short wait, of a node that has just started or has just lost its leader, is over.
   if (new_leader && leader) reset_election_timer();
-  if (!base::holds<Follower>(role_)) {
+  if (!std::holds_alternative<Follower>(role_)) {
     role_ = Follower{};
     reset_election_timer();
   }
@@ -244,7 +244,7 @@ void RaftCore::heard_from_leader(NodeId leader) {
 }
 
 void RaftCore::become_leader() {
-  ASSERT(base::holds<Candidate>(role_));
+  ASSERT(std::holds_alternative<Candidate>(role_));
   leader_ = id();
   if (MUTANT(term_raised_after_winning)) ++term_;
   Leader leader;
@@ -261,8 +261,8 @@ void RaftCore::become_leader() {
 
 // Raft §5.1. False where the message must not be looked at any further.
 bool RaftCore::accept_term(const Message& message) {
-  const auto* vote = base::get_if<RequestVote>(&message.body);
-  const auto* vote_response = base::get_if<RequestVoteResponse>(&message.body);
+  const auto* vote = std::get_if<RequestVote>(&message.body);
+  const auto* vote_response = std::get_if<RequestVoteResponse>(&message.body);
   if (vote != nullptr) tell_if_removed(message.from);
   if (MUTANT(deposed_leader_is_shunned) && vote != nullptr && leader_ == message.from) return false;
   if (vote != nullptr && !vote->leadership_transfer && message.term > term_ && hears_leader() &&
@@ -276,11 +276,11 @@ bool RaftCore::accept_term(const Message& message) {
   if (vote != nullptr && vote->pre_vote) return true;
   if (vote_response != nullptr && vote_response->pre_vote && vote_response->granted) {
     // A grant names the term that was asked for.
-    return base::holds<PreCandidate>(role_) && message.term == term_ + 1;
+    return std::holds_alternative<PreCandidate>(role_) && message.term == term_ + 1;
   }
-  const bool from_leader = base::holds<AppendEntries>(message.body) ||
-                           base::holds<Heartbeat>(message.body) ||
-                           base::holds<InstallSnapshot>(message.body);
+  const bool from_leader = std::holds_alternative<AppendEntries>(message.body) ||
+                           std::holds_alternative<Heartbeat>(message.body) ||
+                           std::holds_alternative<InstallSnapshot>(message.body);
   const auto* leader = leader_role();
   const bool led = leader != nullptr;
   const bool handed_over = led && leader->transfer_target == message.from;
@@ -295,11 +295,11 @@ bool RaftCore::accept_term(const Message& message) {
 // (tests/simulation/scenarios, 05).
 void RaftCore::answer_lower_term(const Message& message) {
   if (MUTANT(lower_term_is_ignored)) return;
-  if (const auto* vote = base::get_if<RequestVote>(&message.body))
+  if (const auto* vote = std::get_if<RequestVote>(&message.body))
     send(message.from, RequestVoteResponse{vote->pre_vote, false});
-  else if (base::holds<AppendEntries>(message.body) ||
-           base::holds<Heartbeat>(message.body) ||
-           base::holds<InstallSnapshot>(message.body))
+  else if (std::holds_alternative<AppendEntries>(message.body) ||
+           std::holds_alternative<Heartbeat>(message.body) ||
+           std::holds_alternative<InstallSnapshot>(message.body))
     send(message.from, HeartbeatResponse{});
 }
 

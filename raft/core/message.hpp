@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <string>
 #include <type_traits>
+#include <variant>
 #include <vector>
 
 #include "base/fields.hpp"
-#include "base/variant.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/types.hpp"
 
@@ -276,7 +276,7 @@ struct CommitStalled {
 
 // The place in this list is sent: new ones come last.
 using MessageBody =
-    base::Variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
+    std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
                   HeartbeatResponse, InstallSnapshot, TimeoutNow, ReadIndexRequest,
                   ReadIndexResponse, NotMember, ForwardProposals, ForwardRefused, SnapshotChunk,
                   SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
@@ -287,9 +287,10 @@ using MessageBody =
 // end a connection over one that they do not know: they are sent none.
 inline std::uint16_t protocol_since(const MessageBody& body) {
   constexpr std::size_t last_of_first = 19;
-  static_assert(MessageBody::index_of<LeaderTime> == last_of_first);
+  static_assert(std::is_same_v<std::variant_alternative_t<last_of_first, MessageBody>, LeaderTime>);
   constexpr std::size_t last_of_third = 22;
-  static_assert(MessageBody::index_of<MemberClock> == last_of_third);
+  static_assert(
+      std::is_same_v<std::variant_alternative_t<last_of_third, MessageBody>, MemberClock>);
   if (body.index() > last_of_third) return 4;
   return body.index() <= last_of_first ? 1 : 3;
 }

@@ -54,15 +54,15 @@ void RaftCore::tick() {
 void RaftCore::step(const Message& message) {
   if (message.to != id()) return;
   // Requests for reads and word of a removal are not of any term.
-  if (const auto* request = base::get_if<ReadIndexRequest>(&message.body))
+  if (const auto* request = std::get_if<ReadIndexRequest>(&message.body))
     return handle(message.from, *request);
-  if (const auto* response = base::get_if<ReadIndexResponse>(&message.body))
+  if (const auto* response = std::get_if<ReadIndexResponse>(&message.body))
     return handle(message.from, *response);
-  if (const auto* not_member = base::get_if<NotMember>(&message.body))
+  if (const auto* not_member = std::get_if<NotMember>(&message.body))
     return handle(message.from, *not_member);
   if (!accept_term(message)) return;
   note_process(message.from, message.sender);
-  base::visit(
+  std::visit(
       [&](const auto& body) {
         using Body = std::decay_t<decltype(body)>;
         if constexpr (std::is_same_v<Body, RequestVote>)

@@ -10,11 +10,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "base/random.hpp"
 #include "base/result.hpp"
-#include "base/variant.hpp"
 #include "raft/core/log.hpp"
 #include "raft/core/membership.hpp"
 #include "raft/core/progress.hpp"
@@ -288,8 +288,8 @@ class RaftCore {
   void fail_reads(Leader& leader);
   void check_transfer(Leader& leader, NodeId peer);
 
-  Leader* leader_role() { return base::get_if<Leader>(&role_); }
-  const Leader* leader_role() const { return base::get_if<Leader>(&role_); }
+  Leader* leader_role() { return std::get_if<Leader>(&role_); }
+  const Leader* leader_role() const { return std::get_if<Leader>(&role_); }
   bool term_committed() const;
   HardState hard_state_to_write(const Ready& ready) const;
   void send(NodeId to, MessageBody body) { send_with_term(to, term_, std::move(body)); }
@@ -308,7 +308,7 @@ class RaftCore {
   Index commit_;
   Index applied_;
   NodeId leader_;
-  base::Variant<Follower, PreCandidate, Candidate, Leader> role_;
+  std::variant<Follower, PreCandidate, Candidate, Leader> role_;
   unsigned election_elapsed_ticks_ = 0;
   unsigned election_deadline_ticks_ = 0;
   bool leader_connection_broken_ = false;

@@ -140,9 +140,9 @@ void Driver::fail_pending() {
 
 void Driver::receive(Message message) {
   if (message.to != core_.id()) return;
-  if (const auto* news = base::get_if<HistoryNews>(&message.body))
+  if (const auto* news = std::get_if<HistoryNews>(&message.body))
     return hear_history(message, *news);
-  if (const auto* evidence = base::get_if<ForkEvidence>(&message.body)) {
+  if (const auto* evidence = std::get_if<ForkEvidence>(&message.body)) {
     histories_.receive(message.from, message.sender.run, *evidence);
     return follow_verdicts();
   }
@@ -188,35 +188,35 @@ void Driver::tell_history() {
 }
 
 bool Driver::may_send(const Message& message) const {
-  return base::holds<HistoryNews>(message.body) || base::holds<ForkEvidence>(message.body) ||
-         histories_.is_open(message.to);
+  return std::holds_alternative<HistoryNews>(message.body) ||
+         std::holds_alternative<ForkEvidence>(message.body) || histories_.is_open(message.to);
 }
 
 void Driver::handle_driver_message(Message& message) {
-  if (auto* forward = base::get_if<ForwardProposals>(&message.body)) {
+  if (auto* forward = std::get_if<ForwardProposals>(&message.body)) {
     forwarded_to_us_.add(message.from, std::move(forward->proposals));
-  } else if (const auto* refused = base::get_if<ForwardRefused>(&message.body)) {
+  } else if (const auto* refused = std::get_if<ForwardRefused>(&message.body)) {
     for (const ProposalId& id : refused->ids)
       if (!forwarded_to_us_.refused_by_successor(id, output_.messages)) proposals_.refused(id);
-  } else if (const auto* chunk = base::get_if<SnapshotChunk>(&message.body)) {
+  } else if (const auto* chunk = std::get_if<SnapshotChunk>(&message.body)) {
     if (message.term < core_.term()) return;  // from a leader that was deposed
     const bool wanted = chunk->meta.last.index > core_.commit() && !installing_;
     receiver_.on_chunk(message.from, *chunk, wanted);
-  } else if (const auto* response = base::get_if<SnapshotChunkResponse>(&message.body)) {
+  } else if (const auto* response = std::get_if<SnapshotChunkResponse>(&message.body)) {
     sender_.on_response(message.from, *response);
-  } else if (const auto* request = base::get_if<ChangeMembersRequest>(&message.body)) {
+  } else if (const auto* request = std::get_if<ChangeMembersRequest>(&message.body)) {
     raft::change_members(core_, removals_, options_.core.election_timeout_ticks, message.from,
                          *request, output_.messages);
-  } else if (const auto* silent = base::get_if<SilentMembers>(&message.body)) {
+  } else if (const auto* silent = std::get_if<SilentMembers>(&message.body)) {
     member_changes_.on_silent(*silent);
-  } else if (const auto* changed = base::get_if<ChangeMembersResponse>(&message.body)) {
+  } else if (const auto* changed = std::get_if<ChangeMembersResponse>(&message.body)) {
     member_changes_.on_response(*changed);
-  } else if (const auto* appended = base::get_if<AppendEntriesResponse>(&message.body)) {
+  } else if (const auto* appended = std::get_if<AppendEntriesResponse>(&message.body)) {
     core_.step(message);
     // Where the log was cut further meanwhile, the next snapshot is asked for at once.
     if (sender_.on_appended(message.from, *appended))
       core_.on_snapshot_sent(message.from, appended->index, true);
-  } else if (const auto* install = base::get_if<InstallSnapshot>(&message.body)) {
+  } else if (const auto* install = std::get_if<InstallSnapshot>(&message.body)) {
     // Only with its bytes here can the core take it; the sender repeats itself until then.
     const bool needed = message.term >= core_.term() && install->meta.last.index > core_.commit();
     if (installing_) return receiver_.tell_complete(message.from, install->meta.last);
@@ -225,18 +225,18 @@ void Driver::handle_driver_message(Message& message) {
     core_.step(message);
     // At once: a chunk of another snapshot must not take the place of these bytes any more.
     while (!installing_ && core_.has_ready()) take_ready();
-  } else if (const auto* digest = base::get_if<StateDigest>(&message.body)) {
+  } else if (const auto* digest = std::get_if<StateDigest>(&message.body)) {
     digests_.report(message.from, digest->index, digest->digest);
-  } else if (const auto* diverged = base::get_if<StateDiverged>(&message.body)) {
+  } else if (const auto* diverged = std::get_if<StateDiverged>(&message.body)) {
     check_digest(*diverged);
-  } else if (const auto* time = base::get_if<LeaderTime>(&message.body)) {
+  } else if (const auto* time = std::get_if<LeaderTime>(&message.body)) {
     time_.hear(message.term, *time);
-  } else if (const auto* clock = base::get_if<MemberClock>(&message.body)) {
+  } else if (const auto* clock = std::get_if<MemberClock>(&message.body)) {
     time_.hear(message.from, *clock);
-  } else if (base::holds<CommitStalled>(message.body)) {
+  } else if (std::holds_alternative<CommitStalled>(message.body)) {
     if (message.from == core_.leader()) commit_watch_.on_leader_stalled();
   } else {
-    if (const auto* append = base::get_if<AppendEntries>(&message.body)) {
+    if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
       if (host_behind_ && !append->entries.empty()) return;  // as if it were lost: it comes again
       // Before anything else can be stamped here: a node may lead as soon as it holds an entry.
       if (message.term >= core_.term()) time_.hear(*append);
@@ -246,7 +246,7 @@ void Driver::handle_driver_message(Message& message) {
 }
 
 void Driver::on_not_sent(const Message& message) {
-  if (const auto* forward = base::get_if<ForwardProposals>(&message.body)) {
+  if (const auto* forward = std::get_if<ForwardProposals>(&message.body)) {
     // One of this node's own may have come back to be passed on: whoever sent it is told, and it is
     // not tried from here as well.
     std::vector<Proposal> own;
@@ -254,7 +254,7 @@ void Driver::on_not_sent(const Message& message) {
       if (!forwarded_to_us_.refused_by_successor(proposal.id, output_.messages))
         own.push_back(proposal);
     proposals_.put_back(std::move(own));
-  } else if (const auto* request = base::get_if<ChangeMembersRequest>(&message.body)) {
+  } else if (const auto* request = std::get_if<ChangeMembersRequest>(&message.body)) {
     member_changes_.on_response(
         {request->context, false, static_cast<std::uint8_t>(Refusal::not_leader)});
   }

@@ -198,30 +198,30 @@ void HostLoop::tell_role(const Output& output) {
 }
 
 void HostLoop::perform(SnapshotWork& work) {
-  if (base::holds<MakeSnapshot>(work)) {
+  if (std::holds_alternative<MakeSnapshot>(work)) {
     logger_.info("raft", "making a snapshot for a follower that is too far behind");
     host_.make_snapshot([this](std::optional<SnapshotMeta> meta, std::uint64_t total_bytes) {
       driver_.on_snapshot_made(std::move(meta), total_bytes);
       shell_.schedule_turn();
     });
-  } else if (const auto* read = base::get_if<ReadSnapshot>(&work)) {
+  } else if (const auto* read = std::get_if<ReadSnapshot>(&work)) {
     const std::uint64_t offset = read->offset;
     host_.read_snapshot(offset, read->size,
                         [this, offset](std::optional<base::SharedBytes> data) {
                           driver_.on_snapshot_read(offset, std::move(data));
                           shell_.schedule_turn();
                         });
-  } else if (base::holds<DropSnapshot>(work)) {
+  } else if (std::holds_alternative<DropSnapshot>(work)) {
     host_.drop_snapshot();
-  } else if (const auto* begin = base::get_if<BeginReceive>(&work)) {
+  } else if (const auto* begin = std::get_if<BeginReceive>(&work)) {
     logger_.info("raft", "receiving a snapshot of {} bytes", begin->total_bytes);
     host_.begin_receive(begin->total_bytes, [this](bool ok) {
       driver_.on_snapshot_begun(ok);
       shell_.schedule_turn();
     });
-  } else if (base::holds<DropReceived>(work)) {
+  } else if (std::holds_alternative<DropReceived>(work)) {
     host_.drop_received();
-  } else if (auto* write = base::get_if<WriteChunk>(&work)) {
+  } else if (auto* write = std::get_if<WriteChunk>(&work)) {
     host_.write_chunk(write->offset, std::move(write->data), [this](bool ok) {
       driver_.on_snapshot_written(ok);
       shell_.schedule_turn();

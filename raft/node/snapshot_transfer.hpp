@@ -10,9 +10,9 @@
 #include <map>
 #include <optional>
 #include <utility>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "raft/core/message.hpp"
 
 namespace raft {
@@ -35,7 +35,7 @@ struct WriteChunk {
 };
 struct DropReceived {};
 using SnapshotWork =
-    base::Variant<MakeSnapshot, ReadSnapshot, DropSnapshot, BeginReceive, WriteChunk, DropReceived>;
+    std::variant<MakeSnapshot, ReadSnapshot, DropSnapshot, BeginReceive, WriteChunk, DropReceived>;
 
 struct SnapshotProgress {
   NodeId peer;

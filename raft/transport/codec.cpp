@@ -90,7 +90,7 @@ void get(base::Decoder& in, ChangeMembersRequest& body) {
 
 bool encode(const Message& message, base::Bytes& out) {
   ASSERT(message.from && message.to);
-  if (!base::visit(WithinLimits(), message.body)) return false;
+  if (!std::visit(WithinLimits(), message.body)) return false;
   const std::size_t before = out.size();
   base::Encoder encoder(out, format_version);
   encoder.u8(format_version);
@@ -114,7 +114,7 @@ std::optional<Message> decode(base::BytesView bytes) {
   get(in, message->term);
   if (!message->from || !message->to) return std::nullopt;
   get_alternative(in, type - std::size_t{1}, message->body);
-  if (!in.at_end() || !base::visit(WithinLimits(), message->body)) message.reset();
+  if (!in.at_end() || !std::visit(WithinLimits(), message->body)) message.reset();
   return message;
 }
 

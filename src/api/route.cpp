@@ -279,10 +279,10 @@ bool is_printable_ascii(std::string_view text) {
 void set_idempotency_key(const http::Request& request, const Caller& caller, Body& body) {
   const std::string* const key = request.header("Idempotency-Key");
   if (!key) return;
-  auto* const write = base::get_if<Write>(&body);
+  auto* const write = std::get_if<Write>(&body);
   const bool is_key = !key->empty() && key->size() <= ipam::idempotency_key_bytes_max &&
                       is_printable_ascii(*key);
-  if (base::holds<IssueToken>(body))
+  if (std::holds_alternative<IssueToken>(body))
     body = Answer{problem(Problem::invalid_header,
                           "a token takes no Idempotency-Key: its secret could not be shown again; "
                           "where an answer is lost, revoke the token by its name, make another")};
@@ -300,10 +300,10 @@ void set_idempotency_key(const http::Request& request, const Caller& caller, Bod
 // Gives a command the name that goes into the audit log, and the token that it depends on.
 void set_caller(const Caller& caller, Body& body) {
   ipam::Command* command = nullptr;
-  if (auto* write = base::get_if<Write>(&body)) command = &write->command;
-  if (auto* dry_run = base::get_if<DryRun>(&body)) command = &dry_run->command;
-  if (auto* issue = base::get_if<IssueToken>(&body)) command = &issue->command;
-  if (auto* watch = base::get_if<Watch>(&body)) watch->caller = caller;
+  if (auto* write = std::get_if<Write>(&body)) command = &write->command;
+  if (auto* dry_run = std::get_if<DryRun>(&body)) command = &dry_run->command;
+  if (auto* issue = std::get_if<IssueToken>(&body)) command = &issue->command;
+  if (auto* watch = std::get_if<Watch>(&body)) watch->caller = caller;
   if (command == nullptr) return;
   command->actor = caller.actor;
   command->token = caller.token;
@@ -398,11 +398,11 @@ const Route* find_route(const http::Request& request) { return find(request).rou
 Action route(const http::Request& request, const Identity& identity) {
   const auto [found, placeholders] = find(request);
   // 401 comes before all else, also for a route that does not exist.
-  if (const auto* denial = base::get_if<Denial>(&identity))
+  if (const auto* denial = std::get_if<Denial>(&identity))
     return {0, Answer{denied(*denial)}, found};
-  if (const auto* forbidden = base::get_if<Forbidden>(&identity))
+  if (const auto* forbidden = std::get_if<Forbidden>(&identity))
     return {0, Answer{problem(Problem::forbidden, forbidden->why)}, found};
-  const Caller& caller = base::as<Caller>(identity);
+  const Caller& caller = std::get<Caller>(identity);
   if (request.path == "*") return {0, Answer{server_options()}};
   const auto path = below_prefix(request.path);
   if (!path) return {0, Answer{no_such_route(request)}};

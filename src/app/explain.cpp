@@ -23,11 +23,11 @@ std::string_view source_name(Origin::Source source) {
 
 // What a value may be: its range or its words.
 void add_values(const Setting& setting, json::object& row) {
-  if (const auto* kind = base::get_if<NumberKind>(&setting.kind)) {
+  if (const auto* kind = std::get_if<NumberKind>(&setting.kind)) {
     row["minimum"] = kind->minimum;
     row["maximum"] = kind->maximum;
   }
-  if (const auto* kind = base::get_if<ChoiceKind>(&setting.kind)) {
+  if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind)) {
     json::array words;
     for (const std::string_view word : kind->words) words.emplace_back(word);
     row["choices"] = std::move(words);
@@ -89,7 +89,7 @@ std::string explain_config(const ServerOptions& options, cli::OutputFormat forma
                            const std::vector<Setting>& settings) {
   json::array rows;
   for (const Setting& setting : settings) {
-    const auto* const special = base::get_if<SpecialKind>(&setting.kind);
+    const auto* const special = std::get_if<SpecialKind>(&setting.kind);
     if (special != nullptr && special->show == nullptr) continue;
     rows.push_back(explain(setting, options));
   }

@@ -7,17 +7,17 @@
 #include <cstdlib>
 #include <cstring>
 #include <utility>
+#include <variant>
 
 #include "api/core/action.hpp"
 #include "api/core/route_table.hpp"
-#include "base/variant.hpp"
 
 namespace server {
 namespace {
 
 bool changes_something(const http::Request& request) {
   const api::Body body = api::route(request).body;
-  return base::holds<api::Write>(body) || base::holds<api::IssueToken>(body);
+  return std::holds_alternative<api::Write>(body) || std::holds_alternative<api::IssueToken>(body);
 }
 
 bool needs_stored_data(const http::Request& request) {

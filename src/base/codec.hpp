@@ -22,13 +22,13 @@
 #include <optional>
 #include <string>
 #include <type_traits>
+#include <variant>
 #include <vector>
 
 #include "base/boxed.hpp"
 #include "base/bytes.hpp"
 #include "base/fields.hpp"
 #include "base/strong.hpp"
-#include "base/variant.hpp"
 
 namespace base {
 
@@ -236,11 +236,11 @@ void get(Decoder& in, Boxed<T>& value) {
 // ---- one of several; which one it is stands in a byte that the format chooses ----
 
 template <class... T>
-void put_alternative(Encoder& out, const Variant<T...>& value) {
-  base::visit([&out](const auto& alternative) { put(out, alternative); }, value);
+void put_alternative(Encoder& out, const std::variant<T...>& value) {
+  std::visit([&out](const auto& alternative) { put(out, alternative); }, value);
 }
 template <class... T>
-void get_alternative(Decoder& in, std::size_t index, Variant<T...>& value) {
+void get_alternative(Decoder& in, std::size_t index, std::variant<T...>& value) {
   std::size_t next = 0;
   const bool is_known =
       ((next++ == index && (get(in, value.template emplace<T>()), true)) || ...);

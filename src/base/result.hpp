@@ -4,9 +4,9 @@
 
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "base/assert.hpp"
-#include "base/variant.hpp"
 
 namespace base {
 
@@ -26,9 +26,9 @@ Failure<std::decay_t<E>> fail(E&& error) {
 template <class T, class E>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : data_(std::in_place_type<T>, std::move(value)) {}
+  Result(T value) : data_(std::in_place_index<0>, std::move(value)) {}
   template <class F>
-  Result(Failure<F> failure) : data_(std::in_place_type<Failure<E>>, std::move(failure.error)) {}
+  Result(Failure<F> failure) : data_(std::in_place_index<1>, std::move(failure.error)) {}
 
   bool ok() const { return data_.index() == 0; }
   explicit operator bool() const { return ok(); }
@@ -36,15 +36,15 @@ class [[nodiscard]] Result {
   // REQUIRES: ok().
   T& value() & {
     ASSERT(ok());
-    return *static_cast<T*>(data_.address());
+    return *std::get_if<0>(&data_);
   }
   const T& value() const& {
     ASSERT(ok());
-    return *static_cast<T*>(data_.address());
+    return *std::get_if<0>(&data_);
   }
   T&& value() && {
     ASSERT(ok());
-    return std::move(*static_cast<T*>(data_.address()));
+    return std::move(*std::get_if<0>(&data_));
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -55,15 +55,15 @@ class [[nodiscard]] Result {
   // REQUIRES: !ok().
   E& error() {
     ASSERT(!ok());
-    return static_cast<Failure<E>*>(data_.address())->error;
+    return *std::get_if<1>(&data_);
   }
   const E& error() const {
     ASSERT(!ok());
-    return static_cast<Failure<E>*>(data_.address())->error;
+    return *std::get_if<1>(&data_);
   }
 
  private:
-  Variant<T, Failure<E>> data_;
+  std::variant<T, E> data_;
 };
 
 using Ok = std::monostate;

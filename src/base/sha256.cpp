@@ -1,8 +1,8 @@
 #include "base/sha256.hpp"
 
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 
-#include <cstddef>
 #include <new>
 
 #include "base/assert.hpp"
@@ -57,9 +57,7 @@ std::string to_hex(const Sha256& hash) {
 }
 
 bool equal_in_constant_time(const Sha256& a, const Sha256& b) {
-  unsigned differences = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) differences |= unsigned{a[i]} ^ unsigned{b[i]};
-  return differences == 0;
+  return CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
 }  // namespace base

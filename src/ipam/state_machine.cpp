@@ -35,7 +35,7 @@ StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 void Decision::audit(std::string action, std::string resource, std::string details) {
   if (TRIAL_DECISION(version)) details += " (as of version 2)";
   AuditEntry& entry =
-      base::as<AuditAppended>(changes.emplace_back(std::in_place_type<AuditAppended>)).entry;
+      std::get<AuditAppended>(changes.emplace_back(std::in_place_type<AuditAppended>)).entry;
   entry.id = AuditId(counters.next_audit++);
   entry.timestamp = counters.now;
   entry.action = std::move(action);
@@ -84,7 +84,7 @@ void visit_from(const Tree& tree, const Key& from,
 
 Outcome Decision::decide_any(const CommandBody& body) {
   if (auto error = check_scope(plan, vrfs, body, version)) return *std::move(error);
-  return base::visit([this](const auto& one) { return decide(one); }, body);
+  return std::visit([this](const auto& one) { return decide(one); }, body);
 }
 
 Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& command,
@@ -126,7 +126,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     const std::size_t forgotten = applied.changes.size();
     applied.changes.reserve(forgotten + changes_per_operation);
     applied.outcome = decided(decision, command);
-    ASSERT(applied.changes.size() == forgotten || !base::holds<Error>(applied.outcome));
+    ASSERT(applied.changes.size() == forgotten || !std::holds_alternative<Error>(applied.outcome));
     if (counters.now != clock.now)
       keys.move_ends(counters.now - clock.now, clock.guard ? clock.guard->revision : Revision(),
                      applied.changes);
@@ -434,8 +434,8 @@ void StateMachine::visit_allocations_in(
 
 const Token* StateMachine::token(const TokenReference& reference) const {
   const TokenTable& tokens = implementation_->plan.tokens();
-  if (const auto* id = base::get_if<TokenId>(&reference)) return tokens.find(*id);
-  return tokens.find(std::string_view(base::as<std::string>(reference)));
+  if (const auto* id = std::get_if<TokenId>(&reference)) return tokens.find(*id);
+  return tokens.find(std::string_view(std::get<std::string>(reference)));
 }
 
 const Token* StateMachine::token_of(const base::Sha256& hash) const {

@@ -152,7 +152,7 @@ bool is_open(const http::Request& request) {
 }
 
 api::Action route(const http::Request& request, const api::Identity& identity) {
-  const auto* const caller = base::get_if<api::Caller>(&identity);
+  const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller == nullptr) return api::route(request, identity);  // refuses, whatever the path
   std::string_view path = std::string_view(request.path).substr(root.size());
   if (path.ends_with('/')) path.remove_suffix(1);

@@ -325,16 +325,16 @@ class Submission {
   http::Response render(const ipam::Outcome& outcome) const { return render(*state_, outcome); }
 
   http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
-    if (const auto* error = base::get_if<ipam::Error>(&outcome)) return refused(*error);
+    if (const auto* error = std::get_if<ipam::Error>(&outcome)) return refused(*error);
     if (method_ == http::Method::delete_) return api::no_content();
-    const auto* const several = base::get_if<ipam::Outcomes>(&outcome);
+    const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
     json::array all;
     // A carved network is shown by the update that follows it.
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
-      if (const auto* network = base::get_if<ipam::NetworkView>(&one))
+      if (const auto* network = std::get_if<ipam::NetworkView>(&one))
         all.push_back(display_.prefix(plan, *network));
-      if (const auto* allocation = base::get_if<ipam::Allocation>(&one))
+      if (const auto* allocation = std::get_if<ipam::Allocation>(&one))
         all.push_back(display_.address(plan, *allocation));
     }
     const int status = method_ == http::Method::post ? 201 : 200;

@@ -120,11 +120,11 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
 
 ipam::KnownRevision query_revision(sqlite::Connection& connection,
                                    const ipam::RevisionQuery& query) {
-  const auto* const time = base::get_if<ipam::TimeMs>(&query.at);
+  const auto* const time = std::get_if<ipam::TimeMs>(&query.at);
   const std::int64_t next =
       time ? first_entry_since(connection, *time + 1)
            : first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND revision <= ?",
-                             base::as<ipam::Revision>(query.at).value(), all_entries(connection));
+                             std::get<ipam::Revision>(query.at).value(), all_entries(connection));
   ipam::KnownRevision known;
   sqlite::Statement row =
       connection.prepare("SELECT revision, timestamp, action FROM audit WHERE id=?");
@@ -134,7 +134,7 @@ ipam::KnownRevision query_revision(sqlite::Connection& connection,
     known.time = row.integer(1);
     known.is_in_gap = row.text(2) == ipam::gap_begin_action;
   }
-  if (!time) known.revision = base::as<ipam::Revision>(query.at);
+  if (!time) known.revision = std::get<ipam::Revision>(query.at);
   return known;
 }
 

@@ -25,7 +25,7 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
     auto database = Database::open_copy(files, file);
     if (!database) return base::fail(database.error());
     auto verification =
-        base::as<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+        std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
     if (!verification.intact)
       return base::fail(fmt::format("{}: is damaged ({}). Use another backup.", file.string(),
                                     verification.problem));

@@ -20,7 +20,7 @@ CopyCheck::CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& pat
       [](void* self) { return static_cast<CopyCheck*>(self)->is_cancelled_ ? 1 : 0; }, this);
   found_ = std::async(execution == Execution::thread ? std::launch::async : std::launch::deferred,
                       [this] {
-                        return base::as<ipam::Verification>(copy_->query(ipam::VerifyQuery{}))
+                        return std::get<ipam::Verification>(copy_->query(ipam::VerifyQuery{}))
                             .problem;
                       });
 }

@@ -178,19 +178,19 @@ void Database::read_meta() {
 
 ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
   flush();
-  if (const auto* audit = base::get_if<ipam::AuditQuery>(&query))
+  if (const auto* audit = std::get_if<ipam::AuditQuery>(&query))
     return query_audit(connection_, *audit);
-  if (base::holds<ipam::VerifyQuery>(query)) {
+  if (std::holds_alternative<ipam::VerifyQuery>(query)) {
     ASSERT(!in_transaction_);
     return verify(connection_, counters_);
   }
-  if (const auto* one = base::get_if<ipam::AllocationQuery>(&query)) {
+  if (const auto* one = std::get_if<ipam::AllocationQuery>(&query)) {
     std::vector<ipam::Allocation> found;
     if (auto allocation = allocation_of(one->id)) found.push_back(*std::move(allocation));
     return found;
   }
-  if (const auto* held = base::get_if<ipam::AddressQuery>(&query)) return holders_of(*held);
-  if (const auto* revision = base::get_if<ipam::RevisionQuery>(&query)) {
+  if (const auto* held = std::get_if<ipam::AddressQuery>(&query)) return holders_of(*held);
+  if (const auto* revision = std::get_if<ipam::RevisionQuery>(&query)) {
     ipam::KnownRevision known = query_revision(connection_, *revision);
     known.oldest = oldest_known_;
     return known;
@@ -199,11 +199,11 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     piece.oldest = oldest_known_;
     return piece;
   };
-  if (const auto* at = base::get_if<ipam::AtQuery<ipam::Vrf>>(&query))
+  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Vrf>>(&query))
     return with_oldest(vrf_versions_.at(*at));
-  if (const auto* at = base::get_if<ipam::AtQuery<ipam::Network>>(&query))
+  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Network>>(&query))
     return with_oldest(network_versions_.at(*at));
-  return with_oldest(allocation_versions_.at(base::as<ipam::AtQuery<ipam::Allocation>>(query)));
+  return with_oldest(allocation_versions_.at(std::get<ipam::AtQuery<ipam::Allocation>>(query)));
 }
 
 std::optional<ipam::Allocation> Database::allocation_of(ipam::AllocationId id) {
@@ -290,7 +290,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                                ipam::NetworkId network = {}) {
     if (id.value() < next) versions.supersede(id.value(), revision, network);
   };
-  base::visit(Overloaded{
+  std::visit(Overloaded{
                  [&](const ipam::VrfPut& put_) {
                    keep(vrf_versions_, put_.vrf.id, counters_.next_vrf);
                    put(put_vrf_, put_.vrf);

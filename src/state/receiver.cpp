@@ -51,7 +51,7 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected) {
   try {
     auto database = Database::open(files_, path_, sqlite::Check::later);
     if (!database) return refuse(database.error());
-    const auto found = base::as<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+    const auto found = std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
     if (!found.intact)
       return refuse(fmt::format(
           "it is damaged ({}). The data of this node is unchanged. Run `ipam audit verify` on the "

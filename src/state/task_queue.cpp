@@ -9,7 +9,7 @@ namespace {
 
 // An append without changes still moves the position.
 std::size_t weight(const Worker::Task& task) {
-  const auto* append = base::get_if<Worker::Append>(&task);
+  const auto* append = std::get_if<Worker::Append>(&task);
   return append != nullptr ? 1 + append->changes->size() : 0;
 }
 
@@ -45,7 +45,7 @@ void ThreadQueue::push(Worker::Task task) {
 
 bool ThreadQueue::wants_wake(const Worker::Task& task) const {
   return !wakes_by_itself_ || waiting_changes_ >= changes_per_wake ||
-         base::holds<Worker::Job>(task);
+         std::holds_alternative<Worker::Job>(task);
 }
 
 void ThreadQueue::run() {

@@ -64,7 +64,7 @@ void Worker::or_poison(Work work) {
 
 void Worker::perform(Task task, Moment now) {
   now_ = now;
-  base::visit([&](auto&& body) { perform_one(std::move(body), now); }, std::move(task));
+  std::visit([&](auto&& body) { perform_one(std::move(body), now); }, std::move(task));
 }
 
 void Worker::perform_one(Append append, Moment now) {

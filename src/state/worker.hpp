@@ -7,9 +7,9 @@
 #include <chrono>
 #include <deque>
 #include <optional>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "state/copy_check.hpp"
 #include "state/database.hpp"
 #include "state/receiver.hpp"
@@ -55,7 +55,7 @@ class Worker {
     std::function<void(Worker&)> run;
     std::function<void(Worker&, const std::string& reason)> failed;
   };
-  using Task = base::Variant<Append, Job>;
+  using Task = std::variant<Append, Job>;
 
   Worker(sqlite::FileSystem& files, std::filesystem::path directory,
          std::unique_ptr<Database> database, Post post, OnFailure on_failure, Execution execution);

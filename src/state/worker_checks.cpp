@@ -16,11 +16,11 @@ void Worker::set_damage(std::string what) {
 }
 
 base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
-  if (base::holds<ipam::VerifyQuery>(query)) commit();
+  if (std::holds_alternative<ipam::VerifyQuery>(query)) commit();
   database_->flush();  // A failed write ends the store, so this is outside of the try block.
   try {
     ipam::HistoryAnswer answer = database_->query(query);
-    if (const auto* verified = base::get_if<ipam::Verification>(&answer))
+    if (const auto* verified = std::get_if<ipam::Verification>(&answer))
       set_damage(verified->problem);
     return answer;
   } catch (const std::runtime_error& error) {

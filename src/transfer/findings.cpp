@@ -35,7 +35,7 @@ void Findings::add(std::uint64_t position, Object object, std::vector<std::strin
   if (rows_.size() >= rows_max_)
     return stop(position, fmt::format("more than {} rows", rows_max_));
   bytes_ += string_bytes(resets);
-  bytes_ += base::visit([](const auto& row) { return string_bytes(row); }, object);
+  bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())
     return stop(position, fmt::format("the rows take more than {} bytes", bytes_max_));
   rows_.push_back({position, std::move(object), std::move(resets)});

@@ -327,15 +327,15 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       Converter converter(records, record, prefixes, findings);
       Object object = (converter.*convert)();
       if (converter.is_refused()) continue;
-      if (const auto* network = base::get_if<NetworkRow>(&object))
+      if (const auto* network = std::get_if<NetworkRow>(&object))
         prefixes.emplace(network->vrf, network->prefix);
       // An aggregate that is a prefix, too, is one network: the prefix says what it is.
-      if (const auto* network = base::get_if<NetworkRow>(&object);
+      if (const auto* network = std::get_if<NetworkRow>(&object);
           network && network->vrf.empty()) {
         const auto [known, is_new] =
             row_of_prefix.emplace(ipam::to_string(network->prefix), rows.size());
         if (!is_new && model == "ipam.aggregate") {
-          base::as<NetworkRow>(rows[known->second].object)
+          std::get<NetworkRow>(rows[known->second].object)
               .metadata.insert(network->metadata.begin(), network->metadata.end());
           continue;
         }

@@ -35,7 +35,7 @@ ipam::U128 end_of_part(const std::set<Key>& networks, const ReservationRow& row)
 }
 
 void add_parts(const Networks& networks, const Row& row, std::vector<Row>& rows) {
-  ReservationRow rest = base::as<ReservationRow>(row.object);
+  ReservationRow rest = std::get<ReservationRow>(row.object);
   const auto of_vrf = networks.find({rest.vrf, rest.first.family});
   for (std::size_t part = 1; of_vrf != networks.end() && part < parts_max; ++part) {
     const ipam::U128 end = end_of_part(of_vrf->second, rest);
@@ -51,8 +51,8 @@ void add_parts(const Networks& networks, const Row& row, std::vector<Row>& rows)
 }  // namespace
 
 std::size_t rank_of(const Object& object) {
-  if (base::holds<VrfRow>(object)) return 0;
-  return base::holds<NetworkRow>(object) ? 1 : rank_max;
+  if (std::holds_alternative<VrfRow>(object)) return 0;
+  return std::holds_alternative<NetworkRow>(object) ? 1 : rank_max;
 }
 
 void arrange(std::vector<Row>& rows) {
@@ -60,18 +60,18 @@ void arrange(std::vector<Row>& rows) {
     return rank_of(a.object) < rank_of(b.object);
   };
   const auto is_range = [](const Row& row) {
-    return base::holds<ReservationRow>(row.object);
+    return std::holds_alternative<ReservationRow>(row.object);
   };
   if (std::ranges::none_of(rows, is_range) && std::ranges::is_sorted(rows, is_before)) return;
   Networks networks;
   for (const Row& row : rows)
-    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
       networks[{network->vrf, network->prefix.base.family}].insert(
           {network->prefix.base.value, network->prefix.length});
   std::vector<Row> arranged;
   arranged.reserve(rows.size());
   for (Row& row : rows) {
-    if (base::holds<ReservationRow>(row.object))
+    if (std::holds_alternative<ReservationRow>(row.object))
       add_parts(networks, row, arranged);
     else
       arranged.push_back(std::move(row));

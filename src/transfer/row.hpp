@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/model.hpp"
 
@@ -71,7 +71,7 @@ struct ReservationRow {
   friend bool operator==(const ReservationRow&, const ReservationRow&) = default;
 };
 
-using Object = base::Variant<VrfRow, NetworkRow, AllocationRow, ReservationRow>;
+using Object = std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow>;
 
 struct Row {
   // Where it stood: the line of a text, from 1; the place of the record in a JSON document, from 1.

@@ -216,12 +216,12 @@ void Writer::begin(std::string& out) const {
 
 void Writer::write(std::string& out, const Object& object,
                    const std::vector<std::string>& resets) const {
-  if (format_ == ExportFormat::csv) return write_csv(out, base::visit(ToTexts(), object), readers_);
+  if (format_ == ExportFormat::csv) return write_csv(out, std::visit(ToTexts(), object), readers_);
   if (format_ == ExportFormat::json) {
-    write_json(out, base::visit(ToTexts(), object), resets);
+    write_json(out, std::visit(ToTexts(), object), resets);
     return;
   }
-  const AllocationRow* row = base::get_if<AllocationRow>(&object);
+  const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row != nullptr && is_domain_name(row->hostname))
     out += fmt::format("{}\t{}\n", ipam::to_string(row->first), row->hostname);
 }

@@ -195,7 +195,7 @@ void ZoneWriter::begin(std::string& out) const {
 
 // Of a block, its first address has the name.
 void ZoneWriter::write(std::string& out, const Object& object) {
-  const AllocationRow* row = base::get_if<AllocationRow>(&object);
+  const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->hostname.empty()) return;
   if (reverse_ && !reverse_->contains(row->first)) return;
   std::string host = canonical_name(row->hostname);

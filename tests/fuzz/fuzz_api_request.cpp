@@ -43,7 +43,7 @@ struct EmptyHistory {
     return ipam::PieceAt<Object>{{}, query.to};
   }
   ipam::HistoryAnswer operator()(const ipam::RevisionQuery& query) const {
-    const auto* const revision = base::get_if<ipam::Revision>(&query.at);
+    const auto* const revision = std::get_if<ipam::Revision>(&query.at);
     return ipam::KnownRevision{revision ? *revision : ipam::Revision(7), 1, ipam::Revision(3)};
   }
   template <class Query>
@@ -69,7 +69,7 @@ struct Perform {
   http::Response operator()(const api::IssueToken& issue) {
     const std::string secret = "ipam_0f";
     ipam::Command command = issue.command;
-    base::as<ipam::CreateToken>(command.body).hash = base::sha256(secret);
+    std::get<ipam::CreateToken>(command.body).hash = base::sha256(secret);
     return issue.render(state.apply(ipam::Revision(100), 2000, command).outcome, secret);
   }
   http::Response operator()(const api::DryRun& asked) {
@@ -88,8 +88,8 @@ struct Perform {
     }
   }
   ipam::HistoryAnswer answer_to(const ipam::HistoryQuery& query) const {
-    if (base::holds<ipam::VerifyQuery>(query)) return ipam::Verification();
-    if (base::holds<ipam::AuditQuery>(query)) return std::vector<ipam::AuditEntry>(1);
+    if (std::holds_alternative<ipam::VerifyQuery>(query)) return ipam::Verification();
+    if (std::holds_alternative<ipam::AuditQuery>(query)) return std::vector<ipam::AuditEntry>(1);
     std::vector<ipam::Allocation> allocations;
     state.for_each_allocation(
         [&](const ipam::Allocation& allocation) { allocations.push_back(allocation); });
@@ -100,11 +100,11 @@ struct Perform {
     const api::ListReader::View view{state, ipam::Revision(100), ipam::Revision(50), past_plans};
     while (true) {
       api::ListReader::Step step = read.reader->next(view);
-      if (auto* whole = base::get_if<http::Response>(&step)) return std::move(*whole);
-      const auto* piece = base::get_if<api::ListReader::Piece>(&step);
+      if (auto* whole = std::get_if<http::Response>(&step)) return std::move(*whole);
+      const auto* piece = std::get_if<api::ListReader::Piece>(&step);
       if (piece && piece->is_last) return api::list_head(read.reader->revision());
-      if (const auto* ask = base::get_if<api::ListReader::Ask>(&step))
-        read.reader->take(base::visit(EmptyHistory(), ask->query));
+      if (const auto* ask = std::get_if<api::ListReader::Ask>(&step))
+        read.reader->take(std::visit(EmptyHistory(), ask->query));
     }
   }
   http::Response operator()(const api::Watch& watch) {
@@ -169,7 +169,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const bool is_netbox = netbox::has_path(request.path);
   const auto route = is_netbox ? netbox::route : api::route;
   const api::Action action = route(request, api::identify(rules, request, state, 1000));
-  http::Response response = base::visit(Perform{state}, action.body);
+  http::Response response = std::visit(Perform{state}, action.body);
   if (is_netbox) response = netbox::translated(std::move(response));
   ASSERT(response.status >= 200 && response.status < 600 && response.status != 500);
   if (response.stream) {

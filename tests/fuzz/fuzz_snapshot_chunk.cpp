@@ -32,7 +32,7 @@ class Host {
     }
     take_work();
     for (const raft::Message& message : receiver_.take_messages()) {
-      const auto& answer = base::as<raft::SnapshotChunkResponse>(message.body);
+      const auto& answer = std::get<raft::SnapshotChunkResponse>(message.body);
       ASSERT(answer.rejected || answer.next_offset <= total_of_[answer.last.index.value()]);
     }
     for (std::uint64_t index = 1; index <= 3; ++index)
@@ -54,11 +54,11 @@ class Host {
 
   void take_work() {
     for (raft::SnapshotWork& work : receiver_.take_work()) {
-      if (const auto* begin = base::get_if<raft::BeginReceive>(&work)) {
+      if (const auto* begin = std::get_if<raft::BeginReceive>(&work)) {
         total_bytes_ = begin->total_bytes;
         written_ = 0;
         file_.clear();
-      } else if (const auto* write = base::get_if<raft::WriteChunk>(&work)) {
+      } else if (const auto* write = std::get_if<raft::WriteChunk>(&work)) {
         ASSERT(write->offset == file_.size());
         ASSERT(write->offset + write->data->size() <= total_bytes_);
         file_ += *write->data;

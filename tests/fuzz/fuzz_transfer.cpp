@@ -42,9 +42,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::size_t piece = 1 + data[1];
   const std::string_view text(reinterpret_cast<const char*>(data) + 2, size - 2);
   auto rows = read(format, text, text.size() + 1);
-  for (const transfer::Row& row : rows) base::visit(Check(), row.object);
+  for (const transfer::Row& row : rows) std::visit(Check(), row.object);
   ASSERT(read(format, text, piece) == rows);
   transfer::arrange(rows);
-  for (const transfer::Row& row : rows) base::visit(Check(), row.object);
+  for (const transfer::Row& row : rows) std::visit(Check(), row.object);
   return 0;
 }

@@ -215,14 +215,14 @@ void Host::check_leads_with_quorum() {
 void Host::receive(InFlight in_flight) {
   const Message& message = in_flight.message;
   world_.trace.message(world_.now, TraceKind::delivered, message);
-  if (const auto* install = base::get_if<raft::InstallSnapshot>(&message.body)) {
+  if (const auto* install = std::get_if<raft::InstallSnapshot>(&message.body)) {
     received_snapshots_.push_back(in_flight.snapshot);
     if (world_.random.below(1000) >= world_.network.quality.loss_permille)
       world_.events.push(world_.now + world_.network.delay(), EventKind::snapshot_reported,
                          message.from, id().value(), install->meta.last.index.value());
   }
   heard_at_tick_[message.from] = ticks_;
-  const auto* request = base::get_if<raft::RequestVote>(&message.body);
+  const auto* request = std::get_if<raft::RequestVote>(&message.body);
   const auto standing = [&] {
     return std::tuple(core_->term(), core_->vote(), core_->role(), core_->leader(),
                       core_->election_ticks_left());

@@ -284,7 +284,7 @@ void Invariants::installed(const State& state) {
 }
 
 void Invariants::leaving(const raft::Message& message) const {
-  const auto* response = base::get_if<raft::AppendEntriesResponse>(&message.body);
+  const auto* response = std::get_if<raft::AppendEntriesResponse>(&message.body);
   if (response == nullptr || response->rejected || !response->index) return;
   const Disk& disk = *view(message.from).disk;
   // A later leader may have overwritten what was acknowledged to an earlier one.
@@ -307,7 +307,7 @@ void Invariants::leaving(const raft::Message& message) const {
 }
 
 void Invariants::vote_leaving(const raft::Message& message) {
-  const auto* response = base::get_if<raft::RequestVoteResponse>(&message.body);
+  const auto* response = std::get_if<raft::RequestVoteResponse>(&message.body);
   if (response == nullptr || response->pre_vote || !response->granted) return;
   auto& votes = votes_[{message.term, message.from, message.sender.incarnation}];
   votes.insert(message.to);
@@ -324,7 +324,7 @@ void Invariants::vote_leaving(const raft::Message& message) {
 }
 
 void Invariants::append_leaving(const raft::Message& message) {
-  const auto* append = base::get_if<raft::AppendEntries>(&message.body);
+  const auto* append = std::get_if<raft::AppendEntries>(&message.body);
   if (append == nullptr) return;
   BackOff& back_off = back_offs_[{message.from, message.to}];
   if (back_off.progress_id != append->progress_id)
@@ -340,7 +340,7 @@ void Invariants::append_leaving(const raft::Message& message) {
 }
 
 void Invariants::append_answered(const raft::Message& message) {
-  const auto* response = base::get_if<raft::AppendEntriesResponse>(&message.body);
+  const auto* response = std::get_if<raft::AppendEntriesResponse>(&message.body);
   if (response == nullptr) return;
   BackOff& back_off = back_offs_[{message.to, message.from}];
   if (back_off.progress_id != response->progress_id) return;

@@ -10,14 +10,14 @@ void Network::send(Time now, raft::Message message, std::shared_ptr<const State>
     return;
   }
   // A connection delivers at most once, and the driver relies on that for what it forwards.
-  const bool once = base::holds<raft::ForwardProposals>(message.body);
+  const bool once = std::holds_alternative<raft::ForwardProposals>(message.body);
   if (!once && quality.duplicate_permille > 0 && random_.below(1000) < quality.duplicate_permille)
     schedule(now, {message, snapshot, frame});
   schedule(now, {std::move(message), std::move(snapshot), std::move(frame)});
 }
 
 bool Network::lost_by_chance(const raft::Message& message) {
-  const auto* vote = base::get_if<raft::RequestVoteResponse>(&message.body);
+  const auto* vote = std::get_if<raft::RequestVoteResponse>(&message.body);
   if (lose_votes && vote != nullptr && vote->granted && !vote->pre_vote) return true;
   return random_.below(1000) < quality.loss_permille;
 }

@@ -20,9 +20,9 @@ constexpr int election_rounds_max = 3;  // a candidate may first have to learn o
 }  // namespace
 
 std::string kind_of(const raft::Message& message) {
-  if (const auto* vote = base::get_if<raft::RequestVote>(&message.body); vote && vote->pre_vote)
+  if (const auto* vote = std::get_if<raft::RequestVote>(&message.body); vote && vote->pre_vote)
     return "PreVote";
-  if (const auto* vote = base::get_if<raft::RequestVoteResponse>(&message.body);
+  if (const auto* vote = std::get_if<raft::RequestVoteResponse>(&message.body);
       vote && vote->pre_vote)
     return "PreVoteResponse";
   return message_name(message.body.index());

@@ -16,8 +16,9 @@ constexpr const char* message_names[] = {
     "ReadIndexRequest", "ReadIndexResponse",   "NotMember",       "ForwardProposals",
     "ForwardRefused",   "SnapshotChunk",       "SnapshotChunkResponse", "ChangeMembersRequest",
     "ChangeMembersResponse"};
-static_assert(raft::MessageBody::index_of<raft::NotMember> == 10);
-static_assert(raft::MessageBody::index_of<raft::ChangeMembersResponse> == 16);
+static_assert(std::is_same_v<std::variant_alternative_t<10, raft::MessageBody>, raft::NotMember>);
+static_assert(
+    std::is_same_v<std::variant_alternative_t<16, raft::MessageBody>, raft::ChangeMembersResponse>);
 
 // b, c and d of a message's record (a is its term).
 struct Details {
@@ -186,7 +187,7 @@ void Trace::record(Time time, TraceKind kind, raft::NodeId node, std::uint64_t a
 }
 
 void Trace::message(Time time, TraceKind kind, const raft::Message& message) {
-  const Details d = base::visit([](const auto& body) { return details(body); }, message.body);
+  const Details d = std::visit([](const auto& body) { return details(body); }, message.body);
   add({time, kind, static_cast<std::uint8_t>(message.body.index()),
        static_cast<std::uint16_t>(message.from.value()),
        static_cast<std::uint16_t>(message.to.value()), message.term.value(), d.b, d.c, d.d});

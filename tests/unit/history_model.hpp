@@ -47,15 +47,15 @@ struct History {
 
   void take(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
     for (const ipam::Change& change : changes) {
-      if (const auto* vrf_put = base::get_if<ipam::VrfPut>(&change))
+      if (const auto* vrf_put = std::get_if<ipam::VrfPut>(&change))
         vrfs.put(revision, vrf_put->vrf);
-      if (const auto* vrf_gone = base::get_if<ipam::VrfDeleted>(&change))
+      if (const auto* vrf_gone = std::get_if<ipam::VrfDeleted>(&change))
         vrfs.remove(revision, vrf_gone->id);
-      if (const auto* network_put = base::get_if<ipam::NetworkPut>(&change))
+      if (const auto* network_put = std::get_if<ipam::NetworkPut>(&change))
         networks.put(revision, network_put->network);
-      if (const auto* network_gone = base::get_if<ipam::NetworkDeleted>(&change))
+      if (const auto* network_gone = std::get_if<ipam::NetworkDeleted>(&change))
         networks.remove(revision, network_gone->id);
-      if (const auto* allocation_put = base::get_if<ipam::AllocationPut>(&change))
+      if (const auto* allocation_put = std::get_if<ipam::AllocationPut>(&change))
         allocations.put(revision, allocation_put->allocation);
     }
   }

@@ -13,10 +13,10 @@
 #include <cstdlib>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/variant.hpp"
 #include "bench/measurements.hpp"
 #include "ipam/index/address_set.hpp"
 #include "ipam/state_machine.hpp"
@@ -120,8 +120,8 @@ class Engine {
     rest.network = ipam::NetworkId(1);
     rest.count = static_cast<std::uint64_t>(usable - arguments.records);
     const ipam::Applied applied = apply(rest);
-    if (!base::holds<ipam::Allocation>(applied.outcome)) {
-      fmt::print(stderr, "bench: {}\n", base::as<ipam::Error>(applied.outcome).detail);
+    if (!std::holds_alternative<ipam::Allocation>(applied.outcome)) {
+      fmt::print(stderr, "bench: {}\n", std::get<ipam::Error>(applied.outcome).detail);
       std::exit(1);
     }
   }
@@ -157,7 +157,7 @@ class Engine {
     scattered.options.set(options);
     while (active_.size() < arguments_.records) {
       const ipam::Applied applied = apply(scattered);
-      for (const auto& made : base::as<std::vector<ipam::Allocation>>(applied.outcome))
+      for (const auto& made : std::get<std::vector<ipam::Allocation>>(applied.outcome))
         active_.push_back(made.id);
     }
   }
@@ -183,7 +183,7 @@ class Engine {
       latencies.time([&] {
         applied = machine_.apply(ipam::Revision(++revision_), 1'700'000'000'000, command);
       });
-      const auto* made = base::get_if<ipam::Allocation>(&applied.outcome);
+      const auto* made = std::get_if<ipam::Allocation>(&applied.outcome);
       if (made == nullptr) {
         ++found_none;
         continue;

@@ -7,10 +7,10 @@
 #include <ctime>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/assert.hpp"
-#include "base/variant.hpp"
 #include "bench/measurements.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/state_machine.hpp"
@@ -55,7 +55,7 @@ class Entries {
       });
       time(forget_ns, [&](std::size_t, std::size_t k) { applied[k].changes.clear(); });
       for (const ipam::Applied& one : applied)
-        if (const auto* error = base::get_if<ipam::Error>(&one.outcome))
+        if (const auto* error = std::get_if<ipam::Error>(&one.outcome))
           if (!error->detail.empty()) fmt::print("{}: {}\n", name, error->detail);
     }
     const double count = static_cast<double>(commands.size() * each);
@@ -110,21 +110,21 @@ void measure_entries(std::uint64_t count) {
       imports.push_back(as_command(ipam::Import()));
       addresses.push_back(as_command(ipam::Import()));
     }
-    base::as<ipam::Transaction>(transactions.back().body).operations.push_back({plain(i), {}});
-    base::as<ipam::Import>(imports.back().body).rows.push_back({row(i), {}});
+    std::get<ipam::Transaction>(transactions.back().body).operations.push_back({plain(i), {}});
+    std::get<ipam::Import>(imports.back().body).rows.push_back({row(i), {}});
     ipam::Allocate held = plain(i);
     held.network = ipam::NetworkId();
     ipam::AllocateOptions options;
     options.ip = {ipam::Family::ipv4, (ipam::U128{10} << 24) + 1 + 2 * i};
     held.options.set(std::move(options));
-    base::as<ipam::Import>(addresses.back().body).rows.push_back({std::move(held), {}});
+    std::get<ipam::Import>(addresses.back().body).rows.push_back({std::move(held), {}});
   }
   fmt::print("entries: processor time of each of {}\n", count);
   entries.run("allocation", allocates, 1);
   entries.run("release", releases, 1);
   entries.run("allocation in a transaction", transactions, batch);
   for (ipam::Command& release : releases) {
-    auto& id = base::as<ipam::Release>(release.body).id;
+    auto& id = std::get<ipam::Release>(release.body).id;
     id = id + count;
   }
   entries.run("release", releases, 1);

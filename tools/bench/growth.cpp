@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <ctime>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/assert.hpp"
 #include "base/random.hpp"
-#include "base/variant.hpp"
 #include "bench/measurements.hpp"
 #include "ipam/state_machine.hpp"
 
@@ -42,7 +42,7 @@ class Plan {
     allocate.network = network;
     allocate.hostname = fmt::format("host-{:010}", revision_ % 10'000'000'000);
     const ipam::Applied applied = apply(std::move(allocate));
-    const auto* made = base::get_if<ipam::Allocation>(&applied.outcome);
+    const auto* made = std::get_if<ipam::Allocation>(&applied.outcome);
     ASSERT(made != nullptr);
     return made->id;
   }

@@ -62,11 +62,11 @@ bool is_of_foreign_page(const http::Request& request) {
 
 // A proxy knows people by a cookie, which their browser adds to what any page sends.
 Identity person(const http::Request& request, Identity identity) {
-  if (!base::holds<Caller>(identity) || !is_of_foreign_page(request)) return identity;
+  if (!std::holds_alternative<Caller>(identity) || !is_of_foreign_page(request)) return identity;
   return Forbidden{fmt::format("a page of {} may change nothing in the name of {}; if it is this "
                                "server's own, the proxy has to pass on the Host with its port",
                                quoted(*request.header("Origin")),
-                               quoted(base::as<Caller>(identity).actor))};
+                               quoted(std::get<Caller>(identity).actor))};
 }
 
 // A page of another site needs no more than that its user can reach this server.
@@ -113,7 +113,7 @@ std::string client_name(std::string_view actor) { return std::string("@").append
 // A load balancer's check waits behind nothing else that comes from its address.
 http::Sender sender_of(const SignInRules& rules, const http::Request& request,
                        const Identity& identity) {
-  const auto* const caller = base::get_if<Caller>(&identity);
+  const auto* const caller = std::get_if<Caller>(&identity);
   const bool is_check = is_open(request);
   if (caller != nullptr && !is_check && rules.is_required) return {client_name(caller->actor)};
   std::string source = source_of(address_of(rules.proxy, request));

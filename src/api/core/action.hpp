@@ -11,12 +11,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "api/core/caller.hpp"
 #include "api/core/list_reader.hpp"
 #include "base/result.hpp"
-#include "base/variant.hpp"
 #include "http/message.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
@@ -184,7 +184,7 @@ struct CutLog {
 };
 
 using Body =
-    base::Variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
+    std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
                   ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken>;
 
 struct Route;

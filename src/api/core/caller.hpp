@@ -6,9 +6,9 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "http/message.hpp"
 #include "ipam/pinned_view.hpp"
 #include "ipam/state_machine.hpp"
@@ -49,7 +49,7 @@ struct Forbidden {
 };
 // Whether a token that was good has stopped being so, and why.
 using DenialOf = std::function<std::optional<Denial>(ipam::TokenId)>;
-using Identity = base::Variant<Caller, Denial, Forbidden>;
+using Identity = std::variant<Caller, Denial, Forbidden>;
 
 // 401 with WWW-Authenticate, or 429 with Retry-After.
 http::Response denied(Denial denial);

@@ -176,19 +176,19 @@ bool can_be_not_modified(const Route& route) {
 Body with_conditions(const Route& route, Conditions conditions, Body body) {
   if (!can_be_not_modified(route)) conditions.if_none_match.reset();
   if (!conditions.are_given()) return body;
-  if (auto* const read = base::get_if<Read>(&body))
+  if (auto* const read = std::get_if<Read>(&body))
     return with_conditional_render(conditions, std::move(*read));
-  if (auto* const read = base::get_if<ReadHistory>(&body))
+  if (auto* const read = std::get_if<ReadHistory>(&body))
     return with_conditional_render(conditions, std::move(*read));
   return body;
 }
 
 // Ignoring a condition would do what the client wanted not to be done.
 Body with_precondition(const Conditions& conditions, Body body) {
-  if (base::holds<Answer>(body)) return body;
+  if (std::holds_alternative<Answer>(body)) return body;
   if (conditions.if_none_match)
     return Answer{problem(Problem::invalid_header, "If-None-Match goes with GET and HEAD alone")};
-  auto* const write = base::get_if<Write>(&body);
+  auto* const write = std::get_if<Write>(&body);
   if (!write || !ipam::takes_precondition(write->command.body))
     return Answer{problem(Problem::invalid_header,
                           "If-Match goes with a GET, a change, a renewal, a release or a deletion "

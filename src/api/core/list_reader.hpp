@@ -4,8 +4,8 @@
 #pragma once
 
 #include <string>
+#include <variant>
 
-#include "base/variant.hpp"
 #include "http/message.hpp"
 #include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
@@ -48,7 +48,7 @@ class ListReader {
     bool is_last = false;
   };
   // A response is all of the answer, and the last step.
-  using Step = base::Variant<Ask, Yield, Busy, Piece, http::Response>;
+  using Step = std::variant<Ask, Yield, Busy, Piece, http::Response>;
 
   virtual ~ListReader() = default;
   virtual Step next(const View& view) = 0;

@@ -188,15 +188,15 @@ void AllocationList::ask_for_holders(const View& view) {
 // ---- answers ----
 
 void AllocationList::accept(const ipam::HistoryAnswer& answer) {
-  if (const auto* holders = base::get_if<std::vector<ipam::Allocation>>(&answer))
+  if (const auto* holders = std::get_if<std::vector<ipam::Allocation>>(&answer))
     return take_holders(*holders);
-  const auto* piece = base::get_if<ipam::PieceAt<ipam::Allocation>>(&answer);
+  const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer);
   ASSERT(piece);
   take_piece(*piece);
 }
 
 void AllocationList::take_piece(const ipam::PieceAt<ipam::Allocation>& piece) {
-  auto* const query = base::get_if<AllocationsAt>(&*question_);
+  auto* const query = std::get_if<AllocationsAt>(&*question_);
   ASSERT(query);
   for (const ipam::Allocation& allocation : piece.objects) find(allocation);
   if (body_.page().descending && query->from == id_of(window_begin_))
@@ -214,7 +214,7 @@ void AllocationList::take_piece(const ipam::PieceAt<ipam::Allocation>& piece) {
 }
 
 void AllocationList::take_holders(const std::vector<ipam::Allocation>& holders) {
-  const bool is_all = holders.size() < base::as<ipam::AddressQuery>(*question_).limit;
+  const bool is_all = holders.size() < std::get<ipam::AddressQuery>(*question_).limit;
   question_.reset();
   for (const ipam::Allocation& allocation : holders) find(allocation);
   if (is_all) return;

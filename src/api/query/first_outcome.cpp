@@ -37,7 +37,7 @@ http::Response unpack_refusal(std::string_view text) {
 
 // Returns nullptr if the outcome is not a recorded refusal.
 const ipam::Error* recorded_refusal(const ipam::Outcome& outcome) {
-  const auto* const error = base::get_if<ipam::Error>(&outcome);
+  const auto* const error = std::get_if<ipam::Error>(&outcome);
   return error != nullptr && error->code == ipam::ErrorCode::refused_by_api ? error : nullptr;
 }
 
@@ -77,7 +77,7 @@ class Replay : public ListReader {
     // The reader is started while the entry of the retry is still being applied.
     if (!std::exchange(has_yielded_, true)) return Yield{};
     Step step = past_.next(view);
-    auto* const response = base::get_if<http::Response>(&step);
+    auto* const response = std::get_if<http::Response>(&step);
     if (response == nullptr) return step;
     if (response->status == row_of(Problem::revision_compacted).status)
       *response = std::move(without_history_);
@@ -120,7 +120,7 @@ void keep_refusals(Write& write) {
   write.render = [unrecorded, render = std::move(write.render)](const ipam::Outcome& outcome) {
     if (const ipam::Error* const recorded = recorded_refusal(outcome))
       return unpack_refusal(recorded->detail);
-    const auto* const error = base::get_if<ipam::Error>(&outcome);
+    const auto* const error = std::get_if<ipam::Error>(&outcome);
     if (error != nullptr && *error == unrecorded->if_key_is_unknown) return unrecorded->response;
     return render(outcome);
   };

@@ -53,8 +53,8 @@ base::Result<NetworkFilter, http::Response> NetworkFilter::read(const Query& que
 
 bool NetworkFilter::matches(const ipam::Vrf& vrf) const {
   return any(vrfs, [&](const ipam::VrfReference& one) {
-    const auto* const name = base::get_if<std::string>(&one);
-    return name ? *name == vrf.name : base::as<ipam::VrfId>(one) == vrf.id;
+    const auto* const name = std::get_if<std::string>(&one);
+    return name ? *name == vrf.name : std::get<ipam::VrfId>(one) == vrf.id;
   });
 }
 

@@ -36,7 +36,7 @@ ListReader::Step AllocationAt::go_on(const View& view) {
 }
 
 void AllocationAt::accept(const ipam::HistoryAnswer& answer) {
-  const auto* piece = base::get_if<ipam::PieceAt<ipam::Allocation>>(&answer);
+  const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer);
   ASSERT(piece);
   found_ = piece->objects;
 }

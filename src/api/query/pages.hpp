@@ -124,12 +124,12 @@ class Paged final : public ListReader {
 
   Step next(const View& view) override {
     Step step = (scout_ ? *scout_ : list_).next(view);
-    if (auto* end = base::get_if<http::Response>(&step); scout_ && end && end->status == 200) {
+    if (auto* end = std::get_if<http::Response>(&step); scout_ && end && end->status == 200) {
       head_ = std::move(*end);
       scout_.reset();
       return Yield{};
     }
-    if (base::holds<Yield>(step) && list_.body().is_too_large_to_keep()) {
+    if (std::holds_alternative<Yield>(step) && list_.body().is_too_large_to_keep()) {
       scout_.emplace(list_).body().set_way(ListBody::Way::dropped);
       list_.body().set_way(ListBody::Way::in_pieces);
     }

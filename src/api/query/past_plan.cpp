@@ -80,13 +80,13 @@ ListReader::Step PlanAt::step() {
 }
 
 bool PlanAt::take(const ipam::HistoryAnswer& answer) {
-  if (const auto* vrfs = base::get_if<ipam::PieceAt<ipam::Vrf>>(&answer)) {
+  if (const auto* vrfs = std::get_if<ipam::PieceAt<ipam::Vrf>>(&answer)) {
     if (past_->vrfs.from.value() != asked_from_) return true;
     for (const ipam::Vrf& vrf : vrfs->objects) past_->state.load_vrf(vrf);
     past_->vrfs.from = vrfs->next;
     return true;
   }
-  if (const auto* networks = base::get_if<ipam::PieceAt<ipam::Network>>(&answer)) {
+  if (const auto* networks = std::get_if<ipam::PieceAt<ipam::Network>>(&answer)) {
     if (past_->networks.from.value() != asked_from_) return true;
     for (const ipam::Network& network : networks->objects) past_->state.load_network(network);
     past_->networks.from = networks->next;

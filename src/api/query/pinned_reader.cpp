@@ -14,8 +14,8 @@ ListReader::Step PinnedReader::next(const View& view) {
                    "too much changed while the list was being read; send the request again");
   Step next = step(*plan_);
   // A slow client must not keep old versions in memory after the last step.
-  const auto* const piece = base::get_if<Piece>(&next);
-  if (piece ? piece->is_last : base::holds<http::Response>(next)) plan_.reset();
+  const auto* const piece = std::get_if<Piece>(&next);
+  if (piece ? piece->is_last : std::holds_alternative<http::Response>(next)) plan_.reset();
   return next;
 }
 

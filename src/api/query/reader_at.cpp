@@ -30,7 +30,7 @@ ListReader::Step ReaderAt::next(const View& view) {
   if (*revision_ < oldest_) return compacted();  // meanwhile
   if (counter_) counter_->revision_ = revision_;
   Step step = counter_ ? counter_->next(view) : go_on(view);
-  auto* const whole = base::get_if<http::Response>(&step);
+  auto* const whole = std::get_if<http::Response>(&step);
   if (whole == nullptr || whole->status != 200) return step;
   if (total_) whole->headers.push_back(*total_);
   if (!counter_) return step;
@@ -46,7 +46,7 @@ http::Response ReaderAt::head() const {
 }
 
 void ReaderAt::take(const ipam::HistoryAnswer& answer) {
-  if (const auto* known = base::get_if<ipam::KnownRevision>(&answer)) {
+  if (const auto* known = std::get_if<ipam::KnownRevision>(&answer)) {
     known_ = *known;
     return;
   }
@@ -55,7 +55,7 @@ void ReaderAt::take(const ipam::HistoryAnswer& answer) {
     if constexpr (requires { one.oldest; }) return one.oldest;
     return ipam::Revision();
   };
-  oldest_ = std::max(oldest_, base::visit(oldest_of, answer));
+  oldest_ = std::max(oldest_, std::visit(oldest_of, answer));
   if (*revision_ >= oldest_) accept(answer);
 }
 
@@ -65,7 +65,7 @@ std::optional<ListReader::Step> ReaderAt::resolve(const View& view) {
     revision_ = view.applied;
     return std::nullopt;
   }
-  const auto* const wanted = base::get_if<ipam::Revision>(&*moment_);
+  const auto* const wanted = std::get_if<ipam::Revision>(&*moment_);
   if (wanted && *wanted > view.applied) return in_future(*wanted, view.applied);
   if (wanted && *wanted == view.applied) {
     revision_ = view.applied;

@@ -4,15 +4,15 @@
 
 #include <memory>
 #include <optional>
+#include <variant>
 
 #include "api/core/list_reader.hpp"
 #include "api/core/query.hpp"
-#include "base/variant.hpp"
 
 namespace api {
 
 // `at=`: a revision or a time.
-using Moment = base::Variant<ipam::Revision, ipam::TimeMs>;
+using Moment = std::variant<ipam::Revision, ipam::TimeMs>;
 base::Result<std::optional<Moment>, http::Response> read_moment(const Query& query);
 
 class ReaderAt : public ListReader {

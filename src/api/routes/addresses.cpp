@@ -157,13 +157,13 @@ class AddressAt : public ReaderAt {
   }
   void accept(const ipam::HistoryAnswer& answer) override {
     if (asked_) {
-      const auto& networks = base::as<ipam::PieceAt<ipam::Network>>(answer).objects;
+      const auto& networks = std::get<ipam::PieceAt<ipam::Network>>(answer).objects;
       gone_[*std::exchange(asked_, std::nullopt)] =
           networks.empty() ? ipam::VrfId() : networks.front().vrf;
       return;
     }
     if (plan_.take(answer)) return;
-    const auto* holders = base::get_if<std::vector<ipam::Allocation>>(&answer);
+    const auto* holders = std::get_if<std::vector<ipam::Allocation>>(&answer);
     ASSERT(holders);
     holders_ = *holders;
   }
@@ -239,7 +239,7 @@ class AddressNow {
   }
   std::optional<http::Response> render(const ipam::HistoryAnswer& answer) {
     if (!known_.vrf_exists) return vrf_not_found(vrf_);
-    const auto* const holders = base::get_if<std::vector<ipam::Allocation>>(&answer);
+    const auto* const holders = std::get_if<std::vector<ipam::Allocation>>(&answer);
     ASSERT(holders);
     if (!is_crowded_ && holders->size() == holders_asked && known_.networks.is_given()) {
       is_crowded_ = true;

@@ -71,7 +71,7 @@ Body get_allocation(const Call& call) {
   // One question answers for active and ended; the shell knows where each of them is.
   ReadHistory read{call.consistency, ipam::AllocationQuery{*id}, {}, {}};
   read.render = [id = *id](const ipam::HistoryAnswer& answer) {
-    const auto* found = base::get_if<std::vector<ipam::Allocation>>(&answer);
+    const auto* found = std::get_if<std::vector<ipam::Allocation>>(&answer);
     ASSERT(found);
     if (found->empty()) return allocation_not_found(ipam::to_string(id));
     return with_entity_tag(json_response(200, allocation_json(found->front())),

@@ -59,7 +59,7 @@ class AuditPage {
     query = query_;
   }
   std::optional<http::Response> render(const ipam::HistoryAnswer& answer) {
-    const auto* const entries = base::get_if<std::vector<ipam::AuditEntry>>(&answer);
+    const auto* const entries = std::get_if<std::vector<ipam::AuditEntry>>(&answer);
     ASSERT(entries);
     if (is_bound_asked_) {
       take_bound(entries->empty() ? ipam::AuditId(1) : entries->front().id + 1);
@@ -118,7 +118,7 @@ class AuditPage {
 };
 
 http::Response render_verification(const ipam::HistoryAnswer& answer) {
-  const auto* found = base::get_if<ipam::Verification>(&answer);
+  const auto* found = std::get_if<ipam::Verification>(&answer);
   ASSERT(found);
   std::string body;
   JsonWriter json(body);

@@ -10,15 +10,15 @@ namespace api {
 namespace {
 
 http::Response render_changed(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* allocation = base::get_if<ipam::Allocation>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
   ASSERT(allocation);
   return with_entity_tag(json_response(200, allocation_json(*allocation)), allocation->revision);
 }
 
 http::Response render_report(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* report = base::get_if<ipam::ReleaseReport>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* report = std::get_if<ipam::ReleaseReport>(&outcome);
   ASSERT(report);
   std::string body;
   JsonWriter json(body);
@@ -27,7 +27,7 @@ http::Response render_report(const ipam::Outcome& outcome) {
 }
 
 http::Response render_released(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
 }
 

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <tuple>
+#include <variant>
 
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
-#include "base/variant.hpp"
 #include "ipam/pinned_view.hpp"
 #include "transfer/writer.hpp"
 #include "transfer/zone.hpp"
@@ -46,7 +46,7 @@ struct Selection {
   }
 };
 
-using AnyWriter = base::Variant<transfer::Writer, transfer::ZoneWriter>;
+using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter>;
 
 class ExportSource final : public http::BodySource {
  public:
@@ -60,7 +60,7 @@ class ExportSource final : public http::BodySource {
     } else {
       if (!std::exchange(has_begun_, true)) begin(piece.bytes);
       piece.after = write_networks(piece.bytes) ? After::end : After::more;
-      auto* const zone = base::get_if<transfer::ZoneWriter>(&writer_);
+      auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_);
       if (zone && piece.after == After::end) zone->end(piece.bytes);
     }
     done(std::move(piece));
@@ -69,7 +69,7 @@ class ExportSource final : public http::BodySource {
 
  private:
   void begin(std::string& out) {
-    base::visit([&](auto& writer) { writer.begin(out); }, writer_);
+    std::visit([&](auto& writer) { writer.begin(out); }, writer_);
     if (selection_.network || selection_.within) return;
     plan_.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
       // The default one is there already wherever this file is imported.
@@ -136,7 +136,7 @@ class ExportSource final : public http::BodySource {
   }
 
   void write(std::string& out, const transfer::Object& object) {
-    base::visit([&](auto& writer) { writer.write(out, object); }, writer_);
+    std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
   }
 
   std::string vrf_name(const ipam::Network& network) const {

@@ -107,12 +107,12 @@ void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piec
 }
 
 http::Response render_import(const ipam::Outcome& outcome, const Piece& piece) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) {
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
     if (!error->operation) return problem(*error);
     return problem_with_file(problem_of(error->code),
                              {{piece.position_of(*error, piece.plan.rows.size()), error->detail}});
   }
-  const auto* report = base::get_if<ipam::ImportReport>(&outcome);
+  const auto* report = std::get_if<ipam::ImportReport>(&outcome);
   ASSERT(report);
   std::string body;
   JsonWriter json(body);

@@ -18,7 +18,7 @@ using transfer::ReservationRow;
 using transfer::VrfRow;
 
 std::string vrf_named_by(const transfer::Object& object) {
-  return base::visit(
+  return std::visit(
       [](const auto& row) {
         if constexpr (requires { row.vrf; }) return row.vrf;
         else return std::string();
@@ -151,8 +151,8 @@ struct Describe {
 // The most specific network that the file implies for the row, of those that the plan had.
 std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
                                                const transfer::Object& object) {
-  const auto* const allocation = base::get_if<AllocationRow>(&object);
-  const auto* const reservation = base::get_if<ReservationRow>(&object);
+  const auto* const allocation = std::get_if<AllocationRow>(&object);
+  const auto* const reservation = std::get_if<ReservationRow>(&object);
   if (plan.implied.empty() || (allocation == nullptr && reservation == nullptr))
     return std::nullopt;
   const ipam::Address& first = allocation ? allocation->first : reservation->first;
@@ -168,18 +168,18 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
 
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   const auto is_implied = [](const transfer::Row& row) {
-    const auto* network = base::get_if<NetworkRow>(&row.object);
+    const auto* network = std::get_if<NetworkRow>(&row.object);
     return network != nullptr && network->is_implied;
   };
   if (std::ranges::none_of(plan.rows, is_implied)) return;
   decltype(plan.implied) made;
   const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
   for (const transfer::Row& row : plan.rows)
-    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
       if (!network->is_implied) made.insert(key_of(*network));
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!is_implied(row)) return false;
-    const auto* network = &base::as<NetworkRow>(row.object);
+    const auto* network = &std::get<NetworkRow>(row.object);
     if (!made.insert(key_of(*network)).second) return true;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
     if (vrf == nullptr || state.network(network->prefix, vrf->id) == nullptr) return false;
@@ -192,7 +192,7 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
   if (caller.is_limited()) return;
   std::set<std::string> there = {std::string(ipam::vrf_default_name), ""};
   for (const transfer::Row& row : plan.rows)
-    if (const auto* vrf = base::get_if<VrfRow>(&row.object)) there.insert(vrf->name);
+    if (const auto* vrf = std::get_if<VrfRow>(&row.object)) there.insert(vrf->name);
   std::vector<transfer::Row> missing;
   for (const transfer::Row& row : plan.rows) {
     const std::string name = vrf_named_by(row.object);
@@ -205,17 +205,17 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
 
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   const auto names_network = [](const transfer::Row& row) {
-    const auto* allocation = base::get_if<AllocationRow>(&row.object);
+    const auto* allocation = std::get_if<AllocationRow>(&row.object);
     return allocation != nullptr && allocation->has_network;
   };
   if (std::ranges::none_of(plan.rows, names_network)) return;
   std::set<std::pair<std::string, std::string>> made;
   for (const transfer::Row& row : plan.rows)
-    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
       made.emplace(network->vrf, ipam::to_string(network->prefix));
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!names_network(row)) return false;
-    const auto* allocation = &base::as<AllocationRow>(row.object);
+    const auto* allocation = &std::get<AllocationRow>(row.object);
     const std::string named = ipam::to_string(allocation->network);
     if (made.contains({allocation->vrf, named})) return false;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
@@ -261,7 +261,7 @@ std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMa
   for (const transfer::Row& row : plan.rows) {
     const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
     ImportChange change{.position = row.position, .object = {}, .action = "create", .fields = {}};
-    if (base::visit(Describe{state, caller, of_row, change}, row.object)) {
+    if (std::visit(Describe{state, caller, of_row, change}, row.object)) {
       const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
       change.action = is_update ? "update" : "keep";
       if (!is_update) change.fields.clear();

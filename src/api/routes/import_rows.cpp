@@ -123,23 +123,23 @@ struct CommandOf {
 
 std::vector<std::string> complaints_of(const transfer::Object& object) {
   Complaints complaints;
-  base::visit(complaints, object);
+  std::visit(complaints, object);
   return complaints.take();
 }
 
 ipam::CommandBody import_command_of(const transfer::Object& object) {
-  return base::visit(CommandOf(), object);
+  return std::visit(CommandOf(), object);
 }
 
 ipam::RowTerms import_terms_of(const transfer::Row& row) {
   ipam::RowTerms terms{.network = {}, .resets = row.resets};
-  if (const auto* network = base::get_if<transfer::NetworkRow>(&row.object)) {
+  if (const auto* network = std::get_if<transfer::NetworkRow>(&row.object)) {
     if (network->status == ipam::to_string(ipam::NetworkStatus::active))
       terms.resets.emplace_back("status");
     if (network->strategy == ipam::to_string(ipam::Strategy::first))
       terms.resets.emplace_back("strategy");
   }
-  const auto* const allocation = base::get_if<transfer::AllocationRow>(&row.object);
+  const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);
   if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
   return terms;
 }

@@ -89,23 +89,23 @@ ipam::NetworkExtras read_extras(Fields& fields) {
 }
 
 http::Response render_updated_network(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* network = base::get_if<ipam::NetworkView>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* network = std::get_if<ipam::NetworkView>(&outcome);
   ASSERT(network);
   return with_entity_tag(json_response(200, network_json(*network)),
                          network->revision);
 }
 
 http::Response render_deleted_network(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
 }
 
 }  // namespace
 
 http::Response render_created_network(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* network = base::get_if<ipam::NetworkView>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* network = std::get_if<ipam::NetworkView>(&outcome);
   ASSERT(network);
   return with_entity_tag(created("/api/v1/networks/" + ipam::to_string(network->id),
                                  network_json(*network)),
@@ -113,8 +113,8 @@ http::Response render_created_network(const ipam::Outcome& outcome) {
 }
 
 http::Response render_created_networks(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* networks = base::get_if<std::vector<ipam::NetworkView>>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* networks = std::get_if<std::vector<ipam::NetworkView>>(&outcome);
   ASSERT(networks);
   std::string body;
   JsonWriter json(body);

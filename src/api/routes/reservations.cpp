@@ -46,8 +46,8 @@ base::Result<Named, http::Response> read_name(const Call& call) {
 }
 
 http::Response render_created_reservation(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* reservation = base::get_if<ipam::Reservation>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* reservation = std::get_if<ipam::Reservation>(&outcome);
   ASSERT(reservation);
   return with_entity_tag(created(fmt::format("/api/v1/networks/{}/reservations/{}",
                                              ipam::to_string(reservation->network_id),
@@ -57,15 +57,15 @@ http::Response render_created_reservation(const ipam::Outcome& outcome) {
 }
 
 http::Response render_updated_reservation(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* reservation = base::get_if<ipam::Reservation>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* reservation = std::get_if<ipam::Reservation>(&outcome);
   ASSERT(reservation);
   return with_entity_tag(json_response(200, reservation_json(*reservation)),
                          reservation->revision);
 }
 
 http::Response render_deleted_reservation(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
 }
 

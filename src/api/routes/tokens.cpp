@@ -45,8 +45,8 @@ ipam::TokenReference parse_token(std::string_view text) {
 }
 
 http::Response render_created_token(const ipam::Outcome& outcome, const std::string& secret) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* token = base::get_if<ipam::Token>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* token = std::get_if<ipam::Token>(&outcome);
   ASSERT(token);
   std::string body;
   JsonWriter json(body);
@@ -58,7 +58,7 @@ http::Response render_created_token(const ipam::Outcome& outcome, const std::str
 }
 
 http::Response render_revoked_token(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
 }
 

@@ -154,8 +154,8 @@ class OperationReader {
     Call call{request, id, *query, Consistency::linearizable, caller, {}, &fields};
     if (kind.is_inner) std::swap(call.id, call.inner_id);
     Body body = kind.handler(call);
-    if (const auto* answer = base::get_if<Answer>(&body)) return refused(answer->response);
-    auto* write = base::get_if<Write>(&body);
+    if (const auto* answer = std::get_if<Answer>(&body)) return refused(answer->response);
+    auto* write = std::get_if<Write>(&body);
     if (!write) return fail(Problem::invalid_field, "dry_run belongs to the transaction");
     operation.body = std::move(write->command.body);
     return operation;
@@ -223,8 +223,8 @@ template <class T>
 concept OfOperation = requires(JsonWriter& json, const T& one) { write(json, one); };
 
 http::Response render_transaction(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* outcomes = base::get_if<ipam::Outcomes>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* outcomes = std::get_if<ipam::Outcomes>(&outcome);
   ASSERT(outcomes);
   std::string body;
   body.reserve(object_bytes_usual * outcomes->of_operations.size());
@@ -234,7 +234,7 @@ http::Response render_transaction(const ipam::Outcome& outcome) {
     else UNREACHABLE();
   };
   json.begin_array();
-  for (const ipam::Outcome& one : outcomes->of_operations) base::visit(write_one, one);
+  for (const ipam::Outcome& one : outcomes->of_operations) std::visit(write_one, one);
   json.end_array();
   return json_response(200, std::move(body));
 }

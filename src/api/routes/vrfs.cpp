@@ -19,8 +19,8 @@ std::string vrf_json(const ipam::Vrf& vrf, std::uint64_t network_count) {
 }
 
 http::Response render_created_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* vrf = base::get_if<ipam::VrfView>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* vrf = std::get_if<ipam::VrfView>(&outcome);
   ASSERT(vrf);
   return with_entity_tag(created("/api/v1/vrfs/" + ipam::to_string(vrf->id),
                                  vrf_json(*vrf, vrf->network_count)),
@@ -28,14 +28,14 @@ http::Response render_created_vrf(const ipam::Outcome& outcome) {
 }
 
 http::Response render_updated_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* vrf = base::get_if<ipam::VrfView>(&outcome);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  const auto* vrf = std::get_if<ipam::VrfView>(&outcome);
   ASSERT(vrf);
   return with_entity_tag(json_response(200, vrf_json(*vrf, vrf->network_count)), vrf->revision);
 }
 
 http::Response render_deleted_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = base::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
 }
 
@@ -54,11 +54,11 @@ std::string read_vrf_name(Fields& fields) {
 }  // namespace
 
 http::Response vrf_not_found(const ipam::VrfReference& vrf) {
-  const auto* id = base::get_if<ipam::VrfId>(&vrf);
+  const auto* id = std::get_if<ipam::VrfId>(&vrf);
   return problem(Problem::vrf_not_found,
                  "VRF not found: " +
                      (id ? ipam::to_string(*id)
-                         : base::as<std::string>(vrf).substr(0, quoted_bytes_max)));
+                         : std::get<std::string>(vrf).substr(0, quoted_bytes_max)));
 }
 
 ipam::VrfReference parse_vrf(std::string_view text) {

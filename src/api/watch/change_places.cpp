@@ -21,10 +21,10 @@ struct NetworkOf {
 
 }  // namespace
 
-ipam::NetworkId network_of(const ipam::Change& change) { return base::visit(NetworkOf(), change); }
+ipam::NetworkId network_of(const ipam::Change& change) { return std::visit(NetworkOf(), change); }
 
 ipam::VrfId vrf_left_by(const ipam::Change& change) {
-  const auto* const put = base::get_if<ipam::NetworkPut>(&change);
+  const auto* const put = std::get_if<ipam::NetworkPut>(&change);
   return put != nullptr ? put->left : ipam::VrfId();
 }
 
@@ -35,12 +35,12 @@ std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
   std::map<ipam::NetworkId, ipam::VrfId> earlier;
   for (std::size_t i = changes.size(); i-- > 0;) {
     const ipam::Change& change = changes[i];
-    if (const auto* put = base::get_if<ipam::VrfPut>(&change)) places[i] = put->vrf.id;
-    if (const auto* gone = base::get_if<ipam::VrfDeleted>(&change)) places[i] = gone->id;
+    if (const auto* put = std::get_if<ipam::VrfPut>(&change)) places[i] = put->vrf.id;
+    if (const auto* gone = std::get_if<ipam::VrfDeleted>(&change)) places[i] = gone->id;
     const ipam::NetworkId id = network_of(change);
     if (!id) continue;
-    if (const auto* gone = base::get_if<ipam::NetworkDeleted>(&change)) earlier[id] = gone->left;
-    if (const auto* put = base::get_if<ipam::NetworkPut>(&change)) places[i] = put->network.vrf;
+    if (const auto* gone = std::get_if<ipam::NetworkDeleted>(&change)) earlier[id] = gone->left;
+    if (const auto* put = std::get_if<ipam::NetworkPut>(&change)) places[i] = put->network.vrf;
     else if (const auto was = earlier.find(id); was != earlier.end()) places[i] = was->second;
     else if (const ipam::Network* const network = after.network(id)) places[i] = network->vrf;
     if (const ipam::VrfId left = vrf_left_by(change)) earlier[id] = left;

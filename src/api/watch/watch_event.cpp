@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <type_traits>
+#include <variant>
 
 #include "api/core/render.hpp"
-#include "base/variant.hpp"
 
 namespace api {
 namespace {
@@ -116,7 +116,7 @@ struct BytesBehind {
 }  // namespace
 
 bool is_shown(const ipam::Change& change) {
-  return base::visit([]<class T>(const T&) { return Shown<T>; }, change);
+  return std::visit([]<class T>(const T&) { return Shown<T>; }, change);
 }
 
 std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes,
@@ -134,7 +134,7 @@ std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>&
     }
   };
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    if (caller.may_see(places[i])) base::visit(write_one, changes[i]);
+    if (caller.may_see(places[i])) std::visit(write_one, changes[i]);
     else if (caller.may_see(vrf_left_by(changes[i])))
       write_one(ipam::NetworkDeleted{network_of(changes[i])});
   }
@@ -146,7 +146,7 @@ std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>&
 
 std::size_t bytes_of(const ipam::Change& change) {
   BytesBehind behind;
-  base::visit([&behind](const auto& one) { behind.add(one); }, change);
+  std::visit([&behind](const auto& one) { behind.add(one); }, change);
   return sizeof change + behind.sum;
 }
 

@@ -16,7 +16,7 @@ constexpr std::size_t large_event_bytes = 1 << 20;
 constexpr std::size_t ring_stretch = 4;
 
 bool has_place(const ipam::Change& change) {
-  return is_shown(change) && !base::holds<ipam::AuditAppended>(change);
+  return is_shown(change) && !std::holds_alternative<ipam::AuditAppended>(change);
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ void WatchRing::add(ipam::Revision revision, ipam::SharedChanges changes,
   std::string_view name;
   for (const ipam::Change& change : *event.changes) {
     event.bytes += bytes_of(change);
-    if (const auto* audit = base::get_if<ipam::AuditAppended>(&change)) name = audit->entry.user;
+    if (const auto* audit = std::get_if<ipam::AuditAppended>(&change)) name = audit->entry.user;
   }
   event.writer = writers_.find(name);
   if (event.writer == writers_.end()) event.writer = writers_.emplace(name, Writer()).first;

@@ -66,8 +66,8 @@ const VrfState* AddressPlan::vrf(VrfId id) const {
 }
 
 const VrfState* AddressPlan::vrf(const VrfReference& reference) const {
-  if (const auto* id = base::get_if<VrfId>(&reference)) return vrf(*id);
-  const auto it = vrf_names_.find(base::as<std::string>(reference));
+  if (const auto* id = std::get_if<VrfId>(&reference)) return vrf(*id);
+  const auto it = vrf_names_.find(std::get<std::string>(reference));
   return it == vrf_names_.end() ? nullptr : vrf(it->second);
 }
 

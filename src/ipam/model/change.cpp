@@ -8,9 +8,9 @@ SharedChanges share(std::vector<Change> changes) {
 }
 
 bool changes_plan(const Change& change) {
-  return base::holds<NetworkPut>(change) ||
-         base::holds<NetworkDeleted>(change) ||
-         base::holds<VrfPut>(change) || base::holds<VrfDeleted>(change);
+  return std::holds_alternative<NetworkPut>(change) ||
+         std::holds_alternative<NetworkDeleted>(change) ||
+         std::holds_alternative<VrfPut>(change) || std::holds_alternative<VrfDeleted>(change);
 }
 
 bool operator==(const Outcomes& a, const Outcomes& b) { return a.of_operations == b.of_operations; }

@@ -4,9 +4,9 @@
 
 #include <memory>
 #include <utility>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "ipam/model/errors.hpp"
 #include "ipam/model/model.hpp"
 
@@ -121,7 +121,7 @@ struct ReservationDeleted {
 };
 
 using Change =
-    base::Variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
+    std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
                   LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
                   TokenRevoked>;
@@ -160,7 +160,7 @@ struct ImportReport {
 
   friend bool operator==(const ImportReport&, const ImportReport&) = default;
 };
-using Outcome = base::Variant<Error, NetworkView, Allocation, std::monostate,
+using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
                               std::vector<Allocation>, Outcomes, ImportReport, VrfView,
                               std::vector<NetworkView>, Reservation, Token, ReleaseReport>;
 struct Outcomes {

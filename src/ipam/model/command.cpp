@@ -86,7 +86,7 @@ void get(base::Decoder& in, CreateNetwork& command) {
 }
 
 void put(base::Encoder& out, const Allocate& command) {
-  const bool by_id = base::holds<NetworkId>(command.network);
+  const bool by_id = std::holds_alternative<NetworkId>(command.network);
   const bool is_in_default = command.vrf == VrfReference(vrf_default);
   const NetworkReference reference =
       by_id ? (is_in_default ? NetworkReference::by_id : NetworkReference::by_id_in_vrf)
@@ -158,12 +158,12 @@ Metadata patched(Metadata metadata, const MetadataPatch& patch) {
 }
 
 bool may_be_operation(const CommandBody& body) {
-  return !base::holds<ExpireLeases>(body) &&
-         !base::holds<AdvanceClock>(body) && !base::holds<StepClock>(body) &&
-         !base::holds<RecordRefusal>(body) &&
-         !base::holds<RecordEvent>(body) && !base::holds<Transaction>(body) &&
-         !base::holds<Import>(body) && !base::holds<CreateToken>(body) &&
-         !base::holds<RevokeToken>(body) && !base::holds<TouchTokens>(body);
+  return !std::holds_alternative<ExpireLeases>(body) &&
+         !std::holds_alternative<AdvanceClock>(body) && !std::holds_alternative<StepClock>(body) &&
+         !std::holds_alternative<RecordRefusal>(body) &&
+         !std::holds_alternative<RecordEvent>(body) && !std::holds_alternative<Transaction>(body) &&
+         !std::holds_alternative<Import>(body) && !std::holds_alternative<CreateToken>(body) &&
+         !std::holds_alternative<RevokeToken>(body) && !std::holds_alternative<TouchTokens>(body);
 }
 
 std::optional<base::Bytes> encode(const Command& command, CommandVersion version,

@@ -7,17 +7,17 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/variant.hpp"
 #include "ipam/model/boot_guard.hpp"
 #include "ipam/model/model.hpp"
 
 namespace ipam {
 
 // By its id or by its name.
-using VrfReference = base::Variant<VrfId, std::string>;
+using VrfReference = std::variant<VrfId, std::string>;
 
 struct CreateVrf {
   std::string name;
@@ -46,7 +46,7 @@ struct DeleteVrf {
 };
 
 // By its id or by its name.
-using TokenReference = base::Variant<TokenId, std::string>;
+using TokenReference = std::variant<TokenId, std::string>;
 
 struct CreateToken {
   std::string name;
@@ -223,7 +223,7 @@ struct AllocateOptions {
 };
 
 struct Allocate {
-  base::Variant<NetworkId, Prefix> network;  // by id or by its exact CIDR
+  std::variant<NetworkId, Prefix> network;  // by id or by its exact CIDR
   std::uint64_t count = 1;                  // > 1: one contiguous block as one record
   std::string hostname;
   std::string description;
@@ -417,7 +417,7 @@ struct Import {
   friend bool operator==(const Import& a, const Import& b);
 };
 
-using CommandBody = base::Variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
+using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
                                   RecordEvent, UpdateAllocation, RenewLease, Transaction, Import,
                                   CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
                                   CreateReservation, UpdateReservation, DeleteReservation,

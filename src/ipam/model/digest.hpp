@@ -94,7 +94,7 @@ class Digest {
 
   void add(const Change& change) {
     add(change.index());
-    base::visit([this](const auto& one) { add(one); }, change);
+    std::visit([this](const auto& one) { add(one); }, change);
   }
 
   std::uint64_t value() const { return value_; }

@@ -7,9 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "base/variant.hpp"
 #include "ipam/model/model.hpp"
 
 namespace ipam {
@@ -95,7 +95,7 @@ struct PieceAt {
 // The revision that was the last one at a time: by the audit log, in which every change of data is;
 // and how far back it is known what was there.
 struct RevisionQuery {
-  base::Variant<Revision, TimeMs> at;
+  std::variant<Revision, TimeMs> at;
 };
 struct KnownRevision {
   Revision revision;
@@ -105,11 +105,11 @@ struct KnownRevision {
 };
 
 using HistoryQuery =
-    base::Variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
+    std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
                   AtQuery<Network>, AtQuery<Allocation>, RevisionQuery>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
-    base::Variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
+    std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
                   PieceAt<Network>, PieceAt<Allocation>, KnownRevision>;
 
 }  // namespace ipam

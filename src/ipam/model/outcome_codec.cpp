@@ -65,7 +65,7 @@ struct Writer {
   void operator()(const Outcomes& outcomes) {
     kind(Kind::outcomes);
     out.varint(outcomes.of_operations.size());
-    for (const Outcome& outcome : outcomes.of_operations) base::visit(*this, outcome);
+    for (const Outcome& outcome : outcomes.of_operations) std::visit(*this, outcome);
   }
 };
 
@@ -145,7 +145,7 @@ base::Bytes encode_outcome(const Outcome& outcome) {
     base::Bytes bytes;
     base::Encoder out(bytes, version);
     if (version > 1) out.u8(has_version | version);
-    base::visit(Writer{out}, outcome);
+    std::visit(Writer{out}, outcome);
     if (out.ok()) return bytes;
   }
 }

@@ -228,11 +228,11 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 
 Outcome Decision::decide(const Allocate& command) {
   const NetworkState* state = nullptr;
-  if (const auto* id = base::get_if<NetworkId>(&command.network)) {
+  if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
     if (state == nullptr) return network_not_found(*id);
   } else {
-    const Prefix& prefix = base::as<Prefix>(command.network);
+    const Prefix& prefix = std::get<Prefix>(command.network);
     const VrfState* const vrf = plan.vrf(command.vrf);
     if (vrf == nullptr) return vrf_not_found(command.vrf);
     state = plan.network(vrf->vrf.id, prefix);

@@ -49,10 +49,10 @@ Outcome decide_reservation(Decision& decision, CreateReservation row, const RowT
 
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms) {
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
-  if (const auto* reservation = base::get_if<CreateReservation>(&body))
+  if (const auto* reservation = std::get_if<CreateReservation>(&body))
     return decide_reservation(decision, *reservation, terms);
-  if (!base::holds<Allocate>(body)) return decision.decide_any(body);
-  const Allocate& allocate = base::as<Allocate>(body);
+  if (!std::holds_alternative<Allocate>(body)) return decision.decide_any(body);
+  const Allocate& allocate = std::get<Allocate>(body);
   if (allocate.network != decltype(allocate.network)(NetworkId())) return decision.decide_any(body);
   if (auto error = check_scope(decision.plan, decision.vrfs, body, decision.version))
     return *std::move(error);
@@ -206,18 +206,18 @@ struct IsThere {
 // nullopt where what is there is not what the row asks for.
 std::optional<Outcome> update_row(Decision& decision, const CommandBody& row,
                                   const RowTerms& terms, ImportReport& report) {
-  const auto update = base::visit(UpdateOf{decision.plan, Given(terms)}, row);
+  const auto update = std::visit(UpdateOf{decision.plan, Given(terms)}, row);
   if (!update) return std::nullopt;
   const std::size_t changes_before = decision.changes.size();
   Outcome outcome = decision.decide_any(*update);
-  if (!base::holds<Error>(outcome))
+  if (!std::holds_alternative<Error>(outcome))
     ++(decision.changes.size() > changes_before ? report.updated : report.unchanged);
   return outcome;
 }
 
 // The VRF default is always there: what a row says of it is taken where nothing is said of it yet.
 bool fills_default_vrf(const AddressPlan& plan, const CommandBody& row) {
-  const auto* const vrf = base::get_if<CreateVrf>(&row);
+  const auto* const vrf = std::get_if<CreateVrf>(&row);
   return vrf != nullptr && vrf->name == vrf_default_name &&
          plan.vrf(vrf_default)->vrf.description.empty();
 }
@@ -243,7 +243,7 @@ Outcome Decision::decide(const Import& command) {
     }
     const RowTerms& terms = command.terms.empty() ? no_terms : command.terms[row];
     Outcome outcome = decide_row(*this, command.rows[row].body, terms);
-    auto* error = base::get_if<Error>(&outcome);
+    auto* error = std::get_if<Error>(&outcome);
     if (error == nullptr) {
       ++report.created;
       continue;
@@ -253,7 +253,7 @@ Outcome Decision::decide(const Import& command) {
     if (updates && is_conflict(*error)) {
       if (auto updated = update_row(*this, command.rows[row].body, terms, report))
         outcome = *std::move(updated);
-      error = base::get_if<Error>(&outcome);
+      error = std::get_if<Error>(&outcome);
       if (error == nullptr) continue;
     }
     error->operation = static_cast<std::uint32_t>(row);
@@ -262,7 +262,7 @@ Outcome Decision::decide(const Import& command) {
       return outcome;
     }
     if (command.on_conflict == OnConflict::skip && is_conflict(*error) &&
-        base::visit(IsThere{plan}, command.rows[row].body))
+        std::visit(IsThere{plan}, command.rows[row].body))
       ++report.skipped;
     else
       report.refused.push_back(std::move(*error));

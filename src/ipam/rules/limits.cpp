@@ -34,7 +34,7 @@ std::optional<Error> check_vrf_name(const std::string& name) {
 }
 
 std::optional<Error> check_vrf(const VrfReference& vrf) {
-  const auto* name = base::get_if<std::string>(&vrf);
+  const auto* name = std::get_if<std::string>(&vrf);
   return name != nullptr ? check_text("the name of a VRF", *name, vrf_name_bytes_max)
                          : std::nullopt;
 }
@@ -165,7 +165,7 @@ struct BodyCheck {
     return command.ttl_seconds ? check_ttl(*command.ttl_seconds) : std::nullopt;
   }
   std::optional<Error> operator()(const RevokeToken& command) {
-    const auto* name = base::get_if<std::string>(&command.token);
+    const auto* name = std::get_if<std::string>(&command.token);
     if (name == nullptr) return std::nullopt;
     return check_text("the name of a token", *name, token_name_bytes_max);
   }
@@ -231,7 +231,7 @@ struct BodyCheck {
   std::optional<Error> operator()(const DeleteNetwork&) { return std::nullopt; }
 
   std::optional<Error> operator()(const Allocate& command) {
-    if (const auto* prefix = base::get_if<Prefix>(&command.network))
+    if (const auto* prefix = std::get_if<Prefix>(&command.network))
       if (auto error = check_prefix(*prefix)) return error;
     if (auto error = check_vrf(command.vrf)) return error;
     if (command.count == 0) return invalid("count must be at least 1");
@@ -312,10 +312,10 @@ struct BodyCheck {
       if (terms.resets.size() > resets_max)
         return invalid(fmt::format("a row empties at most {} fields", resets_max));
     for (const Operation& row : command.rows) {
-      const auto* allocate = base::get_if<Allocate>(&row.body);
-      const bool is_row = base::holds<CreateVrf>(row.body) ||
-                          base::holds<CreateNetwork>(row.body) ||
-                          base::holds<CreateReservation>(row.body) ||
+      const auto* allocate = std::get_if<Allocate>(&row.body);
+      const bool is_row = std::holds_alternative<CreateVrf>(row.body) ||
+                          std::holds_alternative<CreateNetwork>(row.body) ||
+                          std::holds_alternative<CreateReservation>(row.body) ||
                           (allocate && allocate->options && allocate->options->ip);
       if (!is_row || !row.references.empty()) return invalid("no such row");
     }
@@ -329,9 +329,9 @@ struct BodyCheck {
     std::uint64_t records = 0;
     for (std::size_t i = 0; i < command.operations.size(); ++i) {
       const Operation& operation = command.operations[i];
-      const auto* allocate = base::get_if<Allocate>(&operation.body);
+      const auto* allocate = std::get_if<Allocate>(&operation.body);
       const bool scatters = allocate && allocate->options && allocate->options->scattered;
-      const auto* carve = base::get_if<CarveNetworks>(&operation.body);
+      const auto* carve = std::get_if<CarveNetworks>(&operation.body);
       records += scatters ? std::min(allocate->count, scattered_max)
                  : carve  ? std::min(carve->count, subnets_max)
                           : 1;
@@ -373,7 +373,7 @@ std::optional<Error> check_limits(const Command& command, CommandVersion version
 }
 
 std::optional<Error> check_limits(const CommandBody& body, CommandVersion version) {
-  return base::visit(BodyCheck{version}, body);
+  return std::visit(BodyCheck{version}, body);
 }
 
 }  // namespace ipam

@@ -56,12 +56,12 @@ std::optional<Found> find(const AddressPlan& plan, ReservationId id) {
 }  // namespace
 
 bool takes_precondition(const CommandBody& body) {
-  return base::visit([]<typename Body>(const Body&) { return HasTarget<Body>; }, body);
+  return std::visit([]<typename Body>(const Body&) { return HasTarget<Body>; }, body);
 }
 
 std::optional<Error> check_precondition(const AddressPlan& plan, const Command& command) {
   if (!command.precondition) return std::nullopt;
-  const auto found = base::visit(
+  const auto found = std::visit(
       [&]<typename Body>(const Body& body) -> std::optional<Found> {
         if constexpr (HasTarget<Body>)
           return find(plan, target_of(body));

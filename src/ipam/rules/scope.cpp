@@ -54,7 +54,7 @@ struct ScopeCheck {
   Result operator()(const DeleteNetwork& command) const { return in(command.id); }
   Result operator()(const CarveNetworks& command) const { return in(command.parent); }
   Result operator()(const Allocate& command) const {
-    const auto* id = base::get_if<NetworkId>(&command.network);
+    const auto* id = std::get_if<NetworkId>(&command.network);
     return id != nullptr && *id ? in(*id) : in(command.vrf);
   }
   Result operator()(const CreateReservation& command) const {
@@ -111,7 +111,7 @@ const std::vector<VrfId>& vrfs_of(const AddressPlan& plan, const Command& comman
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
                                  const CommandBody& body, CommandVersion version) {
   if (vrfs.empty()) return std::nullopt;
-  return base::visit(ScopeCheck{plan, vrfs, version < missing_is_foreign}, body);
+  return std::visit(ScopeCheck{plan, vrfs, version < missing_is_foreign}, body);
 }
 
 }  // namespace ipam

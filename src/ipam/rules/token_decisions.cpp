@@ -10,15 +10,15 @@ namespace ipam {
 namespace {
 
 const Token* find(const TokenTable& tokens, const TokenReference& reference) {
-  if (const auto* id = base::get_if<TokenId>(&reference)) return tokens.find(*id);
-  return tokens.find(std::string_view(base::as<std::string>(reference)));
+  if (const auto* id = std::get_if<TokenId>(&reference)) return tokens.find(*id);
+  return tokens.find(std::string_view(std::get<std::string>(reference)));
 }
 
 Error token_not_found(const TokenReference& reference) {
-  const auto* id = base::get_if<TokenId>(&reference);
+  const auto* id = std::get_if<TokenId>(&reference);
   return {ErrorCode::token_not_found,
           "token not found: " + (id != nullptr ? to_string(*id)
-                                               : base::as<std::string>(reference))};
+                                               : std::get<std::string>(reference))};
 }
 
 // "ci (editor)", "ci (editor of vrf-2, vrf-3)"

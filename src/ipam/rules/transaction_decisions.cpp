@@ -9,7 +9,7 @@ namespace ipam {
 
 namespace {
 
-using Value = base::Variant<NetworkId, AllocationId, VrfId, ReservationId, Prefix, Address>;
+using Value = std::variant<NetworkId, AllocationId, VrfId, ReservationId, Prefix, Address>;
 
 // Before it, nothing could refer to a network that was carved.
 constexpr CommandVersion references_to_carved = 2;
@@ -65,7 +65,7 @@ struct Assign {
 
   template <class T>
   bool put(T& field) const {
-    const auto* fits = base::get_if<T>(&value);
+    const auto* fits = std::get_if<T>(&value);
     if (fits) field = *fits;
     return fits != nullptr;
   }
@@ -74,7 +74,7 @@ struct Assign {
     return put(field.emplace());
   }
   bool put_vrf(VrfReference& field) const {
-    const auto* id = base::get_if<VrfId>(&value);
+    const auto* id = std::get_if<VrfId>(&value);
     if (id) field = *id;
     return id != nullptr;
   }
@@ -90,12 +90,12 @@ struct Assign {
   }
   bool operator()(Allocate& command) const {
     if (into == OperationField::vrf) return put_vrf(command.vrf);
-    if (into == OperationField::network_id && base::holds<NetworkId>(value)) {
-      command.network = base::as<NetworkId>(value);
+    if (into == OperationField::network_id && std::holds_alternative<NetworkId>(value)) {
+      command.network = std::get<NetworkId>(value);
       return true;
     }
-    if (into == OperationField::cidr && base::holds<Prefix>(value)) {
-      command.network = base::as<Prefix>(value);
+    if (into == OperationField::cidr && std::holds_alternative<Prefix>(value)) {
+      command.network = std::get<Prefix>(value);
       return true;
     }
     if (into != OperationField::ip) return false;
@@ -123,8 +123,8 @@ std::optional<Error> resolve(CommandBody& body, const std::vector<Reference>& re
                              const std::vector<Outcome>& outcomes, CommandVersion version) {
   for (const Reference& reference : references) {
     const auto value =
-        base::visit(ValueOf{reference.field, version}, outcomes[reference.operation]);
-    if (value && base::visit(Assign{reference.into, *value}, body)) continue;
+        std::visit(ValueOf{reference.field, version}, outcomes[reference.operation]);
+    if (value && std::visit(Assign{reference.into, *value}, body)) continue;
     return Error{ErrorCode::invalid_argument,
                  fmt::format("a reference to operation {} does not fit: {}", reference.operation,
                              value ? "its result is of another kind"
@@ -166,7 +166,7 @@ struct BytesOf {
 
 std::optional<Error> Decision::check_cost() {
   for (; weighed < changes.size(); ++weighed)
-    bytes += BytesOf::per_change + base::visit(BytesOf(), changes[weighed]);
+    bytes += BytesOf::per_change + std::visit(BytesOf(), changes[weighed]);
   if (bytes > change_bytes_max)
     return Error{ErrorCode::too_much_to_move,
                  fmt::format("what is before this makes more than {} MiB of changes: send it in "
@@ -189,7 +189,7 @@ Outcome Decision::decide(const Transaction& command) {
     auto too_much = check_cost();
     Outcome outcome = too_much ? Outcome(*std::move(too_much))
                                : decide_operation(*this, operation, outcomes.of_operations);
-    if (auto* error = base::get_if<Error>(&outcome)) {
+    if (auto* error = std::get_if<Error>(&outcome)) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());
       attempt.undo();
       return outcome;

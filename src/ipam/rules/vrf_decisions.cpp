@@ -19,9 +19,9 @@ VrfView view_of(const AddressPlan& plan, VrfId id) {
 }  // namespace
 
 Error vrf_not_found(const VrfReference& vrf) {
-  const auto* id = base::get_if<VrfId>(&vrf);
+  const auto* id = std::get_if<VrfId>(&vrf);
   return {ErrorCode::vrf_not_found,
-          "VRF not found: " + (id != nullptr ? to_string(*id) : base::as<std::string>(vrf))};
+          "VRF not found: " + (id != nullptr ? to_string(*id) : std::get<std::string>(vrf))};
 }
 
 Outcome Decision::decide(const CreateVrf& command) {

@@ -67,7 +67,7 @@ Step read_file(ServerOptions& options) {
   for (const auto& [key, given] : options.cluster->settings) {
     for (const Setting& setting : server_settings()) {
       if (setting.file_key != key || !is_open(setting)) continue;
-      const auto* const kind = base::get_if<TextKind>(&setting.kind);
+      const auto* const kind = std::get_if<TextKind>(&setting.kind);
       const bool is_path = kind != nullptr && kind->is_path && !given.empty();
       const std::string text = is_path ? (folder / given).string() : given;
       const std::string name = fmt::format("{}: {}:", options.config_file, key);
@@ -181,7 +181,7 @@ Step check_heartbeat(ServerOptions& options) {
     options.heartbeat_ms = std::min(options.heartbeat_ms, options.election_timeout_ms / 5);
     return base::Ok{};
   }
-  const auto& range = base::as<NumberKind>(server_setting("heartbeat-ms").kind);
+  const auto& range = std::get<NumberKind>(server_setting("heartbeat-ms").kind);
   const auto checked =
       cli::parse_number(origin->second.name, std::to_string(options.heartbeat_ms), range.minimum,
                         options.election_timeout_ms / 2);

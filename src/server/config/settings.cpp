@@ -337,44 +337,44 @@ const Setting& server_setting(std::string_view option) {
 
 Step apply_setting(const Setting& setting, std::string_view name, const std::string& text,
                    ServerOptions& options) {
-  if (const auto* kind = base::get_if<NumberKind>(&setting.kind)) {
+  if (const auto* kind = std::get_if<NumberKind>(&setting.kind)) {
     const auto value = cli::parse_number(name, text, kind->minimum, kind->maximum);
     if (!value) return base::fail(usage(value.error()));
     kind->set(options, *value);
     return base::Ok{};
   }
-  if (const auto* kind = base::get_if<TextKind>(&setting.kind)) {
+  if (const auto* kind = std::get_if<TextKind>(&setting.kind)) {
     if (text.empty()) return base::fail(usage(fmt::format("{} must not be empty", name)));
     kind->place(options) = text;
     return base::Ok{};
   }
-  if (const auto* kind = base::get_if<ChoiceKind>(&setting.kind))
+  if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind))
     return apply_choice(*kind, name, text, options);
-  if (const auto* kind = base::get_if<FlagKind>(&setting.kind)) {
+  if (const auto* kind = std::get_if<FlagKind>(&setting.kind)) {
     const auto value = cli::parse_boolean(name, text);
     if (!value) return base::fail(usage(value.error()));
     kind->place(options) = *value;
     return base::Ok{};
   }
-  const auto& special = base::as<SpecialKind>(setting.kind);
+  const auto& special = std::get<SpecialKind>(setting.kind);
   return special.read == nullptr ? base::Ok{} : special.read(name, text, options);
 }
 
 std::string show_setting(const Setting& setting, const ServerOptions& options) {
   ServerOptions copy = options;  // `place` gives a reference that could be written to
-  if (const auto* kind = base::get_if<NumberKind>(&setting.kind))
+  if (const auto* kind = std::get_if<NumberKind>(&setting.kind))
     return std::to_string(kind->get(copy));
-  if (const auto* kind = base::get_if<TextKind>(&setting.kind)) return kind->place(copy);
-  if (const auto* kind = base::get_if<ChoiceKind>(&setting.kind))
+  if (const auto* kind = std::get_if<TextKind>(&setting.kind)) return kind->place(copy);
+  if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind))
     return std::string(kind->words.at(kind->get(copy)));
-  if (const auto* kind = base::get_if<FlagKind>(&setting.kind))
+  if (const auto* kind = std::get_if<FlagKind>(&setting.kind))
     return kind->place(copy) ? "true" : "false";
-  const auto& special = base::as<SpecialKind>(setting.kind);
+  const auto& special = std::get<SpecialKind>(setting.kind);
   return special.show == nullptr ? "" : special.show(copy);
 }
 
 std::string default_of(const Setting& setting) {
-  if (const auto* kind = base::get_if<SpecialKind>(&setting.kind))
+  if (const auto* kind = std::get_if<SpecialKind>(&setting.kind))
     return std::string(kind->default_text);
   return show_setting(setting, ServerOptions{});
 }
@@ -384,7 +384,7 @@ std::vector<cli::OptionSpec> setting_options() {
   for (const Setting& setting : server_settings()) {
     cli::OptionSpec option{std::string(setting.option), setting.short_name,
                            std::string(setting.value_name), std::string(setting.help)};
-    if (const auto* kind = base::get_if<ChoiceKind>(&setting.kind))
+    if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind))
       option.choices.assign(kind->words.begin(), kind->words.end());
     if (!setting.value_name.empty()) option.fallback = default_of(setting);
     option.variable = setting.variable;

@@ -9,10 +9,10 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "base/result.hpp"
-#include "base/variant.hpp"
 #include "cli/common/arguments.hpp"
 #include "cli/common/command_error.hpp"
 
@@ -48,7 +48,7 @@ struct SpecialKind {
   std::string (*show)(const ServerOptions& options);  // null: no setting, a short form of others
   std::string_view default_text;
 };
-using Kind = base::Variant<NumberKind, TextKind, ChoiceKind, FlagKind, SpecialKind>;
+using Kind = std::variant<NumberKind, TextKind, ChoiceKind, FlagKind, SpecialKind>;
 
 // `place` is a member (&ServerOptions::heartbeat_ms) or a function from ServerOptions& to a
 // reference to the number, where it lies deeper.

@@ -39,7 +39,7 @@ void AuditRecords::load(const std::optional<ipam::AuditEntry>& first,
 
 void AuditRecords::apply(const std::vector<ipam::Change>& changes) {
   for (const ipam::Change& change : changes) {
-    const auto* const appended = base::get_if<ipam::AuditAppended>(&change);
+    const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
     if (appended == nullptr) continue;
     latest_.push_back(record_of(appended->entry));
     if (is_client_write(appended->entry)) latest_of_client_ = latest_.back().number;

@@ -44,7 +44,7 @@ void NoHistory::learn(const ipam::Address& address, Ticket ticket) {
 
 void NoHistory::apply(const std::vector<ipam::Change>& changes) {
   for (const ipam::Change& change : changes) {
-    const auto* const put = base::get_if<ipam::AllocationPut>(&change);
+    const auto* const put = std::get_if<ipam::AllocationPut>(&change);
     if (put != nullptr && put->allocation.status != ipam::AllocationStatus::allocated)
       forget(put->allocation.first, put->allocation.last);
   }

@@ -155,7 +155,7 @@ IndexWaiters::Ticket Replica::when_applied(raft::Index index, IndexWaiters::Done
 void Replica::ask(ipam::HistoryQuery query, Answered done) {
   if (auto answer = answer_from_memory(query)) return done(*std::move(answer));
   const auto shared = std::make_shared<Answered>(std::move(done));
-  const auto* const asked = base::get_if<ipam::AddressQuery>(&query);
+  const auto* const asked = std::get_if<ipam::AddressQuery>(&query);
   if (asked == nullptr || !is_for_all_ended(*asked))
     return ask_store(std::move(query),
                      [shared](base::Result<ipam::HistoryAnswer, std::string> answer) {
@@ -164,7 +164,7 @@ void Replica::ask(ipam::HistoryQuery query, Answered done) {
   ASSERT(asked->limit > 0);
   auto learn = [this, shared, address = asked->address, ticket = no_history_.ask(asked->address)](
                    base::Result<ipam::HistoryAnswer, std::string> answer) {
-    if (answer.ok() && base::as<std::vector<ipam::Allocation>>(*answer).empty())
+    if (answer.ok() && std::get<std::vector<ipam::Allocation>>(*answer).empty())
       no_history_.learn(address, ticket);
     (*shared)(std::move(answer));
   };
@@ -173,7 +173,7 @@ void Replica::ask(ipam::HistoryQuery query, Answered done) {
 
 // state.db is as of the same entry when it comes to the question, which stands behind all appends.
 void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
-  if (auto* const asked = base::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
+  if (auto* const asked = std::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
     for (const ipam::Allocation& holder : state_machine_.allocations_holding(asked->address))
       asked->held_by.push_back(holder.id);
   store_->query(std::move(query), std::move(done));
@@ -183,13 +183,13 @@ void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
 std::optional<ipam::HistoryAnswer> Replica::answer_from_memory(
     const ipam::HistoryQuery& query) const {
   std::vector<ipam::Allocation> found;
-  if (const auto* one = base::get_if<ipam::AllocationQuery>(&query)) {
+  if (const auto* one = std::get_if<ipam::AllocationQuery>(&query)) {
     auto active = state_machine_.allocation(one->id);
     if (active) found.push_back(*std::move(active));
     else if (state_machine_.allocation_existed(one->id)) return std::nullopt;
     return found;
   }
-  const auto* const asked = base::get_if<ipam::AddressQuery>(&query);
+  const auto* const asked = std::get_if<ipam::AddressQuery>(&query);
   if (asked && asked->only_ended && no_history_.contains(asked->address)) return found;
   return std::nullopt;
 }
@@ -379,7 +379,7 @@ void Replica::find_record(std::uint64_t number, std::function<void(const raft::R
   ask_store(std::move(query), [done = std::move(done)](
                                   const base::Result<ipam::HistoryAnswer, std::string>& answer) {
     if (!answer.ok()) return;
-    const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
+    const auto& entries = std::get<std::vector<ipam::AuditEntry>>(*answer);
     if (!entries.empty()) done(record_of(entries.front()));
   });
 }
@@ -398,7 +398,7 @@ void Replica::find_client_record(std::uint64_t before) {
   ask_store(query, [this, before](const base::Result<ipam::HistoryAnswer, std::string>& answer) {
     std::uint64_t number = before - 1;
     if (answer.ok()) {
-      const auto& entries = base::as<std::vector<ipam::AuditEntry>>(*answer);
+      const auto& entries = std::get<std::vector<ipam::AuditEntry>>(*answer);
       const auto found = std::ranges::find_if(entries, is_client_write);
       if (found == entries.end() && entries.size() == client_record_page)
         return find_client_record(entries.back().id.value());

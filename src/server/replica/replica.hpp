@@ -8,11 +8,11 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <variant>
 #include <vector>
 
 #include "base/log.hpp"
 #include "base/unique_function.hpp"
-#include "base/variant.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/host.hpp"
 #include "server/replica/audit_records.hpp"
@@ -36,7 +36,7 @@ struct Decided {
   ipam::Outcome outcome;
   bool replayed = false;  // ipam::Applied
 };
-using WriteResult = base::Variant<Decided, WriteFailure>;
+using WriteResult = std::variant<Decided, WriteFailure>;
 
 struct ReplicaEvents {
   // The process is to stop; `reason` is a sentence, `failed` whether something is broken.

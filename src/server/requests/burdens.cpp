@@ -39,7 +39,7 @@ struct RecordsOf {
   std::size_t sum(const std::vector<ipam::Operation>& operations) const {
     std::size_t records = 0;
     for (auto it = operations.begin(); it != operations.end() && records < http::burden_max; ++it)
-      records += base::visit(*this, it->body);
+      records += std::visit(*this, it->body);
     return records;
   }
   static std::size_t bounded(ipam::U128 count) {
@@ -56,22 +56,22 @@ std::size_t records_of(const auto& write, std::size_t body_bytes, const ipam::St
 }  // namespace
 
 std::size_t burden_of(const ipam::Command& command, const ipam::StateMachine& state) {
-  return std::min(base::visit(RecordsOf{state}, command.body), http::burden_max);
+  return std::min(std::visit(RecordsOf{state}, command.body), http::burden_max);
 }
 
 std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
                       const ipam::StateMachine& state) {
-  if (const auto* write = base::get_if<api::Write>(&body))
+  if (const auto* write = std::get_if<api::Write>(&body))
     return records_of(*write, body_bytes, state);
-  const auto* const dry_run = base::get_if<api::DryRun>(&body);
+  const auto* const dry_run = std::get_if<api::DryRun>(&body);
   return dry_run != nullptr ? records_of(*dry_run, body_bytes, state) : 0;
 }
 
 std::size_t burden_of(const ipam::HistoryQuery& query) {
-  if (const auto* address = base::get_if<ipam::AddressQuery>(&query))
+  if (const auto* address = std::get_if<ipam::AddressQuery>(&query))
     return std::max<std::size_t>(address->limit, http::burden_timed_min);
-  const bool is_of_one = base::holds<ipam::AllocationQuery>(query) ||
-                         base::holds<ipam::RevisionQuery>(query);
+  const bool is_of_one = std::holds_alternative<ipam::AllocationQuery>(query) ||
+                         std::holds_alternative<ipam::RevisionQuery>(query);
   return is_of_one ? http::burden_timed_min : http::burden_max / 2;
 }
 

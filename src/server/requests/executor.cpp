@@ -74,8 +74,8 @@ api::MemberChangeResult result_of(const raft::MemberChangeReply& reply, bool nam
 
 // Changes the cluster rather than the plan.
 bool is_of_cluster(const api::Body& body) {
-  return base::holds<api::ChangeMembers>(body) ||
-         base::holds<api::CutLog>(body);
+  return std::holds_alternative<api::ChangeMembers>(body) ||
+         std::holds_alternative<api::CutLog>(body);
 }
 
 // For those who want to copy what they call.
@@ -100,8 +100,8 @@ Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
       route_(action.route),
       done_(std::move(done)),
       client_(std::move(client)) {
-  const bool is_write = base::holds<api::Write>(action.body) ||
-                        base::holds<api::IssueToken>(action.body) ||
+  const bool is_write = std::holds_alternative<api::Write>(action.body) ||
+                        std::holds_alternative<api::IssueToken>(action.body) ||
                         is_of_cluster(action.body);
   if (!is_write) token_ = action.token;
 }
@@ -196,7 +196,7 @@ void Executor::perform_now(api::Body&& body, Reply&& reply) {
     else if constexpr (std::is_same_v<Kind, api::ReadMetrics>) reply(metrics_answer());
     else perform(std::move(action), std::move(reply));
   };
-  base::visit(act, body);
+  std::visit(act, body);
 }
 
 void Executor::start() {
@@ -300,14 +300,14 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
     return reply(api::problem(api::Problem::not_ready, why));
   if (!write.command.idempotency.key.empty())
     write.command.idempotency.retention_seconds = spec_.idempotency_seconds;
-  const bool is_allocate = base::holds<ipam::Allocate>(write.command.body);
+  const bool is_allocate = std::holds_alternative<ipam::Allocate>(write.command.body);
   auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
                    render = std::move(write.render), replay = std::move(write.replay),
                    reply = std::move(reply)](WriteResult result) mutable {
     metrics_.on_write(is_allocate, result, seconds_since(began));
-    if (const auto* failure = base::get_if<WriteFailure>(&result))
+    if (const auto* failure = std::get_if<WriteFailure>(&result))
       return reply(problem_of(*failure));
-    const auto& decided = base::as<Decided>(result);
+    const auto& decided = std::get<Decided>(result);
     if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
       const http::Client client = reply.client();
       return lists_.perform(std::move(reader), client, shared(std::move(reply)));
@@ -320,7 +320,7 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
 // The secret is in this process until the answer is sent, and nowhere else.
 void Executor::perform(api::IssueToken&& issue, Reply&& reply) {
   std::string secret = new_secret();
-  base::as<ipam::CreateToken>(issue.command.body).hash = base::sha256(secret);
+  std::get<ipam::CreateToken>(issue.command.body).hash = base::sha256(secret);
   auto render = [render = std::move(issue.render),
                  secret = std::move(secret)](const ipam::Outcome& outcome) {
     return render(outcome, secret);

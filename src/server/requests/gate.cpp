@@ -84,8 +84,8 @@ void Gate::perform_as(const http::Request& request, const api::Identity& identit
                       Executor::Done done) {
   if (is_too_fast(request, identity))
     return perform_as(request, api::Denial::too_many_requests, std::move(done));
-  if (const auto* denial = base::get_if<api::Denial>(&identity)) count(*denial);
-  if (const auto* caller = base::get_if<api::Caller>(&identity)) note_use(*caller);
+  if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
+  if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
   const auto route = netbox::has_path(request.path) ? netbox::route : api::route;
   api::Action action;
   try {
@@ -110,7 +110,7 @@ void Gate::count(api::Denial denial) {
 
 // Where the rate is off this costs a comparison.
 bool Gate::is_too_fast(const http::Request& request, const api::Identity& identity) {
-  const auto* caller = base::get_if<api::Caller>(&identity);
+  const auto* caller = std::get_if<api::Caller>(&identity);
   if (rate_.is_off() || caller == nullptr) return false;
   const std::string client = api::counted_as(options_.sign_in, request, *caller);
   return !client.empty() && !rate_.admit(client, steady_ms());

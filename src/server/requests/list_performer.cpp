@@ -28,7 +28,7 @@ class ListPerformer::Stream : public http::BodySource {
     if (first_) return give(*std::exchange(first_, std::nullopt), done);
     if (!list_->is_wanted) return done({{}, After::broken});
     auto finished = [done = std::move(done)](Output output) {
-      if (auto* piece = base::get_if<api::ListReader::Piece>(&output))
+      if (auto* piece = std::get_if<api::ListReader::Piece>(&output))
         return give(std::move(*piece), done);
       done({{}, After::broken});  // its head is sent: there is no other way to say so
     };
@@ -51,11 +51,11 @@ void ListPerformer::perform(Reader reader, http::Client client,
                             std::function<void(http::Response)> done) {
   const auto list = std::make_shared<List>(List{std::move(reader), std::move(client)});
   auto finished = [this, list, done = std::move(done)](Output output) {
-    if (auto* whole = base::get_if<http::Response>(&output)) return done(std::move(*whole));
+    if (auto* whole = std::get_if<http::Response>(&output)) return done(std::move(*whole));
     http::Response response = list->reader->head();
     list->has_begun = true;
     response.stream = std::make_shared<Stream>(
-        *this, list, std::move(base::as<api::ListReader::Piece>(output)));
+        *this, list, std::move(std::get<api::ListReader::Piece>(output)));
     done(std::move(response));
   };
   advance(list, std::move(finished));
@@ -86,15 +86,15 @@ void ListPerformer::step(const std::shared_ptr<List>& list, const Done& done) {
       {replica_.state_machine(), ipam::Revision(replica_.applied().value()),
        ipam::Revision(replica_.plan_changed().value()), past_plans_, list->client.name()});
   if (past_plans_.take_used()) drop_past_plans_later();
-  if (auto* whole = base::get_if<http::Response>(&next)) return done(std::move(*whole));
-  if (auto* piece = base::get_if<api::ListReader::Piece>(&next)) return done(std::move(*piece));
+  if (auto* whole = std::get_if<http::Response>(&next)) return done(std::move(*whole));
+  if (auto* piece = std::get_if<api::ListReader::Piece>(&next)) return done(std::move(*piece));
   auto go_on = [this, list, done] { advance(list, done); };
-  if (auto* busy = base::get_if<api::ListReader::Busy>(&next)) {
+  if (auto* busy = std::get_if<api::ListReader::Busy>(&next)) {
     if (!list->has_begun) return done(std::move(busy->refusal));
     const auto timer = std::make_shared<asio::steady_timer>(io_, busy_retry_delay);
     return timer->async_wait([timer, go_on](const std::error_code&) { go_on(); });
   }
-  auto* const ask = base::get_if<api::ListReader::Ask>(&next);
+  auto* const ask = std::get_if<api::ListReader::Ask>(&next);
   if (ask == nullptr) return asio::post(io_, std::move(go_on));
   const auto burden =
       std::make_shared<http::Burden>(list->client.bear(http::Lane::lists, burden_of(ask->query)));

@@ -6,9 +6,9 @@
 #include <asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <variant>
 
 #include "api/query/past_plan.hpp"
-#include "base/variant.hpp"
 #include "server/replica/replica.hpp"
 
 namespace server {
@@ -28,7 +28,7 @@ class ListPerformer {
  private:
   class Stream;
   // What leaves: a piece, or a response.
-  using Output = base::Variant<api::ListReader::Piece, http::Response>;
+  using Output = std::variant<api::ListReader::Piece, http::Response>;
   struct List {
     Reader reader;
     http::Client client;

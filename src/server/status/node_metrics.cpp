@@ -28,7 +28,7 @@ void NodeMetrics::on_role_changed(const raft::RoleChange& change) {
 }
 
 void NodeMetrics::on_write(bool is_allocate, const WriteResult& result, double seconds) {
-  if (const auto* failure = base::get_if<WriteFailure>(&result)) {
+  if (const auto* failure = std::get_if<WriteFailure>(&result)) {
     switch (*failure) {
       case WriteFailure::unknown: ++writes_unknown; break;
       case WriteFailure::overloaded: ++writes_overloaded; break;
@@ -39,9 +39,9 @@ void NodeMetrics::on_write(bool is_allocate, const WriteResult& result, double s
     return;
   }
   writes.observe(seconds);
-  const auto& decided = base::as<Decided>(result);
+  const auto& decided = std::get<Decided>(result);
   if (!is_allocate || decided.replayed) return;
-  const auto* error = base::get_if<ipam::Error>(&decided.outcome);
+  const auto* error = std::get_if<ipam::Error>(&decided.outcome);
   ++allocations[error == nullptr ? "ok" : api::row_of(api::problem_of(error->code)).reason];
 }
 

@@ -79,14 +79,14 @@ void NodeWorkload::write(std::uint64_t client, SimulatedNode& node) {
   const auto proposal = std::make_shared<raft::ProposalId>();
   const auto id = node.write(command, [=, this, &node, operation = self.operation](
                                           server::WriteResult result) {
-    if (const auto* failure = base::get_if<server::WriteFailure>(&result)) {
+    if (const auto* failure = std::get_if<server::WriteFailure>(&result)) {
       const bool unknown = *failure == server::WriteFailure::unknown;
       if (finish(client, operation) && !unknown) current_[client].again = command;
       return;
     }
     // The answer counts whether or not the client still waits for it.
     const Index index =
-        node.oracle().check_outcome(*proposal, base::as<server::Decided>(result).outcome);
+        node.oracle().check_outcome(*proposal, std::get<server::Decided>(result).outcome);
     if (index <= floor)
       throw Violation("real_time_order",
                       fmt::format("a write at {} began after {} was there", index.value(),

@@ -98,8 +98,8 @@ void Oracle::apply_command(Index index, base::BytesView data) {
                                          logged->command, logged->version);
   check_date(index, machine_->counters().now);
   const ipam::IdempotencyKey& idempotency = logged->command.idempotency;
-  moves_time_ = base::holds<ipam::AdvanceClock>(logged->command.body) ||
-                base::holds<ipam::StepClock>(logged->command.body);
+  moves_time_ = std::holds_alternative<ipam::AdvanceClock>(logged->command.body) ||
+                std::holds_alternative<ipam::StepClock>(logged->command.body);
   guard_ = logged->command.boot_guard;
   follow_keys(applied.changes);
   note(index, applied.changes);
@@ -113,10 +113,10 @@ void Oracle::apply_command(Index index, base::BytesView data) {
 // Its life is counted by the dates of the log, which check_date() sees to.
 void Oracle::follow_keys(const std::vector<ipam::Change>& changes) {
   for (const ipam::Change& change : changes) {
-    const auto* const moved = moves_time_ ? base::get_if<ipam::OutcomeStored>(&change) : nullptr;
+    const auto* const moved = moves_time_ ? std::get_if<ipam::OutcomeStored>(&change) : nullptr;
     if (moved && keyed_outcomes_.contains(moved->stored.key))
       keyed_outcomes_.at(moved->stored.key).ends_ms = moved->stored.forgotten_at;
-    const auto* const forgotten = base::get_if<ipam::OutcomeForgotten>(&change);
+    const auto* const forgotten = std::get_if<ipam::OutcomeForgotten>(&change);
     const auto known = forgotten ? keyed_outcomes_.find(forgotten->key) : keyed_outcomes_.end();
     if (known == keyed_outcomes_.end() || machine_->counters().now < known->second.ends_ms)
       continue;
@@ -182,20 +182,20 @@ void Oracle::record(Index index, const char* action, NodeId node, std::string de
 void Oracle::note(Index index, const std::vector<ipam::Change>& changes) {
   std::set<ipam::NetworkId> deleted_networks;
   for (const ipam::Change& change : changes) {
-    if (const auto* audit = base::get_if<ipam::AuditAppended>(&change)) {
+    if (const auto* audit = std::get_if<ipam::AuditAppended>(&change)) {
       if (audit->entry.id.value() != audit_.size() + 1)
         throw Violation("history_matches_oracle",
                         fmt::format("audit entry {} follows {}", audit->entry.id.value(),
                                     audit_.size()));
       audit_.push_back(audit->entry);
-    } else if (const auto* network = base::get_if<ipam::NetworkPut>(&change)) {
+    } else if (const auto* network = std::get_if<ipam::NetworkPut>(&change)) {
       follow_network(network->network);
-    } else if (const auto* deleted = base::get_if<ipam::NetworkDeleted>(&change)) {
+    } else if (const auto* deleted = std::get_if<ipam::NetworkDeleted>(&change)) {
       networks_.erase(deleted->id);
       deleted_networks.insert(deleted->id);
-    } else if (const auto* waits = base::get_if<ipam::QuarantinePut>(&change)) {
+    } else if (const auto* waits = std::get_if<ipam::QuarantinePut>(&change)) {
       follow_quarantine(waits->quarantine);
-    } else if (const auto* put = base::get_if<ipam::AllocationPut>(&change)) {
+    } else if (const auto* put = std::get_if<ipam::AllocationPut>(&change)) {
       const std::size_t at = put->allocation.id.value() - 1;
       if (allocations_.size() <= at) allocations_.resize(at + 1);
       allocations_[at].push_back(put->allocation);

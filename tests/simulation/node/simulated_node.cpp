@@ -402,11 +402,11 @@ void SimulatedNode::check_history() {
   const Index index = process_->replica->applied();
   const auto compare = [this, index](base::Result<ipam::HistoryAnswer, std::string> answer) {
     if (!answer.ok()) return;  // the disk failed
-    if (const auto* audit = base::get_if<std::vector<ipam::AuditEntry>>(&*answer))
+    if (const auto* audit = std::get_if<std::vector<ipam::AuditEntry>>(&*answer))
       oracle().check_audit(id_, index, *audit);
     else
       oracle().check_allocations(id_, index,
-                                      base::as<AllocationsAt>(*answer).objects);
+                                      std::get<AllocationsAt>(*answer).objects);
   };
   process_->replica->store().query(ipam::AuditQuery{1u << 30}, compare);
   ipam::AtQuery<ipam::Allocation> all;  // as they are now

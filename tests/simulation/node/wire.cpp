@@ -69,9 +69,9 @@ auto fields(const CommitStalled&) { return std::tuple(); }
 bool same_message(const Message& a, const Message& b) {
   if (a.from != b.from || a.to != b.to || a.term != b.term || a.body.index() != b.body.index())
     return false;
-  return base::visit(
+  return std::visit(
       [&](const auto& body) {
-        return fields(body) == fields(base::as<std::decay_t<decltype(body)>>(b.body));
+        return fields(body) == fields(std::get<std::decay_t<decltype(body)>>(b.body));
       },
       a.body);
 }

@@ -88,7 +88,7 @@ class World {
   http::Response perform(const http::Request& request) { return perform(api::route(request)); }
 
   http::Response perform(const api::Action& action) {
-    return base::visit([this](const auto& body) { return run(body); }, action.body);
+    return std::visit([this](const auto& body) { return run(body); }, action.body);
   }
 
   // What the node would do when a lease is due.
@@ -134,7 +134,7 @@ class World {
   http::Response run(const api::IssueToken& issue) {
     ipam::Command command = issue.command;
     const std::string secret = "secret-" + std::to_string(++secrets_);
-    base::as<ipam::CreateToken>(command.body).hash = base::sha256(secret);
+    std::get<ipam::CreateToken>(command.body).hash = base::sha256(secret);
     return issue.render(apply(command).outcome, secret);
   }
   http::Response run(const api::DryRun& asked) {
@@ -150,7 +150,7 @@ class World {
     ipam::HistoryQuery query = read.query;
     while (true) {
       if (read.look) read.look(state, query);
-      const auto answer = base::visit([this](const auto& asked) { return ask(asked); }, query);
+      const auto answer = std::visit([this](const auto& asked) { return ask(asked); }, query);
       if (auto response = read.render(answer)) return *std::move(response);
     }
   }
@@ -159,16 +159,16 @@ class World {
     while (true) {
       const api::ListReader::View view{state, revision_, plan_changed_, past_plans_};
       api::ListReader::Step step = read.reader->next(view);
-      if (auto* whole = base::get_if<http::Response>(&step)) return *whole;
-      if (auto* busy = base::get_if<api::ListReader::Busy>(&step)) return busy->refusal;
-      if (auto* piece = base::get_if<api::ListReader::Piece>(&step)) {
+      if (auto* whole = std::get_if<http::Response>(&step)) return *whole;
+      if (auto* busy = std::get_if<api::ListReader::Busy>(&step)) return busy->refusal;
+      if (auto* piece = std::get_if<api::ListReader::Piece>(&step)) {
         body += piece->bytes;
         largest_piece = std::max(largest_piece, piece->bytes.size());
         if (piece->is_last) break;
       }
-      if (auto* question = base::get_if<api::ListReader::Ask>(&step))
+      if (auto* question = std::get_if<api::ListReader::Ask>(&step))
         read.reader->take(
-            base::visit([this](const auto& query) { return ask(query); }, question->query));
+            std::visit([this](const auto& query) { return ask(query); }, question->query));
       if (between_steps) between_steps();
     }
     http::Response response = read.reader->head();
@@ -202,9 +202,9 @@ class World {
     ++revision_;
     ipam::Applied applied = state.apply(revision_, now, command);
     for (const ipam::Change& change : applied.changes) {
-      if (const auto* put = base::get_if<ipam::AllocationPut>(&change))
+      if (const auto* put = std::get_if<ipam::AllocationPut>(&change))
         allocations_[put->allocation.id] = put->allocation;
-      if (const auto* appended = base::get_if<ipam::AuditAppended>(&change))
+      if (const auto* appended = std::get_if<ipam::AuditAppended>(&change))
         audit_.push_back(appended->entry);
     }
     history_.take(revision_, applied.changes);
@@ -267,10 +267,10 @@ class World {
   }
   ipam::HistoryAnswer ask(const ipam::RevisionQuery& query) {
     ipam::KnownRevision known;
-    const auto* const revision = base::get_if<ipam::Revision>(&query.at);
+    const auto* const revision = std::get_if<ipam::Revision>(&query.at);
     for (const ipam::AuditEntry& entry : audit_)
       if (revision ? entry.revision <= *revision
-                   : entry.timestamp <= base::as<ipam::TimeMs>(query.at))
+                   : entry.timestamp <= std::get<ipam::TimeMs>(query.at))
         known = {entry.revision, entry.timestamp, oldest_known};
     if (revision) known.revision = *revision;
     known.oldest = oldest_known;

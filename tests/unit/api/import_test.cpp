@@ -289,7 +289,7 @@ TEST_CASE("a network that is deleted in the moment before an import is missed") 
     World world;
     for (const char* const network : {R"({"cidr":"10.0.0.0/16"})", R"({"cidr":"10.0.1.0/24"})"})
       REQUIRE(world.perform(post("networks", network)).status == 201);
-    auto write = base::as<api::Write>(api::route(import("format=csv", file)).body);
+    auto write = std::get<api::Write>(api::route(import("format=csv", file)).body);
     REQUIRE_FALSE(write.prepare(world.state, world.version, write.command));
     REQUIRE(world.perform(request(http::Method::delete_, "networks/net-2")).status == 204);
     const auto applied = world.state.apply(ipam::Revision(9), world.now, write.command);

@@ -17,15 +17,15 @@ constexpr std::uint64_t networks = 2500;  // some pieces
 
 // What state.db would answer.
 ipam::HistoryAnswer answer(const ListReader::Step& step) {
-  const auto* ask = base::get_if<ListReader::Ask>(&step);
+  const auto* ask = std::get_if<ListReader::Ask>(&step);
   REQUIRE(ask != nullptr);
-  if (const auto* vrfs = base::get_if<ipam::AtQuery<ipam::Vrf>>(&ask->query)) {
+  if (const auto* vrfs = std::get_if<ipam::AtQuery<ipam::Vrf>>(&ask->query)) {
     ipam::Vrf vrf;
     vrf.id = ipam::VrfId(2);
     vrf.name = "blue";
     return ipam::PieceAt<ipam::Vrf>{{vrf}, vrfs->to};
   }
-  const auto* query = base::get_if<ipam::AtQuery<ipam::Network>>(&ask->query);
+  const auto* query = std::get_if<ipam::AtQuery<ipam::Network>>(&ask->query);
   REQUIRE(query != nullptr);
   ipam::PieceAt<ipam::Network> piece{{}, query->to};
   for (std::uint64_t id = std::max<std::uint64_t>(query->from.value(), 1); id <= networks; ++id) {
@@ -73,7 +73,7 @@ TEST_CASE("there are so many pasts at a time, and what nobody reads makes room")
   const auto read = [&](PlanAt& reader, std::uint64_t at) {
     while (reader.state(world.view(), ipam::Revision(at)) == nullptr) {
       const ListReader::Step step = reader.step();
-      if (base::holds<ListReader::Busy>(step)) return false;
+      if (std::holds_alternative<ListReader::Busy>(step)) return false;
       CHECK(reader.take(answer(step)));
     }
     return true;

@@ -31,7 +31,7 @@ struct Proxied {
   // The 403's reason; empty: it is none.
   std::string why(const http::Request& request) const {
     const api::Identity identity = identify(request);
-    const auto* const forbidden = base::get_if<api::Forbidden>(&identity);
+    const auto* const forbidden = std::get_if<api::Forbidden>(&identity);
     return forbidden != nullptr ? forbidden->why : "";
   }
 };
@@ -55,7 +55,7 @@ TEST_CASE("a person has the rights of the token of the first group that fits") {
   Proxied it;
   const auto rights = [&it](const std::string& groups) -> std::string {
     const api::Identity identity = it.identify(of_person("alice", groups));
-    const auto* const caller = base::get_if<api::Caller>(&identity);
+    const auto* const caller = std::get_if<api::Caller>(&identity);
     if (caller == nullptr) return "none";
     CHECK(caller->actor == "alice");
     CHECK(caller->is_person);
@@ -101,7 +101,7 @@ TEST_CASE("the headers are worth something from a trusted proxy alone") {
     for (std::string& sent : secrets)
       request.headers.push_back({"X-Ipam-Proxy-Secret", std::move(sent)});
     const api::Identity identity = it.identify(request);
-    if (base::holds<api::Caller>(identity)) return true;
+    if (std::holds_alternative<api::Caller>(identity)) return true;
     CHECK(identity == api::Identity(api::Denial::untrusted_proxy));
     return false;
   };
@@ -126,7 +126,7 @@ TEST_CASE("without a name it is the token that counts, and before a name nothing
       it.world.perform(post("tokens", R"({"name":"ci","role":"viewer"})")), "secret");
   const auto actor = [&it](const http::Request& request) {
     const api::Identity identity = it.identify(request);
-    const auto* const caller = base::get_if<api::Caller>(&identity);
+    const auto* const caller = std::get_if<api::Caller>(&identity);
     return caller != nullptr ? caller->actor : "";
   };
   const http::Header bearer{"Authorization", "Bearer " + token};
@@ -158,7 +158,7 @@ TEST_CASE("requests are counted by person, by token, or by address where nobody 
   http::Request request = of_person("alice", "netops");
   request.client_address = "10.0.0.7";
   const auto counted = [&](const api::Identity& identity) {
-    return api::counted_as(it.rules, request, base::as<api::Caller>(identity));
+    return api::counted_as(it.rules, request, std::get<api::Caller>(identity));
   };
   CHECK(counted(it.identify(request)) == "person alice");
   CHECK(counted(api::Caller{.actor = "ci", .token = ipam::TokenId(7)}) == "token-7");

@@ -245,7 +245,7 @@ TEST_CASE("GET /metrics is served below /api/v1 and at the root, and names its r
   at_root.path = "/metrics";
   for (const http::Request& request : {get("metrics"), at_root}) {
     const api::Action action = api::route(request);
-    CHECK(base::holds<api::ReadMetrics>(action.body));
+    CHECK(std::holds_alternative<api::ReadMetrics>(action.body));
     REQUIRE(action.route != nullptr);
     CHECK(action.route->pattern == "/metrics");
   }
@@ -360,9 +360,9 @@ TEST_CASE("a JSON body may have any JSON type or none") {
 
 TEST_CASE("consistency and the least revision are handed to the shell") {
   const auto consistency_of = [](const api::Action& action) {
-    const auto* read = base::get_if<api::Read>(&action.body);
-    const auto* history = base::get_if<api::ReadHistory>(&action.body);
-    const auto* list = base::get_if<api::ReadList>(&action.body);
+    const auto* read = std::get_if<api::Read>(&action.body);
+    const auto* history = std::get_if<api::ReadHistory>(&action.body);
+    const auto* list = std::get_if<api::ReadList>(&action.body);
     return read ? read->consistency : list ? list->consistency : history->consistency;
   };
   for (const char* target : {"networks", "networks/net-1", "networks/net-1/stats", "stats",

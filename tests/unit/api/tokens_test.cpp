@@ -100,7 +100,7 @@ TEST_CASE("where no token is asked for, a page of another site changes nothing")
     request.headers.push_back({"Host", "127.0.0.1:8080"});
     if (origin != nullptr) request.headers.push_back({"Origin", origin});
     const api::Identity identity = api::identify({}, request, world.state, world.now);
-    if (!base::holds<api::Forbidden>(identity)) return false;
+    if (!std::holds_alternative<api::Forbidden>(identity)) return false;
     const http::Response response = world.perform(api::route(request, identity));
     CHECK(text_at(response, "reason") == "FORBIDDEN");
     return true;

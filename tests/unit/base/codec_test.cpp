@@ -112,11 +112,11 @@ TEST_CASE("values that a field cannot have are refused") {
 }
 
 TEST_CASE("one of several is known by its place") {
-  base::Variant<LeaseId, std::string> reference;
+  std::variant<LeaseId, std::string> reference;
   base::Decoder in("\x01h");
   get_alternative(in, 1, reference);
   CHECK(in.at_end());
-  CHECK(base::as<std::string>(reference) == "h");
+  CHECK(std::get<std::string>(reference) == "h");
   get_alternative(in, 2, reference);
   CHECK_FALSE(in.ok());
 }

@@ -1,3 +1,3 @@
 test('base', executable('test_base', 'base_test.cpp', 'codec_test.cpp', 'log_test.cpp',
-  'log_queue_test.cpp', 'unique_function_test.cpp', 'variant_test.cpp',
+  'log_queue_test.cpp', 'unique_function_test.cpp',
   dependencies: [calm, unit, base, boost_json]))

@@ -41,12 +41,12 @@ TEST_CASE("when the time is moved on, what runs goes on for as long as it would 
   const Applied first = plan.allocate(began, 60, "key");  // 10.0.0.3
 
   const Applied advanced = plan.apply(began + 10'000, AdvanceClock{began + 2 * hour_ms});
-  CHECK(base::holds<std::monostate>(advanced.outcome));
+  CHECK(std::holds_alternative<std::monostate>(advanced.outcome));
   const TimeMs by = 2 * hour_ms - 10'000;
   CHECK(plan.machine.counters().now == began + 2 * hour_ms);
   CHECK(plan.machine.allocation(AllocationId(1))->expires_at == began + 60'000 + by);
   CHECK(plan.machine.quarantine_of(*parse_address("10.0.0.2"))->ends_at == began + 30'000 + by);
-  const auto& entry = base::as<AuditAppended>(advanced.changes[3]).entry;
+  const auto& entry = std::get<AuditAppended>(advanced.changes[3]).entry;
   CHECK(entry.action == "clock_advanced");
   CHECK(entry.timestamp == began + 2 * hour_ms);
   CHECK(entry.details ==
@@ -102,7 +102,7 @@ struct BootedPlan : TimedPlan {
 
   void add_deadlines(TimeMs now, const std::string& name) {
     allocate(now, 3600, name);
-    const auto released = base::as<Allocation>(allocate(now, 3600).outcome);
+    const auto released = std::get<Allocation>(allocate(now, 3600).outcome);
     apply(now, Release{released.id, {}});
     CreateToken token;
     token.name = name;
@@ -145,7 +145,7 @@ TEST_CASE("a correction of a clock that was wrong at boot keeps every real remai
 
 TEST_CASE("a lease from after the boot expires while the older ones are guarded") {
   BootedPlan plan(began + 2 * hour_ms);
-  const auto lease = base::as<Allocation>(plan.allocate(began + 2 * hour_ms, 5).outcome);
+  const auto lease = std::get<Allocation>(plan.allocate(began + 2 * hour_ms, 5).outcome);
   plan.apply(began + 2 * hour_ms + 5000, ExpireLeases{});
   CHECK_FALSE(plan.machine.allocation(lease.id));
   CHECK(plan.machine.allocation(AllocationId(1)));

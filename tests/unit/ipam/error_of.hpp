@@ -2,11 +2,11 @@
 #pragma once
 
 #include <optional>
+#include <variant>
 
-#include "base/variant.hpp"
 #include "ipam/state_machine.hpp"
 
 inline std::optional<ipam::ErrorCode> error_of(const ipam::Outcome& outcome) {
-  const auto* error = base::get_if<ipam::Error>(&outcome);
+  const auto* error = std::get_if<ipam::Error>(&outcome);
   return error != nullptr ? std::optional(error->code) : std::nullopt;
 }

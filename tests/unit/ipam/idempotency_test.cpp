@@ -32,7 +32,7 @@ StateMachine with_network() {
 TEST_CASE("a command with a known key gives the stored outcome and changes nothing") {
   StateMachine machine = with_network();
   const Applied first = machine.apply(Revision(2), start, allocation("a", 1));
-  const auto made = base::as<Allocation>(first.outcome);
+  const auto made = std::get<Allocation>(first.outcome);
   CHECK_FALSE(first.replayed);
   (void)machine.apply(Revision(3), start, {"tester", Release{made.id}});
   const Applied again = machine.apply(Revision(4), start + 1000, allocation("a", 1));
@@ -59,12 +59,12 @@ TEST_CASE("from version 2 on a key belongs to who sent it, and those stored befo
       (void)machine.apply(Revision(2), start,
                           {"tester", CreateToken{.name = name, .hash = {std::uint8_t(name[0])}}});
     const Applied red = with(machine, 3, "red", 1, first);
-    REQUIRE(base::holds<Allocation>(red.outcome));
+    REQUIRE(std::holds_alternative<Allocation>(red.outcome));
     const Applied blue = with(machine, 4, "blue", 2, 2);
-    CHECK(base::holds<Error>(blue.outcome) == (first == 1));
+    CHECK(std::holds_alternative<Error>(blue.outcome) == (first == 1));
     CHECK(with(machine, 5, "red", 1, 2).outcome == red.outcome);
     if (first == 2) CHECK(with(machine, 6, "blue", 2, 2).outcome == blue.outcome);
-    const auto reused = base::as<Error>(with(machine, 7, "red", 9, 2).outcome);
+    const auto reused = std::get<Error>(with(machine, 7, "red", 9, 2).outcome);
     CHECK(reused.detail.starts_with("the idempotency key job-17 came with another request"));
   }
 }
@@ -74,7 +74,7 @@ TEST_CASE("refusals are kept too: a retry does not succeed where the first try d
   for (std::uint64_t i = 0; i < 6; ++i)
     (void)machine.apply(Revision(2 + i), start, allocation(fmt::format("k{}", i), i));
   const Applied full = machine.apply(Revision(10), start, allocation("late", 1));
-  REQUIRE(base::holds<Error>(full.outcome));
+  REQUIRE(std::holds_alternative<Error>(full.outcome));
   (void)machine.apply(Revision(11), start, {"tester", Release{AllocationId(1)}});
   CHECK(machine.apply(Revision(12), start, allocation("late", 1)).outcome == full.outcome);
   CHECK(machine.allocation_count() == 5);
@@ -83,9 +83,9 @@ TEST_CASE("refusals are kept too: a retry does not succeed where the first try d
 TEST_CASE("from version 2 on a retry hears what was done, though it is beyond the limits now") {
   StateMachine machine = with_network();
   const Applied first = machine.apply(Revision(2), start, allocation("a", 1), 1);
-  REQUIRE(base::holds<Allocation>(first.outcome));
+  REQUIRE(std::holds_alternative<Allocation>(first.outcome));
   Command again = allocation("a", 1);
-  base::as<Allocate>(again.body).count = 0;
+  std::get<Allocate>(again.body).count = 0;
   const Outcome refused = Error{ErrorCode::invalid_argument, "count must be at least 1"};
   CHECK(machine.apply(Revision(3), start, again, 1).outcome == refused);
   CHECK(machine.apply(Revision(4), start, again, 2).outcome == first.outcome);
@@ -99,23 +99,23 @@ TEST_CASE("a precondition is looked at behind the key, and only where there is a
   Command update{"tester", UpdateNetwork{.id = NetworkId(1), .description = "new"}, {"k", 1, 60}};
   update.precondition = Precondition{{Revision(1)}};
   const Applied first = machine.apply(Revision(2), start, update);
-  REQUIRE(base::holds<NetworkView>(first.outcome));
+  REQUIRE(std::holds_alternative<NetworkView>(first.outcome));
   CHECK(machine.apply(Revision(3), start, update).outcome == first.outcome);
   update.idempotency = {};
-  const auto refused = base::as<Error>(machine.apply(Revision(4), start, update).outcome);
+  const auto refused = std::get<Error>(machine.apply(Revision(4), start, update).outcome);
   CHECK(refused.code == ErrorCode::precondition_failed);
   CHECK(refused.current == Revision(2));
   CHECK(machine.preview(Revision(5), start, update) == Outcome(refused));
   Command missing{"tester", DeleteNetwork{NetworkId(9)}};
   missing.precondition = Precondition{};
-  CHECK(base::as<Error>(machine.apply(Revision(6), start, missing).outcome).code ==
+  CHECK(std::get<Error>(machine.apply(Revision(6), start, missing).outcome).code ==
         ErrorCode::network_not_found);
   // Limits: more than any client needs, and commands that are about no one object.
   update.precondition->revisions.resize(precondition_revisions_max + 1);
   Command create{"tester", CreateNetwork{*parse_prefix("10.1.0.0/24"), "", {}}};
   create.precondition = Precondition{};
   for (const Command& command : {update, create})
-    CHECK(base::as<Error>(machine.apply(Revision(7), start, command).outcome).code ==
+    CHECK(std::get<Error>(machine.apply(Revision(7), start, command).outcome).code ==
           ErrorCode::invalid_argument);
 }
 
@@ -123,7 +123,7 @@ TEST_CASE("a key with another request is refused") {
   StateMachine machine = with_network();
   (void)machine.apply(Revision(2), start, allocation("a", 1));
   const Applied other = machine.apply(Revision(3), start, allocation("a", 2));
-  CHECK(base::as<Error>(other.outcome).code == ErrorCode::idempotency_key_reused);
+  CHECK(std::get<Error>(other.outcome).code == ErrorCode::idempotency_key_reused);
   CHECK_FALSE(other.replayed);
   CHECK(machine.allocation_count() == 1);
 }
@@ -134,7 +134,7 @@ TEST_CASE("a key is forgotten at its time by the replicated clock, and not befor
   CHECK(machine.apply(Revision(3), start + 59'999, allocation("a", 1)).replayed);
   const Applied later = machine.apply(Revision(4), start + 60'000, allocation("a", 1));
   CHECK_FALSE(later.replayed);
-  CHECK(base::holds<OutcomeForgotten>(later.changes.front()));
+  CHECK(std::holds_alternative<OutcomeForgotten>(later.changes.front()));
   CHECK(machine.allocation_count() == 2);
 }
 

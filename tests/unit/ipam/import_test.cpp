@@ -44,7 +44,7 @@ TEST_CASE("on_conflict=skip does what each row alone does, and counts") {
       else
         import.rows.push_back({allocate, {}});
       Applied applied = by_one.apply(Revision(1), 5, {.body = import.rows.back().body});
-      auto* error = base::get_if<Error>(&applied.outcome);
+      auto* error = std::get_if<Error>(&applied.outcome);
       if (!error) {
         ++expected.created;
       } else if (error->code == ErrorCode::network_exists ||
@@ -82,7 +82,7 @@ TEST_CASE("on_conflict=skip passes over a block that is there, not one that is t
                     block("10.0.0.20", 10), reservation("10.0.0.100", "10.0.0.120")},
                    OnConflict::fail};
   const Applied made = machine.apply(Revision(1), 5, {.body = all});
-  REQUIRE(base::as<ImportReport>(made.outcome).created == 3);
+  REQUIRE(std::get<ImportReport>(made.outcome).created == 3);
   const Import again{{block("10.0.0.20", 10), block("10.0.0.22", 3), block("10.0.0.22", 1),
                       block("10.0.0.10", 41), block("10.0.0.25", 6),
                       reservation("10.0.0.100", "10.0.0.120"),
@@ -91,7 +91,7 @@ TEST_CASE("on_conflict=skip passes over a block that is there, not one that is t
                       reservation("10.0.0.120", "10.0.0.121")},
                      OnConflict::skip};
   const auto report =
-      base::as<ImportReport>(machine.apply(Revision(2), 6, {.body = again}).outcome);
+      std::get<ImportReport>(machine.apply(Revision(2), 6, {.body = again}).outcome);
   CHECK(report.created == 0);
   CHECK(report.skipped == 5);
   REQUIRE(report.refused.size() == 4);
@@ -115,13 +115,13 @@ TEST_CASE("on_conflict=fail makes all rows or none") {
   const std::uint64_t before = machine.digest();
   const Import bad{{network_row("10.1.0.0/24"), network_row("10.0.0.0/24")}, OnConflict::fail};
   const Applied refused = machine.apply(Revision(2), 0, {.body = bad});
-  CHECK(base::as<Error>(refused.outcome).code == ErrorCode::network_exists);
-  CHECK(base::as<Error>(refused.outcome).operation == 1u);
+  CHECK(std::get<Error>(refused.outcome).code == ErrorCode::network_exists);
+  CHECK(std::get<Error>(refused.outcome).operation == 1u);
   CHECK(refused.changes.empty());
   CHECK(machine.digest() == before);
   const Import nowhere{{address_row("192.168.0.1")}, OnConflict::skip};
   const auto report =
-      base::as<ImportReport>(machine.apply(Revision(3), 0, {.body = nowhere}).outcome);
+      std::get<ImportReport>(machine.apply(Revision(3), 0, {.body = nowhere}).outcome);
   REQUIRE(report.refused.size() == 1);
   CHECK(report.refused[0].detail == "network not found: none contains 192.168.0.1");
 }
@@ -133,13 +133,13 @@ TEST_CASE("what a file says of the VRF default is taken where nothing is said of
       const Import rows{{{CreateVrf{"default", description}, {}}, network_row(cidr)}, on_conflict};
       return machine.apply(Revision(1), 0, {.body = rows}).outcome;
     };
-    const auto made = base::as<ImportReport>(import("Corp", "10.0.0.0/24"));
+    const auto made = std::get<ImportReport>(import("Corp", "10.0.0.0/24"));
     CHECK(made.created == 1);
     CHECK(made.updated == 1);
     CHECK(machine.vrf(vrf_default)->description == "Corp");
     const Outcome other = import("Other", "10.0.1.0/24");
     const bool updates = on_conflict == OnConflict::update;
-    CHECK(base::holds<Error>(other) == (on_conflict == OnConflict::fail));
+    CHECK(std::holds_alternative<Error>(other) == (on_conflict == OnConflict::fail));
     CHECK(machine.vrf(vrf_default)->description == (updates ? "Other" : "Corp"));
   }
 }
@@ -149,7 +149,7 @@ TEST_CASE("what is no row of an import is refused") {
   const auto is_refused = [&machine](Operation row) {
     const Applied applied =
         machine.apply(Revision(1), 0, {.body = Import{{std::move(row)}, OnConflict::skip}});
-    return base::holds<Error>(applied.outcome);
+    return std::holds_alternative<Error>(applied.outcome);
   };
   Operation referring = network_row("10.0.0.0/24");
   referring.references.push_back({OperationField::cidr, 0, ResultField::cidr});
@@ -161,7 +161,7 @@ TEST_CASE("what is no row of an import is refused") {
   for (const std::vector<RowTerms>& terms :
        {std::vector<RowTerms>(2), std::vector<RowTerms>{{.resets = too_many}}}) {
     const Import import{{row}, OnConflict::skip, terms};
-    CHECK(base::holds<Error>(
+    CHECK(std::holds_alternative<Error>(
         machine.apply(Revision(1), 0, {.body = import}).outcome));
   }
   CHECK_FALSE(is_refused(network_row("10.0.0.0/24")));
@@ -187,7 +187,7 @@ TEST_CASE("on_conflict=update takes what a row resets, and leaves alone what it 
     const Import rows{{{CreateNetwork{prefix, "", {}, 0, vrf_default, extras}, {}}},
                       OnConflict::update,
                       {std::move(terms)}};
-    return base::as<ImportReport>(machine.apply(Revision(2), 0, {.body = rows}).outcome);
+    return std::get<ImportReport>(machine.apply(Revision(2), 0, {.body = rows}).outcome);
   };
   const auto network = [&machine, prefix] { return *machine.network(prefix); };
 
@@ -212,18 +212,18 @@ TEST_CASE("on_conflict=update takes what a row resets, and leaves alone what it 
 TEST_CASE("on_conflict=update resets the fields of an allocation, a reservation and a VRF") {
   StateMachine machine;
   Operation address = address_row("10.0.0.5");
-  AllocateOptions options = *base::as<Allocate>(address.body).options;
+  AllocateOptions options = *std::get<Allocate>(address.body).options;
   options.owner = "o";
   options.name = "n";
   options.expires_at = 1000;
-  base::as<Allocate>(address.body) = {.network = {}, .hostname = "h", .description = "d",
+  std::get<Allocate>(address.body) = {.network = {}, .hostname = "h", .description = "d",
                                       .tags = {"t"}, .ttl_seconds = {}, .options = options};
   CreateReservation range;
   range.first = range.last = *parse_address("10.0.0.9");
   range.reason = "r";
   const Import made{{{CreateVrf{"blue", "d"}, {}}, network_row("10.0.0.0/24"), address,
                      {range, {}}}};
-  REQUIRE(base::as<ImportReport>(machine.apply(Revision(1), 0, {.body = made}).outcome).created ==
+  REQUIRE(std::get<ImportReport>(machine.apply(Revision(1), 0, {.body = made}).outcome).created ==
           4);
   range.reason.clear();
   const std::vector<std::string> all = {"hostname", "description", "tags",
@@ -231,7 +231,7 @@ TEST_CASE("on_conflict=update resets the fields of an allocation, a reservation 
   const Import again{{{CreateVrf{"blue", ""}, {}}, address_row("10.0.0.5"), {range, {}}},
                      OnConflict::update,
                      {{.resets = {"description"}}, {.resets = all}, {.resets = {"reason"}}}};
-  CHECK(base::as<ImportReport>(machine.apply(Revision(2), 0, {.body = again}).outcome).updated ==
+  CHECK(std::get<ImportReport>(machine.apply(Revision(2), 0, {.body = again}).outcome).updated ==
         3);
   CHECK(machine.vrf("blue")->description.empty());
   const Allocation allocation = *machine.allocation(AllocationId(1));
@@ -254,7 +254,7 @@ TEST_CASE("a row that names its network lands in no wider one") {
                     OnConflict::skip,
                     {terms, terms, terms}};
   const auto report =
-      base::as<ImportReport>(machine.apply(Revision(2), 0, {.body = rows}).outcome);
+      std::get<ImportReport>(machine.apply(Revision(2), 0, {.body = rows}).outcome);
   CHECK(report.created == 1);  // where the network was split since
   CHECK(machine.allocation(AllocationId(1))->network_id == NetworkId(2));
   REQUIRE(report.refused.size() == 2);

@@ -20,7 +20,7 @@ struct PlanWithHosts {
     return applied.outcome;
   }
   NetworkView create(std::string_view cidr) {
-    return base::as<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}}));
+    return std::get<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}}));
   }
   Outcome try_allocate(NetworkId network, std::string_view ip, std::uint64_t count = 1,
                        bool force = false, CommandVersion version = command_version_latest) {
@@ -34,13 +34,13 @@ struct PlanWithHosts {
   }
   Allocation allocate(NetworkId network, std::string_view ip, std::uint64_t count = 1,
                       bool force = false) {
-    return base::as<Allocation>(try_allocate(network, ip, count, force));
+    return std::get<Allocation>(try_allocate(network, ip, count, force));
   }
-  std::string last_audit() const { return base::as<AuditAppended>(changes.back()).entry.details; }
+  std::string last_audit() const { return std::get<AuditAppended>(changes.back()).entry.details; }
 };
 
 std::string refusal_of(const Outcome& outcome) {
-  const auto* error = base::get_if<Error>(&outcome);
+  const auto* error = std::get_if<Error>(&outcome);
   return error == nullptr ? "" : error->detail;
 }
 

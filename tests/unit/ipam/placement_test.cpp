@@ -26,7 +26,7 @@ struct Plan {
     return machine.apply(Revision(++revision), 1000, decoded->command).outcome;
   }
   NetworkId create(std::string_view cidr) {
-    return base::as<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}})).id;
+    return std::get<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}})).id;
   }
   Outcome allocate(const AllocateOptions& options, std::uint64_t count = 1,
                    std::string hostname = {}) {
@@ -40,8 +40,8 @@ struct Plan {
 };
 
 std::string ip_of(const Outcome& outcome) {
-  if (const auto* error = base::get_if<Error>(&outcome)) return error->detail;
-  return to_string(base::as<Allocation>(outcome).first);
+  if (const auto* error = std::get_if<Error>(&outcome)) return error->detail;
+  return to_string(std::get<Allocation>(outcome).first);
 }
 
 Address at(std::string_view text) { return *parse_address(text); }
@@ -119,7 +119,7 @@ void place_at_random(std::uint64_t seed, const char* cidr, const char* child) {
       options.ip = Address{base.family, base.value + random.below(70)};
       const bool is_free = count == 1 && free_addresses(plan.machine).count(options.ip->value) != 0;
       const Outcome outcome = plan.allocate(options);
-      if (count == 1) REQUIRE(base::holds<Allocation>(outcome) == is_free);
+      if (count == 1) REQUIRE(std::holds_alternative<Allocation>(outcome) == is_free);
       continue;
     }
     const Outcome outcome = plan.allocate(options, count);
@@ -129,8 +129,8 @@ void place_at_random(std::uint64_t seed, const char* cidr, const char* child) {
       plan.apply(Release{oldest});
       continue;
     }
-    REQUIRE(base::holds<Allocation>(outcome));
-    const U128 first = base::as<Allocation>(outcome).first.value;
+    REQUIRE(std::holds_alternative<Allocation>(outcome));
+    const U128 first = std::get<Allocation>(outcome).first.value;
     REQUIRE(std::binary_search(starts.begin(), starts.end(), first));
     if (options.strategy.value_or(Strategy::first) == Strategy::first)
       REQUIRE((first == starts.front()));
@@ -188,7 +188,7 @@ TEST_CASE("scattered addresses are records of their own, all or none") {
   CHECK(plan.machine.digest() == digest);
   const Outcome outcome = plan.allocate(options, 5);
   std::string ips;
-  for (const Allocation& allocation : base::as<std::vector<Allocation>>(outcome))
+  for (const Allocation& allocation : std::get<std::vector<Allocation>>(outcome))
     ips += to_string(allocation.first) + " ";
   CHECK(ips == "10.0.0.1 10.0.0.3 10.0.0.4 10.0.0.5 10.0.0.6 ");
 }

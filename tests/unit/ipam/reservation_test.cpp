@@ -23,7 +23,7 @@ struct PlanOfReservations {
   }
 
   NetworkId create(std::string_view cidr) {
-    return base::as<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}})).id;
+    return std::get<NetworkView>(apply(CreateNetwork{*parse_prefix(cidr), "", {}})).id;
   }
 
   Outcome reserve(NetworkId network, std::string_view first, std::string_view last) {
@@ -44,14 +44,14 @@ struct PlanOfReservations {
   std::vector<std::string> audited() const {
     std::vector<std::string> details;
     for (const auto& change : changes)
-      if (const auto* audit = base::get_if<AuditAppended>(&change))
+      if (const auto* audit = std::get_if<AuditAppended>(&change))
         details.push_back(audit->entry.action + ": " + audit->entry.details);
     return details;
   }
 };
 
 std::string refusal(const Outcome& outcome) {
-  const auto* error = base::get_if<Error>(&outcome);
+  const auto* error = std::get_if<Error>(&outcome);
   return error == nullptr ? "" : error->detail;
 }
 
@@ -122,8 +122,8 @@ TEST_CASE("no network is carved out of a reservation, not even of an address bes
   const auto carved =
       plan.apply(CarveNetworks{.parent = id, .prefix_length = 32, .count = 3, .description = "",
                                .tags = {}});
-  REQUIRE(base::holds<std::vector<NetworkView>>(carved));
-  CHECK(to_string(base::as<std::vector<NetworkView>>(carved)[0].prefix) == "10.0.0.1/32");
+  REQUIRE(std::holds_alternative<std::vector<NetworkView>>(carved));
+  CHECK(to_string(std::get<std::vector<NetworkView>>(carved)[0].prefix) == "10.0.0.1/32");
 }
 
 TEST_CASE("a network that is deleted takes its reservations with it, each is told") {
@@ -165,7 +165,7 @@ TEST_CASE("an import finds the network of a reservation, and changes one that is
                      {}};
   };
   const auto import_rows = [&](OnConflict on_conflict, std::vector<Operation> rows) {
-    return base::as<ImportReport>(plan.apply(Import{std::move(rows), on_conflict}));
+    return std::get<ImportReport>(plan.apply(Import{std::move(rows), on_conflict}));
   };
   CHECK(import_rows(OnConflict::fail, {row("10.0.1.10", "10.0.1.20", "a")}) ==
         ImportReport{.created = 1, .refused = {}});

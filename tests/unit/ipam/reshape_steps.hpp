@@ -139,7 +139,7 @@ class ReshapeSteps {
       REQUIRE(error_of(outcome) == ErrorCode::address_in_quarantine);
       return;
     }
-    const auto& pieces = base::as<std::vector<NetworkView>>(outcome);
+    const auto& pieces = std::get<std::vector<NetworkView>>(outcome);
     REQUIRE(pieces.size() == std::size_t{1} << (length - place.prefix.length));
     const TimeMs wait = naive_.wait_ms.at(id);
     const auto gateway = naive_.gateways.find(id);
@@ -234,7 +234,7 @@ class ReshapeSteps {
                                   {waits, ErrorCode::address_in_quarantine}}));
       return;
     }
-    const NetworkView& network = base::as<NetworkView>(outcome);
+    const NetworkView& network = std::get<NetworkView>(outcome);
     REQUIRE(network.prefix == whole->prefix);
     const TimeMs wait = naive_.wait_ms.at(ids.front());
     std::optional<Address> gateway;
@@ -300,9 +300,9 @@ class ReshapeSteps {
                                     {waits, ErrorCode::address_in_quarantine}}));
         return;
       }
-      REQUIRE(base::as<NetworkView>(outcome).prefix == prefix);
+      REQUIRE(std::get<NetworkView>(outcome).prefix == prefix);
       if (grows)
-        REQUIRE(base::as<NetworkView>(outcome).moved_allocations ==
+        REQUIRE(std::get<NetworkView>(outcome).moved_allocations ==
                 naive_.take_over(id, then, revision_));
       ++reshaped_[grows ? 2 : 3];
     }

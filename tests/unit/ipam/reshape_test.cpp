@@ -28,8 +28,8 @@ struct PlanToReshape {
     CreateNetwork command{*parse_prefix(cidr), "d", std::move(tags), wait, vrf_default, {}};
     command.extras.set(std::move(extras));
     const Outcome outcome = apply(command);
-    REQUIRE_MESSAGE(base::holds<NetworkView>(outcome), cidr);
-    return base::as<NetworkView>(outcome).id;
+    REQUIRE_MESSAGE(std::holds_alternative<NetworkView>(outcome), cidr);
+    return std::get<NetworkView>(outcome).id;
   }
 
   Allocation allocate(NetworkId network, std::string_view ip, std::uint64_t count = 1,
@@ -42,8 +42,8 @@ struct PlanToReshape {
     options.owner = std::move(owner);
     command.options = options;
     const Outcome outcome = apply(command);
-    REQUIRE_MESSAGE(base::holds<Allocation>(outcome), ip);
-    return base::as<Allocation>(outcome);
+    REQUIRE_MESSAGE(std::holds_alternative<Allocation>(outcome), ip);
+    return std::get<Allocation>(outcome);
   }
 
   std::string split(NetworkId id, int length) {
@@ -58,13 +58,13 @@ struct PlanToReshape {
 
   // The networks, or the sentence of the refusal.
   static std::string told(const Outcome& outcome) {
-    if (const auto* error = base::get_if<Error>(&outcome)) return error->detail;
+    if (const auto* error = std::get_if<Error>(&outcome)) return error->detail;
     const auto name = [](const Network& network) {
       return to_string(network.id) + " " + to_string(network.prefix);
     };
-    if (const auto* one = base::get_if<NetworkView>(&outcome)) return name(*one);
+    if (const auto* one = std::get_if<NetworkView>(&outcome)) return name(*one);
     std::string text;
-    for (const NetworkView& network : base::as<std::vector<NetworkView>>(outcome))
+    for (const NetworkView& network : std::get<std::vector<NetworkView>>(outcome))
       text += (text.empty() ? "" : ", ") + name(network);
     return text;
   }
@@ -73,24 +73,24 @@ struct PlanToReshape {
   std::vector<std::string> told_changes() const {
     std::vector<std::string> all;
     for (const Change& change : changes) {
-      if (const auto* put = base::get_if<NetworkPut>(&change))
+      if (const auto* put = std::get_if<NetworkPut>(&change))
         all.push_back("put " + to_string(put->network.id));
-      else if (const auto* gone = base::get_if<NetworkDeleted>(&change))
+      else if (const auto* gone = std::get_if<NetworkDeleted>(&change))
         all.push_back("deleted " + to_string(gone->id));
-      else if (const auto* moved = base::get_if<AllocationPut>(&change))
+      else if (const auto* moved = std::get_if<AllocationPut>(&change))
         all.push_back(to_string(moved->allocation.id) + " in " +
                       to_string(moved->allocation.network_id));
-      else if (const auto* waits = base::get_if<QuarantinePut>(&change))
+      else if (const auto* waits = std::get_if<QuarantinePut>(&change))
         all.push_back("waits " + to_string(waits->quarantine.first) + "-" +
                       to_string(waits->quarantine.last) + " in " +
                       to_string(waits->quarantine.network_id));
-      else if (const auto* held = base::get_if<LastHeldPut>(&change))
+      else if (const auto* held = std::get_if<LastHeldPut>(&change))
         all.push_back(held->held.owner + " held " + to_string(held->held.address) + " in " +
                       to_string(held->held.network_id));
-      else if (const auto* crossed = base::get_if<ThresholdCrossed>(&change))
+      else if (const auto* crossed = std::get_if<ThresholdCrossed>(&change))
         all.push_back((crossed->is_reached ? "reached " : "cleared ") +
                       to_string(crossed->network_id));
-      else if (const auto* audit = base::get_if<AuditAppended>(&change))
+      else if (const auto* audit = std::get_if<AuditAppended>(&change))
         all.push_back(audit->entry.action + " " + audit->entry.resource + ": " +
                       audit->entry.details);
     }
@@ -239,7 +239,7 @@ TEST_CASE("networks that cannot be merged say why not") {
   plan.apply(CreateVrf{"blue", ""});
   const Outcome made =
       plan.apply(CreateNetwork{*parse_prefix("10.0.0.128/26"), "", {}, 0, VrfReference("blue")});
-  const NetworkId blue = base::as<NetworkView>(made).id;
+  const NetworkId blue = std::get<NetworkView>(made).id;
   CHECK(plan.merge({a}) == "ids must be from 2 to 1000 networks");
   CHECK(plan.merge({a, a}) == "ids must be different networks");
   CHECK(plan.merge({a, NetworkId(99)}) == "network not found: net-99");
@@ -348,7 +348,7 @@ TEST_CASE("one command moves no more than the limit, all operations of a transac
   for (std::size_t i = 0; i < moves_max - 2; ++i) {
     Allocate command;
     command.network = i % 2 == 0 ? a : b;
-    REQUIRE(base::holds<Allocation>(plan.apply(command)));
+    REQUIRE(std::holds_alternative<Allocation>(plan.apply(command)));
   }
   CHECK(plan.merge({a, b}) == "net-3 10.0.0.0/16");
   const std::uint64_t before = plan.machine.digest();
@@ -371,7 +371,7 @@ TEST_CASE("reservations go with their addresses, and one that would be cut is in
     CreateReservation command{.network_id = network, .first = {}, .last = {}, .reason = "pool"};
     command.first = *parse_address(first);
     command.last = *parse_address(last);
-    return base::as<Reservation>(plan.apply(command)).id;
+    return std::get<Reservation>(plan.apply(command)).id;
   };
   const NetworkId id = plan.create("10.0.0.0/24");
   const ReservationId low = reserve(id, "10.0.0.120", "10.0.0.127");

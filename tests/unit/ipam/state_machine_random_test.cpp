@@ -28,35 +28,35 @@ struct Stored {
 
   void follow(const std::vector<Change>& changes) {
     for (const auto& change : changes) {
-      if (const auto* put = base::get_if<NetworkPut>(&change)) {
+      if (const auto* put = std::get_if<NetworkPut>(&change)) {
         networks[put->network.id] = put->network;
-      } else if (const auto* deleted = base::get_if<NetworkDeleted>(&change)) {
+      } else if (const auto* deleted = std::get_if<NetworkDeleted>(&change)) {
         REQUIRE(networks.erase(deleted->id) == 1);
         const auto is_of = [&](const auto& entry) { return entry.first.first == deleted->id; };
         std::erase_if(quarantines, is_of);
         std::erase_if(last_held, is_of);
-      } else if (const auto* waits = base::get_if<QuarantinePut>(&change)) {
+      } else if (const auto* waits = std::get_if<QuarantinePut>(&change)) {
         const Quarantine& quarantine = waits->quarantine;
         quarantines[{quarantine.network_id, quarantine.first}] = quarantine;
-      } else if (const auto* ended = base::get_if<QuarantineEnded>(&change)) {
+      } else if (const auto* ended = std::get_if<QuarantineEnded>(&change)) {
         REQUIRE(quarantines.erase({ended->network_id, ended->first}) == 1);
-      } else if (const auto* held = base::get_if<LastHeldPut>(&change)) {
+      } else if (const auto* held = std::get_if<LastHeldPut>(&change)) {
         last_held[{held->held.network_id, held->held.owner}] = held->held;
-      } else if (const auto* reserved = base::get_if<ReservationPut>(&change)) {
+      } else if (const auto* reserved = std::get_if<ReservationPut>(&change)) {
         reservations[reserved->reservation.id] = reserved->reservation;
-      } else if (const auto* unreserved = base::get_if<ReservationDeleted>(&change)) {
+      } else if (const auto* unreserved = std::get_if<ReservationDeleted>(&change)) {
         REQUIRE(networks.contains(unreserved->network_id));
         REQUIRE(reservations.erase(unreserved->id) == 1);
-      } else if (const auto* vrf = base::get_if<VrfPut>(&change)) {
+      } else if (const auto* vrf = std::get_if<VrfPut>(&change)) {
         vrfs[vrf->vrf.id] = vrf->vrf;
-      } else if (const auto* gone = base::get_if<VrfDeleted>(&change)) {
+      } else if (const auto* gone = std::get_if<VrfDeleted>(&change)) {
         REQUIRE(vrfs.erase(gone->id) == 1);
-      } else if (const auto* allocation = base::get_if<AllocationPut>(&change)) {
+      } else if (const auto* allocation = std::get_if<AllocationPut>(&change)) {
         active.erase(allocation->allocation.id);
         if (allocation->allocation.status == AllocationStatus::allocated)
           active[allocation->allocation.id] = allocation->allocation;
-      } else if (!base::holds<ThresholdCrossed>(change)) {
-        REQUIRE(base::as<AuditAppended>(change).entry.id == AuditId(++audits));
+      } else if (!std::holds_alternative<ThresholdCrossed>(change)) {
+        REQUIRE(std::get<AuditAppended>(change).entry.id == AuditId(++audits));
       }
     }
   }
@@ -207,7 +207,7 @@ class Comparison {
     const Applied applied = machine_.apply(Revision(revision_), now_, command);
     REQUIRE(applied == twin_.apply(Revision(revision_), now_, decoded->command));
     REQUIRE(previewed == applied.outcome);
-    if (base::holds<Error>(applied.outcome)) REQUIRE(applied.changes.empty());
+    if (std::holds_alternative<Error>(applied.outcome)) REQUIRE(applied.changes.empty());
     stored_.follow(applied.changes);
     return applied.outcome;
   }
@@ -223,7 +223,7 @@ class Comparison {
       const Outcome outcome = apply(CreateVrf{"blue", ""});
       REQUIRE(error_of(outcome) ==
               (has_blue ? std::optional(ErrorCode::vrf_exists) : std::nullopt));
-      if (!has_blue) naive_.vrfs.insert(base::as<VrfView>(outcome).id);
+      if (!has_blue) naive_.vrfs.insert(std::get<VrfView>(outcome).id);
       return;
     }
     if (has_blue && random_.chance(50)) {  // another may then have the name
@@ -267,7 +267,7 @@ class Comparison {
       REQUIRE((error == ErrorCode::child_holds_allocations ||
                error == ErrorCode::address_reserved));
     } else {
-      const NetworkView& made = base::as<NetworkView>(outcome);
+      const NetworkView& made = std::get<NetworkView>(outcome);
       REQUIRE(made.moved_allocations == naive_.take_over(made.id, place, Revision(revision_)));
       moved_ += made.moved_allocations;
       naive_.networks[made.id] = place;
@@ -290,7 +290,7 @@ class Comparison {
     UpdateNetwork update{.id = id};
     update.gateway.emplace();
     if (random_.chance(70)) *update.gateway = some_address(naive_.networks.at(id).prefix);
-    REQUIRE(base::as<NetworkView>(apply(update)).gateway() == *update.gateway);
+    REQUIRE(std::get<NetworkView>(apply(update)).gateway() == *update.gateway);
     naive_.gateways.erase(id);
     if (*update.gateway) naive_.gateways[id] = **update.gateway;
   }
@@ -300,7 +300,7 @@ class Comparison {
     if (!naive_.networks.contains(id)) return;
     UpdateNetwork update{.id = id};
     update.is_pool = !naive_.pools.contains(id);
-    REQUIRE(base::as<NetworkView>(apply(update)).is_pool() == *update.is_pool);
+    REQUIRE(std::get<NetworkView>(apply(update)).is_pool() == *update.is_pool);
     if (naive_.pools.erase(id) == 0) naive_.pools.insert(id);
   }
 
@@ -327,7 +327,7 @@ class Comparison {
     } else if (parent && naive_.holds_some_of(*parent, there.prefix)) {
       REQUIRE(error_of(outcome));
     } else {
-      REQUIRE(base::as<NetworkView>(outcome).vrf == there.vrf);
+      REQUIRE(std::get<NetworkView>(outcome).vrf == there.vrf);
       for (auto& [other, moved] : naive_.networks)
         if (moved.vrf == place.vrf && place.prefix.contains(moved.prefix)) moved.vrf = there.vrf;
     }
@@ -343,7 +343,7 @@ class Comparison {
     std::map<Address, Allocation> held;
     for (const auto& [other, allocation] : naive_.allocations)
       if (allocation.network_id == id) held[allocation.first] = allocation;
-    REQUIRE(base::as<ReleaseReport>(outcome) == ReleaseReport{id, held.size(), 0});
+    REQUIRE(std::get<ReleaseReport>(outcome) == ReleaseReport{id, held.size(), 0});
     for (const auto& [first, allocation] : held) {
       naive_.end(allocation, machine_.counters().now, Revision(revision_));
       naive_.allocations.erase(allocation.id);
@@ -406,7 +406,7 @@ class Comparison {
     const Outcome outcome = apply(command);
     REQUIRE(error_of(outcome) == refusal);
     if (refusal) return;
-    const Reservation& made = base::as<Reservation>(outcome);
+    const Reservation& made = std::get<Reservation>(outcome);
     REQUIRE(made.first == command.first);
     REQUIRE(made.last == command.last);
     REQUIRE(made.created_at == machine_.counters().now);
@@ -430,7 +430,7 @@ class Comparison {
       if (is_other) return;
       if (there.reason != *update.reason) there.revision = Revision(revision_);
       there.reason = *update.reason;
-      REQUIRE(base::as<Reservation>(outcome) == there);
+      REQUIRE(std::get<Reservation>(outcome) == there);
       return;
     }
     const Outcome outcome = apply(DeleteReservation{there.id, network});
@@ -463,7 +463,7 @@ class Comparison {
     else if (fails)
       REQUIRE(error_of(outcome) == ErrorCode::allocation_not_found);
     else
-      REQUIRE(base::as<Outcomes>(outcome).of_operations.size() == 2);
+      REQUIRE(std::get<Outcomes>(outcome).of_operations.size() == 2);
   }
 
   void allocate() {
@@ -495,8 +495,8 @@ class Comparison {
       REQUIRE(error_of(outcome) == ErrorCode::network_full);
       return;
     }
-    REQUIRE(base::holds<Allocation>(outcome));
-    const Allocation& allocation = base::as<Allocation>(outcome);
+    REQUIRE(std::holds_alternative<Allocation>(outcome));
+    const Allocation& allocation = std::get<Allocation>(outcome);
     REQUIRE((allocation.first.value == *first));
     REQUIRE((allocation.last.value == *first + (command.count - 1)));
     REQUIRE(allocation.expires_at.has_value() == command.ttl_seconds.has_value());
@@ -536,7 +536,7 @@ class Comparison {
     CAPTURE(to_string(first));
     const Outcome outcome = apply(command);
     if ((is_free && !is_reserved) || (is_possible && options.force)) {
-      const Allocation& allocation = base::as<Allocation>(outcome);
+      const Allocation& allocation = std::get<Allocation>(outcome);
       REQUIRE(allocation.first == first);
       naive_.allocations.emplace(allocation.id, allocation);
       for (Address a = first; a <= allocation.last; ++a.value)
@@ -594,7 +594,7 @@ class Comparison {
     }
     const bool is_changed = renews || !(expected == held);
     if (is_changed) expected.revision = Revision(revision_);
-    REQUIRE(base::as<Allocation>(outcome) == expected);
+    REQUIRE(std::get<Allocation>(outcome) == expected);
     held = expected;
   }
 

@@ -30,8 +30,8 @@ struct SmallPlan {
 
   NetworkId create(std::string_view cidr) {
     const Outcome outcome = apply(CreateNetwork{*parse_prefix(cidr), "", {}});
-    REQUIRE_MESSAGE(base::holds<NetworkView>(outcome), cidr);
-    return base::as<NetworkView>(outcome).id;
+    REQUIRE_MESSAGE(std::holds_alternative<NetworkView>(outcome), cidr);
+    return std::get<NetworkView>(outcome).id;
   }
 
   Outcome try_allocate(NetworkId network, std::uint64_t count = 1,
@@ -46,26 +46,26 @@ struct SmallPlan {
   Allocation allocate(NetworkId network, std::uint64_t count = 1,
                       std::optional<std::uint64_t> ttl_seconds = std::nullopt) {
     const Outcome outcome = try_allocate(network, count, ttl_seconds);
-    REQUIRE(base::holds<Allocation>(outcome));
-    return base::as<Allocation>(outcome);
+    REQUIRE(std::holds_alternative<Allocation>(outcome));
+    return std::get<Allocation>(outcome);
   }
 
   // The details of the audit entries among the changes.
   std::vector<std::string> audited() const {
     std::vector<std::string> details;
     for (const auto& change : changes)
-      if (const auto* audit = base::get_if<AuditAppended>(&change))
+      if (const auto* audit = std::get_if<AuditAppended>(&change))
         details.push_back(audit->entry.action + ": " + audit->entry.details);
     return details;
   }
 };
 
 Error error_in(const Outcome& outcome) {
-  REQUIRE(base::holds<Error>(outcome));
-  return base::as<Error>(outcome);
+  REQUIRE(std::holds_alternative<Error>(outcome));
+  return std::get<Error>(outcome);
 }
 
-bool succeeded(const Outcome& outcome) { return !base::holds<Error>(outcome); }
+bool succeeded(const Outcome& outcome) { return !std::holds_alternative<Error>(outcome); }
 
 std::string range_of(const Allocation& allocation) {
   return to_string(allocation.first) + "-" + to_string(allocation.last);
@@ -85,8 +85,8 @@ TEST_CASE("a new network is stored, stamped and audited") {
   SmallPlan plan;
   const CreateNetwork command{*parse_prefix("192.168.1.0/24"), "Office network", {"a", "b"}};
   const Outcome outcome = plan.apply(command, "ann");
-  REQUIRE(base::holds<NetworkView>(outcome));
-  const Network& network = base::as<NetworkView>(outcome);
+  REQUIRE(std::holds_alternative<NetworkView>(outcome));
+  const Network& network = std::get<NetworkView>(outcome);
   CHECK(to_string(network.id) == "net-1");
   CHECK(network.description == "Office network");
   CHECK(network.tags == std::vector<std::string>{"a", "b"});
@@ -94,8 +94,8 @@ TEST_CASE("a new network is stored, stamped and audited") {
   CHECK(network.updated_at == first_moment);
   CHECK(network.revision == Revision(1));
   REQUIRE(plan.changes.size() == 2);
-  CHECK(base::as<NetworkPut>(plan.changes[0]).network == network);
-  const AuditEntry& audit = base::as<AuditAppended>(plan.changes[1]).entry;
+  CHECK(std::get<NetworkPut>(plan.changes[0]).network == network);
+  const AuditEntry& audit = std::get<AuditAppended>(plan.changes[1]).entry;
   CHECK(to_string(audit.id) == "audit-1");
   CHECK(audit.timestamp == first_moment);
   CHECK(audit.action == "network_created");
@@ -128,7 +128,7 @@ TEST_CASE("addresses are handed out from the first usable one, blocks as one rec
   command.description = "d";
   command.tags = {"t"};
   const Outcome outcome = plan.apply(command, "ann");
-  const Allocation& one = base::as<Allocation>(outcome);
+  const Allocation& one = std::get<Allocation>(outcome);
   CHECK(to_string(one.id) == "alloc-1");
   CHECK(one.network_id == id);
   CHECK(range_of(one) == "192.168.1.1-192.168.1.1");
@@ -138,7 +138,7 @@ TEST_CASE("addresses are handed out from the first usable one, blocks as one rec
   CHECK_FALSE(one.expires_at);
   CHECK(plan.audited() == std::vector<std::string>{
                               "ip_allocated: Allocated 192.168.1.1 in 192.168.1.0/24 for web-1"});
-  CHECK(base::as<AllocationPut>(plan.changes[0]).allocation == one);
+  CHECK(std::get<AllocationPut>(plan.changes[0]).allocation == one);
 
   CHECK(range_of(plan.allocate(id, 5)) == "192.168.1.2-192.168.1.6");
   CHECK(plan.audited() == std::vector<std::string>{
@@ -209,7 +209,7 @@ TEST_CASE("a released allocation leaves memory, and a second release is told so"
   plan.now += 5000;
   CHECK(succeeded(plan.apply(Release{allocation.id}, "bob")));
   REQUIRE(plan.changes.size() == 2);
-  const Allocation& released = base::as<AllocationPut>(plan.changes[0]).allocation;
+  const Allocation& released = std::get<AllocationPut>(plan.changes[0]).allocation;
   CHECK(released.status == AllocationStatus::released);
   CHECK(released.released_at == first_moment + 5000);
   CHECK(released.allocated_at == first_moment);
@@ -239,11 +239,11 @@ TEST_CASE("leases end in the order of their end, at their time and not before") 
   plan.now = first_moment + 10'000;
   CHECK(succeeded(plan.apply(ExpireLeases{})));
   REQUIRE(plan.changes.size() == 4);
-  const Allocation& first = base::as<AllocationPut>(plan.changes[0]).allocation;
+  const Allocation& first = std::get<AllocationPut>(plan.changes[0]).allocation;
   CHECK(first.id == soon.id);
   CHECK(first.status == AllocationStatus::expired);
   CHECK(first.released_at == first_moment + 10'000);
-  CHECK(base::as<AllocationPut>(plan.changes[2]).allocation.id == equally_soon.id);
+  CHECK(std::get<AllocationPut>(plan.changes[2]).allocation.id == equally_soon.id);
   CHECK(plan.audited() == std::vector<std::string>{"ip_expired: Expired 10.0.0.2 in 10.0.0.0/24",
                                                    "ip_expired: Expired 10.0.0.3 in 10.0.0.0/24"});
   CHECK(plan.machine.next_expiry() == first_moment + 100'000);
@@ -260,7 +260,7 @@ TEST_CASE("a renewed lease ends so long after its renewal, earlier or later than
   const Allocation endless = plan.allocate(id);
   plan.now = first_moment + 9'000;
   const Outcome renewed = plan.apply(RenewLease{lease.id, 100, lease.fence()});
-  CHECK(base::as<Allocation>(renewed).expires_at == first_moment + 109'000);
+  CHECK(std::get<Allocation>(renewed).expires_at == first_moment + 109'000);
   CHECK(plan.audited() ==
         std::vector<std::string>{"ip_renewed: Renewed 10.0.0.1 in 10.0.0.0/24 until " +
                                  to_rfc3339(first_moment + 109'000)});
@@ -287,8 +287,8 @@ TEST_CASE("an update changes what it names, once, and says what in the audit log
   update.unique_hostname = true;
   update.metadata = MetadataPatch{false, {{"a", "1"}, {"b", "2"}}};
   const Outcome changed = plan.apply(update);
-  CHECK(base::as<Allocation>(changed).hostname == "Web");
-  CHECK(base::as<Allocation>(changed).revision == Revision(4));
+  CHECK(std::get<Allocation>(changed).hostname == "Web");
+  CHECK(std::get<Allocation>(changed).revision == Revision(4));
   CHECK(plan.audited() ==
         std::vector<std::string>{"allocation_updated: Updated 10.0.0.1 in 10.0.0.0/24 for Web: "
                                  "hostname, metadata"});
@@ -308,9 +308,9 @@ TEST_CASE("an update changes what it names, once, and says what in the audit log
   CHECK(error_in(plan.apply(update)).code == ErrorCode::invalid_argument);
   update.metadata->entries["a"] = std::nullopt;
   const Outcome most = plan.apply(update);
-  CHECK(base::as<Allocation>(most).extras->metadata.size() == metadata_entries_max);
+  CHECK(std::get<Allocation>(most).extras->metadata.size() == metadata_entries_max);
   update.metadata = MetadataPatch{true, {}};
-  CHECK_FALSE(base::as<Allocation>(plan.apply(update)).extras);
+  CHECK_FALSE(std::get<Allocation>(plan.apply(update)).extras);
 }
 
 TEST_CASE("one ExpireLeases ends a bounded number, and the rest stays due") {
@@ -350,7 +350,7 @@ TEST_CASE("a network with allocations is not deleted, an empty one is") {
   plan.apply(Release{allocation.id});
   CHECK(succeeded(plan.apply(DeleteNetwork{id})));
   REQUIRE(plan.changes.size() == 2);
-  CHECK(base::as<NetworkDeleted>(plan.changes[0]).id == id);
+  CHECK(std::get<NetworkDeleted>(plan.changes[0]).id == id);
   CHECK(plan.audited() == std::vector<std::string>{"network_deleted: Deleted network 10.0.0.0/24"});
   CHECK(to_string(plan.create("10.0.0.0/24")) == "net-2");  // ids are never used again
 }
@@ -442,7 +442,7 @@ TEST_CASE("an event of the cluster goes to the audit log and nowhere else") {
   SmallPlan plan;
   CHECK(succeeded(plan.apply(RecordEvent{"leader_elected", "node-1", "node 1 leads term 2"})));
   REQUIRE(plan.changes.size() == 1);
-  const AuditEntry& entry = base::as<AuditAppended>(plan.changes[0]).entry;
+  const AuditEntry& entry = std::get<AuditAppended>(plan.changes[0]).entry;
   CHECK(entry.action == "leader_elected");
   CHECK(entry.resource == "node-1");
   CHECK(entry.details == "node 1 leads term 2");
@@ -491,7 +491,7 @@ TEST_CASE("each audit entry has the hash of the one before it, which covers all 
   base::Sha256 previous{};
   const auto follow = [&] {
     for (const auto& change : plan.changes) {
-      const auto* appended = base::get_if<AuditAppended>(&change);
+      const auto* appended = std::get_if<AuditAppended>(&change);
       if (appended == nullptr) continue;
       AuditEntry entry = appended->entry;
       CHECK(entry.previous_hash == previous);

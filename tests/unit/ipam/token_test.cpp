@@ -25,8 +25,8 @@ struct Machine {
   }
   TokenId make(std::string name, Role role = Role::editor, std::vector<VrfReference> vrfs = {}) {
     const Outcome outcome = run(CreateToken{name, role, std::move(vrfs), hash_of(name)});
-    REQUIRE(base::holds<Token>(outcome));
-    return base::as<Token>(outcome).id;
+    REQUIRE(std::holds_alternative<Token>(outcome));
+    return std::get<Token>(outcome).id;
   }
 
   StateMachine state;
@@ -41,7 +41,7 @@ CreateNetwork network_in(const Prefix& prefix, VrfReference vrf) {
   return command;
 }
 
-Allocate allocation_in(base::Variant<NetworkId, Prefix> network, VrfReference vrf = vrf_default) {
+Allocate allocation_in(std::variant<NetworkId, Prefix> network, VrfReference vrf = vrf_default) {
   Allocate command;
   command.network = network;
   command.vrf = std::move(vrf);
@@ -56,7 +56,7 @@ CarveNetworks carved_from(NetworkId parent) {
 }
 
 std::optional<ErrorCode> token_error(const Outcome& outcome) {
-  const auto* error = base::get_if<Error>(&outcome);
+  const auto* error = std::get_if<Error>(&outcome);
   return error != nullptr ? std::optional(error->code) : std::nullopt;
 }
 
@@ -78,8 +78,8 @@ TEST_CASE("a token is found by id, name and hash until it is revoked, and then b
         ErrorCode::vrf_not_found);
   const Applied revoked = m.apply({.actor = "root", .body = RevokeToken{"ci"}});
   REQUIRE(revoked.changes.size() == 2);
-  CHECK(base::as<TokenRevoked>(revoked.changes[0]).id == id);
-  const AuditEntry& entry = base::as<AuditAppended>(revoked.changes[1]).entry;
+  CHECK(std::get<TokenRevoked>(revoked.changes[0]).id == id);
+  const AuditEntry& entry = std::get<AuditAppended>(revoked.changes[1]).entry;
   CHECK(entry.action == "token_revoked");
   CHECK(entry.details == "Revoked token ci (editor)");
   CHECK(entry.user == "root");
@@ -112,7 +112,7 @@ TEST_CASE("a command with a token that was revoked or has expired changes nothin
   const TokenId valid = m.make("valid");
   const Outcome made =
       m.run(CreateToken{"short", Role::editor, {}, hash_of("short"), std::uint64_t{10}, {}});
-  const TokenId expiring = base::as<Token>(made).id;
+  const TokenId expiring = std::get<Token>(made).id;
   CHECK(token_error(m.run(CreateVrf{"a", ""}, expiring)) == std::nullopt);
   m.run(RevokeToken{revoked});
   m.now += 10'000;
@@ -139,7 +139,7 @@ TEST_CASE("the use of tokens is noted without a word in the audit log") {
   CHECK_FALSE(m.state.token(id)->last_used_at);
   const Applied touched = m.apply({.body = TouchTokens{{id, TokenId(9)}}});
   REQUIRE(touched.changes.size() == 1);
-  CHECK(base::as<TokenPut>(touched.changes[0]).token == *m.state.token(id));
+  CHECK(std::get<TokenPut>(touched.changes[0]).token == *m.state.token(id));
   CHECK(m.state.token(id)->last_used_at == m.now);
 }
 
@@ -175,17 +175,17 @@ TEST_CASE("random tokens: as in a map, on every machine alike, and the same when
     if (random.chance(20) && is_there) body = TouchTokens{{naive.at(name)}};
     const Applied applied = m.apply({.body = body});
     for (const Change& change : applied.changes) {
-      if (const auto* put = base::get_if<TokenPut>(&change)) stored[put->token.id] = put->token;
-      if (const auto* gone = base::get_if<TokenRevoked>(&change))
+      if (const auto* put = std::get_if<TokenPut>(&change)) stored[put->token.id] = put->token;
+      if (const auto* gone = std::get_if<TokenRevoked>(&change))
         REQUIRE(stored.erase(gone->id) == 1);
     }
-    if (base::holds<CreateToken>(body)) {
+    if (std::holds_alternative<CreateToken>(body)) {
       REQUIRE(token_error(applied.outcome) ==
               (is_there ? std::optional(ErrorCode::token_exists) : std::nullopt));
       if (is_there) continue;
-      naive[name] = base::as<Token>(applied.outcome).id;
+      naive[name] = std::get<Token>(applied.outcome).id;
       REQUIRE(decode_outcome(encode_outcome(applied.outcome)) == applied.outcome);
-    } else if (base::holds<RevokeToken>(body)) {
+    } else if (std::holds_alternative<RevokeToken>(body)) {
       REQUIRE(token_error(applied.outcome) ==
               (is_there ? std::nullopt : std::optional(ErrorCode::token_not_found)));
       naive.erase(name);
@@ -299,7 +299,7 @@ TEST_CASE("whatever comes with a token of one VRF, the others stay as they are")
       }
       const std::string before = of_others();
       const Outcome outcome = m.run(body, token);
-      done += base::holds<Error>(outcome) ? 0 : 1;
+      done += std::holds_alternative<Error>(outcome) ? 0 : 1;
       REQUIRE(of_others() == before);
     }
     CHECK(done > 50);
@@ -316,7 +316,7 @@ TEST_CASE("a token that has expired makes room for a new one") {
   const auto is_made = [&](ipam::TimeMs now, ipam::CommandVersion version) {
     const std::string name = "t" + std::to_string(++revision);
     const ipam::CreateToken wanted{.name = name, .hash = base::sha256(name), .ttl_seconds = 60};
-    return base::holds<ipam::Token>(
+    return std::holds_alternative<ipam::Token>(
         machine.apply(ipam::Revision(revision), now, {"system", wanted}, version).outcome);
   };
   for (std::size_t i = 0; i < ipam::tokens_max; ++i) REQUIRE(is_made(0, 2));

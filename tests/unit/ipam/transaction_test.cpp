@@ -53,7 +53,7 @@ CommandBody random_body(base::Random& random, const StateMachine& machine) {
   }
 }
 
-bool failed(const Outcome& outcome) { return base::holds<Error>(outcome); }
+bool failed(const Outcome& outcome) { return std::holds_alternative<Error>(outcome); }
 
 // The state of both, and what one of them goes on to do: also what no digest shows must be equal.
 struct Pair {
@@ -114,7 +114,7 @@ TEST_CASE("a transaction does what its operations do one by one, or nothing") {
       REQUIRE(applied.outcome == previewed);
       if (tried.has_failed) {
         ++refused;
-        Error expected = base::as<Error>(tried.outcomes.back());
+        Error expected = std::get<Error>(tried.outcomes.back());
         expected.operation = static_cast<std::uint32_t>(tried.outcomes.size() - 1);
         REQUIRE(applied.outcome == Outcome(expected));
         REQUIRE(applied.changes.empty());
@@ -160,10 +160,10 @@ TEST_CASE("an operation refers to the results of earlier ones") {
       {same_ip, {{Into::network_id, 2, From::network_id}, {Into::ip, 1, From::ip}}},
   }};
   const Applied applied = machine.apply(Revision(1), transactions_start, {.body = transaction});
-  const auto& outcomes = base::as<Outcomes>(applied.outcome).of_operations;
+  const auto& outcomes = std::get<Outcomes>(applied.outcome).of_operations;
   REQUIRE(outcomes.size() == 5);
-  CHECK(to_string(base::as<Allocation>(outcomes[2]).first) == "10.0.0.2");
-  CHECK(to_string(base::as<Allocation>(outcomes[4]).first) == "10.0.0.1");
+  CHECK(to_string(std::get<Allocation>(outcomes[2]).first) == "10.0.0.2");
+  CHECK(to_string(std::get<Allocation>(outcomes[4]).first) == "10.0.0.1");
   CHECK(machine.allocation_count() == 2);
 }
 
@@ -173,7 +173,7 @@ TEST_CASE("references that do not fit, and what no transaction may be, are refus
     const std::uint64_t before = machine.digest();
     const Applied applied = machine.apply(Revision(1), 0, {.body = std::move(transaction)});
     CHECK(machine.digest() == before);
-    const auto& error = base::as<Error>(applied.outcome);
+    const auto& error = std::get<Error>(applied.outcome);
     CHECK(error.code == ErrorCode::invalid_argument);
     return (error.operation ? std::to_string(*error.operation) + ": " : "") + error.detail;
   };
@@ -214,7 +214,7 @@ TEST_CASE("a transaction with an idempotency key is done once, whatever became o
   command.body = Transaction{{create, create}};
   command.idempotency.key = "refused";
   const Applied refused = machine.apply(Revision(3), 0, command);
-  CHECK(base::as<Error>(refused.outcome).operation == 0u);
+  CHECK(std::get<Error>(refused.outcome).operation == 0u);
   CHECK(machine.apply(Revision(4), 0, command).outcome == refused.outcome);
   CHECK(machine.network_count() == 1);
 }
@@ -236,7 +236,7 @@ TEST_CASE("a transaction whose operations write too much is refused, and leaves 
   const std::uint64_t before = machine.digest();
   const Transaction many{{{fat, {}}, {fat, {}}, {fat, {}}, {fat, {}}}};
   const Applied refused = machine.apply(Revision(2), transactions_start, {.body = many});
-  const auto* const error = base::get_if<Error>(&refused.outcome);
+  const auto* const error = std::get_if<Error>(&refused.outcome);
   REQUIRE(error);
   CHECK(error->code == ErrorCode::too_much_to_move);
   CHECK(error->operation == 2u);
@@ -266,7 +266,7 @@ TEST_CASE("a transaction that goes over too much is refused at the same operatio
   }
   const std::uint64_t before = machine.digest();
   const Applied refused = machine.apply(Revision(2), transactions_start, {.body = pairs});
-  const auto* const error = base::get_if<Error>(&refused.outcome);
+  const auto* const error = std::get_if<Error>(&refused.outcome);
   REQUIRE(error);
   CHECK(error->code == ErrorCode::too_much_to_move);
   CHECK(error->operation == 2 * (change_steps_max / count) + 1);

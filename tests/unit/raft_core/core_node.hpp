@@ -66,7 +66,7 @@ class Node {
   std::vector<Body> take(std::uint64_t to) {
     std::vector<Body> out;
     for (const Message& m : sent)
-      if (const auto* body = base::get_if<Body>(&m.body); body && m.to == NodeId(to))
+      if (const auto* body = std::get_if<Body>(&m.body); body && m.to == NodeId(to))
         out.push_back(*body);
     return out;
   }

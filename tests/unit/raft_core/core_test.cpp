@@ -470,7 +470,7 @@ TEST_CASE("a lost message does not stop replication when the window holds one me
   core.step({NodeId(2), NodeId(1), Term(1), HeartbeatResponse{0, id}});
   bool asked = false;
   for (const Message& m : turn())
-    asked |= base::holds<AppendEntries>(m.body);
+    asked |= std::holds_alternative<AppendEntries>(m.body);
   CHECK(asked);
 }
 

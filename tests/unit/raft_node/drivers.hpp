@@ -116,7 +116,7 @@ class TestCluster {
         const auto to = nodes.find(message.to.value());
         if (to == nodes.end() || to->second.down) continue;
         if (cut.contains({message.from.value(), message.to.value()})) continue;
-        if (hold_snapshots && base::holds<SnapshotChunk>(message.body)) continue;
+        if (hold_snapshots && std::holds_alternative<SnapshotChunk>(message.body)) continue;
         to->second.driver->receive(std::move(message));
         busy = true;
       }
@@ -258,19 +258,19 @@ class TestCluster {
   }
 
   void perform(TestNode& node, SnapshotWork& work) {
-    if (base::holds<MakeSnapshot>(work)) {
+    if (std::holds_alternative<MakeSnapshot>(work)) {
       base::ByteWriter writer(node.made = {});
       for (const std::string& command : node.state) writer.string(command);
       node.made += std::string(3 * snapshot_chunk_bytes / 2, '\0');  // more than one chunk
       node.driver->on_snapshot_made(SnapshotMeta{node.position, node.configuration},
                                     node.made.size());
-    } else if (const auto* read = base::get_if<ReadSnapshot>(&work)) {
+    } else if (const auto* read = std::get_if<ReadSnapshot>(&work)) {
       node.driver->on_snapshot_read(read->offset,
                                     base::share(node.made.substr(read->offset, read->size)));
-    } else if (base::holds<BeginReceive>(work)) {
+    } else if (std::holds_alternative<BeginReceive>(work)) {
       node.received.clear();
       node.driver->on_snapshot_begun(true);
-    } else if (const auto* write = base::get_if<WriteChunk>(&work)) {
+    } else if (const auto* write = std::get_if<WriteChunk>(&work)) {
       node.received.resize(write->offset);
       node.received += *write->data;
       node.driver->on_snapshot_written(true);

@@ -33,7 +33,7 @@ TEST_CASE("a leader that is not one any more refuses what is forwarded to it") {
       {NodeId(2), NodeId(3), Term(), ForwardProposals{{{{1002, 77}, base::share("x")}}}});
   const Output output = cluster.nodes[3].driver->take_output(cluster.clocks(3));
   REQUIRE(output.messages.size() == 1);
-  const auto* refused = base::get_if<ForwardRefused>(&output.messages[0].body);
+  const auto* refused = std::get_if<ForwardRefused>(&output.messages[0].body);
   REQUIRE(refused != nullptr);
   CHECK(refused->ids == std::vector<ProposalId>{{1002, 77}});
 }
@@ -95,7 +95,7 @@ TEST_CASE("a refusal by the successor reaches the node whose proposal it was") {
   forwarded.refused_by_successor({1003, 2}, out);
   REQUIRE(out.size() == 1);
   CHECK(out[0].to == NodeId(3));
-  CHECK(base::as<ForwardRefused>(out[0].body).ids == std::vector<ProposalId>{{1003, 2}});
+  CHECK(std::get<ForwardRefused>(out[0].body).ids == std::vector<ProposalId>{{1003, 2}});
   forwarded.refused_by_successor({1003, 2}, out);  // said once
   for (int tick = 0; tick < 5; ++tick) forwarded.tick();
   forwarded.refused_by_successor({1003, 1}, out);  // forgotten by now
@@ -111,7 +111,7 @@ TEST_CASE("a proposal that comes back to its own node and cannot leave again has
   const ProposalId own = cluster.propose(2, "x");
   const auto forwards = [](const Output& output) {
     return std::find_if(output.messages.begin(), output.messages.end(), [](const Message& message) {
-      return base::holds<ForwardProposals>(message.body);
+      return std::holds_alternative<ForwardProposals>(message.body);
     });
   };
   const Output first = two.take_output(cluster.clocks(2));
@@ -141,7 +141,7 @@ TEST_CASE("a proposal that comes back to its own node and cannot leave again has
   CHECK(after.failed_proposals.empty());
   const auto told = std::find_if(
       after.messages.begin(), after.messages.end(), [](const Message& message) {
-        return base::holds<ForwardRefused>(message.body) && message.to == NodeId(1);
+        return std::holds_alternative<ForwardRefused>(message.body) && message.to == NodeId(1);
       });
   REQUIRE(told != after.messages.end());
   two.receive({NodeId(1), NodeId(2), Term(), ForwardRefused{{own}}});  // as node 1 relays it
@@ -159,7 +159,7 @@ TEST_CASE("a read is answered where the leader is far away, though it was asked 
   std::optional<std::uint64_t> asked;
   for (int tick = 0; tick < 15; ++tick) {
     for (const Message& message : driver.take_output(cluster.clocks(2)).messages)
-      if (const auto* request = base::get_if<ReadIndexRequest>(&message.body); request && !asked)
+      if (const auto* request = std::get_if<ReadIndexRequest>(&message.body); request && !asked)
         asked = request->context;
     driver.tick(cluster.clocks(2));
   }

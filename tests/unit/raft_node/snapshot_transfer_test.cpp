@@ -12,7 +12,7 @@ namespace {
 bool asks_for_file(SnapshotSender& sender) {
   bool asks = false;
   for (const SnapshotWork& work : sender.take_work())
-    asks = asks || base::holds<MakeSnapshot>(work);
+    asks = asks || std::holds_alternative<MakeSnapshot>(work);
   return asks;
 }
 
@@ -74,11 +74,11 @@ TEST_CASE("a snapshot may take as long as it takes to be installed, where that i
   for (int tick = 0; tick < 10'000; ++tick) {
     sender.tick();
     for (const Message& message : sender.take_messages()) {
-      REQUIRE(base::holds<InstallSnapshot>(message.body));
+      REQUIRE(std::holds_alternative<InstallSnapshot>(message.body));
       receiver.tell_complete(NodeId(1), meta.last);
     }
     for (const Message& message : receiver.take_messages())
-      sender.on_response(NodeId(2), base::as<SnapshotChunkResponse>(message.body));
+      sender.on_response(NodeId(2), std::get<SnapshotChunkResponse>(message.body));
   }
   CHECK_FALSE(sender.take_failed());
   receiver.tell_complete(NodeId(1), {Index(9), Term(1)});
@@ -101,13 +101,13 @@ TEST_CASE("a member that was restarted while it installed a snapshot is sent it 
   const auto questions = sender.take_messages();
   REQUIRE(questions.size() == 1);
   SnapshotReceiver restarted(NodeId(2));
-  restarted.tell_missing(NodeId(1), base::as<InstallSnapshot>(questions[0].body));
+  restarted.tell_missing(NodeId(1), std::get<InstallSnapshot>(questions[0].body));
   const auto answers = restarted.take_messages();
   REQUIRE(answers.size() == 1);
-  sender.on_response(NodeId(2), base::as<SnapshotChunkResponse>(answers[0].body));
+  sender.on_response(NodeId(2), std::get<SnapshotChunkResponse>(answers[0].body));
   const auto work = sender.take_work();
   REQUIRE(work.size() == 1);
-  CHECK(base::as<ReadSnapshot>(work[0]).offset == 0);
+  CHECK(std::get<ReadSnapshot>(work[0]).offset == 0);
 }
 
 TEST_CASE("who is silent does not keep another member from its snapshot") {
@@ -155,7 +155,7 @@ TEST_CASE("what was received is dropped once the node has come as far by the log
   receiver.on_committed(Index(9));
   const auto work = receiver.take_work();
   REQUIRE(work.size() == 1);
-  CHECK(base::holds<DropReceived>(work[0]));
+  CHECK(std::holds_alternative<DropReceived>(work[0]));
   CHECK_FALSE(receiver.complete(meta.last));
   receiver.on_committed(Index(10));
   CHECK(receiver.take_work().empty());
@@ -174,14 +174,14 @@ TEST_CASE("a snapshot of the same state from another leader is received from its
     receiver.on_chunk(NodeId(from), chunk, true);
     bool begins = false;
     for (const SnapshotWork& work : receiver.take_work())
-      begins = begins || base::holds<BeginReceive>(work);
+      begins = begins || std::holds_alternative<BeginReceive>(work);
     if (begins) receiver.on_begun(true);
     receiver.take_work();
     receiver.on_written(true);
     const auto messages = receiver.take_messages();
     REQUIRE(messages.size() == 1);
     CHECK(messages[0].to == NodeId(from));
-    return std::pair(begins, base::as<SnapshotChunkResponse>(messages[0].body).next_offset);
+    return std::pair(begins, std::get<SnapshotChunkResponse>(messages[0].body).next_offset);
   };
   CHECK(receive(1, 5, 0) == std::pair(true, std::uint64_t{10}));
   SUBCASE("the other leader begins") {

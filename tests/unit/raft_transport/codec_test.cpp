@@ -9,7 +9,7 @@ using raft::test::random_message;
 
 namespace {
 
-constexpr std::size_t types = MessageBody::size;
+constexpr std::size_t types = std::variant_size_v<MessageBody>;
 
 base::Bytes encoded(const Message& message) {
   base::Bytes out;
@@ -59,11 +59,11 @@ TEST_CASE("every message survives encoding") {
     CHECK(again->term == message.term);
     CHECK(again->body.index() == message.body.index());
     CHECK(encoded(*again) == bytes);
-    if (const auto* body = base::get_if<AppendEntries>(&message.body))
-      CHECK(base::as<AppendEntries>(again->body).entries == body->entries);
-    if (const auto* body = base::get_if<SnapshotChunk>(&message.body)) {
-      CHECK(base::as<SnapshotChunk>(again->body).meta == body->meta);
-      CHECK(*base::as<SnapshotChunk>(again->body).data == *body->data);
+    if (const auto* body = std::get_if<AppendEntries>(&message.body))
+      CHECK(std::get<AppendEntries>(again->body).entries == body->entries);
+    if (const auto* body = std::get_if<SnapshotChunk>(&message.body)) {
+      CHECK(std::get<SnapshotChunk>(again->body).meta == body->meta);
+      CHECK(*std::get<SnapshotChunk>(again->body).data == *body->data);
     }
   }
 }
@@ -145,13 +145,13 @@ TEST_CASE("a snapshot chunk must match its checksum and lie within its whole") {
   const Message good = chunk(base::share("some bytes"));
   REQUIRE(decode(encoded(good)).has_value());
   Message bad = good;
-  ++base::as<SnapshotChunk>(bad.body).crc;
+  ++std::get<SnapshotChunk>(bad.body).crc;
   CHECK_FALSE(decode(encoded(bad)).has_value());
   bad = good;
-  base::as<SnapshotChunk>(bad.body).offset = 1;
+  std::get<SnapshotChunk>(bad.body).offset = 1;
   CHECK_FALSE(decode(encoded(bad)).has_value());
   bad = good;
-  base::as<SnapshotChunk>(bad.body).offset = ~0ull;
+  std::get<SnapshotChunk>(bad.body).offset = ~0ull;
   CHECK_FALSE(decode(encoded(bad)).has_value());
 }
 
@@ -167,7 +167,7 @@ TEST_CASE("what is beyond a limit is not encoded and leaves the output as it was
   CHECK(encode(append_entries(0, entries), out));
   const auto again = decode(base::BytesView(out).substr(4));
   REQUIRE(again.has_value());
-  CHECK(base::as<AppendEntries>(again->body).entries.size() == message_elements_max);
+  CHECK(std::get<AppendEntries>(again->body).entries.size() == message_elements_max);
   // each within its limit, together beyond a frame
   out = "kept";
   const base::SharedBytes half = base::share(base::Bytes(frame_bytes_max / 2, 'x'));
@@ -180,7 +180,7 @@ TEST_CASE("what is beyond a limit is not encoded and leaves the output as it was
 TEST_CASE("data of the largest size fits a frame in every kind of message") {
   const base::SharedBytes data = base::share(base::Bytes(data_bytes_max, 'x'));
   Message message = chunk(data);
-  auto& members = base::as<SnapshotChunk>(message.body).meta.configuration.members;
+  auto& members = std::get<SnapshotChunk>(message.body).meta.configuration.members;
   for (std::uint64_t id = 1; id <= members_max; ++id)
     members[NodeId{id}].address = std::string(address_bytes_max, 'a');
   CHECK(decode(encoded(message)).has_value());

@@ -32,8 +32,8 @@ inline SnapshotMeta random_meta(base::Random& random) {
 }
 
 inline MessageBody default_body(std::size_t which) {
-  return [which]<class... Body>(base::Variant<Body...> body) {
-    ((MessageBody::index_of<Body> == which ? (void)body.template emplace<Body>() : void()), ...);
+  return [which]<class... Body>(std::variant<Body...> body) {
+    ((MessageBody(Body()).index() == which ? (void)body.template emplace<Body>() : void()), ...);
     return body;
   }(MessageBody());
 }
@@ -125,12 +125,12 @@ struct Fill {
 inline Message random_message(base::Random& random, std::size_t which) {
   Message message{NodeId{1 + random.below(10)}, NodeId{random.next() | 1},
                   Term{random_number(random)}, default_body(which)};
-  base::visit(Fill{random}, message.body);
+  std::visit(Fill{random}, message.body);
   return message;
 }
 
 inline Message random_message(base::Random& random) {
-  return random_message(random, random.below(MessageBody::size));
+  return random_message(random, random.below(std::variant_size_v<MessageBody>));
 }
 
 }  // namespace raft::test

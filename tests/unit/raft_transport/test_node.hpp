@@ -111,7 +111,7 @@ struct TestNode {
     return taken;
   }
   std::uint64_t context(std::size_t at) const {
-    return base::as<ReadIndexRequest>(received[at].body).context;
+    return std::get<ReadIndexRequest>(received[at].body).context;
   }
 
   NodeId id;

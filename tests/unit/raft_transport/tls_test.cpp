@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(TlsFixture,
     while (from_two < count && two.send(1, from_two)) ++from_two;
     return two.received.size() == count + 1 && one.received.size() == count;
   }));
-  CHECK(*base::as<AppendEntries>(two.received[0].body).entries[0].data == bytes);
+  CHECK(*std::get<AppendEntries>(two.received[0].body).entries[0].data == bytes);
   for (std::uint64_t i = 0; i < count; ++i) {
     if (one.context(i) != i || two.context(i + 1) != i) FAIL("out of order at ", i);
   }

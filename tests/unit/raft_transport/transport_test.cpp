@@ -83,7 +83,7 @@ TEST_CASE_FIXTURE(Fixture, "three nodes exchange messages in order and without l
     node->received.clear();
     node->on_message = [&seen, node](const Message& message) {
       std::uint64_t& next = seen[{message.from, node->id}];
-      CHECK(base::as<ReadIndexRequest>(message.body).context == next);
+      CHECK(std::get<ReadIndexRequest>(message.body).context == next);
       ++next;
     };
   }
@@ -108,7 +108,7 @@ TEST_CASE_FIXTURE(Fixture, "entries of a kilobyte move in bulk") {
   const base::SharedBytes data = base::share(base::Bytes(1024, 'x'));
   std::uint64_t sent = 0, received = 0;
   two.on_message = [&](const Message& message) {
-    CHECK(base::as<AppendEntries>(message.body).entries[0].index == Index{++received});
+    CHECK(std::get<AppendEntries>(message.body).entries[0].index == Index{++received});
     two.received.clear();
   };
   const Stopwatch stopwatch;
@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(Fixture, "the largest messages arrive whole") {
     REQUIRE(one.send(append(one.id, two.id, i, data)));
   REQUIRE(run_until(io, [&] { return two.received.size() == 3; }));
   for (const Message& message : two.received)
-    CHECK(*base::as<AppendEntries>(message.body).entries[0].data == *data);
+    CHECK(*std::get<AppendEntries>(message.body).entries[0].data == *data);
   const base::SharedBytes too_large = base::share(base::Bytes(data_bytes_max + 1, 'y'));
   CHECK_FALSE(one.send(append(one.id, two.id, 4, too_large)));
   REQUIRE(connect(io, one, two));  // and the connection is as good as before
@@ -291,7 +291,7 @@ TEST_CASE_FIXTURE(Fixture, "a removed peer that is still connected can be told")
   one.transport->set_peers({});
   CHECK(one.send({one.id, two.id, Term{1}, NotMember{{Index{5}, Term{1}}}}));
   REQUIRE(run_until(io, [&] { return !two.received.empty(); }));
-  CHECK(base::holds<NotMember>(two.received[0].body));
+  CHECK(std::holds_alternative<NotMember>(two.received[0].body));
   two.transport->set_peers({});
   REQUIRE(run_until(io, [&] {
     two.send(1, 0);

@@ -27,12 +27,12 @@ struct Values {
 
 std::optional<Values> values_of(const Setting& setting) {
   if (setting.option == "heartbeat-ms") return Values{"50", "60", "9"};  // half the other at most
-  if (const auto* kind = base::get_if<server::NumberKind>(&setting.kind))
+  if (const auto* kind = std::get_if<server::NumberKind>(&setting.kind))
     return Values{std::to_string(kind->minimum), std::to_string(kind->maximum),
                   std::to_string(kind->maximum + 1)};
-  if (const auto* kind = base::get_if<server::ChoiceKind>(&setting.kind))
+  if (const auto* kind = std::get_if<server::ChoiceKind>(&setting.kind))
     return Values{std::string(kind->words.front()), std::string(kind->words.back()), "neither"};
-  if (base::holds<server::FlagKind>(setting.kind)) return Values{"false", "true", "2"};
+  if (std::holds_alternative<server::FlagKind>(setting.kind)) return Values{"false", "true", "2"};
   return std::nullopt;
 }
 
@@ -53,7 +53,7 @@ TEST_CASE("options, variables and keys of settings are unique and follow one rul
     CHECK(options.insert(setting.option).second);
     CHECK_FALSE(setting.help.empty());
     CHECK(setting.help.find('\n') == std::string_view::npos);
-    const bool is_flag = base::holds<server::FlagKind>(setting.kind);
+    const bool is_flag = std::holds_alternative<server::FlagKind>(setting.kind);
     CHECK(setting.value_name.empty() == (is_flag || setting.option == "cluster"));
     if (setting.variable.empty()) continue;
     CHECK(variables.insert(setting.variable).second);

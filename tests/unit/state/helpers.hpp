@@ -303,7 +303,7 @@ std::vector<Row> ask(Loop& loop, state::StateStore& store, ipam::HistoryQuery qu
   auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
       [&](auto done) { store.query(query, done); });
   REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
-  return base::as<std::vector<Row>>(std::move(answer).value());
+  return std::get<std::vector<Row>>(std::move(answer).value());
 }
 
 inline void check_equal(const state::Loaded& loaded, const Node& node) {

@@ -73,7 +73,7 @@ TEST_CASE("a query that reads a malformed page does not lose the open transactio
   }
   WatchedStore watched(directory.path());
   flip_first_audit_page(directory.path(), page);
-  REQUIRE_FALSE(base::as<ipam::Verification>(*watched.query(ipam::VerifyQuery{})).intact);
+  REQUIRE_FALSE(std::get<ipam::Verification>(*watched.query(ipam::VerifyQuery{})).intact);
   for (int i = 0; i < 20; ++i) watched.node.apply_random(*watched.store);
   CHECK_FALSE(watched.query(ipam::AuditQuery{.limit = 100'000}).ok());
   CHECK(flush(watched.loop, *watched.store) == watched.node.position().index);
@@ -83,7 +83,7 @@ TEST_CASE("a query that reads a malformed page does not lose the open transactio
   flip_first_audit_page(directory.path(), page);
   WatchedStore repaired(directory.path());
   CHECK(repaired.node.machine().digest() == watched.node.machine().digest());
-  CHECK(base::as<ipam::Verification>(*repaired.query(ipam::VerifyQuery{})).intact);
+  CHECK(std::get<ipam::Verification>(*repaired.query(ipam::VerifyQuery{})).intact);
 }
 
 TEST_CASE("a scan in small steps verifies every row once") {

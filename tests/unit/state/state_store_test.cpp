@@ -80,7 +80,7 @@ TEST_CASE("queries see what was appended before them, committed or not") {
     command.hostname = "web";
     command.tags = {"a", "b"};
     command.ttl_seconds = 60;
-    return base::as<ipam::Allocation>(node.apply(*store, command).outcome);
+    return std::get<ipam::Allocation>(node.apply(*store, command).outcome);
   };
   const ipam::Allocation one = allocate(1, 1), block = allocate(2, 8), third = allocate(1, 2);
   node.apply(*store, ipam::Release{one.id});

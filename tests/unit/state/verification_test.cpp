@@ -35,7 +35,7 @@ ipam::Verification verify(Loop& loop, state::StateStore& store) {
   auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
       [&](auto done) { store.query(ipam::VerifyQuery{}, done); });
   REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
-  return base::as<ipam::Verification>(*answer);
+  return std::get<ipam::Verification>(*answer);
 }
 
 // Why this state.db is not what was written; empty where it is.
@@ -167,7 +167,7 @@ TEST_CASE("the audit log is filtered by all that is asked for, and read page by 
   for (int i = 0; i < 400; ++i) {
     const ipam::Applied applied = node.apply_random(*store);
     for (const auto& change : applied.changes)
-      if (const auto* appended = base::get_if<ipam::AuditAppended>(&change))
+      if (const auto* appended = std::get_if<ipam::AuditAppended>(&change))
         model.insert(model.begin(), appended->entry);
   }
   REQUIRE(model.size() > 100);

@@ -16,7 +16,7 @@ std::vector<Object> read_all(Loop& loop, state::StateStore& store,
     auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
         [&](auto done) { store.query(query, done); });
     REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
-    const auto& piece = base::as<ipam::PieceAt<Object>>(*answer);
+    const auto& piece = std::get<ipam::PieceAt<Object>>(*answer);
     REQUIRE(query.from < piece.next);
     for (const Object& object : piece.objects) REQUIRE(object.id < piece.next);
     objects.insert(objects.end(), piece.objects.begin(), piece.objects.end());
@@ -131,14 +131,14 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
     const bool is_brief = i % 50 == 0;
     const ipam::Applied applied =
         is_brief ? take_and_give_back(node, *store) : node.apply_random(*store);
-    if (is_brief && !base::holds<ipam::Error>(applied.outcome)) ++brief;
+    if (is_brief && !std::holds_alternative<ipam::Error>(applied.outcome)) ++brief;
     models.take(ipam::Revision(node.position().index), applied.changes);
   }
   const auto known = [&](ipam::RevisionQuery query) {
     auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
         [&](auto done) { store->query(query, done); });
     REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
-    return base::as<ipam::KnownRevision>(*answer);
+    return std::get<ipam::KnownRevision>(*answer);
   };
   CHECK(brief > 20);
   CHECK(known({ipam::Revision(5)}).oldest == ipam::Revision(0));

@@ -15,13 +15,13 @@ std::string hosts_of(const Read& read) {
   std::string all;
   for (const ReadError& error : read.errors) all += error.text + "\n";
   for (const Row& row : read.rows)
-    if (const auto* host = base::get_if<AllocationRow>(&row.object))
+    if (const auto* host = std::get_if<AllocationRow>(&row.object))
       all += ipam::to_string(host->first) + " " + host->hostname + "\n";
   return all;
 }
 
 const ipam::Metadata& metadata_of(const Read& read, std::size_t row) {
-  return base::as<AllocationRow>(read.rows.at(row).object).metadata;
+  return std::get<AllocationRow>(read.rows.at(row).object).metadata;
 }
 
 TEST_CASE("an address has several names in a hosts file, in one line or in several") {
@@ -49,7 +49,7 @@ TEST_CASE("dnsmasq: hosts in all notations; a mask of a range says which network
         "10.0.0.9 \n10.0.0.10 3com\n2001:db8::10 3com\n10.0.0.11 bert\n10.0.0.12 \n");
   CHECK(all.rows[0].object == Object(NetworkRow{.prefix = *ipam::parse_prefix("10.0.0.0/24"),
                                                 .is_implied = true}));
-  CHECK(base::as<NetworkRow>(all.rows[2].object).prefix == *ipam::parse_prefix("2001:db8::/64"));
+  CHECK(std::get<NetworkRow>(all.rows[2].object).prefix == *ipam::parse_prefix("2001:db8::/64"));
   CHECK(metadata_of(all, 4) == ipam::Metadata{{"mac", "00:1c:c4:78:ec:46 00:1c:c4:78:ec:47"}});
   CHECK(metadata_of(all, 8) == ipam::Metadata{{"dnsmasq", "id:01:02:02:04"}});
   CHECK(all.ignored == std::vector<Ignored>{{"dhcp-host without an address", 1},
@@ -71,11 +71,11 @@ TEST_CASE("dhcpd: groups, pools, shared networks, names where addresses are expe
   const Read all = read(Format::automatic, text);
   CHECK(hosts_of(all) == "10.5.5.7 fantasia\n10.0.29.5 printer\n10.0.28.5 printer\n");
   REQUIRE(all.rows.size() == 6);
-  const NetworkRow& named = base::as<NetworkRow>(all.rows[1].object);
+  const NetworkRow& named = std::get<NetworkRow>(all.rows[1].object);
   CHECK_FALSE(named.gateway);
   CHECK(named.metadata == ipam::Metadata{{"routers", "rtr.example.com"},
                                          {"shared network", "floor"}});
-  const NetworkRow& second = base::as<NetworkRow>(all.rows[3].object);
+  const NetworkRow& second = std::get<NetworkRow>(all.rows[3].object);
   CHECK(second.gateway == *ipam::parse_address("10.0.29.1"));
   CHECK(second.metadata == ipam::Metadata{{"more routers", "10.0.29.2"},
                                           {"shared network", "floor"}});
@@ -97,12 +97,12 @@ TEST_CASE("Kea: comments, shared networks, options by their number, notes of peo
   const Read all = read(Format::automatic, text);
   REQUIRE(all.errors.empty());
   REQUIRE(all.rows.size() == 3);
-  const NetworkRow& network = base::as<NetworkRow>(all.rows[0].object);
+  const NetworkRow& network = std::get<NetworkRow>(all.rows[0].object);
   CHECK(network.description == "Office # 1");
   CHECK(network.gateway == *ipam::parse_address("192.0.2.1"));
   CHECK(network.metadata == ipam::Metadata{{"shared network", "floor"}, {"site", "Berlin"}});
-  CHECK(base::as<ReservationRow>(all.rows[1].object).last == *ipam::parse_address("192.0.2.223"));
-  CHECK(base::as<AllocationRow>(all.rows[2].object).description == "Boss");
+  CHECK(std::get<ReservationRow>(all.rows[1].object).last == *ipam::parse_address("192.0.2.223"));
+  CHECK(std::get<AllocationRow>(all.rows[2].object).description == "Boss");
   CHECK(all.ignored == std::vector<Ignored>{{"host without a fixed address", 1}});
 }
 

@@ -43,7 +43,7 @@ TEST_CASE("a Django fixture: references by number, later ones too, become names"
                                                        "dhcp", {},
                                                        {{"status", "reserved"},
                                                         {"tenant", "Initech"}}}));
-  const AllocationRow& allocation = base::as<AllocationRow>(result.rows[5].object);
+  const AllocationRow& allocation = std::get<AllocationRow>(result.rows[5].object);
   CHECK(allocation.vrf == "Blue");
   CHECK(allocation.hostname == "web");
   CHECK(allocation.description == "d");
@@ -67,7 +67,7 @@ TEST_CASE("answers of the REST API carry what they refer to") {
   CHECK(result.rows[0].object ==
         Object(NetworkRow{"Blue", *ipam::parse_prefix("10.0.0.0/24"), "", {"prod"}, "active",
                           {{"tenant", "Initech"}}}));
-  CHECK(base::as<AllocationRow>(result.rows[1].object).hostname == "web");
+  CHECK(std::get<AllocationRow>(result.rows[1].object).hostname == "web");
   CHECK(result.ignored == std::vector<Ignored>{{"other", 1}});
 }
 
@@ -81,9 +81,9 @@ TEST_CASE("what an answer of the REST API says is kept: scope, VLAN, device, cus
  "vlan":{"id":3,"vid":120,"name":"office"},"custom_fields":{}}]})");
   REQUIRE(result.errors.empty());
   REQUIRE(result.rows.size() == 2);
-  CHECK(base::as<NetworkRow>(result.rows[0].object).metadata ==
+  CHECK(std::get<NetworkRow>(result.rows[0].object).metadata ==
         ipam::Metadata{{"site", "Berlin"}, {"vlan", "120"}, {"vlan_name", "office"}});
-  const auto& address = base::as<AllocationRow>(result.rows[1].object);
+  const auto& address = std::get<AllocationRow>(result.rows[1].object);
   CHECK(address.metadata == ipam::Metadata{{"asset", "x"}, {"device", "srv-1"},
                                            {"interface", "eth0"}, {"role", "vip"}});
   CHECK(address.name == "*.apps.example.com");
@@ -98,8 +98,8 @@ TEST_CASE("VRFs of one name are told apart by their RD") {
 {"model":"ipam.vrf","pk":2,"fields":{"name":"customer","rd":"65000:2"}},
 {"model":"ipam.prefix","pk":1,"fields":{"prefix":"10.0.0.0/24","vrf":2}}])");
   REQUIRE(result.rows.size() == 3);
-  CHECK(base::as<VrfRow>(result.rows[0].object).name == "customer (65000:1)");
-  CHECK(base::as<NetworkRow>(result.rows[2].object).vrf == "customer (65000:2)");
+  CHECK(std::get<VrfRow>(result.rows[0].object).name == "customer (65000:1)");
+  CHECK(std::get<NetworkRow>(result.rows[2].object).vrf == "customer (65000:2)");
 }
 
 TEST_CASE("a VRF whose name would be an id here gets another one") {
@@ -107,8 +107,8 @@ TEST_CASE("a VRF whose name would be an id here gets another one") {
 {"model":"ipam.vrf","pk":1,"fields":{"name":"vrf-100","rd":null}},
 {"model":"ipam.prefix","pk":1,"fields":{"prefix":"10.0.0.0/24","vrf":1}}])");
   REQUIRE(result.rows.size() == 2);
-  CHECK(base::as<VrfRow>(result.rows[0].object).name == "vrf_100");
-  CHECK(base::as<NetworkRow>(result.rows[1].object).vrf == "vrf_100");
+  CHECK(std::get<VrfRow>(result.rows[0].object).name == "vrf_100");
+  CHECK(std::get<NetworkRow>(result.rows[1].object).vrf == "vrf_100");
 }
 
 TEST_CASE("an aggregate that is a prefix, too, is one network; tags come by their own records") {

@@ -26,8 +26,8 @@ TEST_CASE("a range over several networks has a part in each") {
   REQUIRE(file.errors.empty());
   arrange(file.rows);
   REQUIRE(file.rows.size() == 5);
-  const auto& first = base::as<ReservationRow>(file.rows[3].object);
-  const auto& second = base::as<ReservationRow>(file.rows[4].object);
+  const auto& first = std::get<ReservationRow>(file.rows[3].object);
+  const auto& second = std::get<ReservationRow>(file.rows[4].object);
   CHECK(ipam::to_string(first.last) == "10.0.0.255");
   CHECK(ipam::to_string(second.first) == "10.0.1.0");
   CHECK(ipam::to_string(second.last) == "10.0.1.20");

@@ -19,7 +19,7 @@ struct Read {
   const Kind& only() const {
     if (!errors.empty()) throw std::runtime_error(errors.front().text);
     if (rows.size() != 1) throw std::runtime_error("not one row");
-    return base::as<Kind>(rows.front().object);
+    return std::get<Kind>(rows.front().object);
   }
 };
 

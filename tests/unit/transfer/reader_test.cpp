@@ -60,10 +60,10 @@ TEST_CASE("json: one object a line, or an array of them; both give the same rows
     REQUIRE(lines.rows.size() == 2);
     for (int i = 0; i < 2; ++i) CHECK(lines.rows[i].object == array.rows[i].object);
   }
-  const NetworkRow& row = base::as<NetworkRow>(array.rows[0].object);
+  const NetworkRow& row = std::get<NetworkRow>(array.rows[0].object);
   CHECK(row.tags == std::vector<std::string>{"a", "b"});
   CHECK(row.metadata == ipam::Metadata{{"site", "X"}});
-  CHECK(base::as<AllocationRow>(array.rows[1].object).network == prefix("10.0.0.0/24"));
+  CHECK(std::get<AllocationRow>(array.rows[1].object).network == prefix("10.0.0.0/24"));
 }
 
 TEST_CASE("json: objects are taken as they come, however many there are") {
@@ -106,8 +106,8 @@ TEST_CASE("a hosts file and dnsmasq's hosts") {
                             "domain-needed\ndhcp-range=10.0.0.100,10.0.0.199,12h\n"
                             "dhcp-host=00:1C:C4:78:EC:46,set:lab,printer,10.0.0.9,infinite\n");
   REQUIRE(dnsmasq.rows.size() == 2);
-  CHECK(base::as<ReservationRow>(dnsmasq.rows[0].object).last == address("10.0.0.199"));
-  const AllocationRow& printer = base::as<AllocationRow>(dnsmasq.rows[1].object);
+  CHECK(std::get<ReservationRow>(dnsmasq.rows[0].object).last == address("10.0.0.199"));
+  const AllocationRow& printer = std::get<AllocationRow>(dnsmasq.rows[1].object);
   CHECK(printer.hostname == "printer");
   CHECK(printer.metadata == ipam::Metadata{{"dnsmasq", "set:lab,infinite"},
                                              {"mac", "00:1c:c4:78:ec:46"}});
@@ -133,9 +133,9 @@ TEST_CASE("dhcpd's and Kea's subnets, ranges and hosts are the same rows") {
     REQUIRE(result.errors.empty());
     arrange(result.rows);
     REQUIRE(result.rows.size() == 3);
-    CHECK(base::as<NetworkRow>(result.rows[0].object).gateway == address("10.0.0.1"));
-    CHECK(base::as<ReservationRow>(result.rows[1].object).last == address("10.0.0.199"));
-    const AllocationRow& printer = base::as<AllocationRow>(result.rows[2].object);
+    CHECK(std::get<NetworkRow>(result.rows[0].object).gateway == address("10.0.0.1"));
+    CHECK(std::get<ReservationRow>(result.rows[1].object).last == address("10.0.0.199"));
+    const AllocationRow& printer = std::get<AllocationRow>(result.rows[2].object);
     CHECK(printer.hostname == "printer");
     CHECK(printer.metadata == ipam::Metadata{{"mac", "00:1c:c4:78:ec:46"}});
   }

@@ -17,7 +17,7 @@ std::string networks_of(const Read& read) {
   std::string all;
   for (const ReadError& error : read.errors) all += error.text + "\n";
   for (const Row& row : read.rows)
-    if (const auto* network = base::get_if<NetworkRow>(&row.object))
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
       all += ipam::to_string(network->prefix) + " " + network->description + "\n";
   return all;
 }
@@ -35,7 +35,7 @@ TEST_CASE("a csv of all kinds, with quotes and line ends in values") {
   CHECK(result.rows[0] == Row{2, VrfRow{"blue", "the \"blue\" one"}});
   CHECK(result.rows[1] == Row{3, NetworkRow{"blue", subnet("10.0.0.0/24"), "two\nlines",
                                             {"a", "b"}, "container", {{"Rack", "R1"}}}});
-  const AllocationRow& allocation = base::as<AllocationRow>(result.rows[2].object);
+  const AllocationRow& allocation = std::get<AllocationRow>(result.rows[2].object);
   CHECK(result.rows[2].position == 5);
   CHECK(allocation.first == host("10.0.0.9"));
   CHECK(allocation.last == host("10.0.0.10"));
@@ -73,9 +73,9 @@ TEST_CASE("the names that people use for columns; what has no field is metadata"
   const Read statuses = read(Format::csv, "cidr,status,gateway\n10.40.1.0/24,Active,-\n"
                                           "10.40.2.0/24,Reserved,n/a\n");
   REQUIRE(statuses.rows.size() == 2);
-  CHECK(base::as<NetworkRow>(statuses.rows[0].object).status == "active");
-  CHECK(base::as<NetworkRow>(statuses.rows[1].object).status == "reserved");
-  CHECK_FALSE(base::as<NetworkRow>(statuses.rows[0].object).gateway);
+  CHECK(std::get<NetworkRow>(statuses.rows[0].object).status == "active");
+  CHECK(std::get<NetworkRow>(statuses.rows[1].object).status == "reserved");
+  CHECK_FALSE(std::get<NetworkRow>(statuses.rows[0].object).gateway);
   const AllocationRow printer =
       read(Format::csv, "IP Address,Host Name,MAC,Status,Subnet Mask\n"
                         "10.0.0.9,Printer 2nd floor,001c.c478.ec46,Active,255.255.255.0\n")
@@ -92,7 +92,7 @@ TEST_CASE("a host may have a name for people, one for DNS, or what is neither al
   REQUIRE(hosts.rows.size() == 4);
   const auto check = [&](std::size_t row, const char* name, const char* hostname,
                          const ipam::Metadata& metadata) {
-    const auto& host = base::as<AllocationRow>(hosts.rows[row].object);
+    const auto& host = std::get<AllocationRow>(hosts.rows[row].object);
     CHECK(host.name == name);
     CHECK(host.hostname == hostname);
     CHECK(host.metadata == metadata);
@@ -106,7 +106,7 @@ TEST_CASE("a host may have a name for people, one for DNS, or what is neither al
 TEST_CASE("no value vanishes, whatever the type of its row") {
   const auto metadata_of = [](std::string_view text) {
     const Read got = read(Format::csv, text);
-    return base::visit(
+    return std::visit(
         [](const auto& row) {
           if constexpr (requires { row.metadata; }) return row.metadata;
           else return ipam::Metadata();
@@ -186,7 +186,7 @@ TEST_CASE("phpIPAM: subnets with folders, addresses with their state, one subnet
                         "ip address,ip state,hostname\n10.20.1.1,Used,gw1\n");
   REQUIRE(one.rows.size() == 2);
   CHECK(one.rows[0] == Row{2, NetworkRow{.prefix = subnet("10.20.1.0/24"), .is_implied = true}});
-  CHECK(base::as<AllocationRow>(one.rows[1].object).hostname == "gw1");
+  CHECK(std::get<AllocationRow>(one.rows[1].object).hostname == "gw1");
   CHECK(one.ignored == std::vector<Ignored>{{"line above the names of the columns", 2}});
 }
 
@@ -198,13 +198,13 @@ TEST_CASE("phpIPAM's export of everything: a heading above the hosts of each sub
                                          "10.20.3.0/24 - ,,,\n" + columns + "10.20.3.1,,,a\n");
   REQUIRE(all.errors.empty());
   REQUIRE(all.rows.size() == 5);
-  const NetworkRow& office = base::as<NetworkRow>(all.rows[0].object);
+  const NetworkRow& office = std::get<NetworkRow>(all.rows[0].object);
   CHECK(office.is_implied);
   CHECK(office.description == "Office - 2nd");
   CHECK(office.metadata == ipam::Metadata{{"vlan", "120"}, {"vlan_name", "office"}});
-  CHECK(base::as<AllocationRow>(all.rows[1].object).hostname == "gw1");
-  CHECK(base::as<NetworkRow>(all.rows[2].object).description == "Lab");
-  CHECK(base::as<NetworkRow>(all.rows[3].object).description.empty());
+  CHECK(std::get<AllocationRow>(all.rows[1].object).hostname == "gw1");
+  CHECK(std::get<NetworkRow>(all.rows[2].object).description == "Lab");
+  CHECK(std::get<NetworkRow>(all.rows[3].object).description.empty());
   CHECK(all.ignored == std::vector<Ignored>{{"row without a network or an address", 1}});
 }
 
@@ -215,9 +215,9 @@ TEST_CASE("the CSV of NetBox's Export button") {
            "10.30.0.0/16,Container,1,Global,1.5,,Berlin,,,All of Berlin\n"
            "10.30.1.0/24,Planned,0,blue (65000:3),10.2,Example Ltd,,,Data,Office\n");
   REQUIRE(prefixes.rows.size() == 2);
-  CHECK(base::as<NetworkRow>(prefixes.rows[0].object).status == "container");
-  CHECK(base::as<NetworkRow>(prefixes.rows[0].object).vrf.empty());
-  const NetworkRow& office = base::as<NetworkRow>(prefixes.rows[1].object);
+  CHECK(std::get<NetworkRow>(prefixes.rows[0].object).status == "container");
+  CHECK(std::get<NetworkRow>(prefixes.rows[0].object).vrf.empty());
+  const NetworkRow& office = std::get<NetworkRow>(prefixes.rows[1].object);
   CHECK(office.vrf == "blue");
   CHECK(office.metadata == ipam::Metadata{{"role", "Data"}, {"status", "Planned"},
                                           {"tenant", "Example Ltd"}});
@@ -258,8 +258,8 @@ TEST_CASE("Infoblox: each type of row has a line with its columns") {
   REQUIRE(all.rows.size() == 3);
   CHECK(all.rows[0].object == Object(NetworkRow{"", subnet("10.40.1.0/24"), "Office", {}, "",
                                                 {{"vlan", "120"}}}));
-  CHECK(base::as<NetworkRow>(all.rows[1].object).status == "container");
-  CHECK(base::as<AllocationRow>(all.rows[2].object).hostname == "web.example.com");
+  CHECK(std::get<NetworkRow>(all.rows[1].object).status == "container");
+  CHECK(std::get<AllocationRow>(all.rows[2].object).hostname == "web.example.com");
   CHECK(all.ignored == std::vector<Ignored>{{"zone", 1}});
 }
 
@@ -278,7 +278,7 @@ TEST_CASE("Infoblox: what a host says is said of its addresses; views, ranges, I
                         "networkview,lab,Lab view\n");
   REQUIRE(all.errors.empty());
   REQUIRE(all.rows.size() == 6);
-  const AllocationRow& web = base::as<AllocationRow>(all.rows[0].object);
+  const AllocationRow& web = std::get<AllocationRow>(all.rows[0].object);
   CHECK(web.hostname == "web.example.com");
   CHECK(web.description == "Web server");
   CHECK(web.metadata == ipam::Metadata{{"owner", "alice"}});
@@ -287,8 +287,8 @@ TEST_CASE("Infoblox: what a host says is said of its addresses; views, ranges, I
   CHECK(all.rows[2].object ==
         Object(NetworkRow{.vrf = "lab", .prefix = subnet("2001:db8::/64")}));
   CHECK(all.rows[3].object == Object(VrfRow{"lab", "Lab view"}));
-  CHECK(base::as<AllocationRow>(all.rows[4].object).first == host("10.40.1.7"));
-  CHECK(base::as<AllocationRow>(all.rows[5].object).hostname == "db.example.com");
+  CHECK(std::get<AllocationRow>(all.rows[4].object).first == host("10.40.1.7"));
+  CHECK(std::get<AllocationRow>(all.rows[5].object).hostname == "db.example.com");
   CHECK(all.ignored == std::vector<Ignored>{{"ADMGRP-Joe", 1}});
 }
 

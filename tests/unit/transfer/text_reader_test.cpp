@@ -63,7 +63,7 @@ TEST_CASE("a code page is read where only one text of words comes of it") {
   reader.feed("cidr,description\n10.0.0.0/8,Gen\xe8ve\n");
   reader.finish();
   REQUIRE(reader.findings().rows().size() == 1);
-  CHECK(base::as<NetworkRow>(reader.findings().rows()[0].object).description == "Genève");
+  CHECK(std::get<NetworkRow>(reader.findings().rows()[0].object).description == "Genève");
 }
 
 TEST_CASE("a file of two encodings, or one that is cut off, is refused by its line") {
