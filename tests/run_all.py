@@ -133,9 +133,10 @@ def simulations(run):
     jobs = ['--jobs', str(JOBS)]
     mutants = ['build/tools/mutants', *jobs, '--known', 'tests/simulation/killing_seeds.txt']
     run.side_by_side([
-        Step('simulate core', ['build/tools/simulate', '--seeds', '301-500', *jobs]),
+        Step('simulate core', ['build/tools/simulate', '--seeds', '301-500', '--coverage', *jobs]),
         Step('simulate nodes',
-             ['build/tools/simulate', '--level', 'node', '--seeds', '21-40', *jobs]),
+             ['build/tools/simulate', '--level', 'node', '--seeds', '21-40', '--coverage',
+              *jobs]),
         Step('mutants core', [*mutants, '--seeds', '500']),
         Step('mutants nodes', [*mutants, '--level', 'node', '--seeds', '100', *NODE_MUTANTS]),
     ], jobs=1)

@@ -17,7 +17,5 @@ node_mutants_lib = static_library('node_mutants', sqlite_wrapper_sources, raft_s
 node_simulation_mutants = declare_dependency(link_with: node_mutants_lib,
   dependencies: [node_simulator, raft_core_mutants])
 
-# Only the build with mutants has the coverage counters of base/coverage.hpp.
 test('simulation of nodes', executable('test_node_simulation', 'node_simulation_test.cpp',
-  'simulated_disk_test.cpp', dependencies: [calm, unit, node_simulation_mutants]),
-  timeout: 300, priority: 1)
+  'simulated_disk_test.cpp', dependencies: [calm, unit, node_simulation]), timeout: 300, priority: 1)

@@ -4,7 +4,6 @@
 
 #include <doctest/doctest.h>
 
-#include "coverage_report.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace simulation;
@@ -22,7 +21,6 @@ Outcome run(std::uint64_t seed, Time duration) {
 
 TEST_CASE("twenty clusters of whole nodes keep every invariant and live after the faults") {
   Statistics sum;
-  base::coverage::counts = {};
   for (std::uint64_t seed = 1; seed <= unit::of_clusters(20u); ++seed) {
     INFO("replay: build/tools/simulate --level node --seed " << seed << " --trace");
     const Outcome outcome = run(seed, 120 * second);
@@ -43,7 +41,6 @@ TEST_CASE("twenty clusters of whole nodes keep every invariant and live after th
   }
   if (unit::is_sanitized) return;
   // What the run of all twenty is worth: enough must have happened in it.
-  CHECK(unreached(base::coverage::counts, true) == "");
   CHECK(sum.elections >= 100);
   CHECK(sum.crashes >= 150);
   CHECK(sum.membership_changes >= 50);
