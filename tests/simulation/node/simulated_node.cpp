@@ -398,20 +398,31 @@ void SimulatedNode::meet_trouble() {
 
 void SimulatedNode::check_history() {
   if (++process_->history_checks % checks_per_backup == 0) check_backup();
-  using AllocationsAt = ipam::PieceAt<ipam::Allocation>;
   const Index index = process_->replica->applied();
   const auto compare = [this, index](base::Result<ipam::HistoryAnswer, std::string> answer) {
     if (!answer.ok()) return;  // the disk failed
-    if (const auto* audit = std::get_if<std::vector<ipam::AuditEntry>>(&*answer))
-      oracle().check_audit(id_, index, *audit);
-    else
-      oracle().check_allocations(id_, index,
-                                      std::get<AllocationsAt>(*answer).objects);
+    oracle().check_audit(id_, index, std::get<std::vector<ipam::AuditEntry>>(*answer));
   };
   process_->replica->store().query(ipam::AuditQuery{1u << 30}, compare);
-  ipam::AtQuery<ipam::Allocation> all;  // as they are now
-  all.visits_max = 1u << 30;
-  process_->replica->store().query(all, compare);
+  ipam::AtQuery<ipam::Allocation> first_piece;
+  first_piece.at = ipam::Revision(index.value());
+  check_allocations(first_piece, {});
+}
+
+// state.db returns the allocations in pieces. `found` holds the pieces before this query.
+void SimulatedNode::check_allocations(ipam::AtQuery<ipam::Allocation> query,
+                                      std::vector<ipam::Allocation> found) {
+  auto collect = [this, query, found = std::move(found)](
+                     base::Result<ipam::HistoryAnswer, std::string> answer) mutable {
+    if (!answer.ok()) return;  // the disk failed
+    const auto& piece = std::get<ipam::PieceAt<ipam::Allocation>>(*answer);
+    found.insert(found.end(), piece.objects.begin(), piece.objects.end());
+    if (piece.next == query.to)
+      return oracle().check_allocations(id_, Index(query.at.value()), found);
+    query.from = piece.next;
+    check_allocations(query, std::move(found));
+  };
+  process_->replica->store().query(query, std::move(collect));
   process_->work_wanted = true;
 }
 
