@@ -29,7 +29,7 @@ class Counter : public raft::Host {
     std::fflush(stdout);
   }
   void on_proposal_failed(const raft::FailedProposal& failed) override {
-    fmt::print("{}\n", failed.failure == raft::ProposalFailure::refused
+    fmt::print("{}\n", failed.failure != raft::ProposalFailure::unknown
                            ? "not added: there is no leader"
                            : "no answer in time: it may have been added");
   }

@@ -2,9 +2,11 @@
 #include "raft/core/node.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "raft/core/entry_size.hpp"
 #include "raft/core/mutant.hpp"
 
 namespace raft {
@@ -40,6 +42,25 @@ RaftCore::RaftCore(const CoreOptions& options, DurableState durable)
   // A node that is the only voter waits for nobody.
   if (has_quorum(membership_.current(), [&](NodeId voter) { return voter == this->id(); }))
     campaign(false);
+  else
+    discard_oversized_entries();
+}
+
+// An oversized entry cannot be sent, so no other node has it or any entry behind it. If it is not
+// committed and this node is not a quorum on its own, it never can be, and it would block the log.
+// It becomes a no-op of the same term. The first Ready rewrites the log from there, so the change
+// is durable before this node can lead. (Rejected: truncating the log. A Ready cannot express a
+// truncation without entries, and the store would report the shorter log as a loss.)
+void RaftCore::discard_oversized_entries() {
+  Index first = commit_ + 1;
+  while (first <= log_.last_index() && !is_oversized(log_.at(first))) ++first;
+  if (first > log_.last_index()) return;
+  std::vector<Entry> tail = log_.slice(first, log_.last_index(), SIZE_MAX);
+  log_.truncate_from(first);
+  for (Entry& entry : tail) {
+    if (is_oversized(entry)) entry = {entry.index, entry.term, EntryKind::noop, base::share({})};
+    log_.append(std::move(entry));
+  }
 }
 
 Role RaftCore::role() const { return static_cast<Role>(role_.index()); }
@@ -77,6 +98,8 @@ void RaftCore::step(const Message& message) {
 
 base::Result<LogPosition, Refusal> RaftCore::propose(std::vector<base::SharedBytes> commands) {
   ASSERT(!commands.empty());
+  for (const base::SharedBytes& command : commands)
+    if (command->size() > entry_bytes_max) return base::fail(Refusal::too_large);
   auto* leader = leader_role();
   if (leader == nullptr) return base::fail(Refusal::not_leader);
   if (leader->transfer_target) return base::fail(Refusal::transferring);

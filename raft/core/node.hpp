@@ -80,6 +80,7 @@ enum class Refusal : std::uint8_t {
   not_a_member,
   would_lose_quorum,
   too_many_members,
+  too_large,  // a command exceeds entry_bytes_max (entry_size.hpp)
 };
 
 struct ProgressStatus {
@@ -217,6 +218,9 @@ class RaftCore {
     bool transfer_sent = false;
     std::vector<NodeId> departed;  // left with the current configuration; told once it commits
   };
+
+  // node.cpp
+  void discard_oversized_entries();
 
   // election.cpp
   void tick_election();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "raft/core/entry_size.hpp"
 #include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
@@ -82,7 +83,8 @@ std::size_t RaftCore::bytes_to_send(const Leader& leader, const Progress& progre
 void RaftCore::send_append(Leader& leader, NodeId to, Progress& progress) {
   const Index previous = progress.next() - 1;
   const auto previous_term = log_.term_at(previous);
-  if (!previous_term) {
+  // A node that was the only voter may have committed an entry that no message can carry.
+  if (!previous_term || (previous < log_.last_index() && is_oversized(log_.at(previous + 1)))) {
     progress.begin_snapshot();
     snapshots_wanted_.push_back(to);
     return;

@@ -194,7 +194,7 @@ bool Driver::may_send(const Message& message) const {
 
 void Driver::handle_driver_message(Message& message) {
   if (auto* forward = std::get_if<ForwardProposals>(&message.body)) {
-    forwarded_to_us_.add(message.from, std::move(forward->proposals));
+    forwarded_to_us_.add(message.from, std::move(forward->proposals), output_.messages);
   } else if (const auto* refused = std::get_if<ForwardRefused>(&message.body)) {
     for (const ProposalId& id : refused->ids)
       if (!forwarded_to_us_.refused_by_successor(id, output_.messages)) proposals_.refused(id);

@@ -16,6 +16,7 @@
 #include "raft/core/node.hpp"
 #include "raft/node/commit_watch.hpp"
 #include "raft/node/digests.hpp"
+#include "raft/node/envelope.hpp"
 #include "raft/node/forwarded.hpp"
 #include "raft/node/histories.hpp"
 #include "raft/node/member_changes.hpp"
@@ -39,7 +40,7 @@ struct DriverOptions {
   std::size_t snapshot_chunk_bytes = raft::snapshot_chunk_bytes;
   std::size_t proposals_queue_max = 65536;  // one of each connection, and a reserve
   std::size_t proposals_per_message_max = 4096;
-  std::size_t proposal_bytes_per_message_max = 4u << 20;  // and one more command; fits a frame
+  std::size_t proposal_bytes_per_message_max = 4u << 20;  // a larger command is sent on its own
   // A leader whose write takes longer than this hands over.
   std::uint64_t disk_stall_ticks = 10;
   // So often nodes tell each other what their clocks say.

@@ -7,9 +7,14 @@
 #include <optional>
 
 #include "base/bytes.hpp"
+#include "raft/core/entry_size.hpp"
 #include "raft/core/message.hpp"
 
 namespace raft {
+
+inline constexpr std::size_t envelope_bytes = 24;
+// The largest command that a host may propose. A larger one fails with ProposalFailure::too_large.
+inline constexpr std::size_t command_bytes_max = entry_bytes_max - envelope_bytes;
 
 struct Envelope {
   ProposalId id;
@@ -20,7 +25,7 @@ struct Envelope {
 inline base::SharedBytes seal(const ProposalId& id, std::int64_t timestamp_ms,
                               base::BytesView command) {
   base::Bytes bytes;
-  bytes.reserve(24 + command.size());
+  bytes.reserve(envelope_bytes + command.size());
   base::ByteWriter writer(bytes);
   writer.u64(id.origin);
   writer.u64(id.sequence);

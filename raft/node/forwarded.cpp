@@ -3,10 +3,18 @@
 #include <map>
 #include <utility>
 
+#include "raft/node/envelope.hpp"
+
 namespace raft {
 
-void ForwardedProposals::add(NodeId from, std::vector<Proposal> proposals) {
-  for (Proposal& proposal : proposals) waiting_.push_back({from, std::move(proposal)});
+void ForwardedProposals::add(NodeId from, std::vector<Proposal> proposals,
+                             std::vector<Message>& out) {
+  for (Proposal& proposal : proposals) {
+    if (proposal.command->size() > command_bytes_max)
+      out.push_back({self_, from, Term(), ForwardRefused{{proposal.id}}});
+    else
+      waiting_.push_back({from, std::move(proposal)});
+  }
 }
 
 void ForwardedProposals::tick() {
@@ -39,10 +47,12 @@ void ForwardedProposals::pass_on(NodeId leader, std::vector<Message>& out) {
   };
   for (Waiting& waiting : waiting_) {
     passed_on_[waiting.proposal.id] = {waiting.from, now_ticks_ + limits_.remembered_ticks};
-    bytes += waiting.proposal.command->size();
-    batch.push_back(std::move(waiting.proposal));
-    if (batch.size() >= limits_.proposals_per_message_max || bytes >= limits_.bytes_per_message_max)
+    const std::size_t size = waiting.proposal.command->size();
+    if (batch.size() >= limits_.proposals_per_message_max ||
+        bytes + size > limits_.bytes_per_message_max)
       send();
+    bytes += size;
+    batch.push_back(std::move(waiting.proposal));
   }
   send();
   waiting_.clear();

@@ -13,7 +13,7 @@ namespace raft {
 
 struct ForwardLimits {
   std::size_t proposals_per_message_max = 0;
-  std::size_t bytes_per_message_max = 0;  // and one more command
+  std::size_t bytes_per_message_max = 0;  // a larger command is sent on its own
   std::size_t held_max = 0;               // beyond, what waits is refused
   // How long this node waits for its successor, and passes on what still comes to it.
   std::uint64_t hand_over_ticks = 0;
@@ -25,7 +25,8 @@ class ForwardedProposals {
  public:
   ForwardedProposals(NodeId self, const ForwardLimits& limits) : self_(self), limits_(limits) {}
 
-  void add(NodeId from, std::vector<Proposal> proposals);
+  // Refuses commands that are too large, which only an older version forwards.
+  void add(NodeId from, std::vector<Proposal> proposals, std::vector<Message>& out);
   void tick();
   bool empty() const { return waiting_.empty(); }
   std::vector<Proposal> proposals() const;

@@ -80,7 +80,8 @@ class Proposer {
  public:
   virtual ~Proposer() = default;
   // The host learns of the outcome from apply() or on_proposal_failed(). nullopt: refused now (the
-  // queue is full, or the node is stopping).
+  // queue is full, or the node is stopping). A command of more than command_bytes_max bytes is
+  // never appended and fails with ProposalFailure::too_large.
   virtual std::optional<ProposalId> propose(base::SharedBytes command) = 0;
   // The host's state is durable up to here.
   virtual void on_state_durable(Index index) = 0;

@@ -4,10 +4,15 @@
 #include <utility>
 
 #include "base/mutant.hpp"
+#include "raft/node/envelope.hpp"
 
 namespace raft {
 
 bool Proposals::add(ProposalId id, base::SharedBytes command) {
+  if (command->size() > command_bytes_max) {
+    failed_.push_back({id, ProposalFailure::too_large});
+    return true;
+  }
   if (queued_.size() >= queue_max_) return false;
   pending_.emplace(id, Pending{});
   deadlines_.push_back({now_ticks_ + timeout_ticks_, id});
@@ -18,8 +23,9 @@ bool Proposals::add(ProposalId id, base::SharedBytes command) {
 std::vector<Proposal> Proposals::take_queued(std::size_t count_max, std::size_t bytes_max) {
   std::vector<Proposal> out;
   std::size_t bytes = 0;
-  while (!queued_.empty() && out.size() < count_max && bytes < bytes_max) {
+  while (!queued_.empty() && out.size() < count_max) {
     bytes += queued_.front().command->size();
+    if (bytes > bytes_max && !out.empty()) break;
     // Those that timed out while they waited have been answered.
     if (pending_.contains(queued_.front().id)) out.push_back(std::move(queued_.front()));
     queued_.pop_front();

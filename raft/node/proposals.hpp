@@ -13,8 +13,9 @@
 namespace raft {
 
 enum class ProposalFailure : std::uint8_t {
-  refused,  // certainly not in the log, and will never be
-  unknown,  // may or may not be applied yet
+  refused,    // certainly not in the log, and will never be
+  unknown,    // may or may not be applied yet
+  too_large,  // not in the log, because it exceeds command_bytes_max (envelope.hpp); do not retry
 };
 
 struct FailedProposal {
@@ -27,10 +28,11 @@ class Proposals {
   Proposals(std::uint64_t origin, std::uint64_t timeout_ticks, std::size_t queue_max)
       : origin_(origin), timeout_ticks_(timeout_ticks), queue_max_(queue_max) {}
 
-  // False: the queue is full, nothing was taken.
+  // False: the queue is full, nothing was taken. A command that is too large is taken and fails.
   bool add(ProposalId id, base::SharedBytes command);
   bool has_queued() const { return !queued_.empty(); }
-  // Takes some that wait for a leader: at most `count_max`, and no more once they have `bytes_max`.
+  // Takes some that wait for a leader: at most `count_max`, with at most `bytes_max` together.
+  // A larger command is taken on its own.
   std::vector<Proposal> take_queued(std::size_t count_max, std::size_t bytes_max);
   // What became of a taken one. put_back(): certainly not appended, try again while there is time.
   void put_back(std::vector<Proposal> proposals);

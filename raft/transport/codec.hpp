@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/bytes.hpp"
+#include "raft/core/entry_size.hpp"
 #include "raft/core/message.hpp"
 #include "raft/transport/frame.hpp"
 
@@ -16,6 +17,7 @@ namespace raft {
 // Of one entry, proposal or chunk. Leaves room for everything else in a message (a configuration
 // takes less than 10 KiB), so that whatever keeps to it fits a frame.
 inline constexpr std::size_t data_bytes_max = frame_bytes_max - (64u << 10);
+static_assert(entry_bytes_max <= data_bytes_max);
 // Entries, proposals or ids in one message. An empty one takes 3 bytes on the wire and a hundred in
 // memory: the limit keeps a frame from growing forty-fold.
 inline constexpr std::size_t message_elements_max = 65536;

@@ -213,6 +213,7 @@ http::Response problem_read_timeout();       // 503: a read that found no leader
 // 503 READ_TIMEOUT: X-Ipam-Min-Revision named a revision that did not come in time.
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied);
 http::Response problem_overloaded();         // 503 OVERLOADED: not appended
+http::Response problem_write_too_large(std::size_t bytes_max);  // 413 BODY_TOO_LARGE
 http::Response problem_too_new();            // 503 NOT_READY, while a cluster is being updated
 http::Response problem_shutting_down();      // 503
 http::Response problem_for_status(int status, std::string_view detail);  // http::ErrorRenderer

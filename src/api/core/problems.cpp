@@ -335,6 +335,13 @@ http::Response problem_too_new() {
                  "was changed; update them all, then try again");
 }
 
+http::Response problem_write_too_large(std::size_t bytes_max) {
+  return problem(P::body_too_large,
+                 fmt::format("this write needs more than the {} bytes that fit in one log entry, "
+                             "so nothing was changed; split it into smaller requests",
+                             bytes_max));
+}
+
 http::Response problem_shutting_down() {
   return problem(P::shutting_down, "this node is shutting down: nothing was changed");
 }

@@ -143,6 +143,8 @@ void Replica::complete(const raft::ProposalId& id, WriteResult result) {
 }
 
 void Replica::on_proposal_failed(const raft::FailedProposal& failed) {
+  if (failed.failure == raft::ProposalFailure::too_large)
+    return complete(failed.id, WriteFailure::too_large);
   complete(failed.id, failed.failure == raft::ProposalFailure::refused ? WriteFailure::refused
                                                                        : WriteFailure::unknown);
 }

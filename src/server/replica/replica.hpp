@@ -31,6 +31,7 @@ enum class WriteFailure : std::uint8_t {
   unknown,
   stopping,    // certainly not appended
   too_new,     // certainly not appended: a member may not know what is asked for
+  too_large,   // certainly not appended: the command exceeds raft::command_bytes_max
 };
 struct Decided {
   ipam::Outcome outcome;

@@ -225,6 +225,7 @@ http::Response Executor::problem_of(WriteFailure failure) const {
     case WriteFailure::overloaded: return api::problem_overloaded();
     case WriteFailure::stopping: return api::problem_shutting_down();
     case WriteFailure::too_new: return api::problem_too_new();
+    case WriteFailure::too_large: return api::problem_write_too_large(raft::command_bytes_max);
     case WriteFailure::unknown: break;
   }
   return api::problem_outcome_unknown();

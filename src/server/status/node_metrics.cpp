@@ -34,6 +34,7 @@ void NodeMetrics::on_write(bool is_allocate, const WriteResult& result, double s
       case WriteFailure::overloaded: ++writes_overloaded; break;
       case WriteFailure::refused:
       case WriteFailure::too_new:
+      case WriteFailure::too_large:
       case WriteFailure::stopping: ++writes_refused; break;
     }
     return;

@@ -25,6 +25,16 @@ inline Configuration voters(std::initializer_list<std::uint64_t> ids) {
   return configuration;
 }
 
+// The transport drops a message whose data is larger than the largest entry.
+inline bool fits_a_frame(const Message& message) {
+  std::size_t bytes = 0;
+  if (const auto* append = std::get_if<AppendEntries>(&message.body))
+    for (const Entry& entry : append->entries) bytes += entry.data->size();
+  if (const auto* forward = std::get_if<ForwardProposals>(&message.body))
+    for (const Proposal& proposal : forward->proposals) bytes += proposal.command->size();
+  return bytes <= entry_bytes_max;
+}
+
 struct TestNode {
   std::unique_ptr<Driver> driver;
   bool disk_held = false;   // on_persisted() is not called until released
@@ -220,7 +230,7 @@ class TestCluster {
         node.driver->on_not_sent(message);
         continue;
       }
-      if (cut.contains({message.from.value(), message.to.value()}))
+      if (cut.contains({message.from.value(), message.to.value()}) || !fits_a_frame(message))
         node.driver->on_not_sent(message);
       else
         network.push_back(std::move(message));

@@ -84,10 +84,10 @@ TEST_CASE("a refusal by the successor reaches the node whose proposal it was") {
   const auto proposal = [](std::uint64_t sequence) {
     return Proposal{{1003, sequence}, base::share("x")};
   };
-  forwarded.add(NodeId(3), {proposal(1), proposal(2), proposal(3)});
+  std::vector<Message> out;
+  forwarded.add(NodeId(3), {proposal(1), proposal(2), proposal(3)}, out);
   forwarded.note_hand_over();
   CHECK(forwarded.passes_on());
-  std::vector<Message> out;
   forwarded.pass_on(NodeId(2), out);
   REQUIRE(out.size() == 2);  // two in a message
   CHECK(forwarded.empty());
