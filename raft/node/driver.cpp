@@ -257,6 +257,8 @@ void Driver::on_not_sent(const Message& message) {
   } else if (const auto* request = std::get_if<ChangeMembersRequest>(&message.body)) {
     member_changes_.on_response(
         {request->context, false, static_cast<std::uint8_t>(Refusal::not_leader)});
+  } else if (std::holds_alternative<SnapshotChunk>(message.body)) {
+    sender_.on_chunk_not_sent();
   }
 }
 

@@ -35,9 +35,9 @@ struct DriverOptions {
   std::uint64_t read_timeout_ticks = 100;
   std::uint64_t read_retry_ticks = 10;
   std::uint64_t member_change_timeout_ticks = 200;
-  std::uint64_t snapshot_resend_ticks = 40;
+  std::uint64_t snapshot_resend_ticks = 40;  // at least; longer on a slow link
   std::uint64_t snapshot_give_up_ticks = 1200;
-  std::size_t snapshot_chunk_bytes = raft::snapshot_chunk_bytes;
+  std::size_t snapshot_chunk_bytes = raft::snapshot_chunk_bytes;  // at most
   std::size_t proposals_queue_max = 65536;  // one of each connection, and a reserve
   std::size_t proposals_per_message_max = 4096;
   std::size_t proposal_bytes_per_message_max = 4u << 20;  // a larger command is sent on its own

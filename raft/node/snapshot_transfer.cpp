@@ -58,13 +58,17 @@ void SnapshotSender::tick() {
   ++ticks_since_sent_;
   const std::uint64_t patience_ticks =
       next_waiting() == waiting_.end() ? give_up_ticks_
-                                       : questions_while_others_wait * resend_ticks_;
+                                       : questions_while_others_wait * pacing_.timeout_ticks();
   if (++ticks_since_progress_ > patience_ticks) return fail();
-  if (ticks_since_sent_ < resend_ticks_) return;
-  ticks_since_sent_ = 0;
-  if (state_ == State::streaming && !reading_) read_next();
-  if (state_ == State::installing)
+  if (state_ == State::streaming && !reading_ && ticks_since_sent_ >= pacing_.resend_ticks()) {
+    pacing_.on_timeout();
+    read_next();
+  }
+  // This message is small, so it is repeated without a backoff.
+  if (state_ == State::installing && ticks_since_sent_ >= resend_ticks_) {
+    ticks_since_sent_ = 0;
     messages_.push_back({self_, peer_, term_, InstallSnapshot{meta_, progress_id_}});
+  }
 }
 
 void SnapshotSender::on_made(std::optional<SnapshotMeta> meta, std::uint64_t total_bytes) {
@@ -85,6 +89,7 @@ void SnapshotSender::on_made(std::optional<SnapshotMeta> meta, std::uint64_t tot
   total_bytes_ = total_bytes;
   state_ = State::streaming;
   ticks_since_progress_ = 0;
+  pacing_.restart();
   read_next();
 }
 
@@ -92,7 +97,7 @@ void SnapshotSender::read_next() {
   reading_ = true;
   const auto left = total_bytes_ - offset_;
   work_.push_back(ReadSnapshot{
-      offset_, static_cast<std::size_t>(std::min<std::uint64_t>(left, chunk_bytes_))});
+      offset_, static_cast<std::size_t>(std::min<std::uint64_t>(left, pacing_.chunk_bytes()))});
 }
 
 void SnapshotSender::on_read(std::uint64_t offset, std::optional<base::SharedBytes> data) {
@@ -114,6 +119,8 @@ void SnapshotSender::on_response(NodeId from, const SnapshotChunkResponse& respo
   if (state_ == State::installing && response.next_offset == offset_) ticks_since_progress_ = 0;
   // An answer to a repeated chunk says nothing new; one that goes back means the receiver lost it.
   if (response.next_offset == offset_) return;
+  if (response.next_offset > offset_) pacing_.on_acknowledged(ticks_since_sent_);
+  if (response.next_offset == 0) pacing_.restart();
   offset_ = response.next_offset;
   state_ = State::streaming;
   ticks_since_progress_ = 0;

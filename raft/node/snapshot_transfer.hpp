@@ -3,6 +3,7 @@
 // lost message. After a failure the leader pauses, longer each time: every try costs it a copy of
 // its state. Making a snapshot and installing it may take as long as they need. Who died meanwhile
 // holds nobody up: it says what it has when it comes back, and others get their turn before.
+// ChunkPacing adapts the chunk size and the timeouts to the link.
 // Pure: they say which file work is to be done and are told its results. Owned by the driver.
 #pragma once
 
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "raft/core/message.hpp"
+#include "raft/node/chunk_pacing.hpp"
 
 namespace raft {
 
@@ -51,7 +53,7 @@ class SnapshotSender {
       : self_(self),
         resend_ticks_(resend_ticks),
         give_up_ticks_(give_up_ticks),
-        chunk_bytes_(chunk_bytes) {}
+        pacing_(chunk_bytes, resend_ticks, give_up_ticks / 4) {}
 
   void want(NodeId peer);
   bool active() const { return state_ != State::idle; }
@@ -72,6 +74,7 @@ class SnapshotSender {
   void on_made(std::optional<SnapshotMeta> meta, std::uint64_t total_bytes);
   void on_read(std::uint64_t offset, std::optional<base::SharedBytes> data);
   void on_response(NodeId from, const SnapshotChunkResponse& response);
+  void on_chunk_not_sent() { pacing_.on_not_sent(); }
   // True where the acknowledgement says that the snapshot is installed: the transfer is over then.
   bool on_appended(NodeId from, const AppendEntriesResponse& response);
   // The follower needs no snapshot any more, or leadership ended.
@@ -96,7 +99,7 @@ class SnapshotSender {
   const NodeId self_;
   const std::uint64_t resend_ticks_;
   const std::uint64_t give_up_ticks_;
-  const std::size_t chunk_bytes_;
+  ChunkPacing pacing_;
   State state_ = State::idle;
   std::deque<NodeId> waiting_;
   NodeId peer_;
