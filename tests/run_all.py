@@ -35,7 +35,11 @@ NODE_MUTANTS = ('answers_before_write', 'messages_before_write', 'commit_without
                 'failed_write_is_retried', 'open_believes_page_cache', 'cut_without_state',
                 'durable_before_commit', 'side_file_not_written', 'side_file_before_commit',
                 'position_in_own_transaction', 'hard_state_not_written', 'key_is_dropped',
-                'keys_not_loaded', 'histories_not_compared', 'foreign_data_is_let_in')
+                'keys_not_loaded', 'histories_not_compared', 'foreign_data_is_let_in',
+                'install_drops_later_entries', 'second_snapshot_is_taken',
+                'old_snapshot_is_installed', 'snapshot_keeps_later_rows',
+                'late_ack_counts_for_snapshot', 'old_snapshot_is_only_rejected',
+                'overtaken_is_called_refused')
 
 # Ten clusters of different sizes, whose traces do not depend on the compiler.
 HASH_SEEDS = range(1, 11)

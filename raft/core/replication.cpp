@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/coverage.hpp"
+#include "base/mutant.hpp"
 #include "raft/core/entry_size.hpp"
 #include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
@@ -172,6 +174,9 @@ void RaftCore::on_committed_as_leader(Leader& leader) {
 void RaftCore::handle(NodeId from, const AppendEntriesResponse& response) {
   auto* progress = progress_of(from);
   if (progress == nullptr) return;
+  COVER_IF(old_acknowledgement_in_transfer, progress->state() == Progress::State::snapshot &&
+                                                !response.rejected &&
+                                                response.index < log_.compacted().index);
   if (progress->id() != response.progress_id && !MUTANT(progress_id_is_ignored)) return;
   progress->recently_active = progress->heard = true;
   progress->disconnected = false;
@@ -309,10 +314,13 @@ void RaftCore::handle(NodeId from, const InstallSnapshot& request) {
   if (is_leader()) return;
   heard_from_leader(from);
   const LogPosition last = request.meta.last;
-  if (last.index > commit_) {
-    if (log_.matches(last)) {
+  COVER_IF(snapshot_older_than_applied, last.index < applied_);
+  const bool goes_back = NODE_MUTANT(old_snapshot_is_installed) && last.index < applied_;
+  if (last.index > commit_ || goes_back) {
+    if (log_.matches(last) && !goes_back) {
       commit_to(last.index);  // the log is whole up to there: keep its tail
     } else {
+      COVER_IF(log_beyond_snapshot, log_.last_index() > last.index);
       log_.reset(last);
       membership_.reset(last, request.meta.configuration);
       commit_ = applied_ = last.index;

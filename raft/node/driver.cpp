@@ -199,9 +199,7 @@ void Driver::handle_driver_message(Message& message) {
     for (const ProposalId& id : refused->ids)
       if (!forwarded_to_us_.refused_by_successor(id, output_.messages)) proposals_.refused(id);
   } else if (const auto* chunk = std::get_if<SnapshotChunk>(&message.body)) {
-    if (message.term < core_.term()) return;  // from a leader that was deposed
-    const bool wanted = chunk->meta.last.index > core_.commit() && !installing_;
-    receiver_.on_chunk(message.from, *chunk, wanted);
+    receive_chunk(message, *chunk);
   } else if (const auto* response = std::get_if<SnapshotChunkResponse>(&message.body)) {
     sender_.on_response(message.from, *response);
   } else if (const auto* request = std::get_if<ChangeMembersRequest>(&message.body)) {
@@ -211,7 +209,10 @@ void Driver::handle_driver_message(Message& message) {
     member_changes_.on_silent(*silent);
   } else if (const auto* changed = std::get_if<ChangeMembersResponse>(&message.body)) {
     member_changes_.on_response(*changed);
-  } else if (const auto* appended = std::get_if<AppendEntriesResponse>(&message.body)) {
+  } else if (auto* appended = std::get_if<AppendEntriesResponse>(&message.body)) {
+    if (NODE_MUTANT(late_ack_counts_for_snapshot) && !appended->rejected && sender_.active() &&
+        message.from == sender_.peer())
+      *appended = {core_.progress_id(message.from), false, *sender_.needed_after(), {}};
     core_.step(message);
     // Where the log was cut further meanwhile, the next snapshot is asked for at once.
     if (sender_.on_appended(message.from, *appended))
@@ -565,6 +566,20 @@ Index Driver::needed_by_followers() const {
 
 // ---- snapshots ----
 
+void Driver::receive_chunk(const Message& message, const SnapshotChunk& chunk) {
+  if (message.term < core_.term()) return;  // from a leader that was deposed
+  const bool is_new = chunk.meta.last.index > core_.commit();
+  COVER_IF(second_snapshot_during_install, is_new && installing_);
+  COVER_IF(chunk_of_committed_snapshot, !is_new);
+  receiver_.on_chunk(message.from, chunk, is_new && !installing_);
+  if (is_new && !(installing_ && NODE_MUTANT(second_snapshot_is_taken))) return;
+  if (NODE_MUTANT(old_snapshot_is_only_rejected)) return;
+  // The leader does not know how much this node has, for example because the acknowledgement of an
+  // installation was lost. It sends no entries until it knows, so the core acknowledges its commit.
+  core_.step({message.from, message.to, message.term,
+              InstallSnapshot{chunk.meta, chunk.progress_id}, message.sender});
+}
+
 void Driver::advance_snapshots() {
   const NodeId peer = sender_.peer();
   const std::uint64_t progress_id = core_.progress_id(peer);
@@ -594,6 +609,11 @@ void Driver::on_snapshot_installed() {
   applied_ = core_.log().compacted().index;
   proposals_.skipped(applied_);
   state_durable_ = std::max(state_durable_, applied_);
+  COVER_IF(entries_during_install, core_.log().last_index() > applied_);
+  if (NODE_MUTANT(install_drops_later_entries)) {
+    take_ready();
+    gathered_.entries.clear();
+  }
 }
 
 }  // namespace raft

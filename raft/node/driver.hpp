@@ -228,6 +228,7 @@ class Driver {
   void apply(const Entry& entry);
   void compact_log();
   Index needed_by_followers() const;
+  void receive_chunk(const Message& message, const SnapshotChunk& chunk);
   void advance_snapshots();
   void handle_driver_message(Message& message);
   void hear_history(const Message& message, const HistoryNews& news);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/coverage.hpp"
 #include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
@@ -81,7 +82,9 @@ void Proposals::skipped(Index index) {
   while (!appended_.empty() && appended_.begin()->first <= index) {
     const ProposalId own = appended_.begin()->second;
     appended_.erase(appended_.begin());
-    fail(own, ProposalFailure::unknown);
+    COVER_IF(proposal_overtaken_by_snapshot, pending_.contains(own));
+    fail(own, NODE_MUTANT(overtaken_is_called_refused) ? ProposalFailure::refused
+                                                       : ProposalFailure::unknown);
   }
 }
 

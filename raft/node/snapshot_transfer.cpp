@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/coverage.hpp"
 #include "base/crc32c.hpp"
 #include "base/mutant.hpp"
 
@@ -61,6 +62,7 @@ void SnapshotSender::tick() {
                                        : questions_while_others_wait * pacing_.timeout_ticks();
   if (++ticks_since_progress_ > patience_ticks) return fail();
   if (state_ == State::streaming && !reading_ && ticks_since_sent_ >= pacing_.resend_ticks()) {
+    COVER(snapshot_chunk_resent);
     pacing_.on_timeout();
     read_next();
   }

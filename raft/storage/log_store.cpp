@@ -444,7 +444,10 @@ void LogStore::Implementation::write(const PersistBatch& batch) {
   }
   begin.run();
   if (batch.snapshot) {
-    delete_from.run(std::uint64_t{0});
+    if (NODE_MUTANT(snapshot_keeps_later_rows))
+      delete_to.run(batch.snapshot->last.index.value(), last.index.value());
+    else
+      delete_from.run(std::uint64_t{0});
     meta.compacted = last = batch.snapshot->last;
     has_old_rows = false;
   }

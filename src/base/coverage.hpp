@@ -29,6 +29,15 @@
   X(data_set_aside, node)                                                                         \
   /* Snapshots */                                                                                 \
   X(snapshot_installed, node)                                                                     \
+  X(entries_during_install, node)          /* they are appended behind the snapshot */            \
+  X(second_snapshot_during_install, node)  /* a chunk of a newer snapshot arrives */              \
+  X(snapshot_older_than_applied, both)                                                            \
+  X(log_beyond_snapshot, both)             /* the replaced log was longer than the snapshot */    \
+  X(late_install_acknowledgement, node)    /* it arrives during the next transfer */              \
+  X(old_acknowledgement_in_transfer, both) /* it does not end the wait for a snapshot */          \
+  X(proposal_overtaken_by_snapshot, node)                                                         \
+  X(chunk_of_committed_snapshot, node)     /* the leader does not know what the member has */     \
+  X(snapshot_chunk_resent, node)                                                                  \
   /* End of the table */
 
 namespace base::coverage {

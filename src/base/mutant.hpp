@@ -27,6 +27,13 @@
   X(incomplete_is_installed)         /* its bytes went with an earlier process */    \
   X(log_emptied_before_state)        /* a crash between leaves neither */            \
   X(reads_while_installing)          /* of the state before */                       \
+  X(install_drops_later_entries)     /* they arrived during the installation */      \
+  X(second_snapshot_is_taken)        /* without its bytes, during an installation */ \
+  X(old_snapshot_is_installed)       /* the node has applied more already */         \
+  X(snapshot_keeps_later_rows)       /* of the log that it replaces */               \
+  X(late_ack_counts_for_snapshot)    /* for the one that is being sent now */        \
+  X(old_snapshot_is_only_rejected)   /* the leader never learns what is there */     \
+  X(overtaken_is_called_refused)     /* the snapshot may contain the proposal */     \
   X(members_not_of_snapshot)         /* the replica's own record of them */          \
   X(reconcile_forgets_vote)          /* 2 */                                         \
   X(forwards_twice)                  /* 31 */                                        \

@@ -31,6 +31,7 @@ enum class EventKind : std::uint8_t {
   state_work,  // the worker of state.db; a: generation
   leases,      // a: generation
   operate,     // the operator looks after broken nodes
+  snapshot_script,  // the next step of node/snapshot_faults.hpp
 };
 
 struct Event {

@@ -1,7 +1,7 @@
 node_simulation_lib = static_library('node_simulation', 'node_cluster.cpp', 'node_copies.cpp',
   'node_faults.cpp', 'node_shell.cpp', 'node_simulation.cpp', 'node_workload.cpp', 'oracle.cpp',
   'recovery.cpp', 'set_back.cpp', 'wrong_boot.cpp', 'simulated_disk.cpp', 'simulated_files.cpp', 'simulated_node.cpp',
-  'simulated_vfs.cpp', 'watched_host.cpp', 'wire.cpp',
+  'simulated_vfs.cpp', 'snapshot_faults.cpp', 'watched_host.cpp', 'wire.cpp',
   dependencies: [busy, simulator, sqlite, threads], cpp_args: not_fuzzed)
 node_simulator = declare_dependency(link_with: node_simulation_lib,
   dependencies: [simulator, sqlite, threads])

@@ -195,6 +195,13 @@ bool NodeCluster::converged() {
   });
 }
 
+bool NodeCluster::leader_knows_all_logs() {
+  const raft::CoreStatus status = leader()->core().status();
+  return std::ranges::all_of(status.progress, [&](const raft::ProgressStatus& peer) {
+    return peer.match == status.last;
+  });
+}
+
 bool NodeCluster::removed_have_stopped() { return have_removed_stopped(nodes_, leader()); }
 
 bool NodeCluster::recovering() const {

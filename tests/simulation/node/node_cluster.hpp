@@ -48,6 +48,8 @@ class NodeCluster {
 
   // Whether all members run, agree, and have applied all that the leader has.
   bool converged();
+  // Whether every member has acknowledged the complete log to the leader. REQUIRES: converged().
+  bool leader_knows_all_logs();
   bool removed_have_stopped();
   bool recovering() const;
   bool damaged() const;

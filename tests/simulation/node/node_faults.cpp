@@ -19,7 +19,7 @@ constexpr const char* fault_names[] = {
     "wall_clocks",
     "add_member", "remove_member",     "transfer",          "sync_fails",  "call_fails",
     "disk_full",  "disk_lies",         "bit_rot",           "left_behind",
-    "foreign_member", "clone"};
+    "foreign_member", "clone", "snapshot_script"};
 static_assert(std::size(fault_names) == node_fault_kinds);
 
 // All that a data directory has.
@@ -40,7 +40,8 @@ std::vector<NodeFault> plan_node_faults(std::uint64_t seed, Time until) {
   for (auto& weight : weights) weight = random.chance(35) ? 0 : 1 + random.below(6);
   for (const NodeFaultKind kind : {NodeFaultKind::power_cut, NodeFaultKind::power_cut_at_call,
                                    NodeFaultKind::kill, NodeFaultKind::add_member,
-                                   NodeFaultKind::remove_member, NodeFaultKind::left_behind})
+                                   NodeFaultKind::remove_member, NodeFaultKind::left_behind,
+                                   NodeFaultKind::snapshot_script})
     weights[static_cast<std::size_t>(kind)] += 2;
   std::uint64_t total = 0;
   for (const auto weight : weights) total += weight;
@@ -294,6 +295,7 @@ void NodeFaultInjector::begin(std::size_t number) {
     case NodeFaultKind::add_member:
     case NodeFaultKind::remove_member: change_members(fault.kind, random); break;
     case NodeFaultKind::left_behind: leave_behind(node, fault.duration, random); break;
+    case NodeFaultKind::snapshot_script: snapshot_faults_.begin_one(random); break;
     case NodeFaultKind::clone: cluster_.clone(id); break;
     case NodeFaultKind::foreign_member:
       if (SimulatedNode* const foreign = cluster_.add_foreign_node()) foreign->start();
@@ -354,6 +356,7 @@ void NodeFaultInjector::end_amid_snapshot() {
 
 void NodeFaultInjector::end_all() {
   over_ = true;
+  snapshot_faults_.end_all();
   world_.network.heal();
   world_.network.quality = LinkQuality();
   for (std::size_t i = 0; i < cluster_.size(); ++i) {
@@ -368,6 +371,7 @@ void NodeFaultInjector::end_all() {
     node.cut_power_at_rare_write = false;
     node.trouble_in_snapshot = false;
     node.slow_until = 0;
+    node.next_install_takes = 0;
     if (node.disk().lies() && node.running()) {
       node.stop(Stop::power_cut);
       node.disk().lie_about({});

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node_cluster.hpp"
+#include "snapshot_faults.hpp"
 
 namespace simulation {
 
@@ -39,8 +40,9 @@ enum class NodeFaultKind : std::uint8_t {
   left_behind,  // a node is away until the others have cut their logs; its snapshot meets trouble
   foreign_member,  // a server with data of its own is added
   clone,           // a node is there twice from now on
+  snapshot_script,  // one of snapshot_faults.hpp
 };
-inline constexpr std::size_t node_fault_kinds = 28;
+inline constexpr std::size_t node_fault_kinds = 29;
 const char* name_of(NodeFaultKind kind);
 
 struct NodeFault {
@@ -67,6 +69,7 @@ class NodeFaultInjector {
   // After that, once there is a leader: a new member, whose snapshot meets an error of a disk. What
   // a node does not get over then keeps the cluster from converging.
   void end_amid_snapshot();
+  SnapshotFaults& snapshot_faults() { return snapshot_faults_; }
 
  private:
   raft::NodeId victim(base::Random& random);
@@ -84,6 +87,7 @@ class NodeFaultInjector {
 
   NodeWorld& world_;
   NodeCluster& cluster_;
+  SnapshotFaults snapshot_faults_{world_, cluster_};
   std::vector<NodeFault> plan_;
   LinkQuality usual_quality_;
   raft::NodeId damaged_;  // the last one whose disk lied or rotted

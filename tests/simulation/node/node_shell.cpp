@@ -207,6 +207,16 @@ void SimulatedNode::observe_log() {
   invariants().appended(core(), as_if);
 }
 
+void SimulatedNode::check_match(NodeId peer) {
+  const Index acknowledged = process_->acknowledged.at(peer);
+  for (const raft::ProgressStatus& progress : core().status().progress)
+    if (progress.id == peer && progress.match > acknowledged)
+      throw Violation("match_was_acknowledged",
+                      fmt::format("node {} credits node {} with entry {}, but it acknowledged {}",
+                                  id_.value(), peer.value(), progress.match.value(),
+                                  acknowledged.value()));
+}
+
 // A leader that has not heard from a quorum for two election timeouts does not lead (thesis §6.2).
 void SimulatedNode::check_leads_with_quorum() {
   if (!core().is_leader()) return;

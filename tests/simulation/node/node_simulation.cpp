@@ -30,7 +30,7 @@ NodeSettings draw_settings(std::uint64_t seed) {
   driver.read_timeout_ticks = 20 + random.below(80);
   driver.read_retry_ticks = 10;
   driver.snapshot_resend_ticks = 5 + random.below(40);
-  driver.snapshot_give_up_ticks = 100 + random.below(400);
+  driver.snapshot_give_up_ticks = 60 + random.below(random.chance(70) ? 100 : 440);
   // As long as in production: whoever waits for that is too late at the end of a run.
   if (random.chance(50)) driver.snapshot_give_up_ticks = 1200;
   driver.snapshot_chunk_bytes = 1000 + random.below(random.chance(50) ? 20'000 : 200'000);
@@ -108,6 +108,7 @@ void NodeSimulation::dispatch(const Event& event) {
     case EventKind::fault: return faults_.begin(event.a);
     case EventKind::fault_ended: return faults_.end(event.a);
     case EventKind::client: return workload_.step(event.a);
+    case EventKind::snapshot_script: return faults_.snapshot_faults().advance();
     case EventKind::quiet: return begin_quiet();
     case EventKind::check_liveness: return check_liveness();
     case EventKind::operate:
@@ -143,7 +144,8 @@ void NodeSimulation::deliver(const Event& event) {
   SimulatedNode& node = cluster_.node(event.node);
   const bool waited_elsewhere = event.b != 0 && event.b != node.generation();
   if (!node.running() || waited_elsewhere ||
-      !world_.network.connected(in_flight.message.from, event.node)) {
+      !world_.network.connected(in_flight.message.from, event.node) ||
+      faults_.snapshot_faults().drops(in_flight)) {
     world_.trace.message(world_.now, TraceKind::lost, in_flight.message);
     return;
   }
@@ -175,6 +177,8 @@ void NodeSimulation::enter(Stage stage, Time allowed) {
 
 void NodeSimulation::check_liveness() {
   constexpr const char* wanted[] = {"", "a leader", "that all nodes converge",
+                                    "the end of the snapshot scripts",
+                                    "the leader to know that all nodes have its log",
                                     "ten writes and ten reads", "that all nodes converge again",
                                     "nodes that were set back", "that those come back",
                                     "the end of a boot with a wrong clock"};
@@ -183,6 +187,12 @@ void NodeSimulation::check_liveness() {
     enter(Stage::converging, 60 * second);
   }
   if (stage_ == Stage::converging && cluster_.converged()) {
+    faults_.snapshot_faults().begin_series();
+    enter(Stage::snapshot_scripts, 180 * second);
+  }
+  if (stage_ == Stage::snapshot_scripts && !faults_.snapshot_faults().active())
+    enter(Stage::catching_up, 60 * second);
+  if (stage_ == Stage::catching_up && cluster_.converged() && cluster_.leader_knows_all_logs()) {
     workload_.begin_final();
     enter(Stage::serving, 40 * second);
   }

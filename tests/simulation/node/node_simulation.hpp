@@ -18,7 +18,8 @@ class NodeSimulation {
 
  private:
   enum class Stage : std::uint8_t {
-    faults, electing, converging, serving, settling, set_back, coming_back, wrong_boot, done
+    faults, electing, converging, snapshot_scripts, catching_up, serving, settling, set_back,
+    coming_back, wrong_boot, done
   };
 
   void dispatch(const Event& event);

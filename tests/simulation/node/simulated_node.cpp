@@ -284,7 +284,13 @@ void SimulatedNode::receive(const InFlight& in_flight) {
   raft::Message message = open_frame(*in_flight.frame, in_flight.message, world_.random);
   world_.trace.message(world_.now, TraceKind::delivered, message);
   process_->heard_at_tick[message.from] = process_->ticks;
+  const NodeId from = message.from;
+  const auto* response = std::get_if<raft::AppendEntriesResponse>(&message.body);
+  const bool acknowledges = response != nullptr && !response->rejected;
+  if (acknowledges)
+    process_->acknowledged[from] = std::max(process_->acknowledged[from], response->index);
   process_->loop->receive(std::move(message));
+  if (acknowledges) check_match(from);
 }
 
 void SimulatedNode::on_leases() {
@@ -305,6 +311,8 @@ void SimulatedNode::on_posted() {
 
 void SimulatedNode::on_state_work() {
   process_->work_scheduled = false;
+  if (world_.now < process_->state_stalled_until)
+    return schedule_work(process_->state_stalled_until);
   const auto next = process_->replica->store().perform_due(moment(world_.now));
   world_.trace.record(world_.now, TraceKind::work, id_, disk_.calls());
   if (!next) return;

@@ -12,6 +12,7 @@
 //   sets_aside_for_quorum    a node sets its data aside only if it was rolled back, that can be
 //                            known, and a quorum has the other history
 //   leader_hears_quorum      as in level 1
+//   match_was_acknowledged   a leader credits a member only with entries that it acknowledged
 //   backup_is_whole          a backup that was made can be read, is of an index that is not before
 //                            the request, and holds what the oracle has as of it
 #pragma once
@@ -107,6 +108,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   bool was_removed() const { return removed_; }
   // Lost acknowledged entries and has not got them back.
   bool recovering() const { return !raft::up_to_date(model_.last(), lost_); }
+  bool is_installing() const { return running() && process_->installing; }
   std::uint64_t generation() const { return generation_; }
   Time lived_at() const { return running() ? world_.now : ended_at_; }
 
@@ -185,6 +187,8 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   bool cut_power_at_rare_write = false;
   // The next snapshot that comes here meets a power cut, a pause or a slow disk.
   bool trouble_in_snapshot = false;
+  // The thread of state.db stalls for this long in the next installation of a snapshot.
+  Time next_install_takes = 0;
   bool suspect = false;  // its disk has lied or rotted
   ipam::CommandVersion installed = 1;  // the program that it starts the next time: knows up to this
 
@@ -211,6 +215,8 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
     bool turn_scheduled = false, work_scheduled = false;
     bool work_wanted = true;  // something may have been queued for state.db
     bool installing = false;
+    Time state_stalled_until = 0;
+    std::map<raft::NodeId, raft::Index> acknowledged;  // the highest index from each peer
     bool stop_wanted = false, failed = false, removed = false;
     bool stands_aside = false;
     std::set<raft::NodeId> undecided_forks;
@@ -251,6 +257,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   void observe_log();
   void check_leads_with_quorum();
   void check_batch(const raft::PersistBatch& batch);
+  void check_match(raft::NodeId peer);
   void check_platter();
   void check_allocations(ipam::AtQuery<ipam::Allocation> query,
                          std::vector<ipam::Allocation> found);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "server/replica/set_aside.hpp"
 #include "violation.hpp"
 
@@ -54,6 +56,8 @@ void SimulatedNode::WatchedHost::on_undecided_forks(const std::set<raft::NodeId>
 void SimulatedNode::WatchedHost::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
   node_.meet_trouble();
   node_.process_->installing = true;
+  node_.process_->state_stalled_until =
+      node_.world_.now + std::exchange(node_.next_install_takes, 0);
   replica().install_snapshot(meta, [this, meta, done = std::move(done)](bool ok) {
     if (ok) installed(meta);
     done(ok);

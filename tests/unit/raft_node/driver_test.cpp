@@ -646,6 +646,27 @@ TEST_CASE("a snapshot that arrives when the log is cut behind it is followed by 
   CHECK_FALSE(leader.awaits_snapshot(NodeId(3)));
 }
 
+TEST_CASE("a member whose acknowledgement of a snapshot was lost counts for the quorum again") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  cluster.isolate(3);
+  cluster.write(1, 5);
+  cluster.tick(30);
+  cluster.nodes[1].driver->cut_log();
+  cluster.cut.clear();
+  cluster.loses = [](const Message& message) {
+    const auto* response = std::get_if<AppendEntriesResponse>(&message.body);
+    return message.from == NodeId(3) && response != nullptr && !response->rejected;
+  };
+  cluster.tick(1300);  // the leader gives the transfer up after 1200
+  REQUIRE(cluster.nodes[3].state.size() == 5);
+  cluster.loses = nullptr;
+  cluster.nodes[2].down = true;
+  cluster.propose(1, "a");
+  cluster.tick(300);
+  CHECK(cluster.nodes[3].state.size() == 6);
+}
+
 TEST_CASE("the log after a snapshot that is being sent is kept, so that its receiver can go on") {
   TestCluster cluster{};
   cluster.log_entries_kept = 10;

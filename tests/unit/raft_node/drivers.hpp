@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -127,6 +128,7 @@ class TestCluster {
         if (to == nodes.end() || to->second.down) continue;
         if (cut.contains({message.from.value(), message.to.value()})) continue;
         if (hold_snapshots && std::holds_alternative<SnapshotChunk>(message.body)) continue;
+        if (loses && loses(message)) continue;
         to->second.driver->receive(std::move(message));
         busy = true;
       }
@@ -188,6 +190,7 @@ class TestCluster {
   std::uint64_t log_entries_kept = 10000;
   std::uint64_t log_bytes_max = 1 << 30;
   bool hold_snapshots = false;  // their chunks are lost
+  std::function<bool(const Message&)> loses;  // selects further messages that are lost
   std::map<std::uint64_t, TestNode> nodes;
   std::set<std::pair<std::uint64_t, std::uint64_t>> cut;  // from, to
   std::deque<Message> network;
