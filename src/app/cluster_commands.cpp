@@ -29,25 +29,26 @@ cli::CommandSpec make_spec(CommandKind kind) {
   const bool init = kind == CommandKind::init;
   cli::CommandSpec spec{init ? "cluster init" : "cluster join",
                         init ? "Write the configuration of a cluster's first node."
-                             : "Write the configuration of a further node."};
+                             : "Write the configuration of an additional cluster node."};
   const std::string required = "; required";
   const std::string raft_addr_note = init ? " (default localhost:5000)" : required;
   spec.options = {
       {"node-id", 0, "N", "this node's id" + (init ? " (default 1)" : required)},
-      {"cluster-id", 0, "N", "the cluster's id, the same on all its nodes (default 1)"},
-      {"raft-addr", 0, "ADDR", "host:port where the other nodes reach it" + raft_addr_note},
-      {"data-dir", 0, "DIR", "data directory to make (default ipam-cluster-data)"},
+      {"cluster-id", 0, "N", "cluster id, which must be the same on all nodes (default 1)"},
+      {"raft-addr", 0, "ADDR", "host:port at which other nodes reach this node" + raft_addr_note},
+      {"data-dir", 0, "DIR", "data directory to create (default ipam-cluster-data)"},
       {"initial-members", 0, "LIST",
-       "\"1:host:port,2:host:port\": who founds the cluster" +
-           (init ? std::string(" (default: it alone)") : required)},
-      {"api-addr", 0, "ADDR", "host:port of its API (default 0.0.0.0:8080)"},
+       "initial members of the cluster, as \"1:host:port,2:host:port\"" +
+           (init ? std::string(" (default: only this node)") : required)},
+      {"api-addr", 0, "ADDR", "host:port on which this node serves the API (default 0.0.0.0:8080)"},
       {"secret-file", 0, "FILE",
-       "the cluster's secret, a copy of another node's cluster.secret (IPAM_CLUSTER_SECRET_FILE; "
-       "IPAM_CLUSTER_SECRET has the text itself)" +
-           (init ? std::string("; default: a new one") : std::string())},
+       "file with the cluster secret, copied from another node's cluster.secret "
+       "(IPAM_CLUSTER_SECRET_FILE; or set IPAM_CLUSTER_SECRET to the secret itself)" +
+           (init ? std::string("; by default, a new secret is generated") : std::string())},
   };
   if (init) {
-    spec.options.push_back({"single-node", 0, "", "a cluster of this node alone"});
+    spec.options.push_back({"single-node", 0, "",
+                            "create a cluster with this node as its only member"});
     spec.examples = {
         "ipam cluster init --node-id 1 --cluster-id 100 --raft-addr localhost:5001 --single-node",
         "ipam cluster init --node-id 1 --raft-addr n1:5001 --data-dir node1-data \\",
@@ -93,8 +94,8 @@ base::Result<base::Ok, CommandError> check_members(const ClusterConfig& config) 
   const auto self = config.initial_members.find(config.node_id);
   if (self == config.initial_members.end()) {
     if (config.join) return base::Ok{};  // waits until the cluster adds it
-    return base::fail(usage(fmt::format("--initial-members does not have --node-id {}: the node "
-                                        "that founds a cluster must be in it",
+    return base::fail(usage(fmt::format("--initial-members does not include --node-id {}; add this "
+                                        "node to the list",
                                         config.node_id)));
   }
   if (self->second != config.raft_addr) {
@@ -132,7 +133,7 @@ base::Result<ClusterConfig, CommandError> make_config(CommandKind kind,
     config.initial_members.emplace(config.node_id, config.raft_addr);
   }
   if (arguments.has("single-node") && config.initial_members.size() > 1)
-    return base::fail(usage("--single-node does not go with several --initial-members"));
+    return base::fail(usage("--single-node cannot be combined with several --initial-members"));
   config.enable_single_node =
       arguments.has("single-node") || !arguments.has("initial-members");
   if (auto checked = check_members(config); !checked) return base::fail(checked.error());
@@ -147,7 +148,7 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
   const auto status = fs::status(directory, error);
   if (fs::exists(status) && !fs::is_directory(status)) {
     return base::fail(failed(
-        fmt::format("{} is there and is no directory: choose another --data-dir", directory)));
+        fmt::format("{} exists and is not a directory; choose another --data-dir", directory)));
   }
   // A write-ahead log without its database, too: it would be taken for that of a new one.
   for (const std::string_view name : {cluster_config_name, std::string_view("raft.db"),
@@ -165,7 +166,7 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
   }
   error = make_data_directory(directory);
   if (error)
-    return base::fail(failed(fmt::format("cannot make {}: {}", directory, error.message())));
+    return base::fail(failed(fmt::format("cannot create {}: {}", directory, error.message())));
   return base::Ok{};
 }
 

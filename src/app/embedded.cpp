@@ -86,7 +86,8 @@ class EmbeddedConnection : public cli::Connection {
     }
     if (answer->content_type == "text/event-stream") {
       answer->stream->cancel();  // nobody else can change what this process has open
-      return base::fail(no_answer("only a running `ipam server` can be watched"));
+      return base::fail(no_answer("watching requires a running server; start one with `ipam "
+                                  "server`"));
     }
     while (true) {
       std::optional<http::BodySource::Piece> piece;
@@ -94,7 +95,7 @@ class EmbeddedConnection : public cli::Connection {
       while (!piece && failure_.empty() && io_.run_one() > 0) {
       }
       if (!piece || piece->after == http::BodySource::After::broken)
-        return base::fail(no_answer("the answer cannot be finished: " + failure_));
+        return base::fail(no_answer("the response could not be completed: " + failure_));
       const bool wants_more = take(piece->bytes);
       if (!wants_more || piece->after == http::BodySource::After::end) return std::move(*answer);
     }

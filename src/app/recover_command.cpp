@@ -44,12 +44,13 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
   spec.raft_addr = config->raft_addr;
   spec.initial_members = config->initial_members;
   if (!raft::LogStore::exists(files, spec.data_dir))
-    return base::fail(failed(fmt::format("{} holds no data: there is nothing to go on with",
+    return base::fail(failed(fmt::format("{} holds no data to recover; run this command on another "
+                                         "surviving node",
                                          spec.data_dir.string())));
   auto lock = DirectoryLock::try_acquire(spec.data_dir);
   if (!lock) return base::fail(failed(lock.error()));
   if (!*lock)
-    return base::fail(failed(fmt::format("the node of {} is running: stop it first",
+    return base::fail(failed(fmt::format("the node that uses {} is running; stop it first",
                                          spec.data_dir.string())));
   auto opened = open_node_files(
       files, spec, 0, [](const std::function<void()>& work) { work(); }, [](const std::string&) {},
@@ -116,8 +117,9 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
   const auto plan = raft::plan_recovery(node->files.durable, raft::NodeId(node->config.node_id),
                                         random_epochs());
   if (!plan)
-    return base::fail(failed(fmt::format("node {} is no member of the cluster as far as it knows: "
-                                         "recover one that is", node->config.node_id)));
+    return base::fail(failed(fmt::format("node {} is not a member of the cluster according to its "
+                                         "own log; run this command on a node that is a "
+                                         "member", node->config.node_id)));
   const bool done = arguments.has("yes");
   if (done) {
     const auto forced = force_recovery(files, node->spec, std::move(node->files), *plan, *gap);
@@ -137,10 +139,10 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
 
 cli::CommandSpec recover_spec() {
   return {"cluster recover",
-          "Go on with this node alone, after a majority of the members was lost for good.",
+          "Make this node the only member after a majority is permanently lost.",
           {},
-          {{"config", 0, "FILE", "cluster.json of the node; required. It must not be running"},
-           {"yes", 0, "", "do it; without, only say what would happen"},
+          {{"config", 0, "FILE", "path of the node's cluster.json (required); stop the node first"},
+           {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},
            gap_option()},
           {"ipam cluster recover --config node2-data/cluster.json",
            "ipam cluster recover --config node2-data/cluster.json --yes"}};

@@ -136,9 +136,9 @@ base::Result<base::Ok, CommandError> undo_cut_off(sqlite::FileSystem& files,
     if (!files.exists(directory)) return base::Ok();
     auto lock = DirectoryLock::try_acquire(directory);
     if (!lock) return base::fail(failed(lock.error()));
-    if (!*lock) return base::fail(failed(directory + " is in use by another ipam"));
+    if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
     if (undo_cut_off_restoration(files, directory))
-      io.err << fmt::format("{} was left half restored by a command that was cut off: begun anew\n",
+      io.err << fmt::format("{} contains an interrupted restore; starting the restore again\n",
                             directory);
   } catch (const std::system_error& error) {
     return base::fail(failed(error.what()));
@@ -200,7 +200,7 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
   if (auto ready = prepare_directory(directory); !ready) return ready;
   auto lock = DirectoryLock::try_acquire(directory);
   if (!lock) return base::fail(failed(lock.error()));
-  if (!*lock) return base::fail(failed(directory + " is in use by another ipam"));
+  if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
   const auto done = fill_directory(files, file, spec_of(*cluster, directory), *gap, io);
   if (!done) {
     discard_attempt(directory, is_new);
@@ -226,16 +226,17 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
 
 cli::CommandSpec restore_spec() {
   return {"restore",
-          "Make a new data directory from a backup: of a server alone, or with --raft-addr of the "
-          "first node of a new cluster.",
+          "Create a data directory from a backup, for a standalone server or, with --raft-addr, "
+          "for the first node of a new cluster.",
           {{"FILE", "a backup, a pipe, - for standard input, or the state.db of a stopped node"}},
           {{"data-dir", 0, "DIR",
-            "data directory to make (default ipam-data; ipam-cluster-data of a cluster)"},
-           {"raft-addr", 0, "ADDR", "host:port where further nodes will reach it"},
+            "data directory to create (default ipam-data, or ipam-cluster-data with --raft-addr)"},
+           {"raft-addr", 0, "ADDR",
+            "restore as a cluster node that other nodes reach at this host:port"},
            {"node-id", 0, "N", "with --raft-addr: this node's id (default 1)"},
            {"cluster-id", 0, "N", "with --raft-addr: the cluster's id (default 1)"},
            {"api-addr", 0, "ADDR",
-            "with --raft-addr: host:port of its API (default 0.0.0.0:8080)"},
+            "with --raft-addr: host:port on which to serve the API (default 0.0.0.0:8080)"},
            gap_option()},
           {"ipam restore ipam.db --data-dir ipam-data",
            "gunzip -c ipam.db.gz | ipam restore - --data-dir ipam-data",

@@ -54,7 +54,7 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> UnmadeDatabase::open
   std::error_code ec;
   std::string path = std::filesystem::temp_directory_path(ec) / "ipam-empty-XXXXXX";
   if (ec || ::mkdtemp(path.data()) == nullptr)
-    return base::fail(fmt::format("cannot make a temporary directory: {}",
+    return base::fail(fmt::format("cannot create a temporary directory: {}",
                                   ec ? ec.message() : std::strerror(errno)));
   empty_directory_ = path;
   return open_(path);
@@ -73,9 +73,9 @@ base::Result<cli::Connection*, std::string> UnmadeDatabase::connection_for(
     if (!opened.ok()) return base::fail(opened.error());
     connection_ = std::move(*opened);
     is_made_ = makes_it;
-    note_(makes_it ? fmt::format("made a new database in {}", where)
-                   : fmt::format("there is no database in {}; the first change makes one, and "
-                                 "--server URL or --db DIR name another",
+    note_(makes_it ? fmt::format("created a new database in {}", where)
+                   : fmt::format("there is no database in {}; the first write creates one. To use "
+                                 "an existing database, pass --server URL or --db DIR",
                                  where));
   }
   return connection_.get();

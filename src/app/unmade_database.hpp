@@ -1,6 +1,6 @@
-// A data directory without a database, as the CLI sees it: the first write makes one. What is read
-// until then is answered from an empty one that is gone afterwards: looking leaves nothing behind.
-// Backups, exports and verifications fail instead, because an empty result would pass for data.
+// Handles a data directory that has no database yet. The first write creates the database. Until
+// then, reads use a temporary empty database and leave no files behind. Backups, exports and
+// verifications fail instead, because an empty result could be mistaken for real data.
 #pragma once
 
 #include <filesystem>

@@ -63,15 +63,16 @@ std::string environment(const std::vector<CommandSpec>& commands) {
   const auto add = [&found](const OptionSpec& option, const std::string& words) {
     if (option.variable.empty()) return;
     found.emplace(option.variable,
-                  fmt::format("as --{}{}{}: {}", option.name,
+                  fmt::format("same as --{}{}{}: {}", option.name,
                               option.value_name.empty() ? "" : " " + option.value_name,
                               words.empty() ? "" : " of ipam " + words, option.help));
   };
   for (const OptionSpec& option : global_options()) add(option, "");
   for (const CommandSpec& command : commands)
     for (const OptionSpec& option : command.options) add(option, command.words);
-  std::string text = ".SH ENVIRONMENT\nAn option wins over its variable; one that is empty counts "
-                     "as not set.\n";
+  std::string text =
+      ".SH ENVIRONMENT\nAn option overrides its environment variable. An empty variable is treated "
+      "as not set.\n";
   for (const auto& [variable, help] : found)
     text += fmt::format(".TP\n.B {}\n{}\n", roff(variable), roff(help));
   return text;
@@ -79,37 +80,37 @@ std::string environment(const std::vector<CommandSpec>& commands) {
 
 constexpr std::string_view about = R"(.SH DESCRIPTION
 .B ipam
-manages IPv4 and IPv6 networks, the addresses that are handed out from them, leases, reservations
-and the record of who changed what, over HTTP and on the command line, alone or as a Raft cluster.
+manages IPv4 and IPv6 networks, address allocations, leases and reservations, and keeps an audit
+log. It has a REST API, a web UI and a command line, and runs standalone or as a Raft cluster.
 .PP
-A command speaks to the server that
+A command connects to the server given by
 .B \-\-server
-names or that holds the data directory; without one it opens the database itself.
+or to the server that uses the data directory. If there is none, it opens the database directly.
 )";
 
 constexpr std::string_view files_and_status = R"(.SH FILES
 .TP
 .I ipam\-data
-the data directory of a server alone, where nothing else is said
+default data directory of a standalone server
 .TP
 .I ipam\-cluster\-data/cluster.json
-how a cluster's node began; its folder is the data directory
+configuration of a cluster node; the directory that contains it is the data directory
 .TP
 .I local.token
-in a data directory: by this secret a running server knows whoever may read its directory
+token in the data directory that authenticates local users who can read that directory
 .SH "EXIT STATUS"
 .TP
 .B 0
-done
+the command succeeded
 .TP
 .B 1
-failed; a write that was sent and not answered says that it may have happened
+the command failed; if a write got no response, the error says that it may have been applied
 .TP
 .B 2
-wrong usage, found before anything was sent
+the command line was invalid, and nothing was sent
 .TP
 .B 3
-no connection to the server
+the server could not be reached
 )";
 
 json::array options_json(const std::vector<OptionSpec>& options) {
@@ -137,7 +138,7 @@ std::string man_page(const std::vector<CommandSpec>& commands) {
                      ".SH COMMANDS\n";
   for (const CommandSpec& command : commands)
     text += fmt::format(".TP\n.B {}\n{}\n", roff(command.words), roff(command.summary));
-  text += ".SH OPTIONS\nThese are understood by every command.\n";
+  text += ".SH OPTIONS\nEvery command accepts these options.\n";
   for (const OptionSpec& option : global_options()) text += option_term(option);
   text += environment(commands) + std::string(files_and_status);
   text += examples({"ipam network add 192.168.1.0/24 -d \"Office\"",

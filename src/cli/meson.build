@@ -1,5 +1,5 @@
 cli_sources = files(
-  'client/channel.cpp', 'client/client.cpp', 'client/event_stream.cpp',
+  'client/advice.cpp', 'client/channel.cpp', 'client/client.cpp', 'client/event_stream.cpp',
   'client/http_connection.cpp', 'commands/allocation_commands.cpp',
   'commands/allocation_options.cpp', 'commands/backup_commands.cpp', 'commands/backup_stream.cpp',
   'commands/cluster_commands.cpp', 'commands/drawing.cpp', 'commands/export_command.cpp',

@@ -12,7 +12,7 @@ namespace cli {
 
 CommandSpec completion_spec() {
   return {"completion",
-          "Print the completions of a shell.",
+          "Print a shell completion script.",
           {{.name = "SHELL", .help = "bash, zsh or fish", .choices = {"bash", "zsh", "fish"}}},
           {},
           {"ipam completion bash > /etc/bash_completion.d/ipam",
@@ -24,7 +24,7 @@ CommandSpec man_spec() {
   return {"man",
           "Print the manual page of ipam, or of a command.",
           {{.name = "COMMAND",
-            .help = "its words; without them the page of the whole",
+            .help = "command name, such as 'network add'; omit it for the main page",
             .is_optional = true,
             .repeats = true}},
           {},

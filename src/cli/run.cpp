@@ -28,7 +28,9 @@ void print_rows(Context& context, const std::vector<Column>& columns,
                          : render_table(columns, rows, context.io.width));
 }
 
-OptionSpec at_option() { return {"at", 0, "WHEN", "as of this revision or time"}; }
+OptionSpec at_option() {
+  return {"at", 0, "WHEN", "show the state at this past revision or time (RFC 3339)"};
+}
 
 void add_at(const Arguments& arguments, Query& query) {
   if (const auto at = arguments.get("at")) query.emplace_back("at", *at);
@@ -80,7 +82,7 @@ struct CommandTable {
     for (const Command& command : own) all.emplace_back(command.spec.words, command.spec.summary);
     add_foreign(true);
     all.emplace_back("version", "Show the version.");
-    all.emplace_back("help", "Show the help of a command.");
+    all.emplace_back("help", "Show help for a command.");
     return all;
   }
 
@@ -103,8 +105,8 @@ std::vector<CommandSpec> all_specs(const CommandTable& table, const Hooks& hooks
   specs.push_back(man_spec());
   specs.push_back({"version", "Show the version.", {}, {}, {"ipam version"}});
   specs.push_back({"help",
-                   "Show the help of a command.",
-                   {{"COMMAND", "its words", true, true}},
+                   "Show help for a command.",
+                   {{"COMMAND", "command name, such as 'network add'", true, true}},
                    {},
                    {"ipam help network add"}});
   return specs;
@@ -119,12 +121,13 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
         cluster_commands(), watch_commands(), token_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
   table.foreign = {
-      {"server", "Run a server, alone or as a node of a cluster.", hooks.run_server},
+      {"server", "Run a standalone server or a cluster node.", hooks.run_server},
       {"cluster init", "Write the configuration of a cluster's first node.", hooks.cluster_init},
-      {"cluster join", "Write the configuration of a further node.", hooks.cluster_join},
-      {"cluster recover", "Go on with one node alone, after a majority was lost for good.",
+      {"cluster join",
+       "Write the configuration of an additional cluster node.", hooks.cluster_join},
+      {"cluster recover", "Make this node the only member after a majority is permanently lost.",
        hooks.cluster_recover},
-      {"restore", "Make a new data directory from a backup.", hooks.restore},
+      {"restore", "Create a data directory from a backup.", hooks.restore},
   };
   const std::vector<CommandSpec> specs = all_specs(table, hooks);
   table.foreign.push_back({"completion", completion_spec().summary,
@@ -185,14 +188,16 @@ std::string join(const std::vector<std::string>& words) {
 }
 
 std::string overview(const CommandTable& table, const std::string& group) {
-  std::string text = group.empty() ? "IP address manager, alone or as a Raft cluster.\n\n" : "";
+  std::string text = group.empty() ? "IP address manager that runs standalone or as a Raft "
+                                     "cluster.\n\n" : "";
   text += fmt::format("Usage:\n  ipam {}\n\nCommands:\n",
                       group.empty() ? "COMMAND [options]" : group + " COMMAND [options]");
   for (const auto& [words, summary] : table.summaries()) {
     if (group.empty() || words.starts_with(group + " "))
       text += fmt::format("  {:<25}{}\n", words, summary);
   }
-  text += fmt::format("\nExamples:\n  {}\n\n'ipam {}COMMAND --help' tells more of a command.\n",
+  text += fmt::format("\nExamples:\n  {}\n\nRun 'ipam {}COMMAND --help' for details about a "
+                      "command.\n",
                       group == "transaction" ? "ipam transaction apply changes.json --dry-run"
                       : group == "network" ? "ipam network add 192.168.1.0/24 -d \"Office\""
                       : group == "token"   ? "ipam token create ci --role editor"
@@ -260,7 +265,7 @@ int show_help(const CommandTable& table, const std::set<std::string>& groups,
   }
   if (words == "version" || words == "help") {
     io.out << fmt::format("{}\n\nUsage:\n  ipam {}\n\nExamples:\n  ipam {}\n",
-                          words == "help" ? "Show the help of a command." : "Show the version.",
+                          words == "help" ? "Show help for a command." : "Show the version.",
                           words == "help" ? "help [COMMAND]" : "version",
                           words == "help" ? "help network add" : "version");
     return 0;

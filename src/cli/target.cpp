@@ -51,7 +51,7 @@ TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls&
   if (config) return connect_to(hooks, tls, "api_addr", config->url);
   return base::fail(CommandError{
       ExitCode::not_reachable,
-      fmt::format("no cluster node runs on {}: start it with `ipam server --cluster`, or name a "
+      fmt::format("no cluster node runs on {}; start it with `ipam server --cluster`, or choose a "
                   "server with --server URL",
                   data_dir)});
 }
@@ -80,7 +80,8 @@ std::optional<TargetResult> service_of_machine(const Hooks& hooks, const net::Cl
   });
   if (other != servers.end()) {
     return base::fail(usage(fmt::format(
-        "this machine runs servers with different databases, {} and {}: name one with --server URL",
+        "this machine runs servers with different databases, {} and {}; choose one with --server "
+        "URL",
         first.url, other->url)));
   }
   return client_of(hooks, tls, first);
@@ -99,7 +100,7 @@ base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments
   tls.key_file = file("client-key", "IPAM_CLIENT_KEY");
   tls.protocol = "http/1.1";
   if (tls.certificate_file.empty() != tls.key_file.empty())
-    return base::fail(usage("--client-cert and --client-key go together"));
+    return base::fail(usage("--client-cert and --client-key must be used together"));
   return tls;
 }
 
@@ -151,7 +152,7 @@ base::Result<std::string, CommandError> choose_token(const Arguments& arguments,
   const bool visible =
       std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c <= '~'; });
   if (!visible) {
-    return base::fail(usage(fmt::format("{} holds a character that no token has",
+    return base::fail(usage(fmt::format("{} contains a character that is not valid in a token",
                                         given ? "--token" : "IPAM_TOKEN")));
   }
   return token;

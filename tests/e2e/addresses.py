@@ -224,7 +224,7 @@ def a_cluster_on_localhost_grows_to_three_machines(env):
     on(machines[1], joining[1])
     warned = on(machines[1], joining[2])
     known = 'is known as localhost:5001, where no other machine finds it'
-    check(known in warned.stderr, warned.stderr)
+    check('localhost:5001, which other machines cannot reach' in warned.stderr, warned.stderr)
     wait_until('the log says it', lambda: known in server.log())
     for line in moving:
         if 'set-address' in line:
@@ -245,7 +245,7 @@ def a_variable_that_does_not_count_any_more_is_named(env):
         check_equal(node.process.stop(), 0, 'exit code')
         node.variables = {**env.variables, name: value}
         node.start().wait_healthy()
-        said = f'{name} is {value}, but counts only on the first start'
+        said = f'{name} is {value}, but it applies only on the first start'
         check(said in node.process.log(), node.process.log())
         check(said in node.get('/health').json()['warning'], 'no warning')
         page = node.get('/metrics').body.decode()

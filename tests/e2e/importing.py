@@ -114,7 +114,7 @@ def repeated_import_goes_on_where_it_stopped(env):
     env.ipam('allocate', '-c', '10.0.0.0/8', '--ip', '10.0.30.7', '--hostname', 'in-the-way')
     for _ in range(2):
         stopped = env.ipam('import', 'hosts.csv', expect=1).stderr
-        check('10.0.30.7 is there already' in stopped and '6000' in stopped, stopped)
+        check('10.0.30.7 already exists' in stopped and '6000' in stopped, stopped)
     env.ipam('release', '10.0.30.7')
     check_equal(env.ipam('import', 'hosts.csv').stdout, '6000 created, 6000 skipped, 0 refused\n',
                 'the import that goes on')
@@ -144,7 +144,7 @@ def larger_files_take_no_more_memory(env):
         for node in cluster.nodes:
             node.kill()
             shutil.rmtree(node.directory)
-    check(f'100000 of {rows} rows are there' in command.log(), command.log()[-500:])
+    check(f'100000 of {rows} rows processed' in command.log(), command.log()[-500:])
     check(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
 
 

@@ -146,6 +146,7 @@ def machine_server(env):
     check_equal(command('network', 'list', '--output', 'json').stdout.strip(), '[]', 'as JSON')
     check_equal(os.listdir(env.path('elsewhere')), [], 'what the commands left')
     done = command('network', 'add', '10.0.0.0/16', '--output', 'json', user=NOBODY)
-    check('made a new database in ' + env.path('elsewhere/ipam-data') in done.stderr, done.stderr)
+    check('created a new database in ' + env.path('elsewhere/ipam-data') in done.stderr,
+          done.stderr)
     check_equal(json.loads(done.stdout)['cidr'], '10.0.0.0/16', 'the answer')
     check_equal(command('network', 'list').stderr, '', 'stderr once it is there')

@@ -176,7 +176,7 @@ def clients_show_certificates_where_they_have_to(env):
         return curl('--cacert', ca, *shown, f'{server.url}/api/v1/health')[0]
 
     by_cli(certificates, 0)
-    check('give one with --client-cert' in by_cli(None, 3), 'no advice')
+    check('pass one with --client-cert' in by_cli(None, 3), 'no advice')
     check('does not trust the certificate of --client-cert' in by_cli(foreign, 3), 'no advice')
     check_equal(by_curl(certificates), 0, 'curl with a certificate')
     check(by_curl(None) != 0, 'curl without a certificate was let in')

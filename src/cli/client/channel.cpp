@@ -123,7 +123,7 @@ std::optional<std::string> Channel::handshake(Timeout timeout) {
     if (step == net::TlsEngine::Step::done) return std::nullopt;
     bool ended = false;
     if (auto reason = feed(timeout, ended)) return reason;
-    if (ended) return "it closed the connection during the TLS handshake";
+    if (ended) return "the server closed the connection during the TLS handshake";
   }
 }
 
@@ -133,12 +133,12 @@ std::string Channel::advice() {
   switch (tls_->distrust()) {
     case Distrust::unknown_issuer:
       return fmt::format(
-          "the certificate of {} is not trusted ({}): give its CA with --ca-cert FILE",
+          "the certificate of {} is not trusted ({}); pass its CA with --ca-cert FILE",
           endpoint_.host, tls_->distrust_text());
     case Distrust::other_host:
       return fmt::format(
-          "the certificate of {} is one for {}: use such a name in the URL, or have one made that "
-          "names {}",
+          "the certificate of {} is valid only for {}; use one of those names in the URL, or issue "
+          "a certificate that includes {}",
           endpoint_.host, names_text(tls_->refused_names()), endpoint_.host);
     case Distrust::other: break;
     case Distrust::none: {
@@ -148,12 +148,13 @@ std::string Channel::advice() {
       };
       // What OpenSSL calls an alert, and what it calls bytes that are none of TLS.
       if (has("certificate required") || has("sslv3 alert handshake failure"))
-        return "it asks for a certificate of the client: give one with --client-cert FILE and "
+        return "the server requires a client certificate; pass one with --client-cert FILE and "
                "--client-key FILE (" + failure + ")";
       if (has("unknown ca") || has("bad certificate") || has("certificate expired"))
-        return fmt::format("it does not trust the certificate of --client-cert ({})", failure);
+        return fmt::format("the server does not trust the certificate of --client-cert "
+                           "({})", failure);
       if (has("wrong version number") || has("packet length too long"))
-        return "it does not speak TLS on this port: use http:// in the URL";
+        return "the server does not use TLS on this port; use http:// in the URL";
       return "TLS failed: " + failure;
     }
   }
@@ -197,7 +198,7 @@ base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Ti
     }
     bool ended = false;
     if (auto reason = feed(timeout, ended)) return base::fail(*reason);
-    if (ended) return base::fail(std::string("the connection was cut off"));
+    if (ended) return base::fail(std::string("the connection was closed unexpectedly"));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "cli/client/advice.hpp"
 #include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
 
@@ -94,7 +95,8 @@ base::Result<http::Response, CommandError> Client::post_exactly_once(
     if (is_unknown) {
       error.code = ExitCode::failed;
       error.message +=
-          "; what was sent may or may not have been done: look before it is sent again";
+          "; the change may or may not have been made, so check the current state before you try "
+          "again";
     }
     return base::fail(std::move(error));
   }
@@ -190,7 +192,8 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
   auto answer = take ? connection_.stream(request, wait, take) : connection_.perform(request);
   const bool is_write = request.method != http::Method::get && !take;
   const std::string_view doubt =
-      is_write ? "; the change may or may not have been made: look before you try again" : "";
+      is_write ? "; the change may or may not have been made, so check the current state before "
+                 "you try again" : "";
   if (!answer) {
     const ConnectionError& error = answer.error();
     if (error.kind == ConnectionError::Kind::not_reachable) {
@@ -213,18 +216,26 @@ CommandError Client::refused(const http::Response& response) const {
   const boost::json::value problem = boost::json::parse(response.body, error);
   if (!error && problem.is_object()) {
     for (const std::string_view key : {"error", "detail", "title"}) {
-      const std::string text = text_of(problem.as_object(), key);
-      if (!text.empty()) return failed(printable(text));
+      const boost::json::object& fields = problem.as_object();
+      std::string text = text_of(fields, key);
+      if (text.empty()) continue;
+      // An error in a transaction or an import is about fields of the user's file, not options.
+      if (!fields.contains("operation") && !fields.contains("position") &&
+          !text.starts_with("operations["))
+        text = in_cli_terms(text_of(fields, "reason"), std::move(text));
+      for (const auto& [id, cidr] : networks_) text = with_cidr(std::move(text), id, cidr);
+      return failed(printable(text));
     }
   }
   const std::string_view phrase = http::reason_phrase(response.status);  // may be empty
-  return failed(fmt::format("{} answered {}{}{}", server_, response.status,
+  return failed(fmt::format("{} returned {}{}{}", server_, response.status,
                             phrase.empty() ? "" : " ", phrase));
 }
 
 CommandError Client::not_ipam() const {
   return failed(
-      fmt::format("{} gave an answer that is not ipam's; is --server right?", server_));
+      fmt::format("the response from {} does not look like an ipam response; is --server "
+                  "right?", server_));
 }
 
 base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {

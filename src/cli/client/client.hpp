@@ -58,6 +58,11 @@ class Client {
                                                                const std::function<void()>& pause);
   CommandError refused(const http::Response& response) const;
 
+  // Records the CIDR by which the user named a network, so that errors use it instead of the id.
+  void remember_network(std::string id, std::string cidr) {
+    networks_.emplace_back(std::move(id), std::move(cidr));
+  }
+
  private:
   using Wait = Connection::Wait;
   base::Result<http::Response, CommandError> exchange(
@@ -68,6 +73,7 @@ class Client {
   Connection& connection_;
   const std::string server_;
   const std::string token_;
+  std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.
 };
 
 }  // namespace cli

@@ -10,11 +10,11 @@ namespace {
 CommandResult check_allocate(const Arguments& arguments) {
   if (arguments.has("network-id") == arguments.has("cidr")) {
     return base::fail(usage(arguments.has("cidr")
-                                ? "--network-id and --cidr do not go together"
+                                ? "--network-id and --cidr cannot be combined"
                                 : "'ipam allocate' needs --network-id or --cidr"));
   }
   if (arguments.has("vrf") && !arguments.has("cidr"))
-    return base::fail(usage("--vrf goes with --cidr"));
+    return base::fail(usage("--vrf requires --cidr"));
   if (const auto count = arguments.get("count")) {
     const bool negative = count->starts_with('-') && count->size() > 1 &&
                           count->find_first_not_of("0123456789", 1) == std::string::npos;
@@ -145,30 +145,35 @@ CommandResult list_allocations(Context& context) {
 std::vector<Command> allocation_commands() {
   return {
       {{"allocate",
-        "Allocate the next free address of a network, or a block of several in a row.",
+        "Allocate the next free address in a network, or a block of consecutive addresses.",
         {},
-        {{"network-id", 'n', "ID", "the network to allocate from (net-1)"},
-         {"cidr", 'c', "CIDR", "or its CIDR"},
-         {"vrf", 0, "VRF", "the VRF of the CIDR (default)"},
-         {"count", 'k', "N", "addresses in a row, as one block (default 1)"},
-         {"description", 'd', "TEXT", "what the address is for"},
-         {"hostname", 'H', "NAME", "the host that gets it"},
-         {"name", 0, "TEXT", "as people call it, such as Printer 2nd floor"},
-         {"comments", 0, "TEXT", "longer remarks"},
+        {{"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
+         {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
+         {"vrf", 0, "VRF", "VRF in which to look up --cidr (default: the VRF named 'default')"},
+         {"count", 'k', "N",
+          "number of consecutive addresses to allocate as one block (default 1)"},
+         {"description", 'd', "TEXT", "description of the allocation"},
+         {"hostname", 'H', "NAME", "hostname to record for the address"},
+         {"name", 0, "TEXT", "display name, such as 'Printer 2nd floor'"},
+         {"comments", 0, "TEXT", "free-form comments"},
          {"tags", 't', "A,B", "tags, separated by commas"},
-         {"ttl", 'T', "SECONDS", "release it by itself after so long"},
-         {"ip", 0, "IP", "this address, or the start of the block"},
-         {"force", 0, "", "with --ip: also one that is kept from being handed out"},
-         {"range-start", 0, "IP", "not below this address"},
-         {"range-end", 0, "IP", "not above this address"},
-         {"exclude", 0, "A,B", "none of these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
-         {"align", 0, "N", "the first address is a multiple of N, a power of two"},
-         {"scattered", 0, "", "-k addresses wherever they are free, each as one record"},
-         {"strategy", 0, "NAME", "first, last, random, sparse or sticky",
+         {"ttl", 'T', "SECONDS", "release the allocation automatically after this many seconds"},
+         {"ip", 0, "IP", "allocate this specific address, or a block that starts at it"},
+         {"force", 0, "",
+          "with --ip: allocate the address even if it is reserved, quarantined or otherwise "
+          "excluded from automatic allocation"},
+         {"range-start", 0, "IP", "lowest address that may be allocated"},
+         {"range-end", 0, "IP", "highest address that may be allocated"},
+         {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
+         {"align", 0, "N",
+          "start at an address that is a multiple of N, which must be a power of two"},
+         {"scattered", 0, "", "allocate --count separate addresses, which need not be consecutive"},
+         {"strategy", 0, "NAME",
+          "how to choose a free address: first, last, random, sparse or sticky",
           {"first", "last", "random", "sparse", "sticky"}},
-         {"owner", 0, "NAME", "whose it is"},
-         {"metadata", 0, "K=V,...", "texts to keep with it"},
-         {"unique-hostname", 0, "", "fail where the network has the hostname already"}},
+         {"owner", 0, "NAME", "owner of the allocation, such as a team or service"},
+         {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
+         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}},
         {"ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
          "ipam allocate -n net-1 --ip 192.168.1.20 --owner team-web --metadata rack=7"}},
@@ -177,16 +182,17 @@ std::vector<Command> allocation_commands() {
       {{"list",
         "List allocations.",
         {},
-        {{"network-id", 'n', "ID", "of this network only"},
-         {"all", 'a', "", "released and expired ones too"},
-         {"hostname", 'H', "NAME", "with this hostname"},
-         {"owner", 0, "NAME", "of this owner"},
-         {"tag", 't', "TAG", "with this tag"},
-         {"status", 0, "STATUS", "allocated, released or expired",
+        {{"network-id", 'n', "ID", "list only allocations in this network"},
+         {"all", 'a', "", "include released and expired allocations"},
+         {"hostname", 'H', "NAME", "list only allocations with this hostname"},
+         {"owner", 0, "NAME", "list only allocations with this owner"},
+         {"tag", 't', "TAG", "list only allocations with this tag"},
+         {"status", 0, "STATUS",
+          "list only allocations with this status: allocated, released or expired",
           {"allocated", "released", "expired"}},
-         {"within", 0, "CIDR", "that lie in there"},
-         {"query", 'q', "TEXT", "with this text in any field"},
-         {"limit", 0, "N", "so many at most"},
+         {"within", 0, "CIDR", "list only allocations inside this CIDR"},
+         {"query", 'q', "TEXT", "list only allocations that contain this text in any field"},
+         {"limit", 0, "N", "maximum number of allocations to list"},
          at_option()},
         {"ipam list -n net-1", "ipam list --within 10.0.0.0/8 --owner team-web",
          "ipam list --all --output json", "ipam list --at 2026-01-15T10:30:00Z"}},

@@ -148,7 +148,7 @@ base::Result<boost::json::object, CommandError> find_holder(Context& context,
     for (const boost::json::object* holder : holders)
       networks += (networks.empty() ? "" : ", ") + text_of(*holder, "network_id");
     return base::fail(failed(fmt::format(
-        "IP {} is allocated in several networks ({}): name one with -n", ip, networks)));
+        "IP {} is allocated in several networks ({}); choose one with -n", ip, networks)));
   }
   return *holders.front();
 }

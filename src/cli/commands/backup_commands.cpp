@@ -75,7 +75,7 @@ CommandResult check_backup(const Arguments& arguments) {
   const bool holds_data = is_stream(file) ? file != "-" && std::filesystem::is_block_file(file, ec)
                                           : is_there(file);
   if (holds_data && !arguments.has("force"))
-    return base::fail(failed(fmt::format("{} is there already: name another file, or replace it "
+    return base::fail(failed(fmt::format("{} already exists; choose another file, or replace it "
                                          "with --force",
                                          file)));
   return base::Ok{};
@@ -85,15 +85,16 @@ CommandResult check_backup(const Arguments& arguments) {
 CommandResult check_received(Context& context, const DraftFile& draft,
                              const http::Response& head, BackupFacts& facts) {
   auto checked = context.hooks.check_backup(draft.draft());
-  if (!checked) return base::fail(failed("the backup is not whole: " + checked.error()));
+  if (!checked) return base::fail(failed("the backup is incomplete or "
+                                         "damaged: " + checked.error()));
   facts = std::move(*checked);
   const std::string* const revision = head.header("X-Ipam-Revision");
   const std::string* const digest = head.header("X-Ipam-Digest");
   if (revision == nullptr || digest == nullptr ||
       *revision != fmt::format_int(facts.revision).str() || *digest != facts.digest)
     return base::fail(failed(fmt::format(
-        "the backup is of revision {} and digest {}, but the server promised revision {} and "
-        "digest {}",
+        "the backup has revision {} and digest {}, but the server reported revision {} and digest "
+        "{}",
         facts.revision, facts.digest, revision ? printable(*revision) : "none",
         digest ? printable(*digest) : "none")));
   return base::Ok{};
@@ -124,8 +125,8 @@ CommandResult back_up_to_file(Context& context, const std::string& file) {
   const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
   std::error_code unknown;
   if (std::filesystem::exists(folder / "raft.db", unknown))
-    return base::fail(failed(fmt::format("{} is the data directory of a node, which deletes what "
-                                         "it does not know: name a file elsewhere",
+    return base::fail(failed(fmt::format("{} is the data directory of a node, and the node deletes "
+                                         "unknown files there; choose a file elsewhere",
                                          folder.string())));
   DraftFile draft(file);
   BackupFacts facts;
@@ -189,16 +190,18 @@ CommandResult verify_backup(const Arguments& arguments, OutputFormat format, con
 std::vector<Command> backup_commands() {
   return {
       {{"backup",
-        "Copy everything that a node holds into a file, and check it.",
+        "Write a backup of all data to a file and verify it.",
         {{"FILE", "the file to create, a pipe or device, or - for standard output"}},
-        {{"force", 0, "", "replace a file of that name"},
-         {"stale", 0, "", "what the node has, without asking the leader: where there is none"}},
+        {{"force", 0, "", "overwrite the file if it exists"},
+         {"stale", 0, "",
+          "back up the node's local data without contacting the leader, for example during an "
+          "outage; recent writes may be missing"}},
         {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force",
          "ipam backup - | gzip > ipam.db.gz"}},
        check_backup,
        make_backup},
       {{"backup verify",
-        "Check a backup: its structure, every row's checksum, the audit log's chain.",
+        "Verify a backup's structure, row checksums and audit log hash chain.",
         {{"FILE", "a backup file, a pipe, or - for standard input"}},
         {},
         {"ipam backup verify ipam.db", "ipam backup verify ipam.db --output json",

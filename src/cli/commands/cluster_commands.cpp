@@ -10,7 +10,8 @@ namespace cli {
 
 namespace {
 
-const OptionSpec config_option = {"config", 0, "FILE", "cluster.json of the node to ask"};
+const OptionSpec config_option = {"config", 0, "FILE",
+                                  "path of the cluster.json of the node to connect to"};
 
 std::string or_dash(const boost::json::object& object, std::string_view key) {
   const std::string text = text_of(object, key);
@@ -155,8 +156,8 @@ void warn_of_localhost(Context& context) {
   if (hidden.size() == members) return;  // all on this machine
   for (const boost::json::object* member : hidden)
     context.io.err << fmt::format(
-        "Warning: node {} is known as {}, where no other machine finds it: give it an address that "
-        "the others reach (docs/operations.md, From localhost to several machines)\n",
+        "Warning: node {} has the address {}, which other machines cannot reach. Change it with "
+        "`ipam cluster set-address` (see docs/membership.md)\n",
         text_of(*member, "node_id"), printable(text_of(*member, "addr")));
 }
 
@@ -243,7 +244,7 @@ CommandResult cut_log(Context& context) {
 std::vector<Command> cluster_commands() {
   return {
       {{"cluster status",
-        "Show what a node knows of its cluster.",
+        "Show the status of the cluster as seen by one node.",
         {},
         {config_option},
         {"ipam cluster status --config node1-data/cluster.json",
@@ -253,15 +254,15 @@ std::vector<Command> cluster_commands() {
        true},
       {{"cluster add-node",
         "Add a node to the cluster. It votes once it has caught up.",
-        {{"ID", "the new node's id"}, {"ADDR", "its Raft address, host:port"}},
+        {{"ID", "the new node's id"}, {"ADDR", "the new node's Raft address, as host:port"}},
         {config_option},
         {"ipam cluster add-node 4 node4.example.com:5004 --server http://localhost:8081"}},
        check_add_node,
        add_node,
        true},
       {{"cluster set-address",
-        "Tell the cluster where a node's Raft port is from now on.",
-        {{"ID", "the node's id"}, {"ADDR", "its new Raft address, host:port"}},
+        "Change the Raft address of a node.",
+        {{"ID", "the node's id"}, {"ADDR", "the node's new Raft address, as host:port"}},
         {config_option},
         {"ipam cluster set-address 3 node3.example.net:5003 --server http://localhost:8081"}},
        check_add_node,
@@ -276,9 +277,9 @@ std::vector<Command> cluster_commands() {
        remove_node,
        true},
       {{"cluster transfer-leader",
-        "Let another node lead.",
+        "Transfer leadership to another node.",
         {},
-        {{"node-id", 0, "ID", "the node that shall lead (default: the one with most of the log)"},
+        {{"node-id", 0, "ID", "id of the new leader (default: the most up-to-date node)"},
          config_option},
         {"ipam cluster transfer-leader --node-id 2 --server http://localhost:8081",
          "ipam cluster transfer-leader --config node1-data/cluster.json"}},
@@ -286,7 +287,7 @@ std::vector<Command> cluster_commands() {
        transfer_leader,
        true},
       {{"cluster snapshot",
-        "Have a node write out its state and cut its log up to there.",
+        "Save a node's state to disk and compact its Raft log.",
         {},
         {config_option},
         {"ipam cluster snapshot --server http://localhost:8081",

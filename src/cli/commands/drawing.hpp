@@ -1,5 +1,5 @@
-// The address plan as pictures of characters: networks as a tree with a bar each, and the map of
-// one. Pure: from what the API answered and what the terminal can do to text.
+// Renders the network tree with utilization bars, and the address map of one network. These pure
+// functions turn an API response and the capabilities of the terminal into text.
 #pragma once
 
 #include <cstddef>

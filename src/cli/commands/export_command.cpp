@@ -17,12 +17,12 @@ CommandResult check_export(const Arguments& arguments) {
     return base::fail(usage("--format must be csv, json, hosts or zone, not '" + format + "'"));
   const bool is_zone = *parsed == transfer::ExportFormat::zone;
   if (is_zone != arguments.has("zone"))
-    return base::fail(usage("--format zone and --zone NAME go together"));
+    return base::fail(usage("--format zone and --zone NAME must be used together"));
   for (const char* const option : {"name-server", "domain"})
     if (!is_zone && arguments.has(option))
-      return base::fail(usage(std::string("--") + option + " goes with --format zone"));
+      return base::fail(usage(std::string("--") + option + " requires --format zone"));
   if (arguments.has("raw") && *parsed != transfer::ExportFormat::csv)
-    return base::fail(usage("--raw goes with --format csv"));
+    return base::fail(usage("--raw requires --format csv"));
   return base::Ok{};
 }
 
@@ -74,22 +74,26 @@ CommandResult export_rows(Context& context) {
 std::vector<Command> export_commands() {
   return {
       {{"export",
-        "Write networks and allocations as a file to standard output.",
+        "Export networks and allocations to standard output.",
         {},
         {{"format", 'f', "FORMAT",
-          "json (default) or csv, which ipam import reads; hosts; or zone, a zone file",
+          "output format: json (default) or csv, which ipam import can read; hosts for a hosts "
+          "file; or zone for a DNS zone file",
           {"json", "csv", "hosts", "zone"}},
-         {"vrf", 0, "VRF", "of this VRF alone"},
-         {"network", 0, "NETWORK", "of this network alone, by its id or its CIDR"},
-         {"within", 0, "CIDR", "what lies in this CIDR"},
+         {"vrf", 0, "VRF", "export only this VRF"},
+         {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
+         {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          {"zone", 0, "NAME",
-          "of format zone: example.com, 2.0.192.in-addr.arpa, or 64/26.2.0.192.in-addr.arpa"},
+          "with --format zone: the zone name, such as example.com, 2.0.192.in-addr.arpa or "
+          "64/26.2.0.192.in-addr.arpa"},
          {"name-server", 0, "NAME",
-          "of format zone: its name server (ns.ZONE where a host has that name)"},
+          "with --format zone: the zone's name server (default: ns.ZONE, if a host has that name)"},
          {"domain", 0, "NAME",
-          "of format zone: of hosts whose names have none (the forward zone)"},
+          "with --format zone: the domain to append to unqualified hostnames (default: the forward "
+          "zone)"},
          {"raw", 0, "",
-          "of format csv: for programs, without the ' before what a spreadsheet would calculate"}},
+          "with --format csv: do not add the ' that stops spreadsheets from treating a value as a "
+          "formula"}},
         {"ipam export --format csv > ipam.csv",
          "ipam export --format zone --zone example.com > example.com.zone",
          "ipam export --format zone --zone 2.0.192.in-addr.arpa --domain example.com "

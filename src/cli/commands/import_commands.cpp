@@ -71,7 +71,7 @@ class Importer {
       reader_.feed(std::string_view(bytes).substr(0, static_cast<std::size_t>(stream.gcount())));
       if (auto kept = keep_rows(); !kept) return kept;
       if (before / progress_rows != spool_.count() / progress_rows)
-        context_.io.err << fmt::format("{} rows are read so far, and none is sent yet\n",
+        context_.io.err << fmt::format("{} rows read so far; nothing has been sent yet\n",
                                        spool_.count());
     }
     if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
@@ -97,7 +97,8 @@ class Importer {
           ++error_count_;
         }
       if (error_count_ == 0 && !spool_.add(row))
-        return base::fail(failed("there is no room for temporary files: nothing was imported"));
+        return base::fail(failed("not enough disk space for temporary files: nothing was "
+                                 "imported"));
     }
     return base::Ok{};
   }
@@ -107,8 +108,8 @@ class Importer {
                                       : fmt::format("at {}: {}\n", position, printable(text)));
   }
   static CommandError nothing_imported(std::uint64_t count) {
-    return failed(fmt::format("nothing was imported: {} {} wrong in the file", count,
-                              count == 1 ? "thing is" : "things are"));
+    return failed(fmt::format("nothing was imported: the file has {} {}", count,
+                              count == 1 ? "error" : "errors"));
   }
 
   std::string so_far() const {
@@ -116,8 +117,11 @@ class Importer {
       return number == 0 ? "" : fmt::format(", {} {}", number, what);
     };
     if (is_whole_ && !is_dry_run_) return ": nothing was imported";
-    return fmt::format(" ({} rows before it {} created{}, {} skipped{})", totals_.created,
-                       is_dry_run_ ? "would be" : "were", count(totals_.updated, "updated"),
+    const bool is_one = totals_.created == 1;
+    const char* const was = is_one ? "was" : "were";
+    return fmt::format(" ({} {} before it {} created{}, {} skipped{})", totals_.created,
+                       is_one ? "row" : "rows", is_dry_run_ ? "would be" : was,
+                       count(totals_.updated, "updated"),
                        totals_.skipped, count(totals_.refused.size(), "refused"));
   }
 
@@ -128,14 +132,14 @@ class Importer {
     while (has_unsent(0)) {
       if (is_dry_run_ && totals_.rows > 0)
         return base::fail(failed(fmt::format(
-            "a dry run checks the first {} rows alone, for what they would make, and later rows "
-            "may need, is not made{}",
+            "a dry run can check only the first {} rows, because later rows may depend on objects "
+            "that a dry run does not create{}",
             totals_.rows, so_far())));
       const std::string body = next_piece(rows_max, bytes_max);
       auto answer = post(body, on_conflict_, is_dry_run_);
       if (answer && answer->status == 413 && positions_.size() > 1) {
         if (std::exchange(is_whole_, false) && !is_dry_run_)
-          context_.io.err << "the file is too large for one request, so it is sent in pieces\n";
+          context_.io.err << "the file is too large for one request, so it is sent in batches\n";
         bytes_max = body.size() / 2;
         continue;
       }
@@ -145,10 +149,11 @@ class Importer {
       unsent_.erase(unsent_.begin(), unsent_.begin() + std::ssize(positions_));
       const std::uint64_t rows = totals_.rows + positions_.size();
       if (totals_.rows / progress_rows != rows / progress_rows)
-        context_.io.err << fmt::format("{} of {} rows are there\n", rows, spool_.count());
+        context_.io.err << fmt::format("{} of {} rows processed\n", rows, spool_.count());
       totals_.rows = rows;
     }
-    if (spool_.is_broken()) return base::fail(failed("a temporary file broke" + so_far()));
+    if (spool_.is_broken())
+      return base::fail(failed("a temporary file could not be read or written" + so_far()));
     return base::Ok{};
   }
 
@@ -182,7 +187,7 @@ class Importer {
     const boost::json::value value = boost::json::parse(answer->body, error);
     const boost::json::object* report = error ? nullptr : value.if_object();
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
-    if (!report) return base::fail(failed("the answer is not ipam's" + so_far()));
+    if (!report) return base::fail(failed("the server sent an unexpected response" + so_far()));
     totals_.created += number_of(*report, "created");
     totals_.updated += number_of(*report, "updated");
     totals_.unchanged += number_of(*report, "unchanged");
@@ -253,7 +258,8 @@ class Importer {
     };
     if (!print_all_refused(body, print))
       print(position_of(*problem), without_position(error.message));
-    error.message = fmt::format("{} rows cannot be made{}", count, so_far());
+    error.message =
+        fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
     return error;
   }
 
@@ -272,7 +278,7 @@ class Importer {
         const boost::json::object& object = row.as_object();
         const bool is_there = text_of(object, "action") == "keep";
         if (list == "changes" && !is_there) continue;
-        print(position_of(object), is_there ? text_of(object, "object") + " is there already"
+        print(position_of(object), is_there ? text_of(object, "object") + " already exists"
                                             : text_of(object, "detail"));
         is_any = true;
       }
@@ -400,7 +406,8 @@ CommandResult import_file(Context& context) {
   if (!done) return done;
   const std::size_t refused = importer.totals().refused.size();
   if (refused == 0) return base::Ok{};
-  return base::fail(failed(fmt::format("{} rows were refused", refused)));
+  return base::fail(
+      failed(fmt::format("{} {} refused", refused, refused == 1 ? "row was" : "rows were")));
 }
 
 }  // namespace
@@ -408,20 +415,21 @@ CommandResult import_file(Context& context) {
 std::vector<Command> import_commands() {
   return {
       {{"import",
-        "Make the networks and allocations of a file of another tool.",
-        {{"FILE", "the file; - is standard input"}},
-        {{"format", 'f', "FORMAT", "what the file is: " + std::string(transfer::format_names),
+        "Import networks and allocations from a file.",
+        {{"FILE", "file to import, or - for standard input"}},
+        {{"format", 'f', "FORMAT", "format of the file: " + std::string(transfer::format_names),
           {"auto", "prefixes", "csv", "json", "netbox", "phpipam", "hosts", "dnsmasq", "dhcpd",
            "kea"}},
-         {"encoding", 0, "NAME", "of a file that is not Unicode, such as windows-1252"},
+         {"encoding", 0, "NAME", "character encoding of a non-Unicode file, such as windows-1252"},
          {"on-conflict", 0, "WHAT",
-          "fail: stop at what is there already (default); skip: leave it as it is; update: change "
-          "it to what the file says",
+          "what to do if an object already exists: fail (default), skip the row, or update the "
+          "object from the file",
           {"fail", "skip", "update"}},
          {"clear-empty", 0, "",
-          "with --on-conflict update: what the file has a column or key for, and leaves empty, is "
-          "emptied, too"},
-         {"dry-run", 0, "", "say what it would do, of 10,000 rows at most, and do nothing"}},
+          "with --on-conflict update: clear a field if its column or key is present in the file "
+          "but empty"},
+         {"dry-run", 0, "",
+          "show what would be imported without changing anything; checks at most 10,000 rows"}},
         {"ipam import networks.csv", "ipam import --dry-run --on-conflict update networks.csv",
          "gunzip -c prefixes.txt.gz | ipam import -f prefixes --on-conflict skip -"}},
        check_import,

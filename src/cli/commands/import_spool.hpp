@@ -1,6 +1,6 @@
-// The rows of a file between its check and their way to the server: in the order in which the plan
-// needs them, in memory up to what one request takes, beyond it in files that nobody else sees and
-// that are gone with the process. So an import takes the same memory whatever the size of the file.
+// Buffers validated import rows in dependency order until they are sent. Rows that do not fit in
+// one request go to private temporary files, which disappear when the process exits. The memory
+// use of an import therefore does not depend on the size of the file.
 #pragma once
 
 #include <array>

@@ -63,7 +63,8 @@ std::uint64_t count_of(const boost::json::object& report, const char* name) {
 // Whether the user agrees; an Error where there is nobody to ask.
 base::Result<bool, CommandError> ask(Context& context, const std::string& question) {
   if (!context.io.has_user)
-    return base::fail(usage("there is no terminal to ask on: give --yes to release them"));
+    return base::fail(usage("cannot ask for confirmation without a terminal; pass --yes to release "
+                            "the allocations"));
   context.io.err << question << " [y/N] " << std::flush;
   std::string answer;
   std::getline(*context.io.in, answer);
@@ -175,41 +176,42 @@ CommandResult renew(Context& context) {
 }  // namespace
 
 std::vector<Command> lease_commands() {
-  const OptionSpec network = {"network-id", 'n', "ID", "its network, where several have the IP"};
-  const OptionSpec fence = {"fence", 0, "N", "fail where the allocation has another fence"};
+  const OptionSpec network = {"network-id", 'n', "ID",
+                              "id of the network, if the address is allocated in several networks"};
+  const OptionSpec fence = {"fence", 0, "N", "fail unless the allocation's fencing token is N"};
   return {
       {{"release",
-        "Release an address, or a whole block by its first address.",
-        {{"IP", "the address"}},
+        "Release an address, or an entire block by its first address.",
+        {{"IP", "the address to release"}},
         {network, fence},
         {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2"}},
        check_release,
        release},
       {{"network release",
-        "Release all allocations of a network, but not those of networks in it.",
+        "Release all allocations in a network, except those in its child networks.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"yes", 'y', "", "do not ask"}},
+        {{"yes", 'y', "", "do not ask for confirmation"}},
         {"ipam network release 10.0.5.0/24 --yes"}},
        nullptr,
        release_network},
       {{"allocation show",
-        "Show an allocation, active or ended.",
-        {{"ID", "its id (alloc-7), or an address that it holds"}},
+        "Show an active, released or expired allocation.",
+        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
         {network, at_option()},
         {"ipam allocation show alloc-7", "ipam allocation show 192.168.1.1 --output json"}},
        check_network_option,
        show},
       {{"allocation edit",
-        "Change fields of an allocation; an empty value clears one.",
-        {{"ID", "its id (alloc-7), or an address that it holds"}},
-        {{"hostname", 'H', "NAME", "the host that has it"},
-         {"name", 0, "TEXT", "as people call it"},
-         {"comments", 0, "TEXT", "longer remarks"},
-         {"description", 'd', "TEXT", "what the address is for"},
-         {"tags", 't', "A,B", "the tags instead of those that it has"},
-         {"owner", 0, "NAME", "whose it is"},
-         {"metadata", 0, "K=V,K", "texts to put; a key without = goes"},
-         {"unique-hostname", 0, "", "fail where the network has the hostname already"},
+        "Edit an allocation. An empty value clears a field.",
+        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
+        {{"hostname", 'H', "NAME", "new hostname"},
+         {"name", 0, "TEXT", "new display name"},
+         {"comments", 0, "TEXT", "new free-form comments"},
+         {"description", 'd', "TEXT", "new description"},
+         {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
+         {"owner", 0, "NAME", "new owner"},
+         {"metadata", 0, "K=V,K", "key-value pairs to set; a key without = is removed"},
+         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
          fence},
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
@@ -217,9 +219,9 @@ std::vector<Command> lease_commands() {
        check_allocation_edit,
        edit},
       {{"lease renew",
-        "Let a lease end so many seconds from now.",
-        {{"ID", "the allocation's id (alloc-7), or an address that it holds"}},
-        {{"ttl", 'T', "SECONDS", "from now"}, network, fence},
+        "Renew a lease so that it expires --ttl seconds from now.",
+        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
+        {{"ttl", 'T', "SECONDS", "seconds from now until the lease expires"}, network, fence},
         {"ipam lease renew alloc-7 -T 3600", "ipam lease renew 192.168.1.1 -T 60 --fence 7"}},
        check_renew,
        renew},

@@ -74,18 +74,19 @@ std::vector<std::string> statuses() { return {"active", "container", "reserved",
 // What `network add` and `network edit` share. Where it edits, an empty text or 0 clears.
 std::vector<OptionSpec> attribute_options() {
   return {
-      {"description", 'd', "TEXT", "what the network is for"},
+      {"description", 'd', "TEXT", "description of the network"},
       {"tags", 't', "A,B", "tags, separated by commas"},
-      {"status", 0, "STATUS", "active, container, reserved or deprecated", statuses()},
-      {"gateway", 0, "IP", "an address that is never handed out by itself"},
+      {"status", 0, "STATUS",
+       "network status: active, container, reserved or deprecated", statuses()},
+      {"gateway", 0, "IP", "gateway address, which is excluded from automatic allocation"},
       {"strategy", 0, "STRATEGY",
        "how free addresses are chosen: first, last, random, sparse or sticky",
        {"first", "last", "random", "sparse", "sticky"}},
-      {"quarantine", 0, "SECONDS", "so long an address waits after its release"},
-      {"threshold", 0, "PERCENT", "tell when so much of it is in use"},
-      {"metadata", 0, "KEY=VALUE,...", "texts of your own"},
-      {"pool", 0, "", "hand out all addresses, the first and the last one too"},
-      {"comments", 0, "TEXT", "longer remarks"},
+      {"quarantine", 0, "SECONDS", "seconds before a released address can be allocated again"},
+      {"threshold", 0, "PERCENT", "report when utilization reaches this percentage"},
+      {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
+      {"pool", 0, "", "make every address allocatable, including the first and the last"},
+      {"comments", 0, "TEXT", "free-form comments"},
   };
 }
 
@@ -128,7 +129,8 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
 }
 
 std::vector<OptionSpec> with_vrf(std::vector<OptionSpec> options) {
-  options.push_back({"vrf", 0, "VRF", "the VRF that it is in (default)"});
+  options.push_back({"vrf", 0, "VRF",
+                     "VRF to add the network to (default: the VRF named 'default')"});
   return options;
 }
 
@@ -192,12 +194,12 @@ CommandResult network_children(Context& context) {
 
 CommandResult check_network_edit(const Arguments& arguments) {
   if (arguments.has("pool") && arguments.has("no-pool"))
-    return base::fail(usage("--pool and --no-pool do not go together"));
+    return base::fail(usage("--pool and --no-pool cannot be combined"));
   for (const char* option : {"cidr", "vrf", "no-pool"})
     if (arguments.has(option)) return check_attributes(arguments, true);
   for (const OptionSpec& option : attribute_options())
     if (arguments.has(option.name)) return check_attributes(arguments, true);
-  return base::fail(usage("'ipam network edit' needs an option that says what to change"));
+  return base::fail(usage("'ipam network edit' needs a field to change, such as --description"));
 }
 
 CommandResult network_edit(Context& context) {
@@ -308,9 +310,10 @@ CommandResult network_merge(Context& context) {
 }
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
-  options.push_back({"no-pool", 0, "", "no longer the first address and the last one"});
-  options.push_back({"cidr", 0, "CIDR", "grow or shrink it to this block"});
-  options.push_back({"vrf", 0, "VRF", "put it there, with all that is in it"});
+  options.push_back({"no-pool", 0, "",
+                     "undo --pool, so that the first and last addresses are excluded again"});
+  options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
+  options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
   return options;
 }
 
@@ -355,8 +358,9 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
       ids.push_back(text_of(network.as_object(), "id"));
   if (ids.empty()) return base::fail(failed("network not found: " + cidr));
   if (ids.size() > 1)
-    return base::fail(failed(fmt::format("{} is a network of several VRFs: name it by its id ({})",
+    return base::fail(failed(fmt::format("{} exists in several VRFs; use the network's id ({})",
                                          cidr, fmt::join(ids, ", "))));
+  context.client.remember_network(ids.front(), cidr);
   return ids.front();
 }
 
@@ -373,14 +377,17 @@ std::vector<Command> network_commands() {
       {{"network list",
         "List networks.",
         {},
-        {{"vrf", 0, "VRF", "of this VRF only"},
-         {"within", 0, "CIDR", "in this network, itself included"},
-         {"contains", 0, "CIDR|IP", "that contain this network or address"},
-         {"family", 0, "4|6", "of IPv4 or of IPv6", {"4", "6"}},
-         {"tag", 't', "TAG", "with this tag"},
-         {"status", 0, "STATUS", "active, container, reserved or deprecated", statuses()},
-         {"search", 'q', "TEXT", "with this text in CIDR, description or tags"},
-         {"limit", 0, "N", "so many at most"},
+        {{"vrf", 0, "VRF", "list only networks in this VRF"},
+         {"within", 0, "CIDR", "list only networks inside this CIDR, including an exact match"},
+         {"contains", 0, "CIDR|IP", "list only networks that contain this CIDR or address"},
+         {"family", 0, "4|6", "list only IPv4 or only IPv6 networks", {"4", "6"}},
+         {"tag", 't', "TAG", "list only networks with this tag"},
+         {"status", 0, "STATUS",
+          "list only networks with this status: active, container, reserved or "
+          "deprecated", statuses()},
+         {"search", 'q', "TEXT",
+          "list only networks with this text in their CIDR, description or tags"},
+         {"limit", 0, "N", "maximum number of networks to list"},
          at_option()},
         {"ipam network list", "ipam network list --contains 10.1.2.3",
          "ipam network list --output csv > networks.csv"}},
@@ -394,7 +401,7 @@ std::vector<Command> network_commands() {
        nullptr,
        network_show},
       {{"network edit",
-        "Change what is known of a network, or its size; an empty text or 0 clears.",
+        "Edit or resize a network. An empty value or 0 clears a field.",
         {{"ID", "the network's id (net-1) or CIDR"}},
         with_place(attribute_options()),
         {"ipam network edit net-1 -d \"Old office\" --status deprecated",
@@ -403,7 +410,7 @@ std::vector<Command> network_commands() {
        check_network_edit,
        network_edit},
       {{"network children",
-        "List the networks directly below a network.",
+        "List the direct child networks of a network.",
         {{"ID", "the network's id (net-1) or CIDR"}},
         {},
         {"ipam network children 10.0.0.0/8"}},
@@ -412,43 +419,45 @@ std::vector<Command> network_commands() {
       {{"network free",
         "List free blocks of a network.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"prefix-length", 'p', "N", "blocks of this length (without it the largest ones)"},
-         {"limit", 0, "N", "at most so many (default 100)"}},
+        {{"prefix-length", 'p', "N",
+          "list free blocks of this prefix length (default: the largest free blocks)"},
+         {"limit", 0, "N", "maximum number of blocks to list (default 100)"}},
         {"ipam network free 10.0.0.0/8 -p 24 --limit 5"}},
        check_blocks,
        network_free},
       {{"network carve",
-        "Add networks in the free blocks of a network.",
+        "Create subnets in the free space of a network.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"prefix-length", 'p', "N", "the length of the new networks"},
-         {"count", 'k', "N", "how many (default 1)"},
-         {"strategy", 0, "first|best", "the lowest free blocks, or those that fit best",
+        {{"prefix-length", 'p', "N", "prefix length of the new subnets"},
+         {"count", 'k', "N", "number of subnets to create (default 1)"},
+         {"strategy", 0, "first|best",
+          "'first' uses the lowest free blocks; 'best' uses the smallest free blocks that fit",
           {"first", "best"}},
-         {"description", 'd', "TEXT", "what the networks are for"},
+         {"description", 'd', "TEXT", "description of the new subnets"},
          {"tags", 't', "A,B", "tags, separated by commas"}},
         {"ipam network carve 10.0.0.0/8 -p 24 -k 4"}},
        check_carve,
        network_carve},
       {{"network split",
-        "Put all the blocks of a length in the place of a network, with what it holds.",
+        "Replace a network with equal-sized subnets, keeping its allocations.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"prefix-length", 'p', "N", "the length of the blocks"},
-         {"dry-run", 0, "", "say what it would give, and change nothing"}},
+        {{"prefix-length", 'p', "N", "prefix length of the resulting subnets"},
+         {"dry-run", 0, "", "show the result without changing anything"}},
         {"ipam network split 10.0.0.0/24 -p 26 --dry-run"}},
        check_split,
        network_split},
       {{"network merge",
-        "Make one network of several that are one block together, with what they hold.",
-        {{"ID", "the id or CIDR of the one that gives its attributes"},
-         {.name = "ID", .help = "the ids or CIDRs of the others", .repeats = true}},
-        {{"dry-run", 0, "", "say what it would give, and change nothing"}},
+        "Merge adjacent networks that form one CIDR block, keeping their allocations.",
+        {{"ID", "id or CIDR of the network whose attributes the merged network keeps"},
+         {.name = "ID", .help = "ids or CIDRs of the other networks to merge", .repeats = true}},
+        {{"dry-run", 0, "", "show the result without changing anything"}},
         {"ipam network merge 10.0.0.0/25 10.0.0.128/25", "ipam network merge net-3 net-4 net-5"}},
        nullptr,
        network_merge},
       {{"network delete",
         "Delete a network that has no active allocations.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"keep-allocations", 0, "", "what it holds goes to the network around it"}},
+        {{"keep-allocations", 0, "", "move the network's allocations to its parent network"}},
         {"ipam network delete net-1", "ipam network delete 192.168.1.0/24 --keep-allocations"}},
        nullptr,
        network_delete},

@@ -1,4 +1,4 @@
-// `ipam tree` and `ipam map`: the address plan as one sees it. What is drawn: drawing.hpp.
+// Implements `ipam tree` and `ipam map`. The rendering is defined in drawing.hpp.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -231,7 +231,8 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
   const std::size_t count = map.states.empty() ? allocated.size() : map.states.size();
   const bool is_whole = delegated.size() == allocated.size() && reserved.size() == allocated.size();
   if (!std::has_single_bit(count) || !is_whole)
-    return base::fail(failed("the server's map is none that this ipam can draw"));
+    return base::fail(failed("cannot draw the map that the server sent; check that the CLI and the "
+                             "server have the same version"));
   for (std::size_t i = 0; i < allocated.size(); ++i)
     map.cells.push_back({part(allocated[i]), part(delegated[i]), part(reserved[i])});
   return map;
@@ -297,15 +298,17 @@ CommandResult map(Context& context) {
 std::vector<Command> plan_commands() {
   return {
       {{"tree",
-        "Show networks in one another, what is free between them, and how full they are.",
-        {{.name = "CIDR", .help = "only what lies in it, itself included", .is_optional = true}},
-        {{"vrf", 0, "VRF", "of this VRF only, by its id or its name"},
-         {"depth", 0, "N", "so many levels; 1: the outermost networks alone"}},
+        "Show the network hierarchy with free blocks and utilization.",
+        {{.name = "CIDR",
+       .help = "show only networks inside this CIDR, including an exact "
+               "match", .is_optional = true}},
+        {{"vrf", 0, "VRF", "show only this VRF, given by id or name"},
+         {"depth", 0, "N", "number of levels to show; 1 shows only top-level networks"}},
         {"ipam tree", "ipam tree 10.0.0.0/8 --depth 2"}},
        check_tree,
        tree},
       {{"map",
-        "Show what the addresses of a network are used for.",
+        "Draw a map of how a network's addresses are used.",
         {{"ID", "the network's id (net-1) or CIDR"}},
         {},
         {"ipam map 192.168.1.0/24"}},

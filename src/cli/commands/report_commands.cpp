@@ -127,7 +127,7 @@ CommandResult verify_audit(Context& context) {
     print_field(context.io, "Hash of the last entry", text_of(*found, "hash"));
   }
   if (whole) return base::Ok{};
-  return base::fail(failed("state.db is not what was written: " + text_of(*found, "problem")));
+  return base::fail(failed("state.db failed verification: " + text_of(*found, "problem")));
 }
 
 }  // namespace
@@ -135,26 +135,26 @@ CommandResult verify_audit(Context& context) {
 std::vector<Command> report_commands() {
   return {
       {{"stats",
-        "Show how full the networks are.",
+        "Show the utilization of each network.",
         {},
-        {{"network-id", 'n', "ID", "of this network only"}},
+        {{"network-id", 'n', "ID", "show only this network"}},
         {"ipam stats", "ipam stats -n net-1"}},
        check_stats,
        stats},
       {{"audit",
-        "Show who changed what, newest first.",
+        "Show the audit log, newest entry first.",
         {},
-        {{"limit", 0, "N", "so many entries at most (default 100)"},
-         {"resource", 0, "ID", "about this object, such as net-1"},
-         {"actor", 0, "USER", "made by this user"},
-         {"action", 0, "ACTION", "of this kind, such as ip_allocated"},
-         {"since", 0, "TIME", "not before this time (RFC 3339)"},
-         {"until", 0, "TIME", "before this time (RFC 3339)"}},
+        {{"limit", 0, "N", "maximum number of entries to show (default 100)"},
+         {"resource", 0, "ID", "show only entries about this object, such as net-1"},
+         {"actor", 0, "USER", "show only changes made by this user"},
+         {"action", 0, "ACTION", "show only entries with this action, such as ip_allocated"},
+         {"since", 0, "TIME", "show only entries at or after this time (RFC 3339)"},
+         {"until", 0, "TIME", "show only entries before this time (RFC 3339)"}},
         {"ipam audit --limit 20", "ipam audit --resource net-1 --since 2024-01-15T00:00:00Z"}},
        check_audit,
        audit},
       {{"audit verify",
-        "Check that the audit log and state.db are what was written.",
+        "Verify that the audit log and state.db have not been damaged or altered.",
         {},
         {},
         {"ipam audit verify"}},

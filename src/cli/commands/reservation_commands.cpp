@@ -46,9 +46,9 @@ base::Result<std::string, CommandError> path_of(Context& context) {
 
 std::vector<OptionSpec> text_options() {
   return {
-      {"reason", 'r', "TEXT", "what the addresses are kept for"},
+      {"reason", 'r', "TEXT", "reason for the reservation"},
       {"tags", 't', "A,B", "tags, separated by commas"},
-      {"metadata", 0, "KEY=VALUE,...", "texts of your own"},
+      {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the reservation"},
   };
 }
 
@@ -104,7 +104,7 @@ CommandResult reservation_list(Context& context) {
 CommandResult check_reservation_edit(const Arguments& arguments) {
   for (const OptionSpec& option : text_options())
     if (arguments.has(option.name)) return check_texts(arguments, true);
-  return base::fail(usage("'ipam reservation edit' needs an option that says what to change"));
+  return base::fail(usage("'ipam reservation edit' needs --reason, --tags or --metadata"));
 }
 
 CommandResult reservation_edit(Context& context) {
@@ -133,31 +133,31 @@ std::vector<Command> reservation_commands() {
   const PositionalSpec id{"ID", "the reservation's id (res-1)"};
   return {
       {{"reservation add",
-        "Keep addresses of a network from being handed out by themselves.",
+        "Reserve addresses to exclude them from automatic allocation.",
         {network,
-         {"START", "the first address"},
-         {"END", "the last address (without it there is one)", true}},
+         {"START", "first address to reserve"},
+         {"END", "last address to reserve (default: reserve only START)", true}},
         text_options(),
         {"ipam reservation add 192.168.1.0/24 192.168.1.200 192.168.1.220 -r \"DHCP pool\"",
          "ipam reservation add net-1 192.168.1.5 -r printer"}},
        check_reservation_add,
        reservation_add},
       {{"reservation list",
-        "List the reservations of a network, by address.",
+        "List the reservations of a network in address order.",
         {network},
         {},
         {"ipam reservation list 192.168.1.0/24", "ipam reservation list net-1 --output json"}},
        nullptr,
        reservation_list},
       {{"reservation edit",
-        "Change what is known of a reservation; an empty text clears.",
+        "Edit a reservation. An empty value clears a field.",
         {network, id},
         text_options(),
         {"ipam reservation edit net-1 res-1 -r \"old DHCP pool\""}},
        check_reservation_edit,
        reservation_edit},
       {{"reservation delete",
-        "Let the addresses be handed out again.",
+        "Delete a reservation so that its addresses can be allocated again.",
         {network, id},
         {},
         {"ipam reservation delete net-1 res-1"}},

@@ -43,7 +43,7 @@ CommandResult check_token_create(const Arguments& arguments) {
     return base::fail(usage("give --ttl or --expires, not both"));
   // Without any it would be of all VRFs.
   if (const auto vrfs = arguments.get("vrf"); vrfs && split_list(*vrfs).empty())
-    return base::fail(usage("--vrf must name a VRF, or be left out for a token of all of them"));
+    return base::fail(usage("--vrf must name a VRF; omit it to give the token access to all VRFs"));
   const auto ttl = arguments.get("ttl");
   if (!ttl) return base::Ok{};
   const auto seconds = parse_number("--ttl", *ttl, 1, ipam::ttl_seconds_max);
@@ -115,11 +115,12 @@ std::vector<Command> token_commands() {
   return {
       {{"token create",
         "Create a token, and show its secret once.",
-        {{"NAME", "its name, which the audit log tells"}},
-        {{"role", 0, "ROLE", "viewer, editor or admin", {"viewer", "editor", "admin"}},
-         {"vrf", 0, "A,B", "limit it to these VRFs"},
-         {"ttl", 'T', "SECONDS", "it expires after so long"},
-         {"expires", 0, "TIME", "it expires then"}},
+        {{"NAME", "name of the token, which appears in the audit log"}},
+        {{"role", 0, "ROLE",
+          "role of the token: viewer, editor or admin", {"viewer", "editor", "admin"}},
+         {"vrf", 0, "A,B", "restrict the token to these VRFs"},
+         {"ttl", 'T', "SECONDS", "seconds until the token expires"},
+         {"expires", 0, "TIME", "time at which the token expires (RFC 3339)"}},
         {"ipam token create ci --role editor --ttl 86400",
          "ipam token create blue-team --role editor --vrf blue"}},
        check_token_create,
@@ -127,7 +128,7 @@ std::vector<Command> token_commands() {
       {{"token list", "List all tokens.", {}, {}, {"ipam token list"}}, nullptr, token_list},
       {{"token revoke",
         "Revoke a token.",
-        {{"TOKEN", "its name or its id (token-2)"}},
+        {{"TOKEN", "the token's name or id (token-2)"}},
         {},
         {"ipam token revoke ci"}},
        nullptr,

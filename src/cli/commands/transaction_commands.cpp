@@ -83,9 +83,10 @@ CommandResult apply_transaction(Context& context) {
 std::vector<Command> transaction_commands() {
   return {
       {{"transaction apply",
-        "Do several changes, all of them or none.",
-        {{"FILE", "a JSON array of operations; - is standard input"}},
-        {{"dry-run", 0, "", "say whether it would succeed, and change nothing"}},
+        "Apply several changes atomically: either all succeed or none is applied.",
+        {{"FILE", "file with a JSON array of operations, or - for standard input"}},
+        {{"dry-run", 0, "",
+          "check whether the transaction would succeed, without changing anything"}},
         {"echo '[{\"op\":\"network.create\",\"cidr\":\"10.1.0.0/24\"},"
          "{\"op\":\"allocation.create\",\"network_id\":\"$0.id\"}]' | ipam transaction apply -",
          "ipam transaction apply changes.json --dry-run"}},

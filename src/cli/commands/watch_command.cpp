@@ -39,7 +39,7 @@ class Printer {
   std::string ended(std::string why) const {
     if (!error_.empty()) why = error_;
     if (last_id_.empty()) return why;
-    return fmt::format("{} (go on with: ipam watch --since {})", why, last_id_);
+    return fmt::format("{} (resume with: ipam watch --since {})", why, last_id_);
   }
 
  private:
@@ -59,7 +59,7 @@ class Printer {
       if (!print(event->data)) return false;
       if (--left_ == 0) return false;
     }
-    if (events_.too_large()) error_ = "the server sends no events";
+    if (events_.too_large()) error_ = "the server's response is not a valid event stream";
     return error_.empty();
   }
 
@@ -144,8 +144,8 @@ std::vector<Command> watch_commands() {
       {{"watch",
         "Show every change as it happens.",
         {},
-        {{"since", 0, "REVISION", "begin after this revision (default: now)"},
-         {"count", 0, "N", "end after so many revisions that changed something"}},
+        {{"since", 0, "REVISION", "show changes after this revision (default: only new changes)"},
+         {"count", 0, "N", "exit after this many revisions that contain changes"}},
         {"ipam watch", "ipam watch --since 1042 --output json"}},
        check_watch,
        watch},

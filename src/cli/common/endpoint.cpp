@@ -39,9 +39,10 @@ base::Result<std::string, std::string> take_host(std::string_view& text) {
   if (std::count(text.begin(), text.end(), ':') > 1)
     return base::fail(std::string("has an IPv6 address without brackets"));
   if (host.empty()) return base::fail(std::string("has no host"));
-  if (host.size() > host_bytes_max) return base::fail(std::string("has too long a host"));
+  if (host.size() > host_bytes_max)
+    return base::fail(std::string("has a host name that is too long"));
   if (!std::all_of(host.begin(), host.end(), is_host_character))
-    return base::fail(std::string("has a character that no host name has"));
+    return base::fail(std::string("has a character that is not valid in a host name"));
   return host;
 }
 
@@ -87,7 +88,7 @@ base::Result<ServerUrl, std::string> parse_server_url(std::string_view text) {
   const bool is_clean = std::all_of(prefix.begin(), prefix.end(), [](char c) {
     return is_host_character(c) || c == '/' || c == '~';
   });
-  if (!is_clean) return base::fail(std::string("has a path that no server has"));
+  if (!is_clean) return base::fail(std::string("has an invalid path"));
 
   std::string_view authority = text.substr(0, slash);
   std::string_view rest = authority;

@@ -1,4 +1,4 @@
-// Where a server of this machine is reached, and what it serves.
+// Describes a server that runs on this machine: its address and the data that it serves.
 #pragma once
 
 #include <cstdint>

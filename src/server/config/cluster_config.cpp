@@ -55,7 +55,7 @@ class FieldReader {
   void text(std::string_view key, std::string& out) {
     const json::value* value = find(key);
     if (value == nullptr) return;
-    if (!value->is_string()) return fail(key, "must be a text");
+    if (!value->is_string()) return fail(key, "must be a string");
     out = value->as_string();
   }
   void boolean(std::string_view key, bool& out) {
@@ -73,7 +73,7 @@ class FieldReader {
     else if (value->is_bool() || value->is_int64() || value->is_uint64())
       out.emplace(key, json::serialize(*value));
     else
-      fail(key, "must be a text, a whole number, true or false");
+      fail(key, "must be a string, a whole number, true or false");
   }
   void require(std::string_view key) {
     if (object_.if_contains(key) == nullptr) fail(key, "is missing");
@@ -115,7 +115,8 @@ Check read_member_map(const json::object& map, Members& members) {
           fmt::format("initial_members: {} is not a node id", json::serialize(field.key())));
     }
     if (!field.value().is_string())
-      return base::fail(fmt::format("initial_members: the address of {} must be a text", id));
+      return base::fail(fmt::format("initial_members: the address of node {} must be a "
+                                    "string", id));
     if (!members.emplace(id, std::string(field.value().as_string())).second)
       return base::fail(duplicate_node(id));  // "1" and "01"
   }
@@ -126,7 +127,7 @@ Check read_member_map(const json::object& map, Members& members) {
 Check read_member_list(const json::array& list, Members& members) {
   for (const json::value& item : list) {
     if (!item.is_object())
-      return base::fail(std::string("initial_members: each must be an object"));
+      return base::fail(std::string("initial_members: each entry must be an object"));
     FieldReader fields(item.as_object());
     std::uint64_t id = 0;
     std::string address;
@@ -199,7 +200,8 @@ base::Result<base::Ok, std::string> check_cluster_config(const ClusterConfig& co
   const auto self = config.initial_members.find(config.node_id);
   if (self == config.initial_members.end()) {
     if (config.join) return base::Ok{};
-    return base::fail(fmt::format("initial_members: node_id {} is not among them", config.node_id));
+    return base::fail(fmt::format("initial_members: node_id {} is not in the "
+                                  "list", config.node_id));
   }
   if (self->second != config.raft_addr) {
     return base::fail(fmt::format("raft_addr: '{}' is not the address '{}' that initial_members "
@@ -239,7 +241,7 @@ base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& 
                     file));
   }
   if (!std::filesystem::is_regular_file(file, error))
-    return base::fail(fmt::format("{}: not a file; name the cluster.json itself", file));
+    return base::fail(fmt::format("{}: not a file; give the path of cluster.json itself", file));
   std::ifstream in(file, std::ios::binary);
   std::string text(file_bytes_max + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));

@@ -24,7 +24,7 @@ base::Result<std::string, std::string> check_cluster_secret(std::string_view sou
                                   text.size()));
   const auto is_printable = [](char c) { return c > ' ' && c < 0x7f; };
   if (!std::all_of(text.begin(), text.end(), is_printable))
-    return base::fail(fmt::format("{} must be one line of printable ASCII without blanks", source));
+    return base::fail(fmt::format("{} must be one line of printable ASCII without spaces", source));
   return std::string(text);
 }
 
@@ -76,7 +76,8 @@ base::Result<base::Ok, std::string> keep_cluster_secret(const std::string& direc
   const std::string file = (std::filesystem::path(directory) / cluster_secret_name).string();
   if (!*kept) return write_new_file(file, secret + "\n", 0600);
   if (**kept == secret) return base::Ok{};
-  return base::fail(fmt::format("{} is there and is another secret: remove it first", file));
+  return base::fail(fmt::format("{} already exists and contains a different secret; remove it "
+                                "first", file));
 }
 
 }  // namespace server

@@ -25,19 +25,20 @@ std::vector<std::string> ignored_variables(const ClusterConfig& config, const st
     const auto given = environment.get(variable);
     if (!given || given->empty() || is_equal(*given)) return;
     ignored.push_back(
-        fmt::format("{} is {}, but counts only on the first start: this node stays {} ({}); {}",
+        fmt::format("{} is {}, but it applies only on the first start, so this node stays {} ({}); "
+                    "{}",
                     variable, cli::printable(*given), kept, file, way_out));
   };
   const auto equals = [](std::uint64_t number) {
     return [number](const std::string& text) { return is_number(text, number); };
   };
   check("IPAM_NODE_ID", fmt::format("node {}", config.node_id), equals(config.node_id),
-        "another node needs a data directory of its own");
+        "to run a different node, use a new data directory");
   check("IPAM_CLUSTER_ID", fmt::format("in cluster {}", config.cluster_id),
-        equals(config.cluster_id), "another cluster needs a data directory of its own");
+        equals(config.cluster_id), "to run a different cluster, use a new data directory");
   check("IPAM_RAFT_ADDR", fmt::format("at {}", config.raft_addr),
         [&config](const std::string& text) { return text == config.raft_addr; },
-        "to move it: docs/operations.md, Change a node's address");
+        "to change the node's address, see docs/membership.md");
   return ignored;
 }
 

@@ -1,5 +1,5 @@
-// Variables that make a node on its first start and never count again, such as those of a Compose
-// file: whoever changes one there has to be told, or would believe it.
+// Detects changes to environment variables that apply only on the first start of a node, such as
+// those in a Compose file, so that the operator is warned that the change has no effect.
 #pragma once
 
 #include <string>

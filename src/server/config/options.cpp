@@ -45,7 +45,7 @@ Step read_each(const cli::Arguments& arguments, const cli::Environment& environm
   }
   if (arguments.has("address")) {
     if (arguments.has("host") || arguments.has("port"))
-      return base::fail(usage("--address gives host and port: leave out --host and --port"));
+      return base::fail(usage("--address cannot be combined with --host or --port"));
     options.origins["host"] = options.origins["port"] = options.origins["address"];
   }
   return base::Ok{};
@@ -126,7 +126,7 @@ Step read_data_dir(const cli::Arguments& arguments, const cli::Environment& envi
   }
   if (arguments.has("config") && arguments.has("db")) {
     return base::fail(usage(
-        "--db does not go with --config: the data directory is where cluster.json says"));
+        "--db cannot be combined with --config, because cluster.json sets the data directory"));
   }
   choose_config_file(arguments, environment, options);
   auto config = read_cluster_config(options.config_file);
@@ -158,8 +158,9 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
   if (!options.peer_auth_required || proves) return base::Ok{};
   const auto place = std::filesystem::path(options.data_dir) / cluster_secret_name;
   return base::fail(usage(fmt::format(
-      "--peer-auth required needs the cluster's secret, and there is none: copy {} of another node "
-      "to {}, name it with --cluster-secret-file, or give the nodes certificates (--peer-tls-cert)",
+      "--peer-auth required needs the cluster's secret, but this node has none. Copy {} from "
+      "another node to {}, pass the file with --cluster-secret-file, or use node certificates "
+      "(--peer-tls-cert)",
       cluster_secret_name, place.string())));
 }
 
@@ -191,7 +192,7 @@ Step check_heartbeat(ServerOptions& options) {
 
 Step check_tls(const ServerOptions& options) {
   if (options.tls_cert.empty() != options.tls_key.empty())
-    return base::fail(usage("--tls-cert and --tls-key go together"));
+    return base::fail(usage("--tls-cert and --tls-key must be used together"));
   if (!options.tls_client_ca.empty() && options.tls_cert.empty())
     return base::fail(usage("--tls-client-ca needs --tls-cert and --tls-key"));
   return base::Ok{};
@@ -208,10 +209,11 @@ base::Result<cli::OutputFormat, CommandError> read_format(const cli::Arguments& 
 }  // namespace
 
 cli::CommandSpec server_spec() {
-  cli::CommandSpec spec{"server", "Run a server, alone or as a node of a cluster."};
+  cli::CommandSpec spec{"server", "Run a standalone server or a cluster node."};
   spec.options = setting_options();
   spec.options.push_back(
-      {"explain-config", 0, "", "print every setting and where it comes from, and start nothing"});
+      {"explain-config", 0, "",
+       "print every setting and its source, then exit without starting the server"});
   spec.examples = {"ipam server", "ipam server --port 9000 --db /var/lib/ipam",
                    "ipam server --cluster --config node1-data/cluster.json --port 8081",
                    "ipam server --port 9000 --explain-config"};

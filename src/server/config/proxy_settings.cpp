@@ -32,8 +32,8 @@ Step read_addresses(std::string_view name, const std::string& text, ServerOption
     }
     const auto network = ipam::parse_prefix(item);
     if (!network)
-      return base::fail(usage(fmt::format("{} must be addresses and networks, with commas between "
-                                          "them: {}",
+      return base::fail(usage(fmt::format("{} must be addresses and networks, separated by commas: "
+                                          "{}",
                                           name, cli::printable(network.error()))));
     options.sign_in.addresses.push_back(*network);
   }
@@ -46,8 +46,8 @@ Step read_groups(std::string_view name, const std::string& text, ServerOptions& 
   for (const std::string& item : cli::split_list(text)) {
     const std::size_t sign = item.rfind('=');
     if (sign == std::string::npos || sign == 0 || sign + 1 == item.size())
-      return base::fail(usage(fmt::format("{} must be GROUP=TOKEN, with commas between several, "
-                                          "not '{}'",
+      return base::fail(usage(fmt::format("{} must be GROUP=TOKEN pairs, separated by commas, not "
+                                          "'{}'",
                                           name, cli::printable(item))));
     options.sign_in.groups.push_back({item.substr(0, sign), item.substr(sign + 1)});
   }
@@ -64,8 +64,9 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
     const std::string host =
         is_tls || origin.starts_with("http://") ? origin.substr(origin.find('/') + 2) : "";
     if (host.empty() || !http::is_host(host) || host.find('*') != std::string::npos)
-      return base::fail(usage(fmt::format("{} must name each origin, as https://portal.example.com,"
-                                          " with commas between several, not '{}'",
+      return base::fail(usage(fmt::format("{} must name each origin in full, such as "
+                                          "https://portal.example.com, separated by commas, not "
+                                          "'{}'",
                                           name, cli::printable(origin))));
     if (origin.ends_with(is_tls ? ":443" : ":80")) origin.erase(origin.rfind(':'));
     options.cors_origins.push_back(std::move(origin));
@@ -136,11 +137,11 @@ Kind proxy_groups_header_kind() {
 Step complete_proxy_settings(ServerOptions& options) {
   const bool is_trusted = !options.sign_in.addresses.empty() || !options.proxy_secret_file.empty();
   if (options.sign_in.is_on() && !is_trusted)
-    return base::fail(usage("--proxy-groups needs --proxy-addresses or --proxy-secret-file: "
-                            "anybody can send a header"));
+    return base::fail(usage("--proxy-groups needs --proxy-addresses or --proxy-secret-file, "
+                            "because otherwise any client could forge the proxy's headers"));
   if (options.sign_in.is_on() && !options.auth_required)
-    return base::fail(usage("--proxy-groups needs --auth required: without it everybody may do "
-                            "everything"));
+    return base::fail(usage("--proxy-groups needs --auth required, because otherwise every client "
+                            "has full access"));
   if (options.proxy_secret_file.empty()) return base::Ok{};
   const auto secret = read_cluster_secret(options.proxy_secret_file);
   if (!secret) return base::fail(usage(secret.error()));

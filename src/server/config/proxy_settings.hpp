@@ -1,5 +1,5 @@
-// The settings of a proxy that signs people in (api/auth/proxy_sign_in.hpp): how they are read,
-// shown, and what they need of one another.
+// Parses, prints and validates the settings for authentication by a reverse proxy
+// (api/auth/proxy_sign_in.hpp).
 #pragma once
 
 #include "server/config/settings.hpp"

@@ -66,7 +66,7 @@ TEST_CASE("backup replaces a file only where it is told to") {
   std::ofstream(file) << "old";
   World world;
   CHECK(world.run({"backup", file, "--server", "h:1"}) == 1);
-  CHECK(world.err.find("is there already") != std::string::npos);
+  CHECK(world.err.find("already exists") != std::string::npos);
   CHECK(world.requests.empty());
   CHECK(content(file) == "old");
   answer_backup(world);
@@ -100,10 +100,10 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   World damaged;
   answer_backup(damaged);
   damaged.backup = base::fail(std::string("ipam.db.part: is damaged"));
-  fails(damaged, "the backup is not whole: ipam.db.part: is damaged");
+  fails(damaged, "the backup is incomplete or damaged: ipam.db.part: is damaged");
   World another;
   answer_backup(another, "1111111111111111");
-  fails(another, "promised revision 7 and digest 1111111111111111");
+  fails(another, "reported revision 7 and digest 1111111111111111");
   World nowhere;
   CHECK(nowhere.run({"backup", folder / "none/ipam.db", "--server", "h:1"}) == 1);
   CHECK(nowhere.err.find("cannot be written") != std::string::npos);

@@ -164,7 +164,7 @@ TEST_CASE("network add and list know VRFs and filters") {
   check_failure({{"network", "delete", "192.168.1.0/24"},
                  {{200, "[" + network + "," + blue + "]"}},
                  {"GET /api/v1/networks?cidr=192.168.1.0%2F24"},
-                 "192.168.1.0/24 is a network of several VRFs: name it by its id (net-1, net-1)"},
+                 "192.168.1.0/24 exists in several VRFs; use the network's id (net-1, net-1)"},
                 1);
 }
 
@@ -192,7 +192,7 @@ TEST_CASE("network show, edit, children, free and carve") {
   check_failure({{"network", "carve", "net-1"}, {}, {},
                  "'ipam network carve' needs --prefix-length"}, 2);
   check_failure({{"network", "edit", "net-1"}, {}, {},
-                 "'ipam network edit' needs an option that says what to change"}, 2);
+                 "'ipam network edit' needs a field to change, such as --description"}, 2);
   check_failure({{"network", "edit", "net-1", "--threshold", "many"}, {}, {},
                  "--threshold must be a whole number from 0 to 9007199254740992, not 'many'"}, 2);
 }
@@ -253,7 +253,7 @@ TEST_CASE("token commands") {
   check({{"token", "revoke", "ci"}, {{204, ""}}, {"DELETE /api/v1/tokens/ci"},
          "Token revoked successfully\n"});
   check_failure({{"token", "create", "ci", "--role", "editor", "--vrf", " , "}, {}, {},
-                 "--vrf must name a VRF, or be left out for a token of all of them"},
+                 "--vrf must name a VRF; omit it to give the token access to all VRFs"},
                 2);
   check_failure({{"token", "create", "ci"}, {}, {}, "--role viewer, editor or admin is required"},
                 2);
@@ -307,7 +307,7 @@ TEST_CASE("reservation commands") {
   check({{"reservation", "delete", "net-1", "res-1"}, {{204, ""}}, {"DELETE" + path + "/res-1"},
          "Reservation deleted successfully\n"});
   check_failure({{"reservation", "edit", "net-1", "res-1"}, {}, {},
-                 "'ipam reservation edit' needs an option that says what to change"}, 2);
+                 "'ipam reservation edit' needs --reason, --tags or --metadata"}, 2);
   check_failure({{"reservation", "add", "net-1"}, {}, {},
                  "'ipam reservation add' needs START (see 'ipam reservation add --help')"}, 2);
   World world;
@@ -481,7 +481,7 @@ TEST_CASE("allocate reports what the server refuses") {
 TEST_CASE("wrong usage of allocate never reaches a server") {
   const std::pair<std::vector<std::string>, std::string> rows[] = {
       {{}, "'ipam allocate' needs --network-id or --cidr"},
-      {{"-n", "net-1", "-c", "10.0.0.0/8"}, "--network-id and --cidr do not go together"},
+      {{"-n", "net-1", "-c", "10.0.0.0/8"}, "--network-id and --cidr cannot be combined"},
       {{"-n", "net-1", "-k", "0"}, "count must be at least 1"},
       {{"-n", "net-1", "-k", "-1"}, "count must be at least 1"},
       {{"-n", "net-1", "--count=-99999999999999999999"}, "count must be at least 1"},
@@ -527,7 +527,7 @@ TEST_CASE("release refuses what is not held, held twice, or inside a block") {
   std::string other = allocation;
   other.replace(other.find("net-1"), 5, "net-2");
   check_failure({{"release", "192.168.1.1"}, {{200, "[" + allocation + "," + other + "]"}}, {find},
-                 "IP 192.168.1.1 is allocated in several networks (net-1, net-2): name one with "
+                 "IP 192.168.1.1 is allocated in several networks (net-1, net-2); choose one with "
                  "-n"}, 1);
   check_failure({{"release", "192.168.1.3"}, {{200, "[" + block + "]"}},
                  {"GET /api/v1/allocations?ip=192.168.1.3"},
@@ -631,16 +631,16 @@ TEST_CASE("watch") {
   CHECK(world.run({"watch"}) == 1);
   CHECK(world.out == line + line);
   CHECK(world.err ==
-        "Error: the server ended the watch (go on with: ipam watch --since 8)\n");
+        "Error: the server ended the watch (resume with: ipam watch --since 8)\n");
   world.answer(200, "id: 4\n\nevent: error\ndata: {\"detail\":\"too slow\"}\n\n");
   CHECK(world.run({"watch"}) == 1);
-  CHECK(world.err == "Error: too slow (go on with: ipam watch --since 4)\n");
+  CHECK(world.err == "Error: too slow (resume with: ipam watch --since 4)\n");
   // The greeting and what cannot be printed come at once.
   world.is_output_full = true;
   world.answer(200, body);
   CHECK(world.run({"watch"}) == 1);
   CHECK(world.err ==
-        "Error: cannot write the output (go on with: ipam watch --since 4)\n");
+        "Error: cannot write the output (resume with: ipam watch --since 4)\n");
   world.is_output_full = false;
   world.answer_problem(410, "compacted");
   CHECK(world.run({"watch", "--since", "1"}) == 1);
@@ -660,7 +660,7 @@ TEST_CASE("audit verify says what is damaged, and exits with 1") {
   World world;
   world.answer(200, bad);
   CHECK(world.run({"audit", "verify"}) == 1);
-  CHECK(world.err == "Error: state.db is not what was written: audit-9 is missing\n");
+  CHECK(world.err == "Error: state.db failed verification: audit-9 is missing\n");
 }
 
 TEST_CASE("audit") {
@@ -746,7 +746,7 @@ TEST_CASE("cluster add-node, remove-node and transfer-leader") {
   world.answer(204, "");
   world.answer(200, R"({"members":[{"node_id":1,"addr":"localhost:5001"})" + others);
   CHECK(world.run(add_node) == 0);
-  CHECK(world.err.starts_with("Warning: node 1 is known as localhost:5001, where no other "));
+  CHECK(world.err.starts_with("Warning: node 1 has the address localhost:5001, which other "));
   check({{"cluster", "add-node", "4", "n4:5004", "--server", "h:1", "--output", "json"},
          {{204, ""}}, {add}, ""});
   check_failure({{"cluster", "add-node", "4", "n4:5004", "--server", "h:1"},

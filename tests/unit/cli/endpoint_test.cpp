@@ -30,9 +30,9 @@ TEST_CASE("what is no endpoint is refused with its reason") {
       {"[localhost]:80", "has no IPv6 address in its brackets"},
       {"[10.0.0.1]:80", "has no IPv6 address in its brackets"},
       {"[::1]80", "has something other than ':' after ']'"},
-      {"ho st:80", "has a character that no host name has"},
-      {"host/x:80", "has a character that no host name has"},
-      {std::string(254, 'a') + ":80", "has too long a host"},
+      {"ho st:80", "has a character that is not valid in a host name"},
+      {"host/x:80", "has a character that is not valid in a host name"},
+      {std::string(254, 'a') + ":80", "has a host name that is too long"},
   };
   for (const auto& [text, reason] : rows) {
     CAPTURE(text);

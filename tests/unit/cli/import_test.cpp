@@ -82,7 +82,7 @@ TEST_CASE("import sends smaller pieces after a 413") {
   for (int i = 0; i < 4; ++i) world.answer(200, report(2, 0));
   CHECK(world.run(import_prefixes) == 0);
   CHECK(world.out == "8 created, 0 skipped, 0 refused\n");
-  CHECK(world.err == "the file is too large for one request, so it is sent in pieces\n");
+  CHECK(world.err == "the file is too large for one request, so it is sent in batches\n");
   REQUIRE(world.raw_requests.size() == 6);
   std::string pieces;
   for (std::size_t i = 2; i < 6; ++i) {
@@ -97,7 +97,7 @@ TEST_CASE("import sends smaller pieces after a 413") {
   world.answer(200, report(1, 0));
   world.answer_problem(413, "too large");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err.ends_with("Error: too large (1 rows before it were created, 0 skipped)\n"));
+  CHECK(world.err.ends_with("Error: too large (1 row before it was created, 0 skipped)\n"));
 }
 
 TEST_CASE("nothing is sent of a file with errors, which are all told") {
@@ -108,7 +108,7 @@ TEST_CASE("nothing is sent of a file with errors, which are all told") {
   CHECK(world.err == "at 2: the status of a network must be active, container, reserved or "
                      "deprecated, not \"activ\"\n"
                      "at 3: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n"
-                     "Error: nothing was imported: 2 things are wrong in the file\n");
+                     "Error: nothing was imported: the file has 2 errors\n");
 }
 
 TEST_CASE("a piece whose outcome is not known is sent again as it was") {
@@ -136,7 +136,8 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
   const cli::ConnectionError broken{cli::ConnectionError::Kind::no_answer, "it broke"};
   const cli::ConnectionError away{cli::ConnectionError::Kind::not_reachable, "cannot reach h"};
   const std::string doubt =
-      "; what was sent may or may not have been done: look before it is sent again\n";
+      "; the change may or may not have been made, so check the current state "
+      "before you try again\n";
   world.answers.push_back(base::fail(broken));
   for (int i = 1; i < 40; ++i) world.answers.push_back(base::fail(away));
   CHECK(world.run(import_prefixes) == 1);
@@ -183,15 +184,15 @@ TEST_CASE("import says which line of the file was refused") {
   world.answer(200, report(1, 0, refused));
   CHECK(world.run(import_prefixes) == 1);
   CHECK(world.out == "1 created, 0 skipped, 1 refused\nat 4: alloc-1 is in the way\n");
-  CHECK(world.err == "Error: 1 rows were refused\n");
+  CHECK(world.err == "Error: 1 row was refused\n");
   // The server tells the first row that is in the way: a dry run tells all.
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
   world.answer(200, R"({"created":0,"skipped":1,"refused":[],"ignored":[],"changes":[
       {"position":1,"object":"network 10.0.0.0/8","action":"create","fields":{}},
       {"position":2,"object":"network 11.0.0.0/8","action":"keep","fields":{}}]})");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err == "at 4: network 11.0.0.0/8 is there already\n"
-                     "Error: 1 rows cannot be made: nothing was imported\n");
+  CHECK(world.err == "at 4: network 11.0.0.0/8 already exists\n"
+                     "Error: 1 row cannot be imported: nothing was imported\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=skip&dry_run=true");
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
   world.answer_problem(503, "no leader");
@@ -220,7 +221,7 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   CHECK(world.run({"import", "-f", "csv", "--dry-run", "--on-conflict", "skip", "-"}) == 1);
   CHECK(world.requests.size() == 1);
   CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nat 2: no\n");
-  CHECK(world.err.starts_with("Error: a dry run checks the first 10000 rows alone"));
+  CHECK(world.err.starts_with("Error: a dry run can check only the first 10000 rows"));
   CHECK(world.err.ends_with("(9999 rows before it would be created, 0 skipped, 1 refused)\n"));
 }
 

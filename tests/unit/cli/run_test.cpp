@@ -136,7 +136,7 @@ TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
   CHECK(world.run({"list", "--server", "http://h:1"}) == 3);
   CHECK(world.err ==
         "Error: cannot reach http://h:1: Connection refused (is `ipam server` running there, and "
-        "is --server right?)\n");
+            "is --server right?)\n");
   CHECK(world.out.empty());
 }
 
@@ -158,10 +158,10 @@ TEST_CASE("problems are printed by their error, detail or title, others by their
       {503, R"({"title":"t","detail":"no leader"})", "no leader"},
       {504, R"({"title":"Outcome unknown"})", "Outcome unknown"},
       {401, R"({"error":"\u001b[2Jtoken"})", "?[2Jtoken"},
-      {403, "<html>forbidden</html>", "http://h:1 answered 403 Forbidden"},
-      {599, "", "http://h:1 answered 599"},
-      {302, "", "http://h:1 answered 302 Found"},
-      {500, "[]", "http://h:1 answered 500 Internal Server Error"},
+      {403, "<html>forbidden</html>", "http://h:1 returned 403 Forbidden"},
+      {599, "", "http://h:1 returned 599"},
+      {302, "", "http://h:1 returned 302 Found"},
+      {500, "[]", "http://h:1 returned 500 Internal Server Error"},
   };
   for (const auto& [status, body, message] : rows) {
     CAPTURE(status);
@@ -180,7 +180,8 @@ TEST_CASE("an answer that is not ipam's is an error") {
       world.answer(200, body);
       CHECK(world.run({"network", "list", "--server", "h:1", "--output", format}) == 1);
       CHECK(world.err ==
-            "Error: http://h:1 gave an answer that is not ipam's; is --server right?\n");
+            "Error: the response from http://h:1 does not look like an ipam response; "
+            "is --server right?\n");
     }
   }
 }

@@ -76,7 +76,7 @@ TEST_CASE("what TLS refuses says what to do, and was certainly not performed") {
     const auto error = failure(url_of(server), context);
     CHECK(error.kind == ConnectionError::Kind::not_reachable);
     CHECK(has(error, "the certificate of 127.0.0.1 is not trusted ("));
-    CHECK(has(error, "): give its CA with --ca-cert FILE"));
+    CHECK(has(error, "); pass its CA with --ca-cert FILE"));
   }
   // It names localhost and 127.0.0.1 alone, and loopback has more addresses.
   TestServer elsewhere({}, [&] {
@@ -87,11 +87,11 @@ TEST_CASE("what TLS refuses says what to do, and was certainly not performed") {
     return *made;
   }());
   CHECK(has(failure(url_of(elsewhere), pki.client_context()),
-            "the certificate of 127.0.0.1 is one for a.example, 10.0.0.1: use such a name in the "
-            "URL, or have one made that names 127.0.0.1"));
+            "the certificate of 127.0.0.1 is valid only for a.example, 10.0.0.1; use one of "
+            "those names in the URL, or issue a certificate that includes 127.0.0.1"));
   TestServer plain;
   CHECK(has(failure(url_of(plain), pki.client_context()),
-            "it does not speak TLS on this port: use http:// in the URL"));
+            "the server does not use TLS on this port; use http:// in the URL"));
   // http:// at a TLS port gets an answer, which says so.
   const auto answer =
       HttpConnection({{"127.0.0.1", server.port()}, ""}).perform(get_over_tls("/"));
@@ -109,13 +109,13 @@ TEST_CASE("a server that wants a certificate gets it, and the advice where it do
   CHECK(response->status == 200);
   const auto without = failure(url_of(server), pki.client_context());
   CHECK(without.kind == ConnectionError::Kind::not_reachable);
-  CHECK(has(without, "give one with --client-cert FILE and --client-key FILE"));
+  CHECK(has(without, "pass one with --client-cert FILE and --client-key FILE"));
   const auto foreign =
       TlsContext::client({pki.ca_file, "", other.client_file, other.client_key, ""});
   REQUIRE(foreign.ok());
   const auto wrong = failure(url_of(server), *foreign);
   CHECK(wrong.kind == ConnectionError::Kind::not_reachable);
-  CHECK(has(wrong, "it does not trust the certificate of --client-cert"));
+  CHECK(has(wrong, "the server does not trust the certificate of --client-cert"));
 }
 
 TEST_CASE("options and variables say whom to trust; a directory's server is known by itself") {
@@ -125,7 +125,7 @@ TEST_CASE("options and variables say whom to trust; a directory's server is know
   CHECK(world.run({"list", "--server", "https://h:1", "--ca-cert", missing}) == 1);
   CHECK(world.err == "Error: cannot read " + missing + ": No such file or directory\n");
   CHECK(world.run({"list", "--server", "https://h:1", "--client-cert", pki.client_file}) == 2);
-  CHECK(world.err == "Error: --client-cert and --client-key go together\n");
+  CHECK(world.err == "Error: --client-cert and --client-key must be used together\n");
   world.run({"list", "--server", "https://h:1", "--ca-cert", pki.ca_file});
   REQUIRE(world.opened.size() == 1);
   CHECK(world.opened[0] == "server https://h:1");

@@ -127,7 +127,7 @@ TEST_CASE("a directory that is empty or holds other things is used, a file is no
   const Outcome outcome = run(server::cluster_init, {"--data-dir", directory / "lost+found"});
   CHECK(outcome.code == 1);
   CHECK(outcome.err == "Error: " + (directory / "lost+found") +
-                           " is there and is no directory: choose another --data-dir\n");
+                           " exists and is not a directory; choose another --data-dir\n");
   const Outcome below = run(server::cluster_init, {"--data-dir", directory / "lost+found/x"});
   CHECK(below.code == 1);
 }
@@ -153,10 +153,9 @@ TEST_CASE("wrong usage of init and join writes nothing and names the flag") {
   check(server::cluster_init, {"--api-addr", "n1:"},
         "--api-addr 'n1:' has no port: it must be host:port");
   check(server::cluster_init, {"--single-node", "--initial-members", members},
-        "--single-node does not go with several --initial-members");
+        "--single-node cannot be combined with several --initial-members");
   check(server::cluster_init, {"--node-id", "9", "--initial-members", members},
-        "--initial-members does not have --node-id 9: the node that founds a cluster must be in "
-        "it");
+        "--initial-members does not include --node-id 9; add this node to the list");
   check(server::cluster_init, {"--raft-addr", "n1:9", "--initial-members", members},
         "--initial-members has n1:5001 for node 1, but --raft-addr is n1:9");
   check(server::cluster_init, {"--initial-members", ""},

@@ -133,30 +133,30 @@ TEST_CASE("every broken file gives one line that names file and key") {
       {"node_id", "1.0", "node_id: must be a whole number"},
       {"node_id", "\"1\"", "node_id: must be a whole number"},
       {"node_id", "null", "node_id: must be a whole number"},
-      {"node_id", "3", "initial_members: node_id 3 is not among them"},
+      {"node_id", "3", "initial_members: node_id 3 is not in the list"},
       {"cluster_id", "0", "cluster_id: must be at least 1, not 0"},
       {"cluster_id", "[]", "cluster_id: must be a whole number"},
-      {"raft_addr", "5001", "raft_addr: must be a text"},
+      {"raft_addr", "5001", "raft_addr: must be a string"},
       {"raft_addr", "\"n1\"", "raft_addr: 'n1' has no port: it must be host:port"},
       {"raft_addr", "\"a\\nb:x\"",
-       "raft_addr: 'a?b:x' has a character that no host name has: it must be host:port"},
+       "raft_addr: 'a?b:x' has a character that is not valid in a host name: it must be host:port"},
       {"raft_addr", "\"n1:0\"", "raft_addr: 'n1:0' has a bad port '0': it must be host:port"},
       {"raft_addr", "\"n9:5001\"",
        "raft_addr: 'n9:5001' is not the address 'n1:5001' that initial_members has for node 1"},
-      {"api_addr", "{}", "api_addr: must be a text"},
+      {"api_addr", "{}", "api_addr: must be a string"},
       {"api_addr", "\":8080\"", "api_addr: ':8080' has no host: it must be host:port"},
-      {"data_dir", "true", "data_dir: must be a text"},
+      {"data_dir", "true", "data_dir: must be a string"},
       {"join", "\"false\"", "join: must be true or false"},
       {"enable_single_node", "0", "enable_single_node: must be true or false"},
       {"enable_single_node", "true", "enable_single_node: initial_members has more than one node"},
       {"initial_members", "\"1:n1:5001\"",
        "initial_members: must be a map of node id to host:port, or a list of node_id and addr"},
-      {"initial_members", "{}", "initial_members: node_id 1 is not among them"},
-      {"initial_members", "[]", "initial_members: node_id 1 is not among them"},
+      {"initial_members", "{}", "initial_members: node_id 1 is not in the list"},
+      {"initial_members", "[]", "initial_members: node_id 1 is not in the list"},
       {"initial_members", R"({"1":"n1:5001","2":"n2"})",
        "initial_members: 'n2' has no port: it must be host:port"},
       {"initial_members", R"({"1":"n1:5001","2":5002})",
-       "initial_members: the address of 2 must be a text"},
+       "initial_members: the address of node 2 must be a string"},
       {"initial_members", R"({"1":"n1:5001","0":"n2:1"})",
        "initial_members: a node id must be at least 1, not 0"},
       {"initial_members", R"({"1":"n1:5001","x":"n2:1"})",
@@ -179,7 +179,7 @@ TEST_CASE("every broken file gives one line that names file and key") {
       {"initial_members", R"([{"addr":"n:1"}])", "initial_members: node_id: is missing"},
       {"initial_members", R"([{"node_id":1,"addr":"n1:5001","x":1}])",
        "initial_members: \"x\": unknown key"},
-      {"initial_members", "[1]", "initial_members: each must be an object"},
+      {"initial_members", "[1]", "initial_members: each entry must be an object"},
       {"raft_address", "1", "\"raft_address\": unknown key"},
       {"line\\nbreak", "1", "\"line\\nbreak\": unknown key"},
   };
@@ -208,7 +208,7 @@ TEST_CASE("reading a file names what is wrong with it") {
   CHECK(server::read_cluster_config(file).error() ==
         file + ": no such file; write one with `ipam cluster init` or `ipam cluster join`");
   CHECK(server::read_cluster_config(directory.path()).error() ==
-        directory.path() + ": not a file; name the cluster.json itself");
+        directory.path() + ": not a file; give the path of cluster.json itself");
   write_file(file, file_with("", ""));
   CHECK(server::read_cluster_config(file)->node_id == 1);
   write_file(file, std::string((1u << 20) + 1, ' '));

@@ -106,7 +106,7 @@ TEST_CASE("a secret that lies in the directory stays, and no other takes its pla
   }
   const SecretOutcome refused = init(directory / "1", {"--secret-file", directory / "other"});
   CHECK(refused.code == 1);
-  CHECK(refused.err.find("is there and is another secret") != std::string::npos);
+  CHECK(refused.err.find("already exists and contains a different secret") != std::string::npos);
   CHECK_FALSE(std::filesystem::exists(directory / "1/cluster.json"));
   CHECK(init(directory / "1").code == 0);
   CHECK(join(directory / "2").code == 0);
@@ -131,8 +131,8 @@ TEST_CASE("what is no secret is wrong usage before anything is touched, and is n
   check(" \n", " is empty");
   check(std::string(31, 'x'), " must have from 32 to 512 characters, not 31");
   check(std::string(513, 'x'), " must have from 32 to 512 characters, not 513");
-  check(given + "\n" + given, " must be one line of printable ASCII without blanks");
-  check(given + "\xc3\xa4", " must be one line of printable ASCII without blanks");
+  check(given + "\n" + given, " must be one line of printable ASCII without spaces");
+  check(given + "\xc3\xa4", " must be one line of printable ASCII without spaces");
   CHECK(init(directory / "d", {"--secret-file", directory / "none"}).err ==
         "Error: cannot read " + (directory / "none") + ": No such file or directory\n");
   CHECK(init(directory / "d", {"--secret-file", directory.path()}).code == 2);
@@ -180,10 +180,10 @@ TEST_CASE("cluster.json may give peer_auth, and required without a secret says w
   REQUIRE_FALSE(refused);
   CHECK(refused.error().code == cli::ExitCode::usage);
   CHECK(refused.error().message ==
-        "--peer-auth required needs the cluster's secret, and there is none: copy cluster.secret "
-        "of another node to " +
+        "--peer-auth required needs the cluster's secret, but this node has none. Copy "
+        "cluster.secret from another node to " +
             (directory / "2/cluster.secret") +
-            ", name it with --cluster-secret-file, or give the nodes certificates "
+            ", pass the file with --cluster-secret-file, or use node certificates "
             "(--peer-tls-cert)");
   std::string text = read_file(config);
   text.replace(text.find('{'), 1, "{\"peer_auth\": \"required\", \"auth\": \"required\",");

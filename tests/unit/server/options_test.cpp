@@ -111,13 +111,14 @@ TEST_CASE("wrong usage of a server names the flag or the variable") {
       {{"-p", "x"}, {}, "--port must be a whole number from 0 to 65535, not 'x'"},
       {{}, {{"IPAM_PORT", "x"}}, "IPAM_PORT must be a whole number from 0 to 65535, not 'x'"},
       {{"-H", ""}, {}, "--host '' has no host"},
-      {{"-H", "a b"}, {}, "--host 'a b' has a character that no host name has"},
+      {{"-H", "a b"}, {}, "--host 'a b' has a character that is not valid in a host name"},
       {{"-H", "1:2"}, {}, "--host '1:2' has no IPv6 address in its brackets"},
-      {{}, {{"IPAM_HOST", "a b"}}, "IPAM_HOST 'a b' has a character that no host name has"},
+      {{}, {{"IPAM_HOST", "a b"}}, "IPAM_HOST 'a b' has a character that is not valid in a host "
+                "name"},
       {{"-a", "h"}, {}, "--address 'h' has no port: it must be host:port"},
       {{"-a", "h:1", "-p", "2"},
        {},
-       "--address gives host and port: leave out --host and --port"},
+       "--address cannot be combined with --host or --port"},
       {{"--log-format", "xml"}, {}, "--log-format must be text or json, not 'xml'"},
       {{"--log-level", "loud"},
        {},
@@ -135,7 +136,7 @@ TEST_CASE("wrong usage of a server names the flag or the variable") {
       {{"--config", "f"}, {}, "--config needs --cluster"},
       {{"--cluster", "--config", "f", "--db", "d"},
        {},
-       "--db does not go with --config: the data directory is where cluster.json says"},
+       "--db cannot be combined with --config, because cluster.json sets the data directory"},
       {{"--cluster", "--config", ""}, {}, "--config must not be empty"},
       {{"--db", ""}, {}, "--db must not be empty"},
       {{}, {{"IPAM_CLUSTER_MODE", "x"}}, "IPAM_CLUSTER_MODE must be true or false, not 'x'"},
@@ -202,8 +203,9 @@ TEST_CASE("the files of TLS come from options, variables or cluster.json, and on
   CHECK(options->tls_key == "a.key");
   CHECK(options->tls_client_ca.empty());
   CHECK(parse({"--tls-cert", "a.pem"}).error().message ==
-        "--tls-cert and --tls-key go together");
-  CHECK(parse({"--tls-key", "a.key"}).error().message == "--tls-cert and --tls-key go together");
+        "--tls-cert and --tls-key must be used together");
+  CHECK(parse({"--tls-key", "a.key"}).error().message ==
+        "--tls-cert and --tls-key must be used together");
   CHECK(parse({"--tls-client-ca", "a.pem"}).error().message ==
         "--tls-client-ca needs --tls-cert and --tls-key");
 

@@ -53,7 +53,7 @@ TEST_CASE("a proxy's secret is read from its file") {
 }
 
 TEST_CASE("settings of a proxy that would let everybody sign in are refused") {
-  CHECK(has(why_not({"--proxy-groups", "a=b"}), "anybody can send a header"));
+  CHECK(has(why_not({"--proxy-groups", "a=b"}), "any client could forge"));
   CHECK(parse({"--proxy-addresses", "::1"}));  // it names addresses alone
   const auto without_auth = parse({"--proxy-groups", "a=b", "--proxy-addresses", "::1"});
   REQUIRE_FALSE(without_auth);

@@ -169,7 +169,7 @@ TEST_CASE("ipam restore begins anew where an earlier one was cut off, and only t
   write_file(target / "state.db-wal", "rest of an attempt");
   const RestoreCommand done = restore_by_command({file, "--data-dir", target.path()});
   CHECK_MESSAGE(done.code == 0, done.err);
-  CHECK(says(done.err, "begun anew"));
+  CHECK(says(done.err, "starting the restore again"));
   CHECK(open_restored(standalone_in(target.path())).ok());
   fs::remove(target / "raft.db");
   fs::remove(target / "state.db");

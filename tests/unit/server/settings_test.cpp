@@ -156,6 +156,6 @@ TEST_CASE("a setting in cluster.json is a text, a whole number or a boolean") {
   CHECK(read("70") == "70");
   CHECK(read("\"70\"") == "70");
   CHECK(read("true") == "true");
-  CHECK(read("[70]") == "f: heartbeat_ms: must be a text, a whole number, true or false");
-  CHECK(read("7.5") == "f: heartbeat_ms: must be a text, a whole number, true or false");
+  CHECK(read("[70]") == "f: heartbeat_ms: must be a string, a whole number, true or false");
+  CHECK(read("7.5") == "f: heartbeat_ms: must be a string, a whole number, true or false");
 }

@@ -47,7 +47,7 @@ TEST_CASE("a database is made by the first write, and by nothing that only reads
   CHECK(status(api_request(http::Method::post, "/networks", R"({"cidr":"10.0.0.0/8"})")) == 201);
   CHECK(server::has_database(data));
   REQUIRE(notes.size() == 2);
-  CHECK(notes[1] == "made a new database in " + data);
+  CHECK(notes[1] == "created a new database in " + data);
   const auto listed = database.perform(api_request(http::Method::get, "/networks"));
   REQUIRE(listed);
   CHECK(listed->body.find("10.0.0.0/8") != std::string::npos);
