@@ -1,4 +1,4 @@
-// Who changed what, newest first: the audit log, of everything or of one object.
+// The audit log, newest entry first, for all objects or for a single object.
 import {read, readNext} from './api.js';
 import {fill, linked, localTime, make, moreRow} from './elements.js';
 
@@ -34,7 +34,7 @@ async function showRows(element, query) {
   add(answer);
   if (answer.data.length === 0)
     list.append(make('div', {class: 'entry quiet', role: 'row'},
-        make('span', {role: 'cell'}, 'Nothing')));
+        make('span', {role: 'cell'}, 'No changes found.')));
   if (rows) rows.replaceWith(list);
   else element.append(list);
   return undefined;
@@ -57,7 +57,7 @@ export async function showActivity(element, {cidr: resource, by, at}, go) {
       const values = new FormData(form);
       const text = (/** @type {string} */ name) => String(values.get(name)).trim();
       go({cidr: text('resource'), by: text('actor')});
-    }}, field('actor', 'By', 'anybody'), field('resource', 'About', 'net-1, alloc-7'),
+    }}, field('actor', 'User', 'any user'), field('resource', 'Object ID', 'net-1, alloc-7'),
     make('button', {class: 'do'}, 'Show'));
     fill(element, make('div', {class: 'title'}, make('h1', {}, 'Activity')), form);
   }

@@ -1,4 +1,4 @@
-// IPv4 and IPv6 addresses and CIDR blocks as numbers, and back to text.
+// Converts IPv4 and IPv6 addresses and CIDR blocks between strings and numbers.
 
 /**
  * @typedef {{family: 4 | 6, value: bigint}} Address

@@ -1,4 +1,4 @@
-// Requests to the server that the page came from: to /api/v1, and for the code of screens.
+// Sends API requests to the server that served the web UI, and loads screen modules on demand.
 
 /**
  * @typedef {{data: any, etag: string | null, next: string | null}} Answer
@@ -83,7 +83,8 @@ function ask(method, path, headers, body, signal) {
   return fetch(new URL(path, root), {method, headers, body, signal, redirect: 'manual'});
 }
 
-const noAnswer = () => new Refusal(0, 'NO_ANSWER', 'the server does not answer');
+const noAnswer = () =>
+  new Refusal(0, 'NO_ANSWER', 'The server is not responding. Check your connection.');
 
 /**
  * Why it was refused. The server itself says it as JSON and never leads elsewhere: that is a proxy
@@ -94,10 +95,10 @@ const noAnswer = () => new Refusal(0, 'NO_ANSWER', 'the server does not answer')
 function refusalOf(response, text) {
   const isOurs = (response.headers.get('Content-Type') ?? '').includes('json');
   if (response.type === 'opaqueredirect' || (response.status === 401 && !isOurs))
-    return new Refusal(403, 'SIGNED_OUT', 'you are signed out: load the page again to sign in');
+    return new Refusal(403, 'SIGNED_OUT', 'You are signed out. Reload the page to sign in.');
   const {reason = '', detail = ''} = isOurs ? JSON.parse(text) : {};
   return new Refusal(response.status, reason,
-      detail || response.statusText || `refused with ${response.status}`);
+      detail || response.statusText || `The request failed with HTTP status ${response.status}.`);
 }
 
 /**
@@ -220,7 +221,7 @@ export async function watch({changed, live}, signal) {
       if (response.ok && response.body) {
         live('');
         await readEvents(response.body, changed);
-        live('the stream has ended');
+        live('Live updates were interrupted. Reconnecting …');
       } else {
         const {message} = refusalOf(response, await response.text());
         if (response.status === 410) {
@@ -235,7 +236,7 @@ export async function watch({changed, live}, signal) {
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof TypeError)) throw error; // the network's
-      live('the server does not answer');
+      live('The server is not responding. Reconnecting …');
     }
     await new Promise((done) => setTimeout(done, pause));
   }

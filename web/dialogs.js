@@ -1,7 +1,7 @@
-// Dialogs: a form whose button does one thing at the API, once, however often it is pressed or the
-// answer is lost; and what stands in the way is said in the form.
+// Dialogs and forms. Each form performs one API write exactly once, even after a double click or a
+// lost response, and shows any error inside the form.
 import {Refusal, newKey, read, setToken, tryToken, write} from './api.js';
-import {fill, hostName, linked, make, say} from './elements.js';
+import {counted, fill, hostName, linked, make, say} from './elements.js';
 
 /**
  * @typedef {{name: string, label: string, value?: string, hint?: string, type?: string,
@@ -57,12 +57,12 @@ export function form({button, fields, version, current, act, done}) {
     const theirs = fields.flatMap((field, i) => {
       const text = untouched[i].value;
       return text === controls[i].value ? [] :
-        [make('dt', {}, field.label), make('dd', {}, text || 'nothing',
+        [make('dt', {}, field.label), make('dd', {}, text || '(empty)',
           make('button', {type: 'button', class: 'plain',
-            onclick: () => (controls[i].value = text)}, 'Take it'))];
+            onclick: () => (controls[i].value = text)}, 'Use their value'))];
     });
-    fill(problem, 'Somebody else has changed it meanwhile. ',
-        `${button} once more puts yours in the place of theirs:`,
+    fill(problem, 'Someone else changed this record while you were editing it. ',
+        `Click ${button} again to overwrite their changes:`,
         make('dl', {}, ...theirs));
   };
 
@@ -78,12 +78,12 @@ export function form({button, fields, version, current, act, done}) {
     let times = 1;
     const again = () => {
       ++times;
-      fill(problem, 'No answer yet. It is asked again, and done once.');
+      fill(problem, 'No response yet. Retrying; the change will not be applied twice.');
     };
     try {
       const result = await act(values, {key, etag: version?.etag, again});
-      if (!element.isConnected) say('It was done all the same: the answer came after Cancel.');
-      else if (times > 1) say('The first answer was lost. It was asked again, and done once.');
+      if (!element.isConnected) say('The change was applied because it was sent before you canceled.');
+      else if (times > 1) say('The request succeeded after a retry. It was applied only once.');
       done(result);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -91,7 +91,7 @@ export function form({button, fields, version, current, act, done}) {
       if (isKnown) key = newKey(); // what is sent next is something else
       if (error.status === 412 && current) await showTheirs();
       else fill(problem, linked(error.message), await holderIn(error), !isKnown && times > 1 &&
-        ` Whether it was done is not known. ${button} asks again, and it is done once.`);
+        ` The change may or may not have been applied. Click ${button} to retry safely.`);
     } finally {
       submit.disabled = false;
     }
@@ -166,7 +166,8 @@ function metadataPatch(text, object) {
   const patch = Object.fromEntries(Object.keys(before).map((name) => [name, null]));
   for (const line of text.split('\n').filter((one) => one.trim())) {
     const [, name, value] = /^\s*([^=]+?)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-    if (!name) throw new Refusal(0, '', `metadata has lines such as site=Berlin, not "${line}"`);
+    if (!name)
+      throw new Refusal(0, '', `The metadata line "${line}" is not valid. Write it as key=value.`);
     patch[name] = value;
   }
   return Object.fromEntries(Object.entries(patch).filter(([name, value]) =>
@@ -192,7 +193,7 @@ function secondsOf(/** @type {string} */ text) {
 function timeOf(text) {
   const seconds = secondsOf(text);
   if (Number.isNaN(seconds))
-    throw new Refusal(0, '', `a time is such as 90 min, 8 h or 7 d, not "${text}"`);
+    throw new Refusal(0, '', `"${text}" is not a duration. Use a form such as 90 min, 8 h or 7 d.`);
   return seconds;
 }
 
@@ -225,7 +226,7 @@ const hostOf = (text) =>
 const newFields = [
   {name: 'hostname', label: 'Name', hint: 'web-01.example.com'},
   {name: 'owner', label: 'Owner'},
-  {name: 'ttl', label: 'Lease', hint: 'for good, or 8 h, 7 d'},
+  {name: 'ttl', label: 'Lease duration', hint: 'Never expires, or 8 h, 7 d'},
   {name: 'tags', label: 'Tags', hint: 'web, production'},
   {name: 'description', label: 'Description'},
 ];
@@ -243,8 +244,8 @@ async function makeAllocation(networkId, {hostname, tags, ttl, ...others}, once)
  * @param {string} next the next free one, as far as it is known
  */
 export const allocate = (network, ip, next) =>
-  ask(`Allocate in ${network.cidr}`, 'Allocate', [newFields[0],
-    {name: 'ip', label: 'Address', value: ip, hint: next ? `next free: ${next}` : 'next free'},
+  ask(`Allocate an address in ${network.cidr}`, 'Allocate', [newFields[0],
+    {name: 'ip', label: 'Address', value: ip, hint: `Next free address${next ? `: ${next}` : ''}`},
     ...newFields.slice(1)], (values, once) => makeAllocation(network.id, values, once));
 
 /**
@@ -254,14 +255,14 @@ export const allocate = (network, ip, next) =>
  * @param {(result: any) => void} done
  */
 export const newAllocationForm = (networkId, ip, done) =>
-  form({button: 'Allocate it', fields: newFields, done,
+  form({button: 'Allocate this address', fields: newFields, done,
     act: (values, once) => makeAllocation(networkId, {...values, ip}, once)});
 
 /** @param {{id: string, cidr: string}} network */
 export const carve = (network) =>
-  ask(`Carve networks out of ${network.cidr}`, 'Carve', [
-    {name: 'prefix_length', label: 'Length', required: true, type: 'number', hint: '26'},
-    {name: 'count', label: 'How many', type: 'number', value: '1'},
+  ask(`Create subnets in ${network.cidr}`, 'Create', [
+    {name: 'prefix_length', label: 'Prefix length', required: true, type: 'number', hint: '26'},
+    {name: 'count', label: 'Number of subnets', type: 'number', value: '1'},
     {name: 'description', label: 'Description'},
     {name: 'tags', label: 'Tags'},
   ], async (values, once) => {
@@ -275,9 +276,9 @@ export const carve = (network) =>
  * @param {string} start
  */
 export const reserve = (network, start) =>
-  ask(`Reserve in ${network.cidr}`, 'Reserve', [
-    {name: 'start', label: 'From', value: start, required: true},
-    {name: 'end', label: 'To', hint: 'the same'},
+  ask(`Reserve addresses in ${network.cidr}`, 'Reserve', [
+    {name: 'start', label: 'First address', value: start, required: true},
+    {name: 'end', label: 'Last address', hint: 'Leave empty for one address'},
     {name: 'reason', label: 'Reason', hint: 'DHCP pool'},
   ], async (values, once) =>
     (await write('POST', `networks/${network.id}/reservations`, given(values), once)).data);
@@ -287,7 +288,7 @@ export const reserve = (network, start) =>
  * @param {string} cidr
  */
 export const makeNetwork = (vrf, cidr) =>
-  ask('New network', 'Make it', [
+  ask('New network', 'Create', [
     {name: 'cidr', label: 'CIDR', value: cidr, required: true, hint: '10.0.0.0/16'},
     {name: 'description', label: 'Description'},
     {name: 'gateway', label: 'Gateway'},
@@ -305,11 +306,12 @@ export const editNetwork = (version) =>
     {name: 'gateway', label: 'Gateway', of: (network) => network.gateway ?? ''},
     {name: 'status', label: 'Status', options: ['active', 'container', 'reserved', 'deprecated'],
       of: (network) => network.status},
-    {name: 'strategy', label: 'Hand out', options: ['first', 'last', 'random', 'sparse', 'sticky'],
+    {name: 'strategy', label: 'Allocation order',
+      options: ['first', 'last', 'random', 'sparse', 'sticky'],
       of: (network) => network.strategy ?? 'first'},
-    {name: 'quarantine_seconds', label: 'Quarantine', hint: 'none, or 1 h, 7 d',
+    {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'None, or 1 h, 7 d',
       of: (network) => (network.quarantine_seconds ? duration(network.quarantine_seconds) : '')},
-    {name: 'threshold_percent', label: 'Warn at percent', type: 'number',
+    {name: 'threshold_percent', label: 'Warn at utilization (%)', type: 'number',
       of: (network) => String(network.threshold_percent ?? '')},
     {name: 'metadata', label: 'Metadata', type: 'lines', hint: 'site=Berlin', of: metadataOf},
   ], async (values, once) => (await write('PATCH', `networks/${version.data.id}`,
@@ -319,13 +321,14 @@ export const editNetwork = (version) =>
 /** @param {any} network */
 export const deleteNetwork = (network) =>
   ask(`Delete ${network.cidr}`, 'Delete', network.parent_id ?
-    [{name: 'keep', label: 'Its hosts go to the network around it', type: 'checkbox'}] : [],
+    [{name: 'keep', label: 'Move its addresses to the parent network', type: 'checkbox'}] : [],
   async ({keep}, once) => {
     const query = keep ? '?allocations=to_parent' : '';
     await write('DELETE', `networks/${network.id}${query}`, undefined, once);
     return true;
-  }, {text: `${network.description || network.cidr} goes, with its reservations. ` +
-    (network.children_count > 0 ? `Its ${network.children_count} networks stay.` : '')});
+  }, {text: `Delete ${network.description || network.cidr} and its reservations? ` +
+    (network.children_count > 0 ?
+      `Its ${counted(network.children_count, 'subnet')} will be kept.` : '')});
 
 /** The fields of an allocation that can be changed. @type {Field[]} */
 const allocationFields = [
@@ -353,28 +356,30 @@ export const allocationForm = (version, done) =>
     }});
 
 /** @param {any} allocation */
-export const release = (allocation) =>
-  ask(`Release ${allocation.ip}`, 'Release', [], async (_, once) => {
-    await write('POST', `allocations/${allocation.id}/release`, undefined, once);
+export function release(allocation) {
+  const {id, ip, end_ip: end, description, owner} = allocation;
+  const holder = hostName(allocation) || description || owner;
+  return ask(`Release ${ip}`, 'Release', [], async (_, once) => {
+    await write('POST', `allocations/${id}/release`, undefined, once);
     return true;
-  }, {text: `${[hostName(allocation), allocation.description, allocation.owner].find(Boolean) ??
-    'Whoever has it'} gives ${allocation.end_ip ? `${allocation.ip} – ${allocation.end_ip}` :
-      'it'} back.`});
+  }, {text: `Release ${end ? `${ip} – ${end}` : 'this address'}` +
+    `${holder ? ` from ${holder}` : ''}?`});
+}
 
 /** @param {any} allocation */
 export const renew = (allocation) =>
   ask(`Renew ${allocation.ip}`, 'Renew', [
-    {name: 'ttl', label: 'Lease from now', required: true, value: '1 d', hint: '8 h, 7 d'},
+    {name: 'ttl', label: 'New lease duration', required: true, value: '1 d', hint: '8 h, 7 d'},
   ], async ({ttl}, once) =>
     (await write('POST', `allocations/${allocation.id}/renew`, {ttl: timeOf(ttl)}, once)).data);
 
 /** Somebody has to say who they are. */
 export const signIn = () =>
-  ask('Who are you?', 'Sign in', [
+  ask('Sign in', 'Sign in', [
     {name: 'token', label: 'Token', type: 'password', required: true},
-    {name: 'keep', label: 'Keep it in this browser', type: 'checkbox'},
+    {name: 'keep', label: 'Stay signed in on this browser', type: 'checkbox'},
   ], async ({token, keep}) => {
     setToken(token, keep === 'on');
     await tryToken();
     return true;
-  }, {text: 'This server wants a token: `ipam token create` makes one.'});
+  }, {text: 'Enter an access token. An administrator can create one with "ipam token create".'});

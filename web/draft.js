@@ -1,5 +1,5 @@
-// What a draft of the planner makes of a network: its rows, what can be joined, where there is
-// room, and the operations that make it so. Pure.
+// Pure functions that apply a planner draft to a network. They compute the resulting rows, the
+// blocks that can be merged, the free space, and the API operations that carry out the draft.
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf} from './addresses.js';
 
 const partsMax = 64; // of a network that is divided
@@ -133,7 +133,8 @@ export function needsOf(text, whole) {
     if (blocks)
       return {count: Number(blocks[1] ?? 1), length: Number(blocks[2]), note: blocks[3].trim()};
     const hosts = /^\s*(\d+)\s*(?:hosts?|addresses|ips?)\s*(.*)$/i.exec(part);
-    if (!hosts) throw new Error(`"${part.trim()}" is not such as 3 x /26 or 50 hosts`);
+    if (!hosts)
+      throw new Error(`Cannot read "${part.trim()}". Use a form such as "3 x /26" or "50 hosts".`);
     const edges = whole.family === 4 ? 2 : 1;
     return {count: 1, length: bits - Math.ceil(Math.log2(Number(hosts[1]) + edges)),
       note: hosts[2].trim()};
@@ -170,9 +171,9 @@ export function place(needs, free, drafts) {
         (a.value < b.value ? -1 : 1));
       const block = room.find((one) => one.length <= length);
       if (!block)
-        throw new Error(`there is no room for ${count > 1 ? `${count} × ` : ''}/${length}: ` +
-          (room.length > 0 ? `the largest free block is a /${room.at(-1)?.length}` :
-              'nothing is free'));
+        throw new Error(`There is no room for ${count > 1 ? `${count} × ` : ''}/${length}. ` +
+          (room.length > 0 ? `The largest free block is a /${room.at(-1)?.length}.` :
+              'This network has no free space.'));
       const prefix = {...block, length};
       placed = [...placed.filter((one) => !contains(one.prefix, prefix)),
         {kind: 'new', prefix, note, length: 0}];
@@ -187,13 +188,13 @@ export function operationsOf(network, networks, drafts) {
     const cidr = formatPrefix(prefix);
     const inside = networks.filter((one) => contains(prefix, prefixOf(one)));
     if (kind === 'split')
-      return {text: `${cidr} is divided into ${2 ** (length - prefix.length)} × /${length}`,
+      return {text: `Split ${cidr} into ${2 ** (length - prefix.length)} × /${length}`,
         operation: {op: 'network.split', id: inside[0].id, prefix_length: length}};
     if (kind === 'merged')
-      return {text: `${inside.map((one) => one.cidr).join(', ')} become ${cidr}`,
+      return {text: `Merge ${inside.map((one) => one.cidr).join(', ')} into ${cidr}`,
         operation: {op: 'network.merge', ids: inside.map((one) => one.id)}};
     if (kind === 'free') return [];
-    return {text: `${cidr} is made${note && `: ${note}`}`,
+    return {text: `Create ${cidr}${note && `: ${note}`}`,
       operation: {op: 'network.create', vrf: network.vrf, cidr, ...(note && {description: note})}};
   });
 }

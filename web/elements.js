@@ -1,5 +1,5 @@
-// Elements from a tag, attributes and children. Texts become text nodes: what users wrote never
-// becomes markup, so nothing here or elsewhere escapes anything.
+// Helpers that build DOM elements. Strings always become text nodes, so user input is never parsed
+// as markup and does not need escaping.
 
 export const characterWidth = 7.6; // of addresses
 
@@ -55,6 +55,14 @@ export function icon(name) {
   svg.append(path);
   return svg;
 }
+
+/**
+ * Returns a number with its noun, such as "1 network" or "1,200 networks".
+ * @param {number} count
+ * @param {string} noun a noun whose plural ends in "s"
+ */
+export const counted = (count, noun) =>
+  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
 /** @param {string[]} tags */
 export function tagList(tags) {

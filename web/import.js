@@ -1,7 +1,7 @@
-// Lists and files that become networks and addresses; and how an empty plan begins.
+// The import dialogs for pasted lists and files, and the start screen.
 import {write} from './api.js';
 import {ask} from './dialogs.js';
-import {fill, make, say} from './elements.js';
+import {counted, fill, make, say} from './elements.js';
 
 const formats = ['auto', 'prefixes', 'csv', 'json', 'netbox', 'phpipam', 'hosts', 'dnsmasq', 'dhcpd',
   'kea'];
@@ -18,9 +18,10 @@ export function showStart(element, {isEmpty, makeNetwork, changed}) {
           'Paste a list'),
       fileButton(changed));
   fill(element, isEmpty ?
-    make('div', {class: 'welcome'}, make('h1', {}, 'An empty plan'),
-        make('p', {}, 'Type a network, paste a list of them, or drop a file here: CSV, JSON, ' +
-          'prefixes, or what NetBox and phpIPAM export. What it would do is shown first.'),
+    make('div', {class: 'welcome'}, make('h1', {}, 'No networks yet'),
+        make('p', {}, 'Create a network, paste a list of networks, or drop a file here. ' +
+          'You can import CSV, JSON, prefix lists, and exports from NetBox or phpIPAM. ' +
+          'You will see a preview before anything is imported.'),
           buttons) :
     make('div', {class: 'welcome hint'}, make('h1', {class: 'hint'},
         'Choose a network, or press / to search.'), buttons));
@@ -41,7 +42,8 @@ function fileButton(changed) {
 export async function importFile(file, changed) {
   const text = await textOf(file);
   if (text === null)
-    say(`${file.name} is not UTF-8: save it as UTF-8, or import it with ipam import --encoding`);
+    say(`${file.name} is not a UTF-8 text file. Save it as UTF-8 (use CSV for a spreadsheet), ` +
+      'or import it with "ipam import --encoding".');
   else
     await importText(text, changed);
 }
@@ -66,38 +68,39 @@ async function textOf(file) {
 async function importText(text, changed) {
   const send = async (/** @type {any} */ {rows, format, on_conflict, clears},
       /** @type {boolean} */ isDry, /** @type {any} */ once) =>
-    (await write('POST', `import?format=${format}&on_conflict=${on_conflict}` +
+    (await write('POST', `import?format=${format}` +
+        `&on_conflict=${on_conflict === 'stop' ? 'fail' : on_conflict}` +
         `${clears ? '&clear_empty=true' : ''}${isDry ? '&dry_run=true' : ''}`,
     `${rows}\n`, {...once, type: 'text/plain'})).data;
-  const checked = await ask('Import', 'Look what it does', [
+  const checked = await ask('Import', 'Preview', [
     {name: 'rows', label: 'Rows', type: 'lines', required: true, value: text,
       hint: '10.0.0.0/8\n10.1.0.0/16'},
     {name: 'format', label: 'Format', options: formats, value: 'auto'},
-    {name: 'on_conflict', label: 'What is there', options: ['fail', 'skip', 'update'],
+    {name: 'on_conflict', label: 'If a record exists', options: ['stop', 'skip', 'update'],
       value: 'skip'},
-    {name: 'clears', label: 'With update: empty cells empty what is there', type: 'checkbox'},
+    {name: 'clears', label: 'When updating, blank cells clear existing values', type: 'checkbox'},
   ], async (values) => ({values, report: await send(values, true, {key: ''})}));
   if (!checked) return;
   const done = await ask('Import', 'Import', [], (_, once) => send(checked.values, false, once),
       {text: summary(checked.report)});
   if (!done) return;
-  say(`Imported: ${done.created} made, ${done.updated} changed`);
+  say(`Import complete: ${counted(done.created, 'record')} created, ${done.updated} updated.`);
   await changed();
 }
 
 /** @param {any} report */
 function summary({created, updated, unchanged, skipped, refused, ignored, changes}) {
-  const counts = /** @type {[number, string][]} */ ([[created, 'will be made'],
-    [updated, 'will be changed'],
-    [unchanged + skipped, 'are there already and stay'], [refused.length, 'cannot be made']]);
-  const texts = (/** @type {any[]} */ list) =>
-    list.slice(0, shownMax).map((one) => make('li', {class: 'quiet'},
-      typeof one === 'string' ? one :
-        Object.entries(one).map(([name, value]) => `${name}: ${value}`).join(', ')));
+  const counts = /** @type {[number, string][]} */ ([[created, 'will be created'],
+    [updated, 'will be updated'],
+    [unchanged + skipped, `already ${unchanged + skipped === 1 ? 'exists' : 'exist'} and will ` +
+      'not be changed'], [refused.length, 'cannot be imported']]);
+  const texts = (/** @type {string[]} */ list) =>
+    list.slice(0, shownMax).map((one) => make('li', {class: 'quiet'}, one));
   const updates = changes.filter((/** @type {any} */ change) => change.action === 'update').map(
       (/** @type {any} */ {object, fields}) => `${object}: ` + Object.entries(fields).map(
           ([name, [before, after]]) => `${name}: ${before} → ${after}`).join(', '));
   return make('ul', {}, ...counts.filter(([count]) => count > 0).map(([count, text]) =>
-    make('li', {}, make('b', {}, count.toLocaleString('en')), ` ${text}`)), ...texts(updates),
-  ...texts(refused), ...texts(ignored));
+    make('li', {}, make('b', {}, counted(count, 'record')), ` ${text}`)), ...texts(updates),
+  ...texts(refused.map((/** @type {any} */ one) => `Row ${one.position}: ${one.detail}`)),
+  ...texts(ignored.map((/** @type {any} */ one) => `Ignored: ${one.kind} (${one.count})`)));
 }

@@ -1,6 +1,6 @@
-// What the plan is made of: levels, each the networks below one or those of a VRF without a parent.
-// A level is read some hundred networks at a time, each with the free space between it and its
-// neighbours: `free_before`, and `free_after` of the last one.
+// The levels of the network tree. A level holds the children of one network, or the top-level
+// networks of a VRF. It is loaded in pages, and each network comes with the free space next to it
+// (`free_before`, and `free_after` for the last network).
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix} from './addresses.js';
 import {isPast, read, readNext} from './api.js';
 

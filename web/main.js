@@ -1,5 +1,5 @@
-// The page: a bar, the plan, a network, and the sheet of an address. What is shown stands in the
-// page's own address, so that a link shows a colleague the same.
+// The entry point of the web UI: the top bar, the network tree, the network pane and the address
+// panel. The current view is stored in the URL, so that it can be shared as a link.
 import {Refusal, onTokenWanted, read, readAt, requests, screenOf, setToken, token,
   watch} from './api.js';
 import * as dialogs from './dialogs.js';
@@ -185,8 +185,8 @@ async function showNetwork(wanted, changes) {
   const network = data.at(-1);
   if (network?.cidr !== cidr)
     return fill(element('network'), make('div', {class: 'welcome'},
-        make('h1', {}, `There is no network ${cidr}`),
-        make('button', {class: 'do first', onclick: () => makeNetwork(cidr)}, 'Make it')));
+        make('h1', {}, `Network ${cidr} does not exist`),
+        make('button', {class: 'do first', onclick: () => makeNetwork(cidr)}, 'Create it')));
   const part = view === 'net' ? null : async (/** @type {Element} */ inside) => {
     // What somebody types stays, whatever others do.
     const isTyping = inside.contains(document.activeElement) &&
@@ -237,9 +237,9 @@ function showScheme() {
 }
 
 const when = make('button', {class: 'plain when', onclick: async () => {
-  const time = await dialogs.ask('The plan as it was', 'Show it', [
+  const time = await dialogs.ask('View an earlier point in time', 'View', [
     {name: 'at', label: 'As of', type: 'datetime-local', value: place().at}], async ({at}) => at,
-  {text: 'Without a time: as it is now.'});
+  {text: 'Leave the time empty to view the current data.'});
   if (time !== null) go({at: time});
 }});
 const past = make('p', {class: 'past-note', role: 'status'});
@@ -249,8 +249,8 @@ function showTime(at) {
   document.body.classList.toggle('past', at !== '');
   fill(when, at ? `as of ${at.replace('T', ' ')}` : 'as of now',
   make('span', {'aria-hidden': 'true'}, ' ▾'));
-  fill(past, at && `As it was on ${at.replace('T', ' at ')}. Nothing can be changed there. `,
-      at && make('a', {href: linkTo({at: ''})}, 'Back to now'));
+  fill(past, at && `You are viewing read-only data from ${at.replace('T', ' at ')}. `,
+      at && make('a', {href: linkTo({at: ''})}, 'Return to current data'));
 }
 
 const link = (/** @type {string} */ text, /** @type {string} */ view) =>
@@ -261,7 +261,7 @@ let hasMissed = false;
 const dot = make('span', {class: 'live quiet', role: 'status'});
 const showLive = (/** @type {string} */ problem) => {
   dot.classList.toggle('on', !problem);
-  dot.title = problem || 'Others\' changes are seen at once';
+  dot.title = problem || 'Changes by other users appear automatically';
   fill(dot, problem ? 'not live' : 'live');
   if (problem || !hasMissed) return;
   hasMissed = false;
@@ -277,9 +277,9 @@ const signOut = make('button', {class: 'plain', hidden: !token(), onclick: () =>
 function showBar() {
   fill(element('bar'), make('a', {class: 'home', href: '#/'}, 'ipam'), vrfs, search.element, when,
       link('Activity', 'activity'), link('System', 'system'), dot, who, signOut,
-      make('button', {class: 'plain', 'aria-label': 'Keys', title: 'Keys: ?', onclick: showKeys},
-          '?'),
-      make('button', {class: 'plain', 'aria-label': 'Light or dark', onclick: changeScheme},
+      make('button', {class: 'plain', 'aria-label': 'Keyboard shortcuts',
+        title: 'Keyboard shortcuts (press ?)', onclick: showKeys}, '?'),
+      make('button', {class: 'plain', 'aria-label': 'Switch color theme', onclick: changeScheme},
           icon('contrast')));
   element('bar').after(past);
 }
@@ -288,7 +288,7 @@ function showBar() {
 async function readWho() {
   const {data: {user, role}} = await read('whoami');
   fill(who, user !== 'system' && user);
-  who.title = `May do what ${role === 'viewer' ? 'a' : 'an'} ${role} may`;
+  who.title = `Your role is ${role}`;
 }
 
 async function readVrfs() {
@@ -301,24 +301,27 @@ async function readVrfs() {
 const isSheetOpen = () => sheet !== null && !sheet.element.hidden;
 /** @type {Record<string, [string, () => unknown]>} */
 const letters = {
-  '/': ['search, also Ctrl K', () => search.input.focus()],
-  a: ['allocate the next free address', () => pane.allocate('')],
-  c: ['carve networks out of this one', () => pane.carve()],
-  r: ['reserve addresses', () => pane.reserve(place().sel)],
-  e: ['edit the address or the network', () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
-  Delete: ['release or delete it', () => (isSheetOpen() ? sheet?.release() : pane.remove())],
-  y: ['copy the address or CIDR', () => copy(place().sel || place().cidr)],
-  n: ['new network', () => makeNetwork('')],
-  '?': ['this list', () => showKeys()],
+  '/': ['Search (also Ctrl+K)', () => search.input.focus()],
+  a: ['Allocate the next free address', () => pane.allocate('')],
+  c: ['Create subnets in this network', () => pane.carve()],
+  r: ['Reserve addresses', () => pane.reserve(place().sel)],
+  e: ['Edit the open address or network', () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
+  Delete: ['Release the open address, or delete the open network',
+    () => (isSheetOpen() ? sheet?.release() : pane.remove())],
+  y: ['Copy the address or CIDR', () => copy(place().sel || place().cidr)],
+  n: ['Create a network', () => makeNetwork('')],
+  '?': ['Show keyboard shortcuts', () => showKeys()],
 };
 
 async function showKeys() {
-  const others = [['arrows', 'move in the plan and in the map; also Home, End, PageUp, PageDown'],
-    ['→ ←', 'unfold; fold, or go to the network around'], ['Enter, Esc', 'open; back']];
+  const others = [
+    ['Arrow keys', 'Move through the network tree or the map (also Home, End, PageUp, PageDown)'],
+    ['→', 'Expand a network'], ['←', 'Collapse a network, or go to its parent'],
+    ['Enter', 'Open the selected item'], ['Esc', 'Close or go back']];
   const lines = [...Object.entries(letters).map(([key, [text]]) => [key, text]), ...others];
   const isOff = localStorage.getItem(lettersName) === 'off';
-  await dialogs.ask('Keys', 'Done',
-      [{name: 'on', label: 'Single letters', type: 'checkbox', checked: !isOff}],
+  await dialogs.ask('Keyboard shortcuts', 'Done',
+      [{name: 'on', label: 'Enable single-key shortcuts', type: 'checkbox', checked: !isOff}],
       async ({on}) => localStorage.setItem(lettersName, on ? 'on' : 'off'),
       {text: make('dl', {},
           ...lines.flatMap(([key, text]) => [make('dt', {}, make('kbd', {}, key)),
@@ -405,7 +408,7 @@ window.addEventListener('unhandledrejection', (event) => {
   // Each browser has words of its own for a screen whose code it did not get.
   if (event.reason instanceof TypeError && /\bmodule\b/i.test(event.reason.message)) {
     event.preventDefault();
-    return say('This screen could not be read: load the page again.');
+    return say('This screen could not be loaded. Reload the page.');
   }
   if (!(event.reason instanceof Refusal)) return;
   event.preventDefault();
@@ -416,18 +419,17 @@ window.addEventListener('unhandledrejection', (event) => {
   const isForbidden = reason === 'FORBIDDEN';
   // There is nothing else to see: it stays.
   return fill(whole, make('div', {class: 'welcome refused', role: 'alert'},
-      make('h1', {}, isForbidden ? 'You may not see the plan' : 'The plan could not be read'),
+      make('h1', {}, isForbidden ? 'Access denied' : 'The networks could not be loaded'),
       make('p', {}, linked(message)),
-      isForbidden && make('p', {}, 'Who runs this server gives people their rights. Once you ' +
-        'have some, load the page again.'),
-      make('button', {class: 'do first', onclick: () => location.reload()}, 'Load it again')));
+      isForbidden && make('p', {}, 'Ask an administrator for access, then reload the page.'),
+      make('button', {class: 'do first', onclick: () => location.reload()}, 'Reload')));
 });
 
 /** @type {Promise<any> | null} */
 let signingIn = null;
 onTokenWanted(async () => {
   signingIn ??= dialogs.signIn().finally(() => (signingIn = null));
-  if (!(await signingIn)) throw new Refusal(401, '', 'nobody has signed in');
+  if (!(await signingIn)) throw new Refusal(401, '', 'You are not signed in. Reload the page to sign in.');
   signOut.hidden = false;
 });
 window.addEventListener('hashchange', () => void show(null));

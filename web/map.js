@@ -1,6 +1,6 @@
-// The map of a network: cells of equal size on one canvas, whatever the size of the network. Where
-// a cell is more than one address it shows how much is taken, and opens into a map of its own;
-// where it is one, it has its last number and opens the address.
+// The map of a network, drawn as equal cells on one canvas. A cell that covers several addresses
+// shows its utilization and zooms in when clicked. A cell that covers one address shows the last
+// number of that address and opens it when clicked.
 import {formatAddress, formatPrefix, parseAddress, prefixOf} from './addresses.js';
 import {isPast, read, screenOf} from './api.js';
 import {fill, hostName, make} from './elements.js';
@@ -11,8 +11,10 @@ const flashMs = 700;
 const namesAtOnce = 200;
 
 /** What a letter of `states` means. */
-const states = {'.': 'free', a: 'allocated', d: 'in a network below', g: 'gateway',
-  r: 'reserved', q: 'in quarantine', '-': 'never handed out'};
+const states = {'.': 'free', a: 'allocated', d: 'in a subnet', g: 'gateway',
+  r: 'reserved', q: 'in quarantine', '-': 'network or broadcast address'};
+/** @type {Record<string, string>} */
+const plurals = {[states.d]: 'in subnets', [states['-']]: 'network and broadcast addresses'};
 
 /** @param {string} letter */
 export const nameOfState = (letter) => states[/** @type {keyof typeof states} */ (letter)] ?? '';
@@ -22,7 +24,7 @@ export function countStates(letters) {
   const counts = Object.entries(states).map(([letter, name]) =>
       ({name, count: letters.split(letter).length - 1}));
   return counts.filter(({count}) => count > 0).map(({name, count}) =>
-      `${count} ${name}`).join(', ');
+      `${count} ${(count > 1 && plurals[name]) || name}`).join(', ');
 }
 
 /**
@@ -54,7 +56,7 @@ export class AddressMap {
       onmousemove: (/** @type {MouseEvent} */ event) => this.onMove(event),
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event),
       onfocus: () => this.draw(), onblur: () => this.draw()});
-    this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Part of the network'});
+    this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Map zoom level'});
     this.said = make('p', {class: 'said', role: 'status'});
     this.element = make('div', {class: 'map'}, this.crumbs, this.canvas, this.said, legend());
     new ResizeObserver(() => this.draw()).observe(this.element);
@@ -209,7 +211,7 @@ export class AddressMap {
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
     const name = nameOf(ip, formatAddress({...first, value: last}));
     return `${name}, ${size.toLocaleString('en')} addresses: ${part(data.allocated)} allocated, ` +
-      `${part(data.delegated)} in networks below, ${part(data.reserved)} kept back`;
+      `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved`;
   }
 
   /** @param {MouseEvent} event */
@@ -288,8 +290,8 @@ function nameOf(first, last) {
 }
 
 const legend = () => make('div', {class: 'legend'},
-    ...Object.entries({taken: 'allocated', child: 'in networks below',
-  kept: 'kept back', rest: 'in quarantine', free: 'free'}).map(([name, text]) =>
+    ...Object.entries({taken: 'allocated', child: 'in subnets',
+  kept: 'reserved', rest: 'in quarantine', free: 'free'}).map(([name, text]) =>
   make('span', {}, make('i', {class: name}), text)));
 
 /** Draws cells in the colours of the page; states differ in their pattern, too. */

@@ -1,4 +1,5 @@
-// One network: what it is, its map, and its addresses from the map's place on, gaps included.
+// The network pane: a network's attributes, its map, and a table of its allocations and the gaps
+// between them.
 import {formatAddress, lastOf, maskOf, parseAddress, parsePrefix,
   shortNumber} from './addresses.js';
 import {read, readNext} from './api.js';
@@ -14,7 +15,7 @@ const unfoldedMax = 64; // addresses of a gap at a time
 export function timeLeft(/** @type {string | null} */ end) {
   if (!end) return '';
   const minutes = Math.round((Date.parse(end) - Date.now()) / 60_000);
-  if (minutes <= 0) return 'ends';
+  if (minutes <= 0) return 'expiring';
   if (minutes < 60) return `${minutes} min`;
   if (minutes < 24 * 60) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   return `${Math.floor(minutes / 1440)} d`;
@@ -96,11 +97,12 @@ export class NetworkPane {
             make('span', {class: 'name'}, network.description), tagList(network.tags),
             make('span', {class: 'actions'},
                 next && button(`Allocate ${next}`, () => this.allocate(''), true),
-                button('Carve', () => this.carve()), button('Reserve', () => this.reserve('')),
+                button('Create subnets', () => this.carve()),
+                button('Reserve', () => this.reserve('')),
                 button('Edit', () => this.edit()),
                 make('button', {class: 'do', onclick: () => this.remove()}, 'Delete'))),
         make('div', {class: 'facts mono'}, ...facts(network)),
-        make('nav', {class: 'tabs', 'aria-label': 'Of this network'}, tab('net', 'Addresses'),
+        make('nav', {class: 'tabs', 'aria-label': 'Network views'}, tab('net', 'Addresses'),
             tab('reservations', 'Reservations'), tab('plan', 'Planner'),
             tab('history', 'History')));
   }
@@ -249,13 +251,13 @@ export class NetworkPane {
     const size = last - first.value + 1n;
     const isWhole = stats && size > BigInt(stats.total_ips);
     const below = isWhole && Number(stats.delegated_ips) > 0 &&
-      `${shortNumber(stats.delegated_ips)} in networks below`;
+      `${shortNumber(stats.delegated_ips)} in subnets`;
     const count = known ? countStates(known) :
       below ? `${shortNumber(stats.available_ips)} free, ${below}` :
         `${shortNumber(size)} not allocated`;
     const row = this.line(ip, 'gap', () => void this.unfold(row, first, last), `${ip} …`,
-        `${count}, to ${formatAddress({...first, value: last})}`);
-    row.title = 'Unfold';
+        `${count}; ends at ${formatAddress({...first, value: last})}`);
+    row.title = 'Show the individual addresses';
     return row;
   }
 
@@ -315,9 +317,10 @@ function facts(network) {
     fact('gateway', network.gateway),
     stats && fact('free', `${shortNumber(stats.available_ips)} of ${shortNumber(stats.total_ips)}`),
     fact('status', network.status === 'active' ? '' : network.status),
-    fact('strategy', network.strategy), fact('pool', network.pool && 'all of its addresses'),
+    fact('allocation order', network.strategy),
+    fact('pool', network.pool && 'every address is usable'),
     fact('quarantine', seconds && dialogs.duration(seconds)),
-    fact('threshold', network.threshold_percent &&
+    fact('warning threshold', network.threshold_percent &&
       `${network.threshold_percent}%${stats?.threshold_reached ? ', reached' : ''}`),
     fact('comments', network.comments),
     ...Object.entries(network.metadata ?? {}).map(([name, value]) => fact(name, String(value)))];

@@ -1,4 +1,5 @@
-// The map of a network as it was: the API knows that of now, so this one is made of what there was.
+// Builds the map of a network at an earlier time from its allocations and subnets, because the API
+// provides only the current map.
 import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
 import {read} from './api.js';
 

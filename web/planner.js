@@ -1,10 +1,10 @@
-// The planner of a network: its space as rows that are divided and joined, with notes, until all of
-// it is applied at once. The draft stands in the page's address, so the back button undoes.
+// The planner, in which users split, merge and annotate the blocks of a network and then apply all
+// changes in one transaction. The draft is stored in the URL, so the Back button undoes a step.
 import {contains, formatAddress, formatPrefix, lastOf, shortNumber, sizeOf}
   from './addresses.js';
 import {read, screenOf, write} from './api.js';
 import {ask} from './dialogs.js';
-import {fill, make} from './elements.js';
+import {counted, fill, make} from './elements.js';
 
 const {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
   rowsOf, textOf} = await screenOf('draft');
@@ -37,7 +37,7 @@ export async function showPlanner(element, network, actions) {
     return undefined;
   if (next)
     return fill(element, make('p', {class: 'quiet'},
-        `${network.cidr} has more than ${rowsMax} networks below it. Choose one of them to plan.`));
+        `${network.cidr} has more than ${rowsMax} subnets. Open one of them to use the planner.`));
   return draw(element, network, networks, blocks, actions);
 }
 
@@ -92,13 +92,13 @@ function draw(element, network, networks, blocks, actions) {
   const input = make('input', {name: 'need',
     placeholder: whole.family === 4 ? '3 x /26, 2 x /24, 50 hosts' : '3 x /64',
     autocomplete: 'off', required: true});
-  fill(need, make('label', {}, make('span', {}, 'I need'), input),
-      make('button', {class: 'do'}, 'Place'));
+  fill(need, make('label', {}, make('span', {}, 'Subnets needed'), input),
+      make('button', {class: 'do'}, 'Add to draft'));
 
   const apply = async () => {
     const body = {operations: steps.map((step) => step.operation)};
     await write('POST', 'transactions', {...body, dry_run: true}, {key: ''});
-    const done = await ask(`Apply to ${network.cidr}`, 'Apply', [],
+    const done = await ask(`Apply changes to ${network.cidr}`, 'Apply', [],
         async (_, once) => (await write('POST', 'transactions', body, once)).data,
         {text: make('ul', {}, ...steps.map((step) => make('li', {}, step.text)))});
     if (done) await actions.applied();
@@ -106,9 +106,9 @@ function draw(element, network, networks, blocks, actions) {
   const focused = element.contains(document.activeElement) && document.activeElement?.id;
   fill(element, need, problem, tableOf(whole, rows, {divide, join, mark}),
       make('div', {class: 'buttons'}, make('span', {class: 'quiet'}, steps.length === 0 ?
-        'Nothing is changed until it is applied; the back button undoes a step.' :
-        `${steps.length === 1 ? '1 change' : `${steps.length} changes`}, not applied yet`),
-      drafts.length > 0 && make('button', {class: 'do', onclick: () => change([])}, 'Begin anew'),
+        'Nothing changes until you click Apply. Use your browser\'s Back button to undo a step.' :
+        `${counted(steps.length, 'change')} not yet applied`),
+      drafts.length > 0 && make('button', {class: 'do', onclick: () => change([])}, 'Start over'),
       make('button', {class: 'do first', disabled: steps.length === 0, onclick: apply},
           'Apply …')));
   if (focused) document.getElementById(focused)?.focus();
@@ -127,8 +127,8 @@ function tableOf(whole, rows, {divide, join, mark}) {
     const bar = bars.find((one) => one.column === column && one.first <= at && at <= one.last);
     if (!bar) return make('td', {class: 'bar'});
     return bar.first === at && make('td', {class: 'bar', rowspan: bar.last - bar.first + 1},
-        make('button', {'aria-label': `Join to ${formatPrefix(bar.prefix)}`,
-          title: `Join to ${formatPrefix(bar.prefix)}`,
+        make('button', {'aria-label': `Merge into ${formatPrefix(bar.prefix)}`,
+          title: `Merge into ${formatPrefix(bar.prefix)}`,
           onclick: () => join(bar)}, `/${bar.prefix.length}`));
   });
   const line = (/** @type {Row} */ row, /** @type {number} */ at) => {
@@ -138,26 +138,27 @@ function tableOf(whole, rows, {divide, join, mark}) {
     const isWhole = prefix.length === whole.length;
     return make('tr', {class: kind},
         make('td', {}, isSpace && !isWhole && make('input', {type: 'checkbox', id: `make-${cidr}`,
-          'aria-label': `Make ${cidr}`, checked: kind === 'new',
+          'aria-label': `Create ${cidr}`, checked: kind === 'new',
           onchange: () => mark(row, kind === 'free', note)})),
         make('th', {scope: 'row', class: 'mono'}, cidr),
         make('td', {class: 'mono quiet last'}, `– ${formatAddress(lastOf(prefix))}`),
         make('td', {class: 'mono number'}, shortNumber(sizeOf(prefix))),
         make('td', {class: 'note'}, isSpace && !isWhole ?
-            make('input', {id: `note-${cidr}`, 'aria-label': `Note on ${cidr}`,
-          value: note, placeholder: kind === 'free' ? 'free' : 'what for?', autocomplete: 'off',
+            make('input', {id: `note-${cidr}`, 'aria-label': `Description of ${cidr}`,
+          value: note, placeholder: kind === 'free' ? 'free' : 'Description', autocomplete: 'off',
           onchange: (/** @type {Event} */ event) =>
             mark(row, true, /** @type {HTMLInputElement} */ (event.target).value)}) :
-          kind === 'merged' ? 'joined' : note || (isSpace ? 'free' : '')),
+          kind === 'merged' ? 'merged' : note || (isSpace ? 'free' : '')),
         make('td', {}, canDivide(row) && make('button', {class: 'plain', id: `divide-${cidr}`,
-          'aria-label': `${kind === 'merged' ? 'Part' : 'Divide'} ${cidr}`,
+          'aria-label': `${kind === 'merged' ? 'Unmerge' : 'Split'} ${cidr}`,
           onclick: () => divide(row)},
-        kind === 'merged' ? 'Part' : 'Divide')),
+        kind === 'merged' ? 'Unmerge' : 'Split')),
         ...barCells(at));
   };
   return make('div', {class: 'scroll'}, make('table', {class: 'planner'},
-      make('thead', {}, make('tr', {}, ...['make', 'network', 'to', 'addresses', 'note', ''].map(
+      make('thead', {}, make('tr', {}, ...[
+        'create', 'network', 'last address', 'addresses', 'description', ''].map(
           (name) => (name ? make('th', {scope: 'col'}, name) : make('td'))),
-      columns > 0 && make('th', {scope: 'col', colspan: columns}, 'join'))),
+      columns > 0 && make('th', {scope: 'col', colspan: columns}, 'merge'))),
       make('tbody', {}, ...rows.map(line))));
 }

@@ -1,4 +1,4 @@
-// What a network keeps from being handed out.
+// The Reservations tab, which lists the ranges that are excluded from automatic allocation.
 import {read, write} from './api.js';
 import {ask, patchOf} from './dialogs.js';
 import {fill, make, tagList} from './elements.js';
@@ -15,7 +15,8 @@ export async function showReservations(element, network, {changed, reserve}) {
     const done = await ask(`Delete the reservation of ${start}`, 'Delete', [], async (_, once) => {
       await write('DELETE', `${path}/${id}`, undefined, once);
       return true;
-    }, {text: `${start === end ? start : `${start} – ${end}`} may be handed out again. ${reason}`});
+    }, {text: `${start === end ? start : `${start} – ${end}`}${reason && ` (${reason})`} will ` +
+      'become available for automatic allocation.'});
     if (done) await changed();
   };
   const edit = async (/** @type {any} */ {id}) => {
@@ -35,7 +36,7 @@ export async function showReservations(element, network, {changed, reserve}) {
           'Edit'),
           make('button', {class: 'plain', onclick: () => remove(one)}, 'Delete')));
   if (data.length === 0)
-    return fill(element, make('p', {class: 'quiet'}, 'Nothing is reserved here. '),
+    return fill(element, make('p', {class: 'quiet'}, 'This network has no reservations. '),
         make('button', {class: 'do', onclick: reserve}, 'Reserve addresses'));
   return fill(element, make('div', {class: 'scroll'}, make('table', {}, make('thead', {}, make('tr', {},
       ...['addresses', 'reason', 'tags'].map((name) => make('th', {scope: 'col'}, name)),

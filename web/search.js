@@ -1,4 +1,4 @@
-// One box for all: an address, a CIDR, a name, a tag, an id.
+// The search box, which accepts an address, a CIDR, a name, a tag or an ID.
 import {formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {isPast, read} from './api.js';
 import {fill, hostName, icon, make} from './elements.js';
@@ -58,14 +58,14 @@ export class Search {
   async direct(text, results) {
     if (parseAddress(text)) {
       const {data} = await read(`addresses/${text}`, {vrf: this.actions.vrf()});
-      const more = data.status === 'free' && !isPast() ? 'free: allocate it' :
-        `address, ${data.status}`;
+      const more = data.status === 'free' && !isPast() ? 'Allocate this free address' :
+        `${data.status} address`;
       return [{text, more, open: () => this.actions.openAddress(text)}];
     }
     const prefix = parsePrefix(text);
     const cidr = prefix && formatPrefix(prefix);
     if (!cidr || results.some((result) => result.network?.cidr === cidr)) return [];
-    return [{text: cidr, more: 'make this network', open: () => this.actions.makeNetwork(cidr)}];
+    return [{text: cidr, more: 'Create this network', open: () => this.actions.makeNetwork(cidr)}];
   }
 
   /**
@@ -90,7 +90,7 @@ export class Search {
       'aria-selected': String(i === this.active), class: i === this.active ? 'active' : '',
       onmousedown: () => this.open(i)},
     make('span', {class: 'mono'}, one.text), make('span', {class: 'quiet'}, one.more))),
-    this.found.length === 0 && make('p', {class: 'quiet'}, 'nothing found'));
+    this.found.length === 0 && make('p', {class: 'quiet'}, 'No results'));
     this.list.hidden = false;
     this.input.setAttribute('aria-expanded', 'true');
     this.input.setAttribute('aria-activedescendant', `found-${this.active}`);

@@ -1,4 +1,4 @@
-// The sheet of one address: who has it, who had it, and what can be done with it.
+// The address panel: the current holder of an address, its previous holders, and its actions.
 import {isPast, read} from './api.js';
 import * as dialogs from './dialogs.js';
 import {copy, fill, hostName, icon, localTime, make, tagList} from './elements.js';
@@ -43,7 +43,7 @@ export class Sheet {
     this.allocation = data.allocation;
     fill(this.element, make('div', {class: 'title'}, make('h2', {class: 'mono'}, data.ip),
         make('span', {class: `state ${data.status}`}, data.status),
-        make('button', {class: 'plain', title: 'Key: y', onclick: () => copy(data.ip)}, 'Copy'),
+        make('button', {class: 'plain', title: 'Shortcut: y', onclick: () => copy(data.ip)}, 'Copy'),
         make('button', {class: 'plain', 'aria-label': 'Close', onclick: this.actions.close},
             icon('close'))),
     this.body);
@@ -65,12 +65,12 @@ export class Sheet {
       value && [make('dt', {}, name), make('dd', {}, value)];
     const metadata = Object.entries(allocation.metadata ?? {});
     return make('div', {}, make('dl', {}, ...[
-      fact('host', allocation.hostname && allocation.name && allocation.hostname),
+      fact('hostname', allocation.hostname && allocation.name && allocation.hostname),
       fact('name', allocation.name || allocation.hostname),
       fact('description', allocation.description), fact('comments', allocation.comments),
       fact('owner', allocation.owner),
       fact('block', allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`),
-      fact('since', day(allocation.allocated_at)),
+      fact('allocated on', day(allocation.allocated_at)),
       fact('lease', allocation.expires_at &&
         `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`),
       fact('tags', allocation.tags.length > 0 && tagList(allocation.tags)),
@@ -84,10 +84,12 @@ export class Sheet {
 
   /** @param {any} data */
   nobody(data) {
-    const why = data.status === 'reserved' ? data.reservation?.reason ?? 'the gateway' :
-      data.status === 'quarantined' ? `free again ${day(data.quarantine_ends_at)}` :
-      data.status === 'unmanaged' ? 'in no network of this VRF' :
-      data.status === 'unusable' ? 'never handed out: the edge of a network' : '';
+    const why = data.status === 'reserved' ? data.reservation?.reason ?? 'This is the gateway.' :
+      data.status === 'quarantined' ?
+        `This address was recently in use. It becomes available ${day(data.quarantine_ends_at)}.` :
+      data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
+      data.status === 'unusable' ?
+        'Network and broadcast addresses are not allocated automatically.' : '';
     const canHave = ['free', 'reserved'].includes(data.status) && !isPast();
     return make('div', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
         canHave && this.offer(data.network.id, data.ip));
@@ -140,7 +142,7 @@ export class Sheet {
 
 /** @param {any[]} before */
 const history = (before) => before.length > 0 &&
-  make('div', {class: 'history'}, make('h3', {}, 'Before'),
+  make('div', {class: 'history'}, make('h3', {}, 'Previous holders'),
     ...before.map((one) =>
         make('p', {}, make('span', {}, hostName(one) || one.description || one.owner || one.id),
         make('span', {class: 'quiet'}, `${day(one.allocated_at)} – ${day(one.released_at)}`))));

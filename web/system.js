@@ -1,4 +1,4 @@
-// The nodes, who may do what, and copies of the data: for those who run the server.
+// The System screen for administrators: cluster nodes, access tokens, exports and backups.
 import {Refusal, download, read, write} from './api.js';
 import {ask} from './dialogs.js';
 import {copy, fill, localTime, make} from './elements.js';
@@ -39,27 +39,29 @@ async function nodes() {
   const {data} = await read('cluster/status');
   const isLeader = data.leader_id === data.node_id; // it alone knows how far the others are
   const row = (/** @type {any} */ {node_id: id, addr, role, voter, lag, last_heard_ms: heard,
-    connection_error: problem}) => [id === data.node_id ? `${id}, this one` : String(id), addr,
-    voter ? role : `${role}, learning`, problem ?? 'well',
+    connection_error: problem}) => [id === data.node_id ? `${id} (this node)` : String(id), addr,
+    voter ? role : `${role} (catching up)`, problem ?? 'OK',
     ...(isLeader ? [lag?.toLocaleString('en') ?? '', heard === null ? '' : `${heard} ms ago`] :
         [])];
   const columns = ['node', 'address', 'role', 'connection',
-    ...(isLeader ? ['entries behind', 'heard'] : [])];
+    ...(isLeader ? ['entries behind', 'last contact'] : [])];
   return make('div', {}, line,
       ...(data.warnings ?? []).map((/** @type {string} */ text) =>
           make('p', {class: 'problem'}, text)),
       table('Nodes', columns, data.members.map(row)),
       !isLeader && make('p', {class: 'quiet'},
-          `How far the others are is known at node ${data.leader_id}.`));
+          data.leader_id ?
+        `To see replication lag, open this page on the leader (node ${data.leader_id}).` :
+        'Replication lag is not available because the cluster has no leader.'));
 }
 
 async function tokens(/** @type {() => Promise<void>} */ again) {
   const {data} = await read('tokens');
-  const create = () => ask('New token', 'Make it', [
+  const create = () => ask('New token', 'Create', [
     {name: 'name', label: 'Name', required: true},
-    {name: 'role', label: 'May', options: ['viewer', 'editor', 'admin']},
-    {name: 'vrfs', label: 'VRFs', hint: 'all'},
-    {name: 'days', label: 'Days', type: 'number', hint: 'for good'},
+    {name: 'role', label: 'Role', options: ['viewer', 'editor', 'admin']},
+    {name: 'vrfs', label: 'Limit to VRFs', hint: 'All VRFs'},
+    {name: 'days', label: 'Days until expiry', type: 'number', hint: 'Never expires'},
   ], async ({name, role, vrfs, days}) => (await write('POST', 'tokens', {name, role,
     ...(vrfs && {vrfs: vrfs.split(/[\s,]+/)}), ...(days && {ttl: Number(days) * 86_400})},
     {key: ''})).data);
@@ -67,8 +69,8 @@ async function tokens(/** @type {() => Promise<void>} */ again) {
     const made = await create();
     if (!made) return;
     const secret = {name: 'secret', label: 'Secret', value: made.secret};
-    await ask(`The secret of ${made.name}`, 'I have it', [secret], async () => true,
-    {text: make('span', {}, 'It is shown this once. ',
+    await ask(`Secret for token ${made.name}`, 'Done', [secret], async () => true,
+    {text: make('span', {}, 'Copy the secret now. It will not be shown again. ',
       make('button', {class: 'do', onclick: () => copy(made.secret)}, 'Copy'))});
     await again();
   }}, 'New token');
@@ -77,15 +79,15 @@ async function tokens(/** @type {() => Promise<void>} */ again) {
     const done = await ask(`Revoke ${token.name}`, 'Revoke', [], async (_, once) => {
       await write('DELETE', `tokens/${token.id}`, undefined, once);
       return true;
-    }, {text: 'Whoever uses it is refused at once.'});
+    }, {text: 'Clients that use this token will lose access immediately.'});
     if (done) await again();
   }}, 'Revoke');
   const day = (/** @type {string | null} */ time, /** @type {string} */ none) =>
     (time ? localTime(time) : none);
-  return make('div', {}, table('Tokens', ['name', 'role', 'VRFs', 'last used', 'until', ''],
+  return make('div', {}, table('Tokens', ['name', 'role', 'VRFs', 'last used', 'expires', ''],
       data.map(
       (/** @type {any} */ token) => [token.name, token.role, token.vrfs.join(' ') || 'all',
-        day(token.last_used_at, 'never'), day(token.expires_at, 'for good'), revoke(token)])), add);
+        day(token.last_used_at, 'never'), day(token.expires_at, 'never'), revoke(token)])), add);
 }
 
 /** @param {Element} element */
@@ -100,14 +102,15 @@ export async function showSystem(element) {
   const showStatus = async () => fill(status, await part(nodes));
   await Promise.all([showStatus(), showTokens()]);
   fill(element, make('div', {class: 'title'}, make('h1', {}, 'System')), status, access,
-      make('section', {class: 'files'}, make('h2', {}, 'Copies'),
+      make('section', {class: 'files'}, make('h2', {}, 'Export and backup'),
           make('p', {class: 'quiet'},
-              'An export has VRFs, networks, reservations and allocations, and can be imported. ' +
-            'A backup has everything, history too: ipam restore reads it.'),
+              'A CSV or JSON export contains VRFs, networks, reservations and allocations, and ' +
+            'can be imported again. A backup contains all data, including history. ' +
+            'Use "ipam restore" to restore a backup.'),
           make('div', {class: 'buttons'}, save('Export CSV', 'export?format=csv', 'ipam.csv'),
               save('Export JSON', 'export?format=json', 'ipam.json'),
-              save('Hosts', 'export?format=hosts', 'hosts'),
-              save('Backup', 'cluster/backup', 'ipam-backup.db', 'POST'))));
+              save('Export hosts file', 'export?format=hosts', 'hosts'),
+              save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST'))));
   const timer = setInterval(() => {
     if (!status.isConnected) clearInterval(timer);
     else if (document.visibilityState === 'visible') void showStatus();

@@ -1,7 +1,7 @@
-// The plan as a tree that unfolds. Only the rows on the screen are elements, so that any number of
-// networks is as fast as ten.
+// The expandable network tree. Only the visible rows are DOM elements, so rendering time does not
+// depend on the number of networks.
 import {shortNumber} from './addresses.js';
-import {characterWidth, fill, make, tagList} from './elements.js';
+import {characterWidth, counted, fill, make, tagList} from './elements.js';
 import {Level, find, pageSize} from './levels.js';
 
 const rowHeight = 28;
@@ -35,10 +35,9 @@ const valueOf = (/** @type {any} */ network, /** @type {string} */ column) =>
 
 /** What a row says that is no network. @param {Row} row */
 function textOf(row) {
-  if (row.kind !== 'others') return row.kind === 'earlier' ? 'earlier ones' : 'reading more …';
+  if (row.kind !== 'others') return row.kind === 'earlier' ? 'Show earlier' : 'Loading …';
   const {others} = row.level;
-  return others === Infinity ? 'others' :
-    `${others?.toLocaleString('en')} ${others === 1 ? 'other' : 'others'}`;
+  return others === Infinity ? 'Show all' : `Show ${others?.toLocaleString('en')} more`;
 }
 
 export class Tree {
@@ -187,7 +186,7 @@ export class Tree {
     this.active = Math.max(0, Math.min(at < 0 ? this.active : at, this.rows.length - 1));
     const now = this.rows.findIndex((row) => keyOf(row) === first);
     const networks = this.rows.filter((row) => row.kind === 'network').length;
-    fill(this.count, networks === 1 ? '1 network' : `${networks.toLocaleString('en')} networks`);
+    fill(this.count, counted(networks, 'network'));
     this.grid.setAttribute('aria-rowcount', String(this.rows.length + 1));
     this.body.style.setProperty('height', `${this.rows.length * rowHeight}px`);
     const widest = this.rows.reduce((width, {cidr, depth}) =>
@@ -302,7 +301,7 @@ export class Tree {
     const cell = (/** @type {string} */ name, /** @type {any[]} */ ...children) =>
       make('span', {class: name, role: 'gridcell'}, ...children);
     if (row.kind === 'free')
-      return [cell('quiet', row.isAll ? 'free' : 'free, and more')];
+      return [cell('quiet', row.isAll ? 'free' : 'largest free block in this gap')];
     if (row.kind !== 'network') return [];
     const {network} = row;
     return [cell('name', network.description ||

@@ -1,5 +1,5 @@
-// The web page: the files of web/, which are in the binary. It holds no data, so everybody may have
-// it; what it shows it asks the API for. Pure.
+// Serves the web UI from the files of web/, which are embedded in the binary. The files contain no
+// user data and need no authentication; the web UI gets its data from the API. This code is pure.
 #pragma once
 
 #include <optional>

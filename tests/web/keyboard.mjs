@@ -2,7 +2,7 @@
 import {api, check, flow, heading, row} from './browser.mjs';
 
 await flow('an empty plan says how to begin, and begins with a network', async (page) => {
-  await heading(page, 'An empty plan');
+  await heading(page, 'No networks yet');
   await page.keyboard.press('n');
   await page.keyboard.type('10.0.0.0/24');
   await page.keyboard.press('Enter');
@@ -49,14 +49,14 @@ await flow('c 26 Enter carves the next free /26, and the map says it', async (pa
   await page.keyboard.type('26');
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/26');
-  await row(page, '10.0.0.128/25').getByText('free, and more').waitFor();
+  await row(page, '10.0.0.128/25').getByText('largest free block in this gap').waitFor();
   check((await api('networks')).length === 2, 'no network was carved');
   await page.getByRole('treegrid').focus();
   await page.keyboard.press('ArrowLeft'); // to the network around
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/24');
   await page.locator('canvas').press('Home');
-  await page.getByRole('status').getByText('10.0.0.0: in a network below').waitFor();
+  await page.getByRole('status').getByText('10.0.0.0: in a subnet').waitFor();
 }, {hash: '#/vrf/default/net/10.0.0.0/24'});
 
 await flow('the plan folds and unfolds with the arrows', async (page) => {
@@ -86,7 +86,7 @@ await flow('y copies what is shown', async (page) => {
 await flow('single letters can be switched off; Ctrl K stays', async (page) => {
   await page.getByRole('treegrid').waitFor();
   await page.keyboard.press('?');
-  await page.getByLabel('Single letters').press('Space');
+  await page.getByLabel('Enable single-key shortcuts').press('Space');
   await page.keyboard.press('Enter');
   await page.locator('dialog').waitFor({state: 'detached'});
   await page.keyboard.press('n');
@@ -107,7 +107,7 @@ await flow('a letter counts as soon as a dialog is closed', async (page) => {
     dialog.close();
     input.dispatchEvent(new KeyboardEvent('keydown', {key: '?', bubbles: true}));
   });
-  await page.getByRole('dialog', {name: 'Keys'}).waitFor();
+  await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
 });
 
 await flow('what is refused is said in the words of the API, and can be mended', async (page) => {

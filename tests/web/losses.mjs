@@ -36,10 +36,10 @@ await flow('the node of the page dies between click and answer: one allocation, 
   process.kill(first.pid, 'SIGSTOP');
   await allocate(page, '10.12.0.2', 'same-node');
   process.kill(first.pid, 'SIGKILL');
-  await page.getByRole('alert').getByText('No answer yet').waitFor();
+  await page.getByRole('alert').getByText('No response yet').waitFor();
   restart(first);
   await heading(page, '10.12.0.2');
-  await page.getByText('The first answer was lost').waitFor();
+  await page.getByText('The request succeeded after a retry').waitFor();
   await checkOnce('same-node');
 }, {hash: '#/vrf/default/net/10.12.0.0/24', start: first.url});
 

@@ -20,7 +20,7 @@ await flow('two clicks for a certain one, on the map', async (page) => {
   const canvas = page.locator('canvas');
   const {width, height} = await canvas.boundingBox();
   await canvas.click({position: {x: width * 17.5 / 32, y: height * 2.5 / 8}});
-  await page.getByRole('button', {name: 'Allocate it'}).click();
+  await page.getByRole('button', {name: 'Allocate this address'}).click();
   await page.getByRole('complementary').getByText('allocated', {exact: true}).waitFor();
   check(await allocated('10.2.1.81'), 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
@@ -50,7 +50,7 @@ await flow('a filter keeps what is around, and counts the others', async (page) 
   await row(page, '10.2.3.0/24').waitFor();
   check(await page.locator('.row.around').count() === 1,
       'the network around is not there, or not grey');
-  await row(page, '4 others').click();
+  await row(page, 'Show 4 more').click();
   await row(page, '10.2.4.0/24').waitFor();
 });
 
@@ -67,14 +67,14 @@ await flow('free space between networks becomes one', async (page) => {
   await row(page, '10.128.0.0/9').getByText('free').waitFor(); // without a parent
   await row(page, '10.2.0.0/16').locator('.fold').click();
   await row(page, '10.2.128.0/17').getByText('free').click();
-  await page.getByRole('button', {name: 'Make it'}).click();
+  await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
 });
 
 await flow('reserve, and what is reserved', async (page) => {
   await page.getByRole('button', {name: 'Reserve', exact: true}).click();
-  await page.getByLabel('From').fill('10.2.1.200');
-  await page.getByLabel('To').fill('10.2.1.210');
+  await page.getByLabel('First address').fill('10.2.1.200');
+  await page.getByLabel('Last address').fill('10.2.1.210');
   await page.getByLabel('Reason').fill('DHCP pool');
   await page.getByRole('dialog').getByRole('button', {name: 'Reserve'}).click();
   await page.getByRole('link', {name: 'Reservations'}).click();
@@ -89,7 +89,7 @@ await flow('reserve, and what is reserved', async (page) => {
 await flow('who changed what, of everything and of one network', async (page) => {
   await page.getByRole('button', {name: 'Activity'}).click();
   await page.getByRole('row', {name: 'ip allocated'}).first().waitFor();
-  await page.getByLabel('About').fill(floor.id);
+  await page.getByLabel('Object ID').fill(floor.id);
   await page.getByRole('button', {name: 'Show'}).click();
   await page.getByRole('row', {name: 'ip allocated'}).first().waitFor({state: 'detached'});
   await page.getByRole('link', {name: floor.id}).first().click();
@@ -103,20 +103,20 @@ await flow('the plan as it was, where nothing can be changed', async (page) => {
   const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString();
   await page.getByRole('button', {name: 'as of now'}).click();
   await page.getByLabel('As of').fill(local.slice(0, 16));
-  await page.getByRole('button', {name: 'Show it'}).click();
-  await page.getByText('As it was on').waitFor();
+  await page.getByRole('button', {name: 'View', exact: true}).click();
+  await page.getByText('You are viewing read-only data from').waitFor();
   await heading(page, '10.2.1.0/24');
   check(await page.getByRole('button', {name: 'Edit'}).count() === 0, 'the past can be changed');
-  await page.getByRole('link', {name: 'Back to now'}).click();
+  await page.getByRole('link', {name: 'Return to current data'}).click();
   await page.getByRole('button', {name: 'Edit'}).waitFor();
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
 await flow('a pasted list is imported after it was said what it does', async (page) => {
   await page.getByRole('button', {name: 'Paste a list'}).click();
   await page.getByLabel('Rows').fill('10.3.0.0/16\n10.3.1.0/24\n10.2.0.0/16');
-  await page.getByRole('button', {name: 'Look what it does'}).click();
-  await page.getByText('2 will be made').waitFor();
-  await page.getByText('1 are there already').waitFor();
+  await page.getByRole('button', {name: 'Preview'}).click();
+  await page.getByText('2 records will be created').waitFor();
+  await page.getByText('1 record already exists').waitFor();
   check((await api('networks?within=10.3.0.0/16')).length === 0,
       'it was imported before it was asked for');
   await page.getByRole('button', {name: 'Import'}).click();
@@ -133,7 +133,7 @@ await flow('a dropped file is imported', async (page) => {
     return data;
   });
   await page.dispatchEvent('body', 'drop', {dataTransfer: files});
-  await page.getByRole('button', {name: 'Look what it does'}).click();
+  await page.getByRole('button', {name: 'Preview'}).click();
   await page.getByRole('dialog').getByRole('button', {name: 'Import'}).click();
   await until('the address is there', async () =>
       (await allocated('10.3.1.9'))?.hostname === 'dropped');
@@ -145,15 +145,16 @@ await flow('nodes, tokens, copies', async (page) => {
   await page.getByRole('button', {name: 'New token'}).click();
   await page.getByLabel('Name').fill('ci');
   await page.keyboard.press('Enter');
-  await heading(page, 'The secret of ci');
+  await heading(page, 'Secret for token ci');
   check((await page.getByRole('textbox', {name: 'Secret'}).inputValue()).startsWith('ipam_'),
       'there is no secret');
-  await page.getByRole('button', {name: 'I have it'}).click();
+  await page.getByRole('button', {name: 'Done'}).click();
   await page.getByRole('row', {name: /^ci /}).getByRole('button', {name: 'Revoke'}).click();
   await page.getByRole('dialog').getByRole('button', {name: 'Revoke'}).click();
   await page.getByRole('cell', {name: 'ci', exact: true}).waitFor({state: 'detached'});
   check((await api('tokens')).every(({name}) => name !== 'ci'), 'it is still valid');
-  for (const [button, start] of [['Export CSV', 'type,'], ['Backup', 'SQLite format 3']]) {
+  for (const [button, start] of [['Export CSV', 'type,'],
+    ['Download backup', 'SQLite format 3']]) {
     const [file] = await Promise.all([page.waitForEvent('download'),
       page.getByRole('button', {name: button}).click()]);
     const found = readFileSync(await file.path(), 'latin1').slice(0, start.length);

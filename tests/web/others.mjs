@@ -31,10 +31,10 @@ await flow('who edits what another has changed sees both', async (page) => {
   const {allocation} = await api('addresses/10.5.0.1');
   await api(`allocations/${allocation.id}`, {hostname: 'theirs', owner: 'them'}, 'PATCH');
   await sheet.getByRole('button', {name: 'Save'}).click();
-  await sheet.getByText('Somebody else has changed it').waitFor();
+  await sheet.getByText('Someone else changed this record').waitFor();
   await sheet.getByText('theirs', {exact: false}).first().waitFor();
   await sheet.getByRole('definition').filter({hasText: 'them'}).last().getByRole('button',
-      {name: 'Take it'}).click();
+      {name: 'Use their value'}).click();
   await sheet.getByRole('button', {name: 'Save'}).click();
   await sheet.getByRole('button', {name: 'Release'}).waitFor();
   const now = (await api('addresses/10.5.0.1')).allocation;
@@ -79,12 +79,12 @@ await flow('a click is none the less one where the page is drawn anew meanwhile'
   await page.mouse.up();
   await page.getByRole('dialog').waitFor();
   await page.keyboard.press('Escape');
-  await page.getByRole('button', {name: 'Carve'}).focus();
+  await page.getByRole('button', {name: 'Create subnets'}).focus();
   const then = await button.textContent();
   await api('allocations', {network_id: id});
   await until('it is another button', async () => await button.textContent() !== then);
   await page.keyboard.press('Enter'); // what had the focus has it
-  await page.getByRole('dialog', {name: /^Carve/}).waitFor();
+  await page.getByRole('dialog', {name: /^Create subnets/}).waitFor();
 }, {hash});
 
 await flow('however much others write, the page asks four times a second at most', async (page) => {
@@ -109,7 +109,7 @@ await flow('what could not be read is there once the server is', async (page) =>
   let isAway = true;
   await page.route('**/api/v1/**', (route) => (isAway ? route.abort() : route.continue()));
   await page.reload();
-  await page.getByText('the server does not answer').waitFor();
+  await page.getByText('The server is not responding').waitFor();
   isAway = false;
   await heading(page, '10.5.0.0/24');
 }, {hash, isAlone: true});

@@ -7,7 +7,7 @@ const {token, viewer} = way;
 await api('networks', {cidr: '10.13.0.0/24'});
 
 await flow('who has no token is asked for it; what it may not do is said', async (page) => {
-  await heading(page, 'Who are you?');
+  await heading(page, 'Sign in');
   await page.getByLabel('Token').fill('ipam_wrong');
   await page.keyboard.press('Enter');
   await page.getByRole('alert').filter({hasText: /\w/}).waitFor();
@@ -18,7 +18,7 @@ await flow('who has no token is asked for it; what it may not do is said', async
   await page.getByRole('button', {name: 'Allocate', exact: true}).click();
   await page.getByRole('alert').getByText('viewer').waitFor();
   await page.getByRole('button', {name: 'Cancel'}).click();
-  await page.getByTitle('May do what a viewer may').getByText('viewer').waitFor();
+  await page.getByTitle('Your role is viewer').getByText('viewer').waitFor();
   await page.getByText('live', {exact: true}).waitFor(); // the stream has the token, too
   await page.getByRole('button', {name: 'Sign out'}).click();
   await page.getByLabel('Token').fill(token);
@@ -57,9 +57,9 @@ if (servers.ways.proxy) {
     const [cookie] = await page.context().cookies();
     await page.context().addCookies([{...cookie, value: 'bob'}]);
     await page.reload();
-    await heading(page, 'You may not see the plan');
+    await heading(page, 'Access denied');
     await page.locator('#network').getByText('none of their groups has rights here').waitFor();
-    await page.getByRole('button', {name: 'Load it again'}).waitFor();
+    await page.getByRole('button', {name: 'Reload'}).waitFor();
   }, {hash, isAlone: true});
 
   await flow('whom the proxy has forgotten is told so, and what to do', async (page, noise) => {
@@ -68,10 +68,10 @@ if (servers.ways.proxy) {
     const cookies = await page.context().cookies();
     await page.context().clearCookies();
     await page.getByRole('button', {name: 'Activity'}).click();
-    await page.getByText('This screen could not be read: load the page again').waitFor();
+    await page.getByText('This screen could not be loaded. Reload the page').waitFor();
     await allocate.click();
     await page.getByRole('button', {name: 'Allocate', exact: true}).click();
-    await page.getByRole('alert').getByText('load the page again to sign in').waitFor();
+    await page.getByRole('alert').getByText('Reload the page to sign in').waitFor();
     noise.length = 0; // where the proxy wanted to lead
     await page.context().addCookies(cookies);
     await page.reload();

@@ -12,10 +12,10 @@ const button = (page, name) => page.getByRole('button', {name, exact: true});
 const line = (page, cidr) => page.getByRole('rowheader', {name: cidr, exact: true});
 
 await flow('what is needed is placed, undone by the back button, and applied', async (page) => {
-  await page.getByLabel('I need').fill('3 x /26 printers, 1 x /24');
+  await page.getByLabel('Subnets needed').fill('3 x /26 printers, 1 x /24');
   await page.keyboard.press('Enter');
   await line(page, '10.4.2.128/26').waitFor();
-  check(await page.getByLabel('Note on 10.4.2.128/26').inputValue() === 'printers',
+  check(await page.getByLabel('Description of 10.4.2.128/26').inputValue() === 'printers',
       'the note is not there');
   await page.goBack();
   await line(page, '10.4.2.128/26').waitFor({state: 'detached'});
@@ -23,7 +23,7 @@ await flow('what is needed is placed, undone by the back button, and applied', a
   await line(page, '10.4.2.128/26').waitFor();
   check(await cidrs() === '10.4.0.0/25 10.4.0.128/25', 'it was applied before it was asked for');
   await button(page, 'Apply …').click();
-  await page.getByRole('dialog').getByText('10.4.2.0/26 is made: printers').waitFor();
+  await page.getByRole('dialog').getByText('Create 10.4.2.0/26: printers').waitFor();
   await button(page, 'Apply').click();
   await heading(page, '10.4.0.0/22');
   await page.getByRole('dialog').waitFor({state: 'detached'});
@@ -31,9 +31,9 @@ await flow('what is needed is placed, undone by the back button, and applied', a
 }, {hash});
 
 await flow('there is no room for more than there is', async (page) => {
-  await page.getByLabel('I need').fill('2 x /24');
+  await page.getByLabel('Subnets needed').fill('2 x /24');
   await page.keyboard.press('Enter');
-  await page.getByText('there is no room for 2 × /24').waitFor();
+  await page.getByText('There is no room for 2 × /24').waitFor();
 }, {hash});
 
 await flow('a part of the planner that did not come is asked for again', async (page) => {
@@ -44,16 +44,16 @@ await flow('a part of the planner that did not come is asked for again', async (
   await page.goBack();
   await heading(page, '10.4.0.0/22');
   await page.goForward();
-  await button(page, 'Divide 10.4.3.0/24').waitFor();
+  await button(page, 'Split 10.4.3.0/24').waitFor();
 }, {hash: '#/vrf/default/net/10.4.0.0/22', isAlone: true});
 
 await flow('a note stays that is typed before the last step was read', async (page) => {
-  await button(page, 'Divide 10.4.3.0/24').waitFor();
+  await button(page, 'Split 10.4.3.0/24').waitFor();
   let goOn;
   const typed = new Promise((done) => (goOn = done));
   await page.route('**/children*', (route) => typed.then(() => route.continue()));
-  await button(page, 'Divide 10.4.3.0/24').click();
-  const note = page.getByLabel('Note on 10.4.3.128/25');
+  await button(page, 'Split 10.4.3.0/24').click();
+  const note = page.getByLabel('Description of 10.4.3.128/25');
   await note.fill('Garden');
   const read = page.waitForResponse(/\/children/);
   goOn();
@@ -63,13 +63,13 @@ await flow('a note stays that is typed before the last step was read', async (pa
 }, {hash, isAlone: true});
 
 await flow('networks are joined and divided', async (page) => {
-  await button(page, 'Join to 10.4.0.0/24').click();
-  await button(page, 'Divide 10.4.1.0/24').click();
-  await button(page, 'Divide 10.4.3.0/24').click();
-  await page.getByLabel('Note on 10.4.3.128/25').fill('Garden');
+  await button(page, 'Merge into 10.4.0.0/24').click();
+  await button(page, 'Split 10.4.1.0/24').click();
+  await button(page, 'Split 10.4.3.0/24').click();
+  await page.getByLabel('Description of 10.4.3.128/25').fill('Garden');
   await page.keyboard.press('Enter');
   await button(page, 'Apply …').click();
-  await page.getByRole('dialog').getByText('10.4.1.0/24 is divided into 2 × /25').waitFor();
+  await page.getByRole('dialog').getByText('Split 10.4.1.0/24 into 2 × /25').waitFor();
   await button(page, 'Apply').click();
   await page.getByRole('dialog').waitFor({state: 'detached'});
   await checkNetworks('0.0/24 1.0/25 1.128/25 2.0/26 2.64/26 2.128/26 3.128/25');
@@ -78,7 +78,7 @@ await flow('networks are joined and divided', async (page) => {
 await flow('what stands in the way is named, and nothing is changed', async (page) => {
   await api('allocations', {cidr: '10.4.1.0/25', ip: '10.4.1.63'}); // the edge of a /26
   const before = await cidrs();
-  await button(page, 'Divide 10.4.1.0/25').click();
+  await button(page, 'Split 10.4.1.0/25').click();
   await button(page, 'Apply …').click();
   await page.getByText('would not hand out').waitFor();
   check(await cidrs() === before, 'something was changed');
