@@ -82,7 +82,8 @@ export function form({button, fields, version, current, act, done}) {
     };
     try {
       const result = await act(values, {key, etag: version?.etag, again});
-      if (!element.isConnected) say('The change was applied because it was sent before you canceled.');
+      if (!element.isConnected)
+        say('The change was applied because it was sent before you canceled.');
       else if (times > 1) say('The request succeeded after a retry. It was applied only once.');
       done(result);
     } catch (error) {

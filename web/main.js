@@ -429,7 +429,8 @@ window.addEventListener('unhandledrejection', (event) => {
 let signingIn = null;
 onTokenWanted(async () => {
   signingIn ??= dialogs.signIn().finally(() => (signingIn = null));
-  if (!(await signingIn)) throw new Refusal(401, '', 'You are not signed in. Reload the page to sign in.');
+  if (!(await signingIn))
+    throw new Refusal(401, '', 'You are not signed in. Reload the page to sign in.');
   signOut.hidden = false;
 });
 window.addEventListener('hashchange', () => void show(null));

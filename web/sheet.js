@@ -43,7 +43,8 @@ export class Sheet {
     this.allocation = data.allocation;
     fill(this.element, make('div', {class: 'title'}, make('h2', {class: 'mono'}, data.ip),
         make('span', {class: `state ${data.status}`}, data.status),
-        make('button', {class: 'plain', title: 'Shortcut: y', onclick: () => copy(data.ip)}, 'Copy'),
+        make('button', {class: 'plain', title: 'Shortcut: y', onclick: () => copy(data.ip)},
+            'Copy'),
         make('button', {class: 'plain', 'aria-label': 'Close', onclick: this.actions.close},
             icon('close'))),
     this.body);

@@ -265,7 +265,7 @@ void write_problems(JsonWriter& json, std::string_view reasons) {
         std::string& text = by_status[row.status];
         text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", row.title, row.reason);
       }
-  by_status.try_emplace(0, "Any other problem: `reason` says which");
+  by_status.try_emplace(0, "Any other error. The `reason` field identifies it");
   for (const auto& [status, description] : by_status) {
     json.key(status == 0 ? "default" : fmt::format("{}", status));
     json.begin_object();
@@ -303,12 +303,12 @@ void write_operation(JsonWriter& json, const Route& route) {
   json.begin_object();
   if (text) {
     write_success(json, *text, text->status,
-                  text->status == 204 ? "Done; no body" : text->summary);
+                  text->status == 204 ? "Success. The response has no body" : text->summary);
     if (takes_dry_run(*text) && text->status != 200)
-      write_success(json, *text, 200, "What it would be: a dry run changes nothing");
+      write_success(json, *text, 200, "The result of a dry run. Nothing was changed");
     if (can_be_not_modified(route)) {
       json.key("304");
-      json.raw(R"({"description":"The client has it as it is: the ETag is one of If-None-Match"})");
+      json.raw(R"({"description":"Not modified. The object's ETag matches If-None-Match"})");
     }
   }
   std::string reasons(text ? text->problems : std::string_view());
@@ -343,8 +343,8 @@ std::string openapi_document(std::string_view prefix) {
   json.text("title", "ipam");
   json.text("version", IPAM_VERSION);
   json.text("description",
-            "IP address management that never hands out an address twice. Any node answers "
-            "everything. Errors are problem details (RFC 9457) whose `reason` never changes.");
+            "IP address management that never allocates an address twice. You can send any "
+            "request to any node. Errors are problem details (RFC 9457) with a stable `reason`.");
   json.end_object();
   json.key("servers");
   json.raw(fmt::format(R"([{{"url":"{}/api/v1"}}])", prefix));
@@ -358,7 +358,7 @@ std::string openapi_document(std::string_view prefix) {
   json.begin_object();
   json.key("securitySchemes");
   json.raw(R"({"bearer":{"type":"http","scheme":"bearer","description":)"
-           R"("The secret of a token: needed where the server runs with --auth required"}})");
+           R"("The secret of a token. Send it if the server runs with --auth required"}})");
   json.key("schemas");
   json.begin_object();
   for (const SchemaText& text : schema_texts()) json.key(text.name), json.raw(text.schema);

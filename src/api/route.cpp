@@ -284,8 +284,9 @@ void set_idempotency_key(const http::Request& request, const Caller& caller, Bod
                       is_printable_ascii(*key);
   if (std::holds_alternative<IssueToken>(body))
     body = Answer{problem(Problem::invalid_header,
-                          "a token takes no Idempotency-Key: its secret could not be shown again; "
-                          "where an answer is lost, revoke the token by its name, make another")};
+                          "creating a token does not support Idempotency-Key, because the secret "
+                          "cannot be shown again. Remove the header. If the response is lost, "
+                          "revoke the token by name and create another one")};
   else if (write && !is_key)
     body = Answer{problem(Problem::invalid_header,
                           fmt::format("Idempotency-Key must be 1 to {} printable ASCII characters",
@@ -319,7 +320,8 @@ std::optional<http::Response> refusal(const Route& route, const Caller& caller) 
                                ipam::to_string(caller.role)));
   if (caller.is_limited() && !route.access.for_limited)
     return problem(Problem::forbidden,
-                   fmt::format("{} is limited to VRFs, and this is about more than those", who));
+                   fmt::format("{} is limited to certain VRFs, but this request requires access "
+                               "to all VRFs", who));
   return std::nullopt;
 }
 
