@@ -114,10 +114,10 @@ on standard error. A read-only command does not create any files.
 any request was sent. 3 means that the command could not connect to the server. If a write was sent
 but no response arrived, the command exits with 1 and reports that the write may have been applied.
 
-**Output.** `--output json` prints the API response unchanged. `--output csv` prints a header row and
-the columns of the table without truncating them. On a terminal, tables are truncated to fit its
-width, and diagrams use color unless `NO_COLOR` is set or `TERM` is `dumb`. Output to a file or a pipe
-is neither truncated nor colored.
+**Output.** `--output json` prints the API response unchanged. `--output csv` prints a header row
+and the columns of the table without truncating them. On a terminal, tables are truncated to fit
+its width, and diagrams use color unless `NO_COLOR` is set or `TERM` is `dumb`. Output to a file or
+a pipe is neither truncated nor colored.
 """
     return text
 
