@@ -1,5 +1,5 @@
-// The filters of NetBox's lists; the table of routes says which list takes which. Several values of
-// one mean any of them, but of `tag` all. Pure.
+// The filters of NetBox's lists. The route table defines which list accepts which filter. Repeated
+// values match any of them, except for `tag`, where all must match. Pure.
 #pragma once
 
 #include <vector>

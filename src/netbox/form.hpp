@@ -1,5 +1,5 @@
-// One object that a client of NetBox sends. Each getter takes its field out and gives nothing where
-// it is left out; the first complaint is remembered. Pure.
+// Reads one object sent by a NetBox client. Each getter consumes its field and returns nothing if
+// the field is absent. The first error is recorded. Pure.
 #pragma once
 
 #include <initializer_list>

@@ -1,5 +1,5 @@
-// The lists of prefixes, addresses and VRFs, step by step. They go by VRF and address, and look
-// only where their filters leave something to be found; with `start` they go by id.
+// Lists prefixes, addresses and VRFs in steps. Lists are ordered by VRF and address, and scan only
+// the ranges that their filters can match. With `start`, they are ordered by id.
 #include <set>
 
 #include "netbox/filter.hpp"

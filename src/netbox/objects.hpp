@@ -1,6 +1,6 @@
-// Our objects as NetBox shows its own. An id there is the number of ours, and the VRF `default` is
-// null. What NetBox has and we lack stands in the metadata, under the keys that an import gives it.
-// Pure.
+// Renders our objects in NetBox's format. A NetBox id is the number in our id, and the VRF
+// `default` is null. NetBox fields that we lack are stored in metadata, under the keys that an
+// import uses. Pure.
 #pragma once
 
 #include <boost/json/value.hpp>

@@ -1,5 +1,5 @@
-// A page of one of NetBox's lists: by `offset`, for which all that match are counted, or by
-// `start`, an id, for which they are not. A page shows one revision. Pure.
+// One page of a NetBox list. Paging by `offset` counts all matches, and paging by `start` (an id)
+// does not. A page shows one revision. Pure.
 #pragma once
 
 #include "api/query/pinned_reader.hpp"

@@ -1,4 +1,4 @@
-// What is read in one step: one object, and what is free in a prefix.
+// Reads that take one step: a single object, or the free space in a prefix.
 #include <fmt/format.h>
 
 #include "netbox/handlers.hpp"

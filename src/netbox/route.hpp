@@ -1,5 +1,5 @@
-// The part of NetBox's API that is about addresses, below /api beside /api/v1: requests become the
-// same actions as those of api::route(). Pure.
+// Routes the IPAM part of NetBox's API, which is served under /api next to /api/v1. Requests become
+// the same actions as in api::route(). Pure.
 #pragma once
 
 #include <span>

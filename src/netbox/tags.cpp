@@ -116,7 +116,7 @@ class TagList : public TagWalk {
   http::Response finish() override {
     if (found_.size() > tags_found_max)
       return api::invalid_parameter(fmt::format(
-          "more than {} tags are in use: ask for some by name or slug", tags_found_max));
+          "more than {} tags are in use: filter them by name or slug", tags_found_max));
     for (const std::string& name : filter_.names.empty() ? unused_slugs_ : filter_.names)
       if (!api::check_tag("tag", name) && filter_.admits_tag(name)) found_[tag_id(name)] = name;
     for (const auto& [id, name] : found_) {

@@ -1,6 +1,7 @@
-// Tags are texts here and objects in NetBox. Id and slug follow from the text, so that all nodes
-// agree on them; the way back is a walk over what carries tags. Rejected: a stored list, which
-// every allocation would pay for, and which would tell a limited token of other VRFs. Pure.
+// Tags are strings here and objects in NetBox. The id and the slug are derived from the string, so
+// all nodes agree on them. Finding a tag by id or slug scans the tagged objects. A stored tag list
+// was rejected, because it would slow every allocation and reveal the tags of other VRFs to a
+// VRF-limited token. Pure.
 #pragma once
 
 #include <map>

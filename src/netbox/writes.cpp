@@ -1,9 +1,10 @@
-// Writes: each object of a body becomes an operation, and several are one transaction. They are
-// translated with the plan at hand, since NetBox names an address without its network. What is
-// free, and whether all is still as it was then, is decided where the command is applied.
+// Each object in a request body becomes an operation, and several objects form one transaction. The
+// translation reads the address plan, because NetBox names an address without its network. The
+// state machine chooses free addresses and checks that the objects have not changed since.
 #include <fmt/format.h>
 
 #include "api/query/first_outcome.hpp"
+#include "api/core/error_wording.hpp"
 #include "api/core/json.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
@@ -128,7 +129,7 @@ void take_prefix(Item& item) {
   if (!length) return item.form.complain("prefix_length", "is required");
   if (*length <= parent->prefix.length) {
     item.refusal = api::problem(api::Problem::network_full,
-                                fmt::format("no free /{} in {}: ask for a longer prefix_length",
+                                fmt::format("no free /{} in {}: request a longer prefix_length",
                                             *length, ipam::to_string(parent->prefix)));
     return;
   }
@@ -149,7 +150,8 @@ std::optional<Interface> read_address(Item& item) {
   const auto text = item.required("address");
   const auto address = text ? parse_interface(*text) : std::nullopt;
   if (text && !address)
-    item.form.complain("address", "must be as 10.0.0.5/24, not " + api::quoted(*text));
+    item.form.complain("address", "must be an address with a prefix length, such as 10.0.0.5/24, "
+                                  "not " + api::quoted(*text));
   return address;
 }
 
@@ -206,7 +208,7 @@ void create_address(Item& item) {
   const ipam::Address& ip = given->address;
   const ipam::Network* const network = item.state.network_of(ip, vrf);
   if (network == nullptr || !item.caller.may_see(vrf))
-    return item.form.complain("address", fmt::format("no prefix of its VRF contains {}: make one "
+    return item.form.complain("address", fmt::format("no prefix of its VRF contains {}: create one "
                                                      "first", ipam::to_string(ip)));
   // Who names an address gets it, in a container and in a range too; but a quarantine holds.
   const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
@@ -234,10 +236,11 @@ void update_address(Item& item) {
   const ipam::Network& network = *item.state.network(held->network_id);
   const auto given = read_address(item);
   if (given && given->address != held->first)
-    item.form.complain("address", fmt::format("only the mask of {} can change: delete it, and make "
-                                              "the other address", ipam::to_string(held->first)));
+    item.form.complain("address", fmt::format("only the mask of {} can change: delete it and "
+                                              "create the new address",
+                                              ipam::to_string(held->first)));
   if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
-    item.form.complain("vrf", fmt::format("must be that of its prefix {}, or be left out",
+    item.form.complain("vrf", fmt::format("must match that of its prefix {}, or be left out",
                                           ipam::to_string(network.prefix)));
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }
@@ -344,7 +347,7 @@ class Submission {
 
  private:
   http::Response refused(const ipam::Error& error) const {
-    std::string detail = error.detail;
+    std::string detail = api::detail_for_users(error);
     if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
     if (const std::string_view field = field_of(error.code); !field.empty())
       return refused(error.operation.value_or(0), {std::string(field), detail});

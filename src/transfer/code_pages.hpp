@@ -1,5 +1,5 @@
-// Code pages of one byte a letter: what programs save that know no Unicode. Nothing in such a file
-// says which one it is; often only one of them gives words. Pure.
+// Decodes single-byte code pages. A file does not declare its code page, but often only one of them
+// produces plausible words. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// The one table of names: what people and tools call the fields of a row. Pure.
+// Maps the column names that people and tools use to the fields of a row. Pure.
 #pragma once
 
 #include <string>

@@ -18,7 +18,7 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
     const char c = text.front();
     if (++bytes_ > record_bytes_max) {
       // Most likely a quote that nobody closed, so that the rest of the file is one value.
-      fail(state_ == State::quoted ? "a quote that begins here has no end"
+      fail(state_ == State::quoted ? "a quoted value that begins here has no closing quote"
                                    : "the record is longer than 64 KiB");
       state_ = State::plain;
       cell_.clear();
@@ -44,7 +44,7 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
       cell_ += c;
       state_ = State::quoted;
     } else if (state_ == State::quote_in_quoted) {
-      if (c != ' ' && c != '\t') fail("something follows the closing quote of a value");
+      if (c != ' ' && c != '\t') fail("unexpected text follows the closing quote of a value");
     } else if (c == '"' && state_ == State::value_start && trimmed(cell_).empty()) {
       cell_.clear();
       state_ = State::quoted;
@@ -57,7 +57,7 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
 }
 
 bool CsvRecords::finish(CsvRecord& record) {
-  if (state_ == State::quoted) fail("a quote that begins here has no end");
+  if (state_ == State::quoted) fail("a quoted value that begins here has no closing quote");
   if (record_.cells.empty() && cell_.empty() && state_ == State::value_start) return false;
   record = end_record();
   return true;

@@ -1,5 +1,4 @@
-// Comma separated values as RFC 4180 says, with any separator: a text in pieces becomes records.
-// Pure.
+// Parses CSV (RFC 4180, with any separator) incrementally into records. Pure.
 #pragma once
 
 #include <cstdint>

@@ -151,14 +151,14 @@ void DhcpdReader::feed(std::string_view text, Findings& findings) {
       word_ += c;
     }
     if (word_.size() > record_bytes_max || words_.size() > columns_max)
-      return findings.stop(statement_line_, "a statement that begins here has no end");
+      return findings.stop(statement_line_, "a statement that begins here is not terminated");
   }
 }
 
 void DhcpdReader::finish(Findings& findings) {
   if (!blocks_.empty())
     findings.refuse(blocks_.back().line,
-                    "a block that begins here has no end: the file is cut off");
+                    "a block that begins here is not closed; check whether the file is truncated");
 }
 
 void DhcpdReader::end_word() {
@@ -218,7 +218,7 @@ void DhcpdReader::begin_block() {
 }
 
 void DhcpdReader::end_block(Findings& findings) {
-  if (blocks_.empty()) return findings.refuse(line_, "a } without its {");
+  if (blocks_.empty()) return findings.refuse(line_, "this } has no matching {");
   Block block = std::move(blocks_.back());
   blocks_.pop_back();
   if (block.kind.starts_with("subnet")) {
@@ -250,7 +250,7 @@ void DhcpdReader::end_block(Findings& findings) {
 }
 
 void KeaReader::document(const json::value& document, Findings& findings) {
-  if (!document.is_object()) return findings.refuse(0, "this is no configuration of Kea");
+  if (!document.is_object()) return findings.refuse(0, "this is not a Kea configuration");
   KeaLevels levels(findings);
   for (const std::string_view server : {"Dhcp4", "Dhcp6"}) {
     const json::value* level = find(document.get_object(), server);
@@ -258,7 +258,7 @@ void KeaReader::document(const json::value& document, Findings& findings) {
   }
   for (const auto& other : document.get_object())
     if (!is_one_of(other.key(), {"Dhcp4", "Dhcp6"})) findings.ignore(other.key());
-  if (levels.count() == 0) findings.refuse(0, "there are neither subnets nor reservations of Kea");
+  if (levels.count() == 0) findings.refuse(0, "the file has no Kea subnets or reservations");
 }
 
 }  // namespace transfer

@@ -1,5 +1,5 @@
-// The configuration of ISC dhcpd and of Kea: subnets become networks, their ranges reservations,
-// hosts with a fixed address allocations. Pure.
+// Reads ISC dhcpd and Kea configurations. Subnets become networks, ranges become reservations, and
+// hosts with a fixed address become allocations. Pure.
 #pragma once
 
 #include <string>

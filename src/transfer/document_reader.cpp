@@ -54,7 +54,7 @@ base::Result<json::value, std::string> parse_next(std::string_view text, std::si
   const std::string_view rest = text.substr(begin);
   begin += parser.write_some(rest.data(), rest.size(), ec);
   if (ec)
-    return base::fail(fmt::format("no valid JSON at byte {}, {:?}: {}", begin,
+    return base::fail(fmt::format("invalid JSON at byte {}, {:?}: {}", begin,
                                   text.substr(begin, shown_bytes), ec.message()));
   begin = std::min(text.find_first_not_of(" \t\r\n", begin), text.size());
   return parser.release();
@@ -90,7 +90,8 @@ base::Result<json::value, std::string> parse_document(std::string_view text) {
     parsed = parse_next(plain, begin);
   }
   if (parsed && begin < text.size())
-    return base::fail(fmt::format("no valid JSON at byte {}: more follows its end", begin));
+    return base::fail(fmt::format("invalid JSON at byte {}: unexpected data follows the end of the "
+                                  "document", begin));
   return parsed;
 }
 
@@ -137,7 +138,7 @@ void JsonReader::feed(std::string_view text, Findings& findings) {
 void JsonReader::finish(Findings& findings) {
   if (!text_.empty()) read_object(text_, findings);
   if (is_array_ && !is_closed_ && findings.errors().empty())
-    findings.refuse(0, "the file ends before its array does: it is not whole");
+    findings.refuse(0, "the file ends inside a JSON array; check whether it is truncated");
 }
 
 void JsonReader::skip_between(Findings& findings) {

@@ -109,7 +109,7 @@ class Record {
     const std::string text = take(name);
     if (text.empty()) return std::nullopt;
     const auto time = ipam::parse_rfc3339(text);
-    if (!time) refuse(name, fmt::format("{:?} is no time such as 2030-01-31T12:00:00Z", text));
+    if (!time) refuse(name, fmt::format("{:?} is not a time such as 2030-01-31T12:00:00Z", text));
     return time;
   }
 
@@ -277,7 +277,8 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
   const Use use = use_of(status);
   if (use == Use::ended)
     record.refuse("status",
-                  fmt::format("an allocation that is {:?} is none: leave it out", status));
+                  fmt::format("an allocation with the status {:?} has ended and cannot be "
+                              "imported: remove this row", status));
   if (use == Use::free) {
     record.ignore("free address");
     return std::nullopt;
@@ -287,7 +288,7 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
   row.vrf = vrf_named_by(record);
   const std::string ip = record.take("ip");
   if (ip.empty()) {
-    record.refuse("", "an allocation needs its address: ip");
+    record.refuse("", "an allocation needs an address in the column ip");
     return std::nullopt;
   }
   const Range range = record.checked("ip", read_range(ip, record.take("end_ip")));
@@ -306,8 +307,8 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
     const bool is_network = row.has_network && row.first == row.network.base && mask.empty() &&
                             row.network.length < ipam::bits_of(row.first.family) - 1;
     if (is_network)
-      record.refuse("ip", fmt::format("{:?} is a network, or the address {} in it: name the column "
-                                      "cidr, or leave the length out",
+      record.refuse("ip", fmt::format("{:?} could mean a network or the address {} in it: name the "
+                                      "column cidr, or leave the length out",
                                       ip, ipam::to_string(row.first)));
   }
   if (reading.errors.empty() && row.has_network &&
@@ -454,8 +455,8 @@ Reading object_of(std::vector<Field> fields) {
     case Type::allocation: reading.object = allocation_of(record, reading); break;
     case Type::reservation: reading.object = reservation_of(record, reading.resets); break;
     case Type::unknown:
-      record.refuse("", "there is neither a network (cidr), an address (ip), a range (start) nor "
-                        "the name of a vrf");
+      record.refuse("", "the row needs a network (cidr), an address (ip), a range (start) or the "
+                        "name of a VRF");
   }
   if (!reading.errors.empty()) reading.object.reset();
   return reading;

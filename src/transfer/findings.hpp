@@ -1,4 +1,4 @@
-// What a reader finds in a file: rows, what is wrong in it, and what has no place here. Pure.
+// The result of reading a file: its rows, its errors and the values that were ignored. Pure.
 #pragma once
 
 #include <cstdint>

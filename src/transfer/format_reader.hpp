@@ -1,4 +1,4 @@
-// One format: its text, as TextReader gives it, becomes findings. Pure; made by Reader.
+// The interface of a format's reader, which turns decoded text into findings. Pure.
 #pragma once
 
 #include <string_view>

@@ -85,7 +85,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   const std::string kind = base::lower_case(record.cells.front());
   const auto columns = columns_.find(kind);
   if (columns == columns_.end())
-    return findings.refuse(record.line, fmt::format("no line names the columns of {:?}", kind));
+    return findings.refuse(record.line, fmt::format("no header line was found for {:?}", kind));
   const std::string type(type_of_kind(kind));
   if (type.empty() && kind != "hostrecord") return findings.ignore(kind);
   std::vector<Field> fields;
@@ -93,8 +93,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     const std::string& value = record.cells[i];
     if (value.empty() || word_of(value) == "false") continue;  // settings that are off
     if (i >= columns->second.size())
-      return findings.refuse(record.line, fmt::format("{} values, but there are names for {} "
-                                                      "columns",
+      return findings.refuse(record.line, fmt::format("{} values, but the header has only {}",
                                                       record.cells.size(),
                                                       columns->second.size()));
     std::string column = columns->second[i];

@@ -1,5 +1,5 @@
-// The CSV of Infoblox: each line says in its first value what it is, and each kind has a line with
-// the names of its own columns. Pure.
+// Reads Infoblox CSV. The first value of each line is its record type, and each type has its own
+// header line. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a file may have at most: each bounds the memory of who reads it.
+// Limits on an imported file. Each one bounds the memory that a reader uses.
 #pragma once
 
 #include <cstddef>

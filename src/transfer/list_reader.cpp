@@ -99,7 +99,7 @@ void HostsReader::line(std::string_view text, std::string_view comment, std::uin
   // "fe80::1%lo0": an address of this machine's interface.
   const auto address = read_address(words.front().substr(0, words.front().find('%')));
   if (!address) return findings.refuse(number, address.error());
-  if (is_local(*address)) return findings.ignore("address of the machine itself");
+  if (is_local(*address)) return findings.ignore("address of the local machine");
   const auto [host, is_new] = hosts_.try_emplace(*address);
   if (is_new) host->second.number = number;
   for (std::size_t i = 1; i < words.size(); ++i) {

@@ -1,4 +1,4 @@
-// Lists of one thing a line: networks, hosts(5), dnsmasq's configuration. Pure.
+// Reads formats with one item per line: network lists, hosts(5) and dnsmasq configurations. Pure.
 #pragma once
 
 #include <cstdint>

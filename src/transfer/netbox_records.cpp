@@ -49,7 +49,7 @@ NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
   add(document);
   const auto is_missing = [](const auto& pages) { return pages.second < pages.first; };
   if (std::any_of(pages_.begin(), pages_.end(), is_missing))
-    findings.ignore("further pages of the answer (ask for all with limit=0)");
+    findings.ignore("further pages of the response (request all results with limit=0)");
   for (const NetboxRecord& record : records_) {
     if (record.model == "ipam.vrf") note_vrf(*record.fields, record.number);
     if (record.model == "extras.taggeditem") note_tag(*record.fields);

@@ -1,5 +1,5 @@
-// The records of a document of NetBox, and what they say of one another, whatever the shape of the
-// document. Pure; refers to the document.
+// Finds the records in a NetBox document of any supported layout, and resolves the references
+// between them. The result points into the document. Pure.
 #pragma once
 
 #include <boost/json/value.hpp>

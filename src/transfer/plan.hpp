@@ -1,5 +1,4 @@
-// The rows of a file as a plan: what has to be there first comes first, whatever their order was.
-// Pure.
+// Sorts the rows of a file so that each object comes after the objects that it depends on. Pure.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// A spreadsheet calculates what looks like a formula in a CSV that it opens, whoever wrote it. With
-// a ' before it, it stays text. Pure.
+// A spreadsheet program evaluates any CSV value that looks like a formula. A leading ' keeps such a
+// value as text. Pure.
 #pragma once
 
 #include <string_view>

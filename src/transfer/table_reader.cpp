@@ -143,8 +143,8 @@ void TableReader::feed(std::string_view text, Findings& findings) {
     records_.emplace(layout.separator);
     header_line_ = layout.header_line;
     if (header_line_ == 0 && text.find_first_not_of(" \t\n") != std::string_view::npos)
-      return findings.stop(1, "no line names the columns: one above the values must, with cidr, "
-                              "ip, start or name among them");
+      return findings.stop(1, "no header line was found: add a line of column names above the "
+                              "values, including cidr, ip, start or name");
   }
   CsvRecord record;
   while (!findings.is_over() && records_->next(text, record)) take(record, findings);
@@ -177,7 +177,7 @@ void TableReader::take(const CsvRecord& record, Findings& findings) {
   }
   if (record.line < header_line_) {
     if (!base::lower_case(first).starts_with(separator_mark))
-      findings.ignore("line above the names of the columns");
+      findings.ignore("line above the header");
     return;
   }
   if (record.cells == header_.columns) return;  // tables that were put together
@@ -210,7 +210,7 @@ void TableReader::take_header(const CsvRecord& record, Findings& findings) {
   if (has_hosts_)
     findings.add(heading_->position, std::move(heading_->object));
   else
-    findings.ignore("line above the names of the columns");
+    findings.ignore("line above the header");
 }
 
 void TableReader::take_row(const CsvRecord& record, Findings& findings) {
@@ -220,8 +220,8 @@ void TableReader::take_row(const CsvRecord& record, Findings& findings) {
     if (value.empty() && (!findings.clears_empty() || i >= header_.columns.size())) continue;
     if (i >= header_.columns.size())
       return findings.refuse(record.line,
-                             fmt::format("{} values, but there are names for {} columns: a value "
-                                         "that holds the separator must be in quotes",
+                             fmt::format("{} values, but the header has only {}: a value that "
+                                         "holds the separator must be in quotes",
                                          record.cells.size(), header_.columns.size()));
     if (header_.fields[i] == "metadata" && !value.empty()) {
       const auto metadata = parse_document(value);

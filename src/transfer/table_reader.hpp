@@ -1,4 +1,4 @@
-// Tables: what spreadsheets, phpIPAM, NetBox and Infoblox export as CSV, and our own. Pure.
+// Reads CSV tables exported by spreadsheets, phpIPAM, NetBox, Infoblox and ipam. Pure.
 #pragma once
 
 #include <map>

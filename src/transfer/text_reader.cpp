@@ -18,9 +18,9 @@ constexpr std::string_view fence = "```";
 
 // What is no text, by its first bytes, and what to do with it.
 constexpr std::pair<std::string_view, std::string_view> other_files[] = {
-    {"\xd0\xcf\x11", "this is a workbook of Excel: open it, and save each sheet as CSV UTF-8"},
+    {"\xd0\xcf\x11", "this is an Excel workbook: open it, and save each sheet as CSV UTF-8"},
     {"PK\x03", "this is a workbook, or another archive: open it, and save each sheet as CSV UTF-8"},
-    {"\x1f\x8b\x08", "this is compressed by gzip: unpack it first, as gunzip does"},
+    {"\x1f\x8b\x08", "this file is compressed with gzip: unpack it first, for example with gunzip"},
 };
 
 bool is_ascii(std::string_view text) {
@@ -90,7 +90,8 @@ void TextReader::finish(std::string& text, Findings& findings) {
   const bool is_mark = start_ == "\xff\xfe" || start_ == "\xfe\xff";
   if (width_ == Width::unknown && !is_mark) take(start_, text, findings);
   if (!odd_.empty() || high_surrogate_ != 0)
-    findings.refuse(line_, "the file ends within a letter of UTF-16: it is cut off");
+    findings.refuse(line_, "the file ends in the middle of a UTF-16 character; check whether it is "
+                           "truncated");
   if (unfinished_.empty()) return;
   const std::string last = std::exchange(unfinished_, {});
   end_line(last, text, findings);
@@ -114,7 +115,7 @@ void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings&
     }
     if (high_surrogate_ != 0 || is_low_half) {
       high_surrogate_ = 0;
-      return findings.stop(line_, "this is no valid UTF-16");
+      return findings.stop(line_, "this is not valid UTF-16");
     }
     if (unit >= 0xd800 && unit < 0xdc00)
       high_surrogate_ = unit;
@@ -180,8 +181,8 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
   }
   if (base::is_utf8(piece)) {
     if (page_line_ != 0)
-      findings.refuse(line_, fmt::format("this is UTF-8, and line {} is not: the file was put "
-                                         "together of two; save both parts as UTF-8",
+      findings.refuse(line_, fmt::format("this is UTF-8, but line {} is not: the file mixes two "
+                                         "encodings; save all of it as UTF-8",
                                          page_line_));
     utf8_line_ = line_;
     text += piece;

@@ -1,5 +1,4 @@
-// The first step of reading a file: its bytes as UTF-8 with "\n" at the ends of lines, whatever
-// program saved it. Pure.
+// The first step of reading a file converts its bytes to UTF-8 with "\n" line endings. Pure.
 #pragma once
 
 #include <cstdint>

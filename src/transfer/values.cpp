@@ -80,7 +80,7 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 // Four numbers, some with zeros before them: where they are not the same in octal, nobody knows.
 base::Result<Address, std::string> read_padded(std::string_view text) {
   const auto parts = split(text, '.');
-  const auto no_address = base::fail(shown(text) + " is no IP address");
+  const auto no_address = base::fail(shown(text) + " is not an IP address");
   if (parts.size() != 4) return no_address;
   Address decimal{Family::ipv4, 0}, octal{Family::ipv4, 0};
   bool is_octal = true;
@@ -94,8 +94,8 @@ base::Result<Address, std::string> read_padded(std::string_view text) {
     octal.value = octal.value << 8 | other.value_or(0);
   }
   if (!is_octal || octal == decimal) return decimal;
-  return base::fail(fmt::format("{} is {}, or, as some programs read zeros in front, {}: write it "
-                                "without them",
+  return base::fail(fmt::format("{} is {}, or {} if leading zeros mean octal: remove the leading "
+                                "zeros",
                                 shown(text), ipam::to_string(decimal), ipam::to_string(octal)));
 }
 
@@ -218,7 +218,7 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   if (with_plain_dashes(text).find('-') != std::string::npos)
     if (const auto range = read_range(text)) {
       if (const auto block = block_of(*range)) return *block;
-      return base::fail(shown(text) + " is no network: no mask gives just these addresses");
+      return base::fail(shown(text) + " is not a network: no mask covers exactly these addresses");
     }
   Parts parts = parts_of(plain_text);
   const auto address = read_address(parts.address);
@@ -244,8 +244,8 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   if (readings.size() == 1 || (readings.size() == 2 && readings[0] == readings[1]))
     return readings.front();
   if (readings.size() > 1)
-    return base::fail(fmt::format("{} is {} by a net mask and {} by a wildcard mask: write the "
-                                  "length",
+    return base::fail(fmt::format("{} is {} with a netmask and {} with a wildcard mask: write the "
+                                  "prefix length instead",
                                   shown(text), ipam::to_string(readings[0]),
                                   ipam::to_string(readings[1])));
   return base::fail(
@@ -296,7 +296,7 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
   const auto last = read_interface(last_plain);
   if (!last) return base::fail(last.error());
   if (last->address.family != first->address.family || last->address < first->address)
-    return base::fail(fmt::format("{} to {} is no range of addresses",
+    return base::fail(fmt::format("{} to {} is not a valid address range",
                                   ipam::to_string(first->address),
                                   ipam::to_string(last->address)));
   return Range{first->address, last->address};

@@ -1,5 +1,6 @@
-// Values of one cell as people write them: addresses, networks with masks, ranges, MAC addresses,
-// words in whatever case. What can be read in two ways is refused, and the error names both. Pure.
+// Parses cell values in their common notations: addresses, networks with masks, ranges, MAC
+// addresses and case-insensitive keywords. An ambiguous value is rejected with an error that gives
+// both readings. Pure.
 #pragma once
 
 #include <initializer_list>

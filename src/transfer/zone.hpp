@@ -1,5 +1,5 @@
-// Hosts as a master file (RFC 1035 §5) that BIND takes with its default checks: one record that it
-// refuses, and it refuses the whole zone. Pure.
+// Writes hosts as a zone file (RFC 1035 §5) that passes BIND's default checks, because BIND rejects
+// the entire zone if one record is invalid. Pure.
 #pragma once
 
 #include <cstdint>

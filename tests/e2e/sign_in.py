@@ -121,7 +121,7 @@ def people_sign_in_at_a_proxy(env):
         for node in cluster.nodes:
             answer = node.client().request('POST', '/allocations', again, headers)
             check_equal(answer.status, 401, f'{answer!r}')
-            check('no proxy that this server trusts' in answer.json()['detail'], f'{answer!r}')
+            check('not come from a trusted proxy' in answer.json()['detail'], f'{answer!r}')
 
     env.ipam('token', 'revoke', 'editors', '--db', follower.directory)
     refused = ask('alice', 'GET', '/networks')

@@ -27,14 +27,14 @@ http::Response denied(Denial denial) {
     case Denial::revoked_token: return problem(Problem::unauthenticated, "the token was revoked");
     case Denial::too_many_attempts:
       return problem(Problem::too_many_attempts,
-                     "too many wrong tokens came from this address: try again in a minute");
+                     "too many invalid tokens came from this address: try again in a minute");
     case Denial::too_many_requests:
       return problem(Problem::too_many_requests,
                      "too many requests: nothing was changed; try again in a second");
     case Denial::untrusted_proxy:
       return problem(Problem::unauthenticated,
-                     "a valid token is needed: the request names who is signed in, but comes from "
-                     "no proxy that this server trusts (--proxy-addresses, --proxy-secret-file)");
+                     "a valid token is needed: the request has a user header, but does not come "
+                     "from a trusted proxy (--proxy-addresses, --proxy-secret-file)");
     case Denial::no_token:
     case Denial::unknown_token: break;
   }

@@ -85,7 +85,8 @@ http::Response conditional(const Conditions& conditions, http::Response response
   const auto current = revision_of(std::string_view(*tag).substr(1, tag->size() - 2));
   ASSERT(current);
   if (conditions.if_match && !conditions.if_match->matches(*current))
-    return problem_precondition_failed("the object has another ETag than If-Match names",
+    return problem_precondition_failed("the object's ETag does not match If-Match; read the object "
+                                       "again to get its current ETag",
                                        *current);
   if (!conditions.if_none_match || !conditions.if_none_match->has(*tag)) return response;
   response.status = 304;
@@ -187,12 +188,13 @@ Body with_conditions(const Route& route, Conditions conditions, Body body) {
 Body with_precondition(const Conditions& conditions, Body body) {
   if (std::holds_alternative<Answer>(body)) return body;
   if (conditions.if_none_match)
-    return Answer{problem(Problem::invalid_header, "If-None-Match goes with GET and HEAD alone")};
+    return Answer{problem(Problem::invalid_header, "If-None-Match can be used only with GET and "
+                                                   "HEAD")};
   auto* const write = std::get_if<Write>(&body);
   if (!write || !ipam::takes_precondition(write->command.body))
     return Answer{problem(Problem::invalid_header,
-                          "If-Match goes with a GET, a change, a renewal, a release or a deletion "
-                          "of one object")};
+                          "If-Match can be used only to read, change, renew, release or delete a "
+                          "single object")};
   // `*`: it is there, without which there is nothing to change anyway.
   if (!conditions.if_match->any)
     write->command.precondition = ipam::Precondition{conditions.if_match->revisions};

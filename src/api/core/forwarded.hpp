@@ -1,5 +1,5 @@
-// Under which URL a client has asked, by what proxies say in X-Forwarded-Proto, -Host and -Prefix.
-// Anybody may send these: they change nothing but the links in their own answer. Pure.
+// Builds the URL that a client used from the proxy headers X-Forwarded-Proto, -Host and -Prefix.
+// Any client may send these headers, because they affect only the links in its own response. Pure.
 #pragma once
 
 #include <string>

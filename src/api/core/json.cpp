@@ -182,13 +182,13 @@ std::string_view likely_cause(std::string_view body) {
   if (body.starts_with("\xff\xfe") || body.starts_with("\xfe\xff") ||
       body.substr(0, 2).find('\0') != std::string_view::npos)
     return "; it looks like UTF-16: send UTF-8 (in PowerShell, Out-File -Encoding utf8)";
-  if (!base::is_utf8(body)) return "; it is not UTF-8: save or send it as that";
+  if (!base::is_utf8(body)) return "; it is not UTF-8: convert it to UTF-8";
   if (body.starts_with('\''))
     return "; it begins with a single quote, which cmd.exe passes on: put double quotes around it "
            "and \\\" within, or send a file (curl --json @FILE)";
   if (body.starts_with('{') && body.find(':') != std::string_view::npos &&
       body.find('"') == std::string_view::npos)
-    return "; names and texts need double quotes: where a shell takes them out, write \\\" or send "
+    return "; names and strings need double quotes: if your shell removes them, write \\\" or send "
            "a file (curl --json @FILE)";
   return "";
 }
@@ -305,7 +305,7 @@ base::Result<json::value, std::string> parse_json(std::string_view text,
     return base::fail(fmt::format("the field {} is given twice", quoted(*key)));
   if (ec) return base::fail(fmt::format("{} at byte {}", ec.message(), consumed));
   if (consumed < text.size())
-    return base::fail(fmt::format("something follows the JSON value at byte {}", consumed));
+    return base::fail(fmt::format("unexpected data follows the JSON value at byte {}", consumed));
   return parser.handler().release();
 }
 

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "api/core/error_wording.hpp"
 #include "api/core/json_writer.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
@@ -18,35 +19,36 @@ using P = Problem;
 constexpr std::array table{
     ProblemRow{P::network_not_found, 404, "NETWORK_NOT_FOUND", "Network not found"},
     ProblemRow{P::allocation_not_found, 404, "ALLOCATION_NOT_FOUND", "Allocation not found"},
-    ProblemRow{P::network_exists, 409, "NETWORK_EXISTS", "Network exists already"},
+    ProblemRow{P::network_exists, 409, "NETWORK_EXISTS", "Network already exists"},
     ProblemRow{P::network_full, 409, "NETWORK_FULL", "Network full"},
     ProblemRow{P::network_has_allocations, 409, "NETWORK_HAS_ALLOCATIONS",
                "Network has active allocations"},
     ProblemRow{P::child_holds_allocations, 409, "CHILD_HOLDS_ALLOCATIONS",
                "Addresses are in use by another network"},
-    ProblemRow{P::already_released, 409, "ALREADY_RELEASED", "Allocation is released already"},
+    ProblemRow{P::already_released, 409, "ALREADY_RELEASED", "Allocation is already released"},
     ProblemRow{P::address_in_use, 409, "ADDRESS_IN_USE", "Address is in use"},
     ProblemRow{P::address_not_usable, 409, "ADDRESS_NOT_USABLE",
-               "Address cannot be handed out by this network"},
+               "Address cannot be allocated in this network"},
     ProblemRow{P::hostname_in_use, 409, "HOSTNAME_IN_USE", "Hostname is in use"},
-    ProblemRow{P::stale_fence, 409, "STALE_FENCE", "Fence is not the allocation's"},
+    ProblemRow{P::stale_fence, 409, "STALE_FENCE", "Fencing token does not match"},
     ProblemRow{P::idempotency_key_reused, 422, "IDEMPOTENCY_KEY_REUSED",
-               "Idempotency key used before"},
+               "Idempotency key was already used"},
     ProblemRow{P::invalid_argument, 400, "INVALID_ARGUMENT", "Invalid argument"},
     ProblemRow{P::address_in_quarantine, 409, "ADDRESS_IN_QUARANTINE", "Address is in quarantine"},
     ProblemRow{P::vrf_not_found, 404, "VRF_NOT_FOUND", "VRF not found"},
-    ProblemRow{P::vrf_exists, 409, "VRF_EXISTS", "VRF exists already"},
+    ProblemRow{P::vrf_exists, 409, "VRF_EXISTS", "VRF already exists"},
     ProblemRow{P::vrf_has_networks, 409, "VRF_HAS_NETWORKS", "VRF has networks"},
-    ProblemRow{P::vrf_is_default, 409, "VRF_IS_DEFAULT", "The default VRF stays as it is"},
+    ProblemRow{P::vrf_is_default, 409, "VRF_IS_DEFAULT",
+               "Default VRF cannot be renamed or deleted"},
     ProblemRow{P::precondition_failed, 412, "PRECONDITION_FAILED", "Object has changed"},
     ProblemRow{P::network_not_active, 409, "NETWORK_NOT_ACTIVE",
-               "Network hands out nothing by itself"},
+               "Network does not allow automatic allocation"},
     ProblemRow{P::reservation_not_found, 404, "RESERVATION_NOT_FOUND", "Reservation not found"},
     ProblemRow{P::reservation_overlaps, 409, "RESERVATION_OVERLAPS",
-               "Another reservation has some of the addresses"},
+               "Reservation overlaps another reservation"},
     ProblemRow{P::address_reserved, 409, "ADDRESS_RESERVED", "Address is reserved"},
     ProblemRow{P::too_many_reservations, 409, "TOO_MANY_RESERVATIONS",
-               "Network has as many reservations as it may"},
+               "Network has too many reservations"},
     ProblemRow{P::allocation_in_the_way, 409, "ALLOCATION_IN_THE_WAY",
                "Allocation is in the way"},
     ProblemRow{P::network_in_the_way, 409, "NETWORK_IN_THE_WAY", "Network is in the way"},
@@ -54,7 +56,7 @@ constexpr std::array table{
                "Networks cannot be merged"},
     ProblemRow{P::too_much_to_move, 409, "TOO_MUCH_TO_MOVE", "Too much to move"},
     ProblemRow{P::token_not_found, 404, "TOKEN_NOT_FOUND", "Token not found"},
-    ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token exists already"},
+    ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token already exists"},
     ProblemRow{P::too_many_tokens, 409, "TOO_MANY_TOKENS", "Too many tokens"},
     ProblemRow{P::too_many_vrfs, 409, "TOO_MANY_VRFS", "Too many VRFs"},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token"},
@@ -68,17 +70,17 @@ constexpr std::array table{
     ProblemRow{P::invalid_parameter, 400, "INVALID_PARAMETER", "Invalid query parameter"},
     ProblemRow{P::invalid_header, 400, "INVALID_HEADER", "Invalid header"},
 
-    ProblemRow{P::already_member, 409, "ALREADY_MEMBER", "Node is a member already"},
+    ProblemRow{P::already_member, 409, "ALREADY_MEMBER", "Node is already a member"},
     ProblemRow{P::not_a_member, 404, "NOT_A_MEMBER", "Node is not a member"},
     ProblemRow{P::would_lose_quorum, 409, "WOULD_LOSE_QUORUM", "Change would lose the quorum"},
-    ProblemRow{P::no_successor, 409, "NO_SUCCESSOR", "Nobody else can lead"},
+    ProblemRow{P::no_successor, 409, "NO_SUCCESSOR", "No other node can become the leader"},
     ProblemRow{P::change_in_progress, 409, "CHANGE_IN_PROGRESS",
                "Another membership change is in progress"},
     ProblemRow{P::not_a_cluster, 404, "NOT_A_CLUSTER", "Not a cluster"},
 
     ProblemRow{P::revision_compacted, 410, "REVISION_COMPACTED", "Revision is compacted"},
 
-    ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many wrong tokens"},
+    ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
 
     ProblemRow{P::bad_request, 400, "BAD_REQUEST", "Bad request"},
@@ -101,7 +103,7 @@ constexpr std::array table{
     ProblemRow{P::outcome_unknown, 504, "OUTCOME_UNKNOWN", "Outcome unknown"},
     ProblemRow{P::read_timeout, 503, "READ_TIMEOUT", "Read timeout"},
     ProblemRow{P::overloaded, 503, "OVERLOADED", "Overloaded"},
-    ProblemRow{P::insufficient_storage, 507, "INSUFFICIENT_STORAGE", "Too little disk space"},
+    ProblemRow{P::insufficient_storage, 507, "INSUFFICIENT_STORAGE", "Not enough disk space"},
     ProblemRow{P::shutting_down, 503, "SHUTTING_DOWN", "Shutting down"},
     ProblemRow{P::not_ready, 503, "NOT_READY", "Not ready"},
 };
@@ -255,8 +257,8 @@ Problem problem_of(ipam::ErrorCode code) {
 
 http::Response problem(const ipam::Error& error) {
   if (error.code == ipam::ErrorCode::precondition_failed)
-    return problem_precondition_failed(error.detail, error.current);
-  return problem(problem_of(error.code), error.detail, error.operation);
+    return problem_precondition_failed(detail_for_users(error), error.current);
+  return problem(problem_of(error.code), detail_for_users(error), error.operation);
 }
 
 http::Response member_change_response(MemberChangeResult result, std::uint64_t node_id,
@@ -267,30 +269,33 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
     case MemberChangeResult::outcome_unknown:
       return problem(P::outcome_unknown,
                      "the membership change was sent to the cluster, but its result is not known "
-                     "yet: it may or may not happen; look at GET /api/v1/cluster/status, then send "
-                     "it again where it is missing (sending it twice does no harm)");
+                     "yet: it may or may not happen; check GET /api/v1/cluster/status, and send "
+                     "the change again if it is missing (sending it twice is safe)");
     case MemberChangeResult::already_member:
       return problem(P::already_member,
-                     fmt::format("node {} is a member already, or its address is in use", node_id));
+                     fmt::format("node {} is already a member, or another member uses its "
+                                 "address", node_id));
     case MemberChangeResult::not_a_member:
       return problem(P::not_a_member, fmt::format("node not found: {}", node_id));
     case MemberChangeResult::would_lose_quorum:
       return problem(P::would_lose_quorum,
                      fmt::format("without node {} too few members would be reachable to form a "
-                                 "quorum{}; start the others first, or remove one that is gone for "
-                                 "good instead; where a majority is, `ipam cluster recover` goes "
-                                 "on with one node",
+                                 "quorum{}; start the other nodes first, or remove a permanently "
+                                 "lost node instead. If a majority of the nodes is permanently "
+                                 "lost, run `ipam cluster recover` on a surviving node",
                                  node_id, describe_silent(silent)));
     case MemberChangeResult::change_in_progress:
       return problem(P::change_in_progress,
-                     "another membership change is not finished yet; try again once it is");
+                     "another membership change is not finished yet; try again when it has "
+                     "finished");
     case MemberChangeResult::too_many_members:
       return problem(P::change_in_progress,
                      fmt::format("node {} was not added, because a cluster can have at most 31 "
                                  "nodes; remove a node first",
                                  node_id));
     case MemberChangeResult::no_successor:
-      return problem(P::no_successor, "the leader hears of no other voting member that could lead");
+      return problem(P::no_successor, "the leader cannot reach another voting member that could "
+                                      "become the leader; start one, then try again");
     case MemberChangeResult::not_a_cluster:
       return problem(P::not_a_cluster, "not a cluster: this server runs in standalone mode");
   }
@@ -307,21 +312,22 @@ http::Response problem_outcome_unknown() {
   return problem(P::outcome_unknown,
                  "the change was sent to the cluster, but its result is not known yet: it may or "
                  "may not happen; to retry: if it had an Idempotency-Key, send it again with the "
-                 "same key, to any node, and it happens once; without one, look with GET first: "
-                 "an allocation sent again is a second one");
+                 "same key, to any node, and it is applied only once; without a key, check the "
+                 "current state first, because repeating an allocation allocates a second address");
 }
 
 http::Response problem_read_timeout() {
   return problem(P::read_timeout,
-                 "no leader confirmed in time that this node is up to date; try again, or read "
-                 "with ?consistency=stale what this node has");
+                 "no leader confirmed in time that this node is up to date; try again, or add "
+                 "?consistency=stale to read this node's possibly outdated data");
 }
 
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied) {
   return problem(P::read_timeout,
                  fmt::format("this node has not reached revision {} of X-Ipam-Min-Revision in "
-                             "time, it is at {}: nothing was done; try again or at another node, "
-                             "or take X-Ipam-Revision of an answer of this cluster",
+                             "time, it is at {}: nothing was done; try again or use another node, "
+                             "and check that the revision comes from the X-Ipam-Revision header of "
+                             "a response from this cluster",
                              wanted, applied));
 }
 
@@ -331,8 +337,8 @@ http::Response problem_overloaded() {
 
 http::Response problem_too_new() {
   return problem(P::not_ready,
-                 "not every node of this cluster runs a program that knows this request: nothing "
-                 "was changed; update them all, then try again");
+                 "not every node of this cluster runs a version that supports this request: "
+                 "nothing was changed; upgrade all nodes, then try again");
 }
 
 http::Response problem_write_too_large(std::size_t bytes_max) {

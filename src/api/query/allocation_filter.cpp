@@ -40,7 +40,7 @@ base::Result<AllocationFilter, http::Response> AllocationFilter::read(const Quer
     filter.from = ipam::parse_address(*text);
     if (!filter.from || !filter.network_id)
       return base::fail(invalid_parameter(
-          "from must be an address, beside the network_id of its network, not " + quoted(*text)));
+          "from requires network_id and must be an address of that network, not " + quoted(*text)));
   }
   for (const std::string& text : query.all("within")) {
     const auto prefix = parse_cidr(text);

@@ -30,7 +30,8 @@ Body list_level(const Call& call, Level level) {
   const auto has_free = call.query.boolean("free");
   if (!has_free) return Answer{has_free.error()};
   if (*has_free && call.query.find("at"))
-    return Answer{invalid_parameter("free space is that of now: leave out free or at")};
+    return Answer{invalid_parameter("free space is available only for the current state: leave out "
+                                    "free or at")};
   level.has_free = *has_free;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};

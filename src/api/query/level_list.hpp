@@ -1,5 +1,5 @@
-// The networks of one level of the plan, by address, in steps: those right below a network, or
-// those of a VRF that lie in no other. What a tree shows when something is unfolded. Pure.
+// Lists one level of the network tree by address, in steps: the direct children of a network, or
+// the top-level networks of a VRF. A tree view requests this when a row is expanded. Pure.
 #pragma once
 
 #include <functional>

@@ -18,7 +18,8 @@ base::Result<NetworkName, http::Response> NetworkName::read(const Call& call) {
   }
   name.id_ = ipam::parse_network_id(call.id);
   if (!name.id_) return base::fail(network_not_found(call.id));
-  if (name.vrf_) return base::fail(invalid_parameter("vrf goes with a CIDR, not with an id"));
+  if (name.vrf_) return base::fail(invalid_parameter("vrf can be used only if the network is given "
+                                                     "by its CIDR, not by its id"));
   return name;
 }
 
@@ -45,7 +46,7 @@ base::Result<const ipam::Network*, http::Response> NetworkName::find(
   if (found.empty())
     return base::fail(problem(Problem::network_not_found, "network not found: " + cidr));
   return base::fail(invalid_parameter(fmt::format(
-      "{} VRFs have the network {}, such as {} and {}: say which with ?vrf=", found.size(), cidr,
+      "{} VRFs have the network {}, such as {} and {}: choose one with ?vrf=", found.size(), cidr,
       quoted(plan.vrf(found[0]->vrf)->name), quoted(plan.vrf(found[1]->vrf)->name))));
 }
 

@@ -1,4 +1,4 @@
-// The network that GET /networks/{id} asks for: by its id, or by its CIDR and maybe `vrf`. Pure.
+// Finds the network for GET /networks/{id}, by its id or by its CIDR and an optional `vrf`. Pure.
 #pragma once
 
 #include <optional>

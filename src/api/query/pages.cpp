@@ -18,7 +18,7 @@ http::Header next_page_link(const http::Request& request, std::string_view curso
 
 http::Response invalid_cursor(std::string_view cursor) {
   return problem(Problem::invalid_parameter,
-                 fmt::format("cursor must be one that a Link of this list gave, not {}",
+                 fmt::format("cursor must come from a Link header of this list, not {}",
                              quoted(cursor)));
 }
 
@@ -50,7 +50,7 @@ base::Result<PageRequest, http::Response> PageRequest::read(
     if (known == sorts.end())
       return base::fail(problem(
           Problem::invalid_parameter,
-          fmt::format("sort must be one of {}, with '-' before it for the other way round, not {}",
+          fmt::format("sort must be one of {}, with a leading '-' for descending order, not {}",
                       fmt::join(sorts, ", "), quoted(*sort))));
     page.sort = *known;
   }

@@ -70,7 +70,8 @@ const ipam::StateMachine* PlanAt::state(const ListReader::View& view, ipam::Revi
 ListReader::Step PlanAt::step() {
   if (!past_)
     return ListReader::Busy{problem(
-        Problem::overloaded, "too many requests read the networks of the past: try again later")};
+        Problem::overloaded, "too many point-in-time reads of networks are in progress: try again "
+                             "later")};
   if (!past_->has_vrfs()) {
     asked_from_ = past_->vrfs.from.value();
     return ListReader::Ask{past_->vrfs};

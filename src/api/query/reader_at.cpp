@@ -85,15 +85,15 @@ std::optional<ListReader::Step> ReaderAt::resolve(const View& view) {
 
 http::Response ReaderAt::compacted() const {
   return problem(Problem::revision_compacted,
-                 fmt::format("what was there at revision {} is no longer known here; the oldest "
-                             "revision that is known is {}",
+                 fmt::format("the history of revision {} is no longer kept on this node; the "
+                             "oldest available revision is {}",
                              revision_->value(), oldest_.value()));
 }
 
 http::Response ReaderAt::in_future(ipam::Revision wanted, ipam::Revision applied) const {
   return problem(Problem::invalid_parameter,
-                 fmt::format("at must not be in the future: revision {} is not there yet, the "
-                             "last one is {}",
+                 fmt::format("at must not be in the future: revision {} does not exist yet; the "
+                             "latest revision is {}",
                              wanted.value(), applied.value()));
 }
 

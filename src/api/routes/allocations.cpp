@@ -38,8 +38,8 @@ Body list_allocations(const Call& call) {
   if (!page) return Answer{page.error()};
   if (page->sort == "ip" && (page->descending || !read->network_id || has_ended || *moment))
     return Answer{problem(Problem::invalid_parameter,
-                          "sort=ip goes upwards, and with network_id alone: without all, at and a "
-                          "status other than allocated")};
+                          "sort=ip requires network_id and sorts in ascending order only; it "
+                          "cannot be combined with all, at or a status other than allocated")};
   return ReadList{call.consistency, make_paged<AllocationList>(*read, call.caller, has_ended,
                                                                *page, *moment)};
 }

@@ -15,8 +15,8 @@ http::Response refusal(const BackupFailure& failure) {
     case BackupFailure::Reason::too_many:
       return problem(Problem::overloaded, failure.detail + "; try again once one has ended");
     case BackupFailure::Reason::no_room:
-      return problem(Problem::insufficient_storage, failure.detail + "; make room, or ask "
-                                                                     "another node");
+      return problem(Problem::insufficient_storage, failure.detail + "; make room, or use another "
+                                                                     "node");
     case BackupFailure::Reason::failed: break;
   }
   return problem(Problem::internal_error, failure.detail);

@@ -50,7 +50,8 @@ void read_network(Fields& fields, ipam::Allocate& command) {
     return;
   }
   if (fields.has("vrf"))
-    return fields.complain(Problem::invalid_field, "vrf goes with cidr, not with network_id");
+    return fields.complain(Problem::invalid_field, "vrf can be used only with cidr, not with "
+                                                   "network_id");
   const auto id = ipam::parse_network_id(id_text);
   if (!id)
     return fields.complain(Problem::network_not_found,
@@ -148,7 +149,8 @@ std::optional<ipam::TimeMs> read_expires_at(Fields& fields) {
   const auto time = ipam::parse_rfc3339(*text);
   if (!time)
     fields.complain(Problem::invalid_field,
-                    fmt::format("\"expires_at\" must be a time of RFC 3339, not {}",
+                    fmt::format("\"expires_at\" must be an RFC 3339 time such as "
+                                "2030-01-31T12:00:00Z, not {}",
                                 quoted(*text)));
   return time;
 }

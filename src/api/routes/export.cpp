@@ -259,7 +259,7 @@ base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query
   const std::string* server = query.find("name_server");
   const std::string* domain = query.find("domain");
   if (!is_zone && (name || server || domain))
-    return base::fail(invalid_parameter("zone, name_server and domain go with format=zone alone"));
+    return base::fail(invalid_parameter("zone, name_server and domain require format=zone"));
   if (!is_zone) return zone;
   if (!name) return base::fail(invalid_parameter("format=zone needs zone, such as example.com"));
   auto parsed = transfer::parse_zone_name(*name);
@@ -293,7 +293,7 @@ Body export_rows(const Call& call) {
   const auto is_raw = call.query.boolean("raw");
   if (!is_raw) return Answer{is_raw.error()};
   if (*is_raw && wanted.format != transfer::ExportFormat::csv)
-    return Answer{invalid_parameter("raw goes with format=csv alone")};
+    return Answer{invalid_parameter("raw requires format=csv")};
   if (*is_raw) wanted.readers = transfer::ForWhom::programs;
   if (const std::string* vrf = call.query.find("vrf")) wanted.vrf = parse_vrf(*vrf);
   if (const std::string* text = call.query.find("network_id")) {

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "api/query/first_outcome.hpp"
+#include "api/core/error_wording.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -91,7 +92,8 @@ void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piec
   const std::uint64_t rows_decided = report.created + report.updated + report.unchanged +
                                      report.skipped + report.refused.size();
   for (const ipam::Error& error : report.refused)
-    write_refused(piece.position_of(error, rows_decided), problem_of(error.code), error.detail);
+    write_refused(piece.position_of(error, rows_decided), problem_of(error.code),
+                  detail_for_users(error));
   json.end_array();
   json.key("ignored");
   json.begin_array();
@@ -110,7 +112,8 @@ http::Response render_import(const ipam::Outcome& outcome, const Piece& piece) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
     if (!error->operation) return problem(*error);
     return problem_with_file(problem_of(error->code),
-                             {{piece.position_of(*error, piece.plan.rows.size()), error->detail}});
+                             {{piece.position_of(*error, piece.plan.rows.size()),
+                               detail_for_users(*error)}});
   }
   const auto* report = std::get_if<ipam::ImportReport>(&outcome);
   ASSERT(report);
@@ -138,7 +141,8 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   add_missing_vrfs(piece.plan, state, caller);
   if (piece.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
-                   fmt::format("with the VRFs that are missing there are more than {} rows",
+                   fmt::format("the file and the missing VRFs that it needs add up to more than {} "
+                               "rows",
                                ipam::operations_max));
   std::vector<ipam::RowTerms> terms;
   if (version >= rows_have_terms) terms = terms_of(piece.plan);
@@ -253,8 +257,9 @@ Body import_rows(const Call& call) {
   for (const transfer::ReadError& error : reader.findings().errors())
     errors.push_back({error.position, error.text});
   if (rows.empty() && may_have_lost_line_ends(call.request.body)) {
-    if (errors.empty()) errors.push_back({1, "the body is one line, and that is no row"});
-    errors.front().detail += "; curl -d @FILE takes the line ends out: use --data-binary @FILE";
+    if (errors.empty()) errors.push_back({1, "the body has only one line, which is not a data "
+                                             "row"});
+    errors.front().detail += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
   }
   auto piece = std::make_shared<Piece>();
   piece->is_dry_run = *dry_run;

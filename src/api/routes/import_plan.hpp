@@ -1,5 +1,5 @@
-// The rows of a file beside the plan that they go into: what they need that is not there, and what
-// they would change. Pure.
+// Compares the rows of a file with the address plan, to find the missing objects that they need and
+// the changes that they would make. Pure.
 #pragma once
 
 #include <cstdint>

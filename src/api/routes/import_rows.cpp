@@ -45,7 +45,7 @@ class Complaints {
                       quoted(row.status)));
     add(check_text("comments", row.comments, ipam::comments_bytes_max));
     if (!row.strategy.empty() && !ipam::parse_strategy(row.strategy))
-      add(fmt::format("{} is no strategy of allocations", quoted(row.strategy)));
+      add(fmt::format("{} is not an allocation strategy", quoted(row.strategy)));
   }
   void operator()(const transfer::AllocationRow& row) {
     add(check_hostname("hostname", row.hostname));

@@ -1,6 +1,5 @@
-// A row of an imported file as the command that makes its object, and what is wrong with its texts,
-// which have the rules of a request's. Pure; `ipam import` checks a file by this, too, before it
-// sends anything.
+// Converts an imported row to the command that creates its object, and validates its strings by the
+// same rules as a request. `ipam import` also uses this to check a file before sending it. Pure.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// GET /networks/{id}/map: what the addresses of a network are used for, in equal parts, so that a
-// /8 takes as much to show as a /24.
+// GET /networks/{id}/map divides a network into equal parts and reports how each part is used, so
+// the response for a /8 is no larger than for a /24.
 #include <algorithm>
 
 #include "api/core/handlers.hpp"

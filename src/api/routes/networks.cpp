@@ -124,7 +124,8 @@ http::Response render_created_networks(const ipam::Outcome& outcome) {
 
 http::Response network_not_found(std::string_view id) {
   std::string detail = "network not found: " + std::string(id.substr(0, quoted_bytes_max));
-  if (parse_cidr(id)) detail += "; this takes an id, which GET /networks/CIDR tells";
+  if (parse_cidr(id)) detail += "; this endpoint requires a network id, which GET /networks/CIDR "
+                                "returns";
   return problem(Problem::network_not_found, detail);
 }
 
@@ -143,13 +144,14 @@ namespace {
 // `parent=none`: those of one VRF that lie in no other network.
 Body list_outermost(const Call& call) {
   if (*call.query.find("parent") != "none")
-    return Answer{invalid_parameter("parent must be none; the networks below one are at "
+    return Answer{invalid_parameter("parent must be none; to list the children of a network, use "
                                     "/networks/{id}/children")};
   for (const std::string_view other : {"cidr", "within", "contains", "family", "tag", "status", "q",
                                        "sort"})
     if (call.query.find(other))
-      return Answer{invalid_parameter(fmt::format("parent and {} do not go together", other))};
-  if (call.query.all("vrf").size() > 1) return Answer{invalid_parameter("parent takes one vrf")};
+      return Answer{invalid_parameter(fmt::format("parent and {} cannot be used together", other))};
+  if (call.query.all("vrf").size() > 1) return Answer{invalid_parameter("parent can be used with "
+                                                                        "only one vrf")};
   const std::string* const vrf = call.query.find("vrf");
   return list_level(call, {{}, vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default)});
 }
@@ -159,7 +161,8 @@ Body list_outermost(const Call& call) {
 Body list_networks(const Call& call) {
   if (call.query.find("parent")) return list_outermost(call);
   if (call.query.find("from"))
-    return Answer{invalid_parameter("from goes with parent: others are listed by id")};
+    return Answer{invalid_parameter("from requires parent, because other lists of networks are "
+                                    "ordered by id")};
   const auto has_stats = read_has_stats(call.query);
   if (!has_stats) return Answer{has_stats.error()};
   auto filter = NetworkFilter::read(call.query);

@@ -204,7 +204,7 @@ Body search(const Call& call) {
   };
   WantedSearch wanted;
   const std::string* text = call.query.find("q");
-  if (!text || text->empty()) return invalid("q is required: what to look for");
+  if (!text || text->empty()) return invalid("q is required: give the text to search for");
   if (text->size() > search_bytes_max)
     return invalid(fmt::format("q must be at most {} bytes long", search_bytes_max));
   wanted.text = *text;
@@ -213,7 +213,7 @@ Body search(const Call& call) {
   wanted.limit = *limit;
   wanted.caller = call.caller;
   if (const std::string* cursor = call.query.find("cursor"); cursor && !wanted.go_on_at(*cursor))
-    return invalid("cursor must be the next_cursor of an answer");
+    return invalid("cursor must be the next_cursor of an earlier response");
   return ReadList{call.consistency, std::make_shared<Search>(std::move(wanted))};
 }
 

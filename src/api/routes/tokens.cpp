@@ -123,7 +123,8 @@ Body create_token(const Call& call) {
   if (command.ttl_seconds && command.expires_at)
     fields->complain(Problem::invalid_field, "give ttl or expires_at, not both");
   if (command.role == ipam::Role::admin && !command.vrfs.empty())
-    fields->complain(Problem::invalid_field, "an admin is not limited to VRFs: leave out vrfs");
+    fields->complain(Problem::invalid_field, "an admin token cannot be limited to VRFs: leave out "
+                                             "vrfs");
   if (fields->problem()) return Answer{*fields->problem()};
   return IssueToken{{.body = std::move(command)}, render_created_token};
 }

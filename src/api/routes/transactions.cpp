@@ -95,8 +95,8 @@ base::Result<ipam::Reference, std::string> parse_reference(std::string_view text
   const auto field = std::find_if(std::begin(result_fields), std::end(result_fields),
                                   [&](const auto& known) { return known.first == name; });
   if (dot == std::string_view::npos || !number || field == std::end(result_fields))
-    return base::fail(fmt::format("{} is no reference: it must be as $0.id, with id, network_id, "
-                                  "cidr, ip or end_ip",
+    return base::fail(fmt::format("{} is not a valid reference: write it like $0.id, with id, "
+                                  "network_id, cidr, ip or end_ip",
                                   quoted(text)));
   if (*number >= index)
     return base::fail(fmt::format("{} must refer to an earlier operation", quoted(text)));
@@ -156,7 +156,8 @@ class OperationReader {
     Body body = kind.handler(call);
     if (const auto* answer = std::get_if<Answer>(&body)) return refused(answer->response);
     auto* write = std::get_if<Write>(&body);
-    if (!write) return fail(Problem::invalid_field, "dry_run belongs to the transaction");
+    if (!write) return fail(Problem::invalid_field, "dry_run can be set only for the whole "
+                                                    "transaction");
     operation.body = std::move(write->command.body);
     return operation;
   }
@@ -262,7 +263,8 @@ Body create_transaction(const Call& call) {
   const bool dry_run = fields->boolean("dry_run").value_or(false);
   json::array* const operations = fields->array("operations");
   if (!fields->problem() && (!operations || operations->empty()))
-    fields->complain(Problem::invalid_field, "operations is required, with one at least");
+    fields->complain(Problem::invalid_field, "operations is required and must have at least one "
+                                             "element");
   if (operations && operations->size() > ipam::operations_max)
     fields->complain(Problem::invalid_field,
                      fmt::format("operations must have at most {} elements, not {}",

@@ -1,4 +1,4 @@
-// In which VRF each change of a revision took place, for the watches of limited tokens. Pure.
+// Finds the VRF of each change in a revision, to filter the watches of VRF-limited tokens. Pure.
 #pragma once
 
 #include <vector>

@@ -1,6 +1,6 @@
-// The change stream for who shows a part of the plan: now and then, which networks changed since
-// the last time. However much is written, it costs a page a few bytes; the page reads again what it
-// shows. Pure, apart from being told that time passes; lives on the io thread.
+// A change stream that periodically lists the networks that changed since its last event. The web
+// UI then reloads what it displays, so the stream stays small at any write rate. The caller
+// supplies the time. Pure; lives on the io thread.
 #pragma once
 
 #include <cstdint>

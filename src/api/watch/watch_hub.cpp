@@ -174,8 +174,8 @@ std::optional<http::Response> WatchHub::refuse(const Viewer& viewer) const {
       count_of(shared_->watchers, viewer.client) + touched_.count(viewer.client)};
   if (share.has_room_for(1)) return std::nullopt;
   return problem(Problem::overloaded,
-                 fmt::format("{} watches of this client are open on this node already, which has "
-                             "no more for it: close one, or ask another node",
+                 fmt::format("this client has reached its limit of open watches on this node ({}): "
+                             "close one, or use another node",
                              share.own));
 }
 

@@ -1,6 +1,6 @@
-// The events of the last revisions, kept once for all watchers of a node. Where they take too much
-// the oldest goes; but first those of a writer that has more than half of the room, so that the
-// others can still go on where they were. Pure; lives on the io thread.
+// Stores the events of recent revisions once for all watchers of a node. When the buffer is full,
+// the oldest event is evicted. If one writer uses more than half of the buffer, its events are
+// evicted first, so that other clients can still resume. Pure; lives on the io thread.
 #pragma once
 
 #include <deque>

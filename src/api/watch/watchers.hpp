@@ -1,4 +1,4 @@
-// What the watches of changes and of touched networks share. Io thread.
+// Code shared by the watches of changes and of touched networks. Runs on the io thread.
 #pragma once
 
 #include <fmt/format.h>

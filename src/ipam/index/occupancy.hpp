@@ -1,5 +1,5 @@
-// What the parts of a network are used for: the numbers behind a map of it, which costs the same
-// for a /24 and a /8. Pure.
+// Counts how each part of a network is used, for the address map. The cost is the same for a /24
+// and a /8. Pure.
 #pragma once
 
 #include <string>

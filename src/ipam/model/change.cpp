@@ -1,4 +1,4 @@
-// Small, but not inline: each would instantiate much for a variant, in every source that sees it.
+// These functions are not inline, because every including source would instantiate the variant.
 #include "ipam/model/change.hpp"
 
 namespace ipam {

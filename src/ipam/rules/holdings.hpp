@@ -1,7 +1,7 @@
-// What a network holds of its own, on its way into others: where networks are split, merged, made
-// over hosts of their parent, or deleted in its favour. All is taken out before any is put in, so
-// what is in the plan is right at each step. Rejected: a primitive that moves an allocation from a
-// network to its child, between which two networks hold its addresses. Pure.
+// Moves the contents of a network to other networks when it is split, merged, created over hosts of
+// its parent, or deleted into its parent. Everything is removed before anything is inserted, so the
+// address plan is consistent at each step. Moving one allocation directly to a child was rejected,
+// because two networks would briefly hold its addresses. Pure.
 #pragma once
 
 #include <functional>

@@ -11,6 +11,7 @@ namespace {
 
 // Before it, a network was refused where its parent holds addresses.
 constexpr CommandVersion networks_over_hosts = 2;
+constexpr CommandVersion refused_deletion_names_cidr = 3;
 
 // The command's fields.
 Network network_of(const CreateNetwork& command, VrfId vrf) {
@@ -305,7 +306,9 @@ Outcome Decision::decide(const DeleteNetwork& command) {
   if (!state->allocations.empty())
     return Error{ErrorCode::network_has_allocations,
                  fmt::format("cannot delete network with active allocations: {} has {}{}",
-                             to_string(command.id), state->allocations.size(),
+                             version >= refused_deletion_names_cidr ? to_string(prefix)
+                                                                    : to_string(command.id),
+                             state->allocations.size(),
                              command.to_parent ? ", and lies in no network that could take them"
                                                : "")};
   while (state->quarantined > 0)

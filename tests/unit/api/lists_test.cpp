@@ -301,7 +301,7 @@ TEST_CASE("what was there is shown as it was, by revision and by time") {
                            "addresses/10.0.0.9"}) {
     CAPTURE(path);
     CHECK(text_at(at(path, "3"), "reason") == "REVISION_COMPACTED");
-    CHECK(text_at(at(path, third), "detail").find("oldest revision that is known is 4") !=
+    CHECK(text_at(at(path, third), "detail").find("oldest available revision is 4") !=
           std::string::npos);
     CHECK(at(path, "5").status == 200);
     CHECK(at(path, "2099-01-01T00:00:00Z").status != 410);

@@ -151,5 +151,5 @@ TEST_CASE("the shell's answers say what is known and when to retry") {
   CHECK(text_at(problem_overloaded(), "reason") == "OVERLOADED");
   CHECK(text_at(problem_shutting_down(), "reason") == "SHUTTING_DOWN");
   CHECK(text_at(problem_too_new(), "reason") == "NOT_READY");
-  CHECK(text_at(problem_too_new(), "detail").find("update them all") != std::string::npos);
+  CHECK(text_at(problem_too_new(), "detail").find("upgrade all nodes") != std::string::npos);
 }

@@ -57,3 +57,14 @@ TEST_CASE("a network without allocations is deleted with what waits in it") {
   CHECK(text_at(world.perform(post("allocations", R"({"network_id":"net-2"})")), "ip") ==
         "10.0.0.1");
 }
+
+TEST_CASE("the error for a quarantined address names the quarantine and advises force") {
+  World world;
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/29","quarantine_seconds":60})"));
+  world.perform(post("allocations", R"({"network_id":"net-1"})"));
+  world.perform(post("allocations/alloc-1/release"));
+  const std::string detail = text_at(
+      world.perform(post("allocations", R"({"network_id":"net-1","ip":"10.0.0.1"})")), "detail");
+  CHECK(detail.starts_with("10.0.0.1 is in quarantine until "));
+  CHECK(detail.ends_with(", after the end of alloc-1; to allocate it anyway, set force: true"));
+}

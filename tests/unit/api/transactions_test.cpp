@@ -113,12 +113,12 @@ TEST_CASE("what is wrong in an operation is said as the route of its own says it
            Case{R"({"op":"network.delete","id":"$0.id"})", "INVALID_FIELD",
                 "operations[0]: \"$0.id\" must refer to an earlier operation"},
            Case{create + R"(,{"op":"network.delete","id":"$0.name"})", "INVALID_FIELD",
-                "operations[1]: \"$0.name\" is no reference"},
+                "operations[1]: \"$0.name\" is not a valid reference"},
            Case{create + R"(,{"op":"allocation.release","id":"$0.id"})", "INVALID_ARGUMENT",
                 "operations[1]: a reference to operation 0 does not fit"},
            Case{R"({"op":"network.create","cidr":"10.0.0.0/24","dry_run":true})", "INVALID_FIELD",
-                "operations[0]: dry_run belongs to the transaction"},
-           Case{"", "INVALID_FIELD", "operations is required, with one at least"},
+                "operations[0]: dry_run can be set only for the whole transaction"},
+           Case{"", "INVALID_FIELD", "operations is required and must have at least one element"},
        }) {
     CAPTURE(c.operations);
     const auto answer = world.perform(transaction(c.operations));

@@ -115,14 +115,16 @@ TEST_CASE("a network that is deleted gives its hosts to its parent, where that i
   const NetworkId id = plan.create("10.60.5.0/28").id;
   const Allocation web = plan.allocate(id, "10.60.5.1");
   CHECK(refusal_of(plan.apply(DeleteNetwork{id})) ==
+        "cannot delete network with active allocations: 10.60.5.0/28 has 1");
+  CHECK(refusal_of(plan.apply(DeleteNetwork{id}, 2)) ==
         "cannot delete network with active allocations: net-2 has 1");
   CHECK(refusal_of(plan.apply(DeleteNetwork{id, true})) == "");
   CHECK(plan.last_audit() == "Moved 1 allocation of net-2 into network 10.60.0.0/16");
   CHECK(plan.machine.allocation(web.id)->network_id == parent);
   CHECK(plan.machine.allocation(web.id)->expires_at == web.expires_at);
   CHECK(refusal_of(plan.apply(DeleteNetwork{parent, true})) ==
-        "cannot delete network with active allocations: net-1 has 1, and lies in no network that "
-        "could take them");
+        "cannot delete network with active allocations: 10.60.0.0/16 has 1, and lies in no network "
+        "that could take them");
 }
 
 TEST_CASE("the network address and the broadcast address are recorded by force alone") {

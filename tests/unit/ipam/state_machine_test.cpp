@@ -346,7 +346,7 @@ TEST_CASE("a network with allocations is not deleted, an empty one is") {
   const Allocation allocation = plan.allocate(id, 3);
   CHECK(error_in(plan.apply(DeleteNetwork{id})) ==
         Error{ErrorCode::network_has_allocations,
-              "cannot delete network with active allocations: net-1 has 1"});
+              "cannot delete network with active allocations: 10.0.0.0/24 has 1"});
   plan.apply(Release{allocation.id});
   CHECK(succeeded(plan.apply(DeleteNetwork{id})));
   REQUIRE(plan.changes.size() == 2);

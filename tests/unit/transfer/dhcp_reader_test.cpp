@@ -29,7 +29,7 @@ TEST_CASE("an address has several names in a hosts file, in one line or in sever
                                          "10.0.0.5 www web # y\n10.0.0.5 old\n");
   CHECK(hosts_of(hosts) == "10.0.0.5 web\n10.0.0.6 db\n");
   CHECK(metadata_of(hosts, 0) == ipam::Metadata{{"aliases", "web1 www old"}});
-  CHECK(errors_of(Format::hosts, "web 10.0.0.5\n") == "1: \"web\" is no IP address\n");
+  CHECK(errors_of(Format::hosts, "web 10.0.0.5\n") == "1: \"web\" is not an IP address\n");
 }
 
 TEST_CASE("dnsmasq: hosts in all notations; a mask of a range says which network it is in") {

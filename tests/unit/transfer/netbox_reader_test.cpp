@@ -89,7 +89,8 @@ TEST_CASE("what an answer of the REST API says is kept: scope, VLAN, device, cus
   CHECK(address.name == "*.apps.example.com");
   CHECK(address.comments == "one\ntwo");
   CHECK(result.ignored ==
-        std::vector<Ignored>{{"further pages of the answer (ask for all with limit=0)", 1}});
+        std::vector<Ignored>{{"further pages of the response (request all results with "
+                              "limit=0)", 1}});
 }
 
 TEST_CASE("VRFs of one name are told apart by their RD") {

@@ -40,8 +40,8 @@ TEST_CASE("all errors are told at once, each with its line") {
         "3: invalid CIDR: 'ten' has no prefix length; expected an address and a length such as "
         "10.0.0.0/24\n");
   CHECK(errors_of(Format::csv, "cidr,gateway\n10.0.0.0/33,x\n10.0.0.0/8,\n10.0.0.0/8,y\n") ==
-        "2: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n"
-        "2: gateway: \"x\" is no IP address\n4: gateway: \"y\" is no IP address\n");
+        "2: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n2: gateway: \"x\" is not an "
+        "IP address\n4: gateway: \"y\" is not an IP address\n");
   CHECK(
       errors_of(Format::prefixes, std::string(100'000, '1')).starts_with("1: the line is longer"));
 }
@@ -81,17 +81,18 @@ TEST_CASE("json: objects are taken as they come, however many there are") {
 
 TEST_CASE("what a json must not be") {
   CHECK(errors_of(Format::json, R"({"ip":"10.0.0.1","status":"released"})") ==
-        "1: status: an allocation that is \"released\" is none: leave it out\n");
+        "1: status: an allocation with the status \"released\" has ended and cannot be imported: "
+        "remove this row\n");
   CHECK(
-      errors_of(Format::json, "{\"cidr\":\"10.0.0.0/8\"}\n{\n").starts_with("2: no valid JSON at"));
+      errors_of(Format::json, "{\"cidr\":\"10.0.0.0/8\"}\n{\n").starts_with("2: invalid JSON at"));
   CHECK(errors_of(Format::json, "[1]") == "1: not a JSON object\n");
   CHECK(
-      errors_of(Format::json, "[{\"cidr\":\"10.0.0.0/8\"}").starts_with("0: the file ends before"));
-  CHECK(errors_of(Format::json, "{\"x\":" + std::string(100, '[')).starts_with("1: no valid JSON"));
+      errors_of(Format::json, "[{\"cidr\":\"10.0.0.0/8\"}").starts_with("0: the file ends inside"));
+  CHECK(errors_of(Format::json, "{\"x\":" + std::string(100, '[')).starts_with("1: invalid JSON"));
   CHECK(errors_of(Format::json, "{\"type\":\"host\"}") ==
-        "1: an allocation needs its address: ip\n");
+        "1: an allocation needs an address in the column ip\n");
   CHECK(
-      errors_of(Format::json, "{\"colour\":\"red\"}").starts_with("1: there is neither a network"));
+      errors_of(Format::json, "{\"colour\":\"red\"}").starts_with("1: the row needs a network"));
 }
 
 TEST_CASE("a hosts file and dnsmasq's hosts") {
@@ -101,7 +102,7 @@ TEST_CASE("a hosts file and dnsmasq's hosts") {
   CHECK(web.hostname == "web.example.com");
   CHECK(web.description == "rack 7");
   CHECK(web.metadata == ipam::Metadata{{"aliases", "web www"}});
-  CHECK(hosts.ignored == std::vector<Ignored>{{"address of the machine itself", 1}});
+  CHECK(hosts.ignored == std::vector<Ignored>{{"address of the local machine", 1}});
   const Read dnsmasq = read(Format::dnsmasq,
                             "domain-needed\ndhcp-range=10.0.0.100,10.0.0.199,12h\n"
                             "dhcp-host=00:1C:C4:78:EC:46,set:lab,printer,10.0.0.9,infinite\n");
@@ -140,7 +141,7 @@ TEST_CASE("dhcpd's and Kea's subnets, ranges and hosts are the same rows") {
     CHECK(printer.metadata == ipam::Metadata{{"mac", "00:1c:c4:78:ec:46"}});
   }
   CHECK(errors_of(Format::dhcpd, "host a {\n fixed-address 10.0.0.1;\n")
-            .starts_with("1: a block that begins here has no end"));
+            .starts_with("1: a block that begins here is not closed"));
 }
 
 TEST_CASE("the format is told by the beginning of a file") {

@@ -136,19 +136,21 @@ TEST_CASE("no value vanishes, whatever the type of its row") {
 }
 
 TEST_CASE("what a csv must not be") {
-  CHECK(errors_of(Format::csv, "colour\nred\n").starts_with("1: no line names the columns"));
+  CHECK(errors_of(Format::csv, "colour\nred\n").starts_with("1: no header line was found"));
   CHECK(
       errors_of(Format::csv, "cidr,cidr\n10.0.0.0/8,11.0.0.0/8\n") ==
       "2: cidr: \"10.0.0.0/8\" in one column, \"11.0.0.0/8\" in another: leave one of them out\n");
-  CHECK(errors_of(Format::csv, "cidr\n10.0.0.0/8,x\n").starts_with("2: 2 values, but there are"));
-  CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0/8") == "2: a quote that begins here has no end\n");
-  CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0\"/8\n").starts_with("2: something follows"));
+  CHECK(errors_of(Format::csv, "cidr\n10.0.0.0/8,x\n").starts_with("2: 2 values, but the head"));
+  CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0/8") == "2: a quoted value that begins here has no "
+                                                        "closing quote\n");
+  CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0\"/8\n").starts_with("2: unexpected text"));
   CHECK(errors_of(Format::csv, "cidr,ip\n10.0.0.0/24,10.0.1.1\n") ==
         "2: ip: 10.0.1.1 is not in 10.0.0.0/24\n");
   CHECK(errors_of(Format::csv, "start,end\n10.0.0.9,10.0.0.1\n") ==
-        "2: start: 10.0.0.9 to 10.0.0.1 is no range of addresses\n");
+        "2: start: 10.0.0.9 to 10.0.0.1 is not a valid address range\n");
   CHECK(errors_of(Format::csv, "ip\n10.0.0.0/24\n")
-            .starts_with("2: ip: \"10.0.0.0/24\" is a network, or the address 10.0.0.0 in it"));
+            .starts_with("2: ip: \"10.0.0.0/24\" could mean a network or the address 10.0.0.0 in "
+                         "it"));
 }
 
 TEST_CASE("what `ipam network list` and `ipam list` print as CSV is read again") {
@@ -187,7 +189,7 @@ TEST_CASE("phpIPAM: subnets with folders, addresses with their state, one subnet
   REQUIRE(one.rows.size() == 2);
   CHECK(one.rows[0] == Row{2, NetworkRow{.prefix = subnet("10.20.1.0/24"), .is_implied = true}});
   CHECK(std::get<AllocationRow>(one.rows[1].object).hostname == "gw1");
-  CHECK(one.ignored == std::vector<Ignored>{{"line above the names of the columns", 2}});
+  CHECK(one.ignored == std::vector<Ignored>{{"line above the header", 2}});
 }
 
 TEST_CASE("phpIPAM's export of everything: a heading above the hosts of each subnet") {
@@ -304,8 +306,8 @@ TEST_CASE("of a network in two columns, the one with its length counts") {
 
 TEST_CASE("a row that says what it is and not where is told what is missing") {
   CHECK(errors_of(Format::csv, "type,cidr\nreservation,10.0.0.0/24\nhost,10.0.0.0/24\n") ==
-        "2: a reservation needs its addresses: start and end, or range\n"
-        "3: an allocation needs its address: ip\n");
+        "2: a reservation needs its addresses: start and end, or range\n3: an allocation needs an "
+        "address in the column ip\n");
 }
 
 }  // namespace

@@ -73,9 +73,9 @@ TEST_CASE("a file of two encodings, or one that is cut off, is refused by its li
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,Büro\n11.0.0.0/8,B\xfcro\n")
             .starts_with("3: this is not UTF-8"));
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,B\xfcro\n11.0.0.0/8,Büro\n")
-            .starts_with("3: this is UTF-8, and line 2 is not"));
+            .starts_with("3: this is UTF-8, but line 2 is not"));
   CHECK(errors_of(Format::prefixes, utf16("10.0.0.0/8", true, true) + "x")
-            .starts_with("1: the file ends within a letter of UTF-16"));
+            .starts_with("1: the file ends in the middle of a UTF-16 character"));
 }
 
 TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no part of a text") {
@@ -89,9 +89,10 @@ TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no par
 TEST_CASE("a workbook or a compressed file is told what to do with it, and nothing else") {
   const std::string rest = std::string(2000, '\xfe') + "\n10.0.0.0/8\n";
   CHECK(errors_of(Format::automatic, "\xd0\xcf\x11\xe0" + rest) ==
-        "0: this is a workbook of Excel: open it, and save each sheet as CSV UTF-8\n");
+        "0: this is an Excel workbook: open it, and save each sheet as CSV UTF-8\n");
   CHECK(errors_of(Format::phpipam, "PK\x03\x04" + rest).starts_with("0: this is a workbook, or"));
-  CHECK(errors_of(Format::csv, "\x1f\x8b\x08" + rest).starts_with("0: this is compressed by gzip"));
+  CHECK(errors_of(Format::csv, "\x1f\x8b\x08" + rest).starts_with("0: this file is compressed with "
+                                                                  "gzip"));
 }
 
 }  // namespace

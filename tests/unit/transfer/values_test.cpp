@@ -35,10 +35,11 @@ TEST_CASE("a network in any notation") {
 }
 
 TEST_CASE("what can be read in two ways names both") {
-  CHECK(network_text("0.0.0.0 0.0.0.0") == "\"0.0.0.0 0.0.0.0\" is 0.0.0.0/0 by a net mask and "
-                                      "0.0.0.0/32 by a wildcard mask: write the length");
-  CHECK(network_text("10.040.1.0/24").find("10.40.1.0, or, as some programs read zeros in front, "
-                                      "10.32.1.0") != std::string::npos);
+  CHECK(network_text("0.0.0.0 0.0.0.0") == "\"0.0.0.0 0.0.0.0\" is 0.0.0.0/0 with a netmask and "
+                                           "0.0.0.0/32 with a wildcard mask: write the prefix "
+                                           "length instead");
+  CHECK(network_text("10.040.1.0/24").find("10.40.1.0, or 10.32.1.0 if leading zeros mean "
+                                           "octal") != std::string::npos);
   CHECK(network_text("10.40.1.0/24", "25") ==
         "\"10.40.1.0/24\" has two masks, /24 and \"25\": leave one of them out");
 }
@@ -49,7 +50,7 @@ TEST_CASE("what is no network") {
         std::string::npos);
   CHECK(network_text("10.40.1.0/244").find("244") != std::string::npos);
   CHECK(network_text("10.40.1.0/255.0.255.0").find("neither a length") != std::string::npos);
-  CHECK(network_text("10.40.1.0-10.40.1.9").find("no mask gives just these") != std::string::npos);
+  CHECK(network_text("10.40.1.0-10.40.1.9").find("no mask covers exactly") != std::string::npos);
   CHECK(network_text("Office").find("Office") != std::string::npos);
 }
 
@@ -62,7 +63,7 @@ TEST_CASE("a range in any notation") {
   CHECK(range_text("10.40.1.10/24", "10.40.1.20/24") == "10.40.1.10-10.40.1.20");
   CHECK(range_text("2001:db8::1-2001:db8::9") == "2001:db8::1-2001:db8::9");
   CHECK(range_text("10.40.1.10") == "10.40.1.10-10.40.1.10");
-  CHECK(range_text("10.40.1.20-10") == "10.40.1.20 to 10.40.1.10 is no range of addresses");
+  CHECK(range_text("10.40.1.20-10") == "10.40.1.20 to 10.40.1.10 is not a valid address range");
 }
 
 TEST_CASE("MAC addresses, host names and cells that say nothing") {

@@ -1,0 +1,16 @@
+// The text that users read for an error of the state machine.
+//
+// The detail of an ipam::Error is stored under idempotency keys and enters the digest, so it cannot
+// change for a released command version. Unclear phrases are replaced here instead, when the error
+// is rendered. This also covers outcomes that an earlier release has stored.
+#pragma once
+
+#include <string>
+
+#include "ipam/model/errors.hpp"
+
+namespace api {
+
+std::string detail_for_users(const ipam::Error& error);
+
+}  // namespace api
