@@ -95,8 +95,10 @@ struct BootedPlan : TimedPlan {
     network.quarantine_seconds = 3600;
     apply(began, network);
     add_deadlines(began, "old");  // alloc-1, the quarantine of 10.0.0.2, token-1
-    guard = BootGuard{Revision(revision), began, AllocationId(3), 60'000};
+    // The step to a clock that is behind at the start treats every quarantine as an old one.
+    guard = BootGuard{Revision(revision), began, AllocationId(3), -time_ms_max};
     if (boot_at < began) apply(began, StepClock{boot_at - began});
+    guard->uptime_ms = 60'000;
     add_deadlines(boot_at, "new");  // alloc-3, the quarantine of 10.0.0.4, token-2
   }
 

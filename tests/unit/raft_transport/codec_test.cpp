@@ -39,7 +39,8 @@ TEST_CASE("messages that programs of protocol 2 do not know are marked") {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     base::Random random(seed);
     const Message message = random_message(random);
-    CHECK(protocol_since(message.body) == (message.body.index() < 20 ? 1 : 3));
+    const std::size_t index = message.body.index();
+    CHECK(protocol_since(message.body) == (index < 20 ? 1 : index < 23 ? 3 : 4));
   }
 }
 
@@ -98,7 +99,7 @@ TEST_CASE("the type bytes on the wire are those of the header") {
     CHECK(bytes[0] == 1);
     CHECK(bytes[1] == static_cast<char>(which + 1));
   }
-  CHECK(types == 23);
+  CHECK(types == 25);
 }
 
 TEST_CASE("a heartbeat is, byte by byte, what the header says") {

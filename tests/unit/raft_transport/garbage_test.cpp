@@ -68,8 +68,8 @@ std::uint64_t count_of(const TestNode& node, RefusalReason reason) {
 
 struct GarbageFixture {
   asio::io_context io;
+  CapturedLog log;  // first, so that the logger finds a file and writes to it without a queue
   base::Logger logger{base::LogLevel::info, base::LogFormat::text};
-  CapturedLog log;
 };
 
 }  // namespace

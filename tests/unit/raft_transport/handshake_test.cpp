@@ -114,8 +114,8 @@ TEST_CASE("check names what keeps two nodes apart") {
   other.cluster_epoch = 0;  // waits to be added
   CHECK_FALSE(check(self, other).has_value());
   other = node(2);
-  other.protocol_min = other.protocol_max = 4;
-  CHECK(check(self, other)->text == "it speaks protocol 4 to 4, this node 1 to 3");
+  other.protocol_min = other.protocol_max = 5;
+  CHECK(check(self, other)->text == "it speaks protocol 5 to 5, this node 1 to 4");
   CHECK(check(self, other)->reason == other_protocol);
   CHECK(check(self, node(1))->text == "it has this node's own id 1");
   CHECK(check(self, node(1))->reason == wrong_node);

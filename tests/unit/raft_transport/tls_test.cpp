@@ -11,8 +11,8 @@ namespace {
 
 struct TlsFixture {
   asio::io_context io;
+  CapturedLog log;  // first, so that the logger finds a file and writes to it without a queue
   base::Logger logger{base::LogLevel::info, base::LogFormat::text};
-  CapturedLog log;
   ::test::Pki pki;
 
   // Both directions with one certificate, which is trusted where `ca` has signed it.

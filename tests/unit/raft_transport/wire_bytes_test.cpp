@@ -99,4 +99,6 @@ TEST_CASE("messages of the driver are these bytes") {
   check(HistoryNews{{3, 5, 7}, {}, 2, 4, true, false, {Index(9), Term(1)}},
         "16030500000000000000070000000000000000000000000000000000000000000000000204010901");
   check(MemberClock{300, -300, true, false}, "172c01000000000000d4feffffffffffff0100");
+  check(ForkEvidence{300, true}, "18ac0201");
+  check(CommitStalled{}, "19");
 }
