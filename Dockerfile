@@ -8,12 +8,14 @@ WORKDIR /src
 COPY scripts/setup.sh scripts/
 RUN scripts/setup.sh build && rm -rf /var/lib/apt/lists/*
 COPY . .
-RUN scripts/build.sh build && strip build/src/server/ipam
+RUN scripts/build.sh build && strip build/src/server/ipam \
+    && scripts/third-party-notices.sh >build/third-party-notices.txt
 
 FROM debian:bookworm-slim
 RUN useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin ipam \
     && mkdir /data && chown ipam:ipam /data
 COPY --from=build /src/build/src/server/ipam /usr/bin/ipam
+COPY --from=build /src/build/third-party-notices.txt /usr/share/doc/ipam/
 COPY examples/cluster/docker-entrypoint.sh examples/cluster/docker-healthcheck.sh /usr/lib/ipam/
 USER ipam
 # Commands of the CLI in the container are about its data; the entry point says so to the server.

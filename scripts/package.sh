@@ -33,7 +33,7 @@ if [ -z "$binary" ]; then
 fi
 [ -x "$binary" ] || { echo "package: $binary is not there" >&2; exit 1; }
 
-version=$("$binary" version)
+version=$("$binary" --version)
 version=${version#ipam }
 architecture=$(dpkg --print-architecture)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
@@ -57,10 +57,9 @@ gzip -9n "$tree"/usr/share/man/man1/*
 mkdir -p "$tree/etc/ipam"
 "$binary" server --explain-config --output json | python3 -c '
 import json, sys
-print("""# Settings of ipam.service, one per line; `ipam server --help` and ipam-server(1) say more, and
-#   systemctl cat ipam
-# where the data lies. What is set here is what `ipam server --explain-config` shows with it.
-# Secrets belong into files of their own, not here.""")
+print("""# Settings for ipam.service, one on each line. `ipam server --help` and ipam-server(1)
+# describe them, and `systemctl cat ipam` shows where the data is stored.
+# Keep secrets in separate files, not here.""")
 by_the_unit = ("IPAM_DB_PATH", "IPAM_CLUSTER_MODE", "IPAM_CONFIG_FILE")
 for row in json.load(sys.stdin)["settings"]:
     if row["variable"] and row["variable"] not in by_the_unit:
@@ -70,14 +69,16 @@ for row in json.load(sys.stdin)["settings"]:
 cat >"$doc/copyright" <<'TEXT'
 Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: ipam
-Comment: The binary holds, linked statically, parts of Boost (Boost Software License 1.0), Asio
- (Boost Software License 1.0), {fmt} (MIT), SQLite (public domain) and zlib (zlib license).
+Comment: The binary is statically linked with Asio, Boost, {fmt}, gperftools, libstdc++,
+ libgcc, OpenSSL, SQLite and zlib. Their copyright notices and licenses are in
+ third-party-notices.txt.gz in this directory.
 
 Files: *
 Copyright: 2026, the founders of ipam
 License: proprietary
  No license has been granted yet.
 TEXT
+scripts/third-party-notices.sh | gzip -9n >"$doc/third-party-notices.txt.gz"
 cat >"$work/changelog" <<TEXT
 ipam ($version) unstable; urgency=medium
 
@@ -101,13 +102,14 @@ Depends: $depends
 Suggests: nginx | haproxy, prometheus
 Section: net
 Priority: optional
-Description: IP address manager, alone or as a Raft cluster
- ipam manages IPv4 and IPv6 networks, the addresses that are handed out from
- them, leases, reservations, and the record of who changed what, over HTTP and
- on the command line. It runs alone, or as a cluster of three or more nodes
- that survives the death of any one of them.
+Description: IP address manager, standalone or as a Raft cluster
+ ipam manages IPv4 and IPv6 networks with their allocations, leases and
+ reservations, and records who changed what. It has a REST API, a command line
+ and a web UI. It runs as a standalone server, or as a cluster of three or more
+ nodes that keeps working when one of them fails.
  .
- ipam.service runs it alone, ipam-cluster@N.service as node N of a cluster.
+ ipam.service starts a standalone server, and ipam-cluster@N.service starts
+ node N of a cluster.
 TEXT
 echo /etc/ipam/ipam.env >"$tree/DEBIAN/conffiles"
 

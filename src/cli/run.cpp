@@ -300,7 +300,8 @@ int run(const std::vector<std::string>& args, const Environment& environment, co
   if (explained || given("--help") || given("-h")) return show_help(table, groups, words, io);
   if (given("--version") || words == "version") {
     io.out << "ipam " << IPAM_VERSION;
-    if (!hooks.commit.empty()) io.out << " (commit " << hooks.commit << ')';
+    // Scripts parse the output of --version, so it has only the version.
+    if (words == "version" && !hooks.commit.empty()) io.out << " (commit " << hooks.commit << ')';
     io.out << '\n';
     return 0;
   }

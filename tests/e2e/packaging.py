@@ -50,7 +50,7 @@ def debian_package(env):
     env.run(['dpkg-deb', '-e', package, control])
     env.run(['md5sum', '--quiet', '-c', os.path.join(control, 'md5sums')], cwd=tree)
 
-    version = env.ipam('version').stdout
+    version = env.ipam('--version').stdout
     check_equal(env.run([os.path.join(tree, 'usr/bin/ipam'), '--version']).stdout, version,
                 'version of the binary in the package')
     fields = subprocess.run(['dpkg-deb', '-f', package], capture_output=True, text=True,
@@ -74,6 +74,10 @@ def debian_package(env):
         check_equal(page.read(), env.ipam('man', 'network', 'add').stdout, 'a man page')
     with open(os.path.join(control, 'conffiles'), encoding='ascii') as file:
         check_equal(file.read(), '/etc/ipam/ipam.env\n', 'conffiles')
+    with gzip.open(os.path.join(tree, 'usr/share/doc/ipam/third-party-notices.txt.gz')) as file:
+        notices = file.read()
+    for holder in b'OpenSSL Project', b'Google Inc', b'Victor Zverovich', b'Boost Software License':
+        check(holder in notices, f'the third-party notices lack {holder}')
     for script in ('postinst', 'prerm', 'postrm'):
         env.run(['sh', '-n', os.path.join(control, script)])
     links_lead_somewhere(tree)

@@ -2,10 +2,11 @@
 import csv
 import io
 import json
+import os
 import re
 import signal
 
-from harness import Client, check, check_equal, free_port, test, wait_until
+from harness import ROOT, Client, check, check_equal, free_port, test, wait_until
 
 EXIT_FAILED, EXIT_USAGE, EXIT_NOT_REACHABLE = 1, 2, 3
 
@@ -195,3 +196,5 @@ def help_of_every_command_has_an_example(env):
         check(f'ipam {command}' in done.stdout and 'xample' in done.stdout,
               f'no example in the help of {command}: {done.stdout}')
     check('1.' in env.ipam('--version').stdout, 'no version')
+    has_commit = ' (commit ' in env.ipam('version').stdout
+    check_equal(has_commit, os.path.exists(os.path.join(ROOT, '.git')), 'the commit is shown')
