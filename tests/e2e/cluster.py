@@ -4,7 +4,7 @@ import os
 import random
 import threading
 
-from harness import (SHARED, Cluster, Load, check, check_equal, test, verify_nothing_lost,
+from harness import (REAL_DATA, Cluster, Load, check, check_equal, test, verify_nothing_lost,
                      wait_until)
 
 
@@ -12,7 +12,7 @@ def real_prefixes(env, limit=None):
     """The prefixes of one country; generated ones where the data is not at hand."""
     prefixes = []
     for name in ('rir-nl-ipv4.txt', 'rir-nl-ipv6.txt'):
-        path = os.path.join(SHARED, 'data', name)
+        path = os.path.join(REAL_DATA, name)
         if os.path.exists(path):
             with open(path, encoding='utf-8') as file:
                 prefixes += [line.strip() for line in file if line.strip()[:1] not in ('', '#')]

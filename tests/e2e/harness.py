@@ -21,7 +21,8 @@ import threading
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-SHARED = os.path.join(os.path.dirname(ROOT), 'shared')
+# Optional lists of real prefixes; see data/README.md.
+REAL_DATA = os.environ.get('IPAM_TEST_DATA', os.path.join(ROOT, 'tests/e2e/data'))
 
 START_SECONDS_MAX = 30
 REQUEST_SECONDS_MAX = 30

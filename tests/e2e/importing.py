@@ -9,11 +9,11 @@ import random
 import shutil
 import time
 
-from harness import (SHARED, Cluster, Skip, check, check_equal, p50_p99, resident_bytes, test,
-                     wait_until)
+from harness import (REAL_DATA, ROOT, Cluster, check, check_equal, p50_p99, resident_bytes,
+                     test, wait_until)
 from standalone import start_server
 
-TABLE = os.path.join(SHARED, 'data', 'bgp-prefixes.txt.gz')
+TABLE = os.path.join(REAL_DATA, 'bgp-prefixes.txt.gz')
 PREFIXES = 5000          # in CI
 PROBES = {True: 2000, False: 100}  # by --full
 
@@ -148,14 +148,12 @@ def larger_files_take_no_more_memory(env):
     check(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
 
 
-NETBOX = os.path.join(SHARED, 'data', 'netbox-demo-ipam.json')
+NETBOX = os.path.join(ROOT, 'tests/e2e/data/netbox-demo-ipam.json')
 
 
 @test(60)
 def netbox_import_accounts_for_every_object(env):
     """Each VRF, prefix, address, range, tag and tenant of the file, one by one."""
-    if not os.path.exists(NETBOX):
-        raise Skip('the demo data of NetBox is not here')
     with open(NETBOX, encoding='utf-8') as file:
         records = json.load(file)
     of = collections.defaultdict(dict)  # model -> number -> fields

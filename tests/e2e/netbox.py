@@ -3,11 +3,10 @@ import collections
 import concurrent.futures
 import ipaddress
 import json
-import os
 import random
 import threading
 
-from harness import Client, Cluster, Skip, check, check_equal, test, wait_until
+from harness import Client, Cluster, check, check_equal, test, wait_until
 from importing import NETBOX
 from standalone import start_server
 
@@ -359,8 +358,6 @@ def netbox_hands_out_no_address_twice_while_the_leader_dies(env):
 
 @test()
 def netbox_demo_data_is_read_as_it_was(env):
-    if not os.path.exists(NETBOX):
-        raise Skip('the demo data of NetBox is not here')
     of = collections.defaultdict(dict)
     with open(NETBOX, encoding='utf-8') as file:
         for record in json.load(file):
