@@ -57,8 +57,9 @@ def checks_of_the_tree(run, complete):
     ], in_background=True)
 
 
-def history_checker(run):
-    run.side_by_side([Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py'])],
+def slow_checks(run):
+    run.side_by_side([Step('history checker', ['python3', 'tests/e2e/torture/test_checker.py']),
+                      Step('current toolchain', ['python3', 'tests/toolchain/current.py'])],
                      in_background=True)
 
 
@@ -316,7 +317,7 @@ def all_parts(run, built, complete):
     with concurrent.futures.ThreadPoolExecutor(1) as background:
         checks = background.submit(checks_of_the_tree, run, complete)
         builds = [background.submit(build, run) for _, build, _ in sanitizers]
-        last_checks = background.submit(history_checker, run) if complete else checks
+        last_checks = background.submit(slow_checks, run) if complete else checks
         if built:
             with_the_release_build(run, complete)
         with run.part('style, linters: what is left'):

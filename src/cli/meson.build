@@ -11,6 +11,6 @@ cli_sources = files(
   'common/endpoint.cpp', 'common/output.cpp', 'completion.cpp', 'man_page.cpp',
   'reference_commands.cpp', 'run.cpp', 'target.cpp')
 cli_lib = static_library('cli', cli_sources,
-  dependencies: [calm, base, ipam, transfer, net, http, api, boost_json, boost_options])
+  dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,
   dependencies: [base, ipam, transfer, net, http, api, boost_json, boost_options])

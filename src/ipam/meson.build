@@ -10,5 +10,5 @@ ipam_sources = files(
   'rules/precondition.cpp', 'rules/reservation_decisions.cpp', 'rules/reshape_decisions.cpp',
   'rules/scope.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vrf_decisions.cpp', 'state_machine.cpp')
-ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [engine, base])
+ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

@@ -7,5 +7,5 @@ page_files = files('../../web/index.html', '../../web/style.css', '../../web/mai
 page_lib = static_library('page', 'page.cpp',
   custom_target('page files', input: page_files, output: 'page_files.cpp',
     command: [files('../../scripts/embed_page.py'), '@OUTPUT@', '@INPUT@']),
-  dependencies: [calm, http])
+  dependencies: [usual, http])
 page = declare_dependency(link_with: page_lib, dependencies: http)

@@ -1,13 +1,11 @@
-# How a target is compiled. Each names one of these among its dependencies, and hands on none:
-#   usual   as the build says, but for some passes of g++
-#   busy    the same; but a build with sanitizers takes longer to compile than to test, and optimizes
-#           only these, which the tests spend their time in
-#   engine  the same with all passes: without them a transaction takes 6 % longer
-#   calm    hardly optimized, as its speed hardly counts. In the binary it is linked last: of an
-#           inline function the first copy is taken.
+# Each target names one of these among its dependencies, to choose how it is compiled:
+#   usual   with the optimization of the build, which is plain -O2 for a release
+#   busy    the same, but a build with sanitizers also optimizes these targets, because the tests
+#           spend most of their time in them
+#   calm    hardly optimized, which saves compile time; only tests and tools use it
 #
-# Where sources are compiled in groups, they bring a precompiled header. Meson's own cpp_pch makes one
-# for each target, which costs more than the one group of a target saves.
+# If sources are compiled in groups, these dependencies bring a shared precompiled header. Meson's
+# cpp_pch would build one for each target, which costs more time than it saves.
 is_clang = cpp.get_id() == 'clang'
 level = get_option('optimization')
 sanitizers = get_option('b_sanitize')
@@ -15,13 +13,6 @@ sanitizers = get_option('b_sanitize')
 usual_arguments = level == 'plain' ? [] : ['-O' + level]
 calm_arguments = level in ['2', '3'] ? ['-Og'] : usual_arguments
 busy_arguments = sanitizers == 'none' ? [] : ['-O1']
-if not is_clang
-  # They take a fifth of its time, and save a request none.
-  usual_arguments += ['-fno-code-hoisting', '-fno-crossjumping', '-fno-devirtualize-speculatively',
-    '-fno-expensive-optimizations', '-fno-gcse', '-fno-ipa-icf', '-fno-ipa-modref', '-fno-ipa-sra',
-    '-fno-partial-inlining', '-fno-rerun-cse-after-loop', '-fno-schedule-insns2',
-    '-fno-thread-jumps', '-fno-tree-pre', '-fno-tree-tail-merge', '-fno-tree-vectorize']
-endif
 
 headers = {}
 if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 0 and has_asio
@@ -53,6 +44,5 @@ usual_header = headers.get('usual', [])
 usual = declare_dependency(compile_args: usual_arguments, dependencies: usual_header)
 busy = declare_dependency(compile_args: [usual_arguments, busy_arguments],
   dependencies: usual_header)
-engine = is_clang ? busy : declare_dependency(compile_args: busy_arguments)
 calm = declare_dependency(compile_args: calm_arguments,
   dependencies: headers.get('calm', usual_header))

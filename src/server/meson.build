@@ -16,7 +16,7 @@ server_config_sources = files(
   'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/options.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp')
 server_config_lib = static_library('server_config', server_config_sources,
-  dependencies: [calm, base, cli, boost_json])
+  dependencies: [usual, base, cli, boost_json])
 server_config = declare_dependency(link_with: server_config_lib,
   dependencies: [base, cli, boost_json])
 
@@ -34,7 +34,7 @@ server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
 app = declare_dependency(dependencies: server,
-  link_with: static_library('app', app_sources, dependencies: [calm, server], cpp_args: not_fuzzed))
+  link_with: static_library('app', app_sources, dependencies: [usual, server], cpp_args: not_fuzzed))
 
 ipam_binary = executable('ipam', app_main, link_with: commit_lib,
-  dependencies: [calm, app, boost_options, allocator], install: true)
+  dependencies: [usual, app, boost_options, allocator], install: true)

@@ -1,6 +1,7 @@
 #include "api/core/json.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/json/basic_parser_impl.hpp>
@@ -170,7 +171,8 @@ std::optional<http::Response> check_content_type(const http::Request& request) {
 }
 
 std::string joined(std::initializer_list<std::string_view> names) {
-  return names.size() == 0 ? "none" : fmt::format("{}", fmt::join(names, ", "));
+  if (names.size() == 0) return "none";
+  return fmt::format("{}", fmt::join(names.begin(), names.end(), ", "));
 }
 
 bool is_blank(std::string_view body) {

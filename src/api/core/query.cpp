@@ -1,6 +1,7 @@
 #include "api/core/query.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

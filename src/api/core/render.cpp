@@ -1,6 +1,7 @@
 #include "api/core/render.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "api/core/problems.hpp"
 

@@ -1,6 +1,7 @@
 #include "api/query/pages.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
