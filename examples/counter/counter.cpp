@@ -31,7 +31,7 @@ class Counter : public raft::Host {
   void on_proposal_failed(const raft::FailedProposal& failed) override {
     fmt::print("{}\n", failed.failure != raft::ProposalFailure::unknown
                            ? "not added: there is no leader"
-                           : "no answer in time: it may have been added");
+                           : "timed out: the number may or may not have been added");
   }
   void on_became_leader(raft::Term term, const std::string& why) override {
     fmt::print("this node leads in term {}: {}\n", term.value(), why);
@@ -72,12 +72,12 @@ class Console {
  private:
   void read_counter() {
     node_.read([this](bool ok) {
-      fmt::print("{}\n", ok ? std::to_string(counter_.value) : "no leader confirms it");
+      fmt::print("{}\n", ok ? std::to_string(counter_.value) : "not read: no leader");
       std::fflush(stdout);
     });
   }
   void add(const std::string& line) {
-    if (!node_.propose(base::share(line))) fmt::print("too busy\n");
+    if (!node_.propose(base::share(line))) fmt::print("not added: the node is busy, try again\n");
   }
 
   asio::posix::stream_descriptor input_;
@@ -90,7 +90,7 @@ class Console {
 
 int main(int argc, char** argv) {
   if (argc < 4) {
-    fmt::print(stderr, "usage: {} ID DIRECTORY ADDRESS…  (of node 1, node 2, …)\n", argv[0]);
+    fmt::print(stderr, "usage: {} ID DIRECTORY ADDRESS_OF_NODE_1 ADDRESS_OF_NODE_2 …\n", argv[0]);
     return 2;
   }
   raft::NodeOptions options;

@@ -17,8 +17,8 @@ std::string whose(NodeId self, NodeId member) {
 
 std::string describe_clock(NodeId self, NodeId member, std::int64_t offset_ms) {
   return fmt::format(
-      "the clock of {} is {:.1f} s {} the time that leases end and records are dated by, which "
-      "follows a majority of the clocks: set it right, best by NTP",
+      "the clock of {} is {:.1f} s {} the time of the cluster, which follows the majority of the "
+      "clocks and is used for leases and timestamps. Synchronize that clock with NTP",
       whose(self, member), static_cast<double>(std::abs(offset_ms)) / 1000,
       offset_ms > 0 ? "ahead of" : "behind");
 }
@@ -35,7 +35,7 @@ std::vector<ClockWatch::News> ClockWatch::look(NodeId self,
       news.push_back({true, describe_clock(self, id, offset_ms)});
     // Not where it hardly is: it would come and go.
     if (std::abs(offset_ms) <= ReplicatedClock::off_ms_max / 2 && off_.erase(id) > 0)
-      news.push_back({false, fmt::format("the clock of {} is right again", whose(self, id))});
+      news.push_back({false, fmt::format("the clock of {} is correct again", whose(self, id))});
   }
   return news;
 }

@@ -139,7 +139,7 @@ void HostLoop::perform(Output output) {
   answer(output);
   for (SnapshotWork& work : output.snapshot_work) perform(work);
   if (output.install) {
-    logger_.info("raft", "installing the snapshot up to entry {}",
+    logger_.info("raft", "installing the snapshot up to log entry {}",
                  output.install->last.index.value());
     host_.install_snapshot(*output.install, [this](bool ok) {
       if (!ok) return;  // the host has said why and stops the process
@@ -150,15 +150,16 @@ void HostLoop::perform(Output output) {
   compare_histories(output);
   if (output.removed) host_.on_removed();
   if (output.diverged)
-    fail(fmt::format("the state of this node differs from that of a majority as of entry {}: its "
-                     "memory, its disk or its program is at fault, or theirs were set back to "
-                     "older copies. Keep the data directory under another name until you know, and "
-                     "let the node join the cluster again under a new node id",
+    fail(fmt::format("the state of this node differs from that of a majority at log entry {}. "
+                     "Either its memory, disk or binary is faulty, or the other nodes were rolled "
+                     "back to old disk snapshots. Rename the data directory and keep it until you "
+                     "know the cause. Then add this node to the cluster again with a new node id",
                      output.diverged->value()));
   if (const Index index = driver_.core().contradiction(); index != Index())
-    fail(fmt::format("entry {} is committed here, and the leader has another one there: disks were "
-                     "set back to older copies. Nothing of the leader's was taken. Keep this data "
-                     "directory; see `Disks that were set back` in docs/operations.md",
+    fail(fmt::format("log entry {} is committed on this node, but the leader has a different entry "
+                     "at that index, because some nodes were rolled back to old disk snapshots. "
+                     "This node has not accepted the leader's entry. Keep this data directory and "
+                     "see docs/recovery.md",
                      index.value()));
 }
 
@@ -174,15 +175,15 @@ void HostLoop::compare_histories(const Output& output) {
   }
   if (output.undecided_forks) host_.on_undecided_forks(*output.undecided_forks);
   if (output.taken_back_by)
-    host_.on_set_back(fmt::format("the other nodes are a quorum, so this node sets its data aside "
-                                  "and receives the current data from node {}",
+    host_.on_set_back(fmt::format("the other nodes form a quorum, so this node moves its diverged "
+                                  "data aside and receives the current data from node {}",
                                   output.taken_back_by.value()));
 }
 
 void HostLoop::tell_role(const Output& output) {
   const NodeId self = driver_.core().id();
   if (output.handing_over)
-    logger_.info("raft", "node {} hands leadership over to node {} in term {}: {}", self.value(),
+    logger_.info("raft", "node {} transfers leadership to node {} in term {}: {}", self.value(),
                  output.handing_over->to.value(), driver_.core().term().value(),
                  describe(output.handing_over->cause));
   std::string why;
@@ -199,7 +200,7 @@ void HostLoop::tell_role(const Output& output) {
 
 void HostLoop::perform(SnapshotWork& work) {
   if (std::holds_alternative<MakeSnapshot>(work)) {
-    logger_.info("raft", "making a snapshot for a follower that is too far behind");
+    logger_.info("raft", "creating a snapshot for a follower that is too far behind");
     host_.make_snapshot([this](std::optional<SnapshotMeta> meta, std::uint64_t total_bytes) {
       driver_.on_snapshot_made(std::move(meta), total_bytes);
       shell_.schedule_turn();

@@ -191,12 +191,13 @@ void Node::watch_disk_space() {
     disk_low_ = low;
     if (low)
       logger_.warning("raft",
-                      "only {} of {} MiB are free on the disk of raft.db, and {} should be: this "
-                      "node does not lead where another can; make room before it has to stop",
+                      "only {} of {} MiB are free on the disk that holds raft.db, and at least {} "
+                      "MiB should be. This node becomes leader only if no other node can. Free "
+                      "some disk space, because the node stops when the disk is full",
                       space->free_bytes >> 20, space->total_bytes >> 20,
                       sqlite::reserve_bytes(*space) >> 20);
     else
-      logger_.info("raft", "there is room on the disk of raft.db again");
+      logger_.info("raft", "there is enough room on the disk that holds raft.db again");
     loop_.on_disk_low(low);
   });
 }

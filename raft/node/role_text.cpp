@@ -37,10 +37,11 @@ std::string describe_cause(const RoleChange& change, std::uint64_t tick_ms) {
       return fmt::format("the connection from the leader, node {}, broke", peer);
     case RoleCause::no_leader: return "there is no leader";
     case RoleCause::asked_by_leader: return fmt::format("node {} hands over to it", peer);
-    case RoleCause::handed_over: return fmt::format("it has handed over to node {}", peer);
-    case RoleCause::higher_term: return fmt::format("node {} is in that term already", peer);
-    case RoleCause::no_quorum: return "too few voters were heard for an election timeout";
-    case RoleCause::removed: return "it is no member any more";
+    case RoleCause::handed_over:
+      return fmt::format("it transferred leadership to node {}", peer);
+    case RoleCause::higher_term: return fmt::format("node {} is already in that term", peer);
+    case RoleCause::no_quorum: return "no quorum responded within an election timeout";
+    case RoleCause::removed: return "it is no longer a member";
     case RoleCause::set_back: return "its history has diverged from that of another node";
   }
   UNREACHABLE();
@@ -51,25 +52,25 @@ std::string describe(const RoleChange& change, NodeId self, std::uint64_t tick_m
   const std::uint64_t id = self.value(), term = change.term.value();
   switch (change.event) {
     case RoleEvent::campaigns:
-      return fmt::format("node {} asks for votes in term {}: {}", id, term + 1, cause);
+      return fmt::format("node {} requests votes in term {}: {}", id, term + 1, cause);
     case RoleEvent::leads: return fmt::format("node {} leads in term {}: {}", id, term, cause);
     case RoleEvent::leads_no_more:
-      return fmt::format("node {} leads no more, as of term {}: {}", id, term, cause);
+      return fmt::format("node {} is no longer the leader in term {}: {}", id, term, cause);
     case RoleEvent::hand_over_failed:
-      return fmt::format("node {} leads on in term {}: node {} did not take over in time", id, term,
-                         change.peer.value());
+      return fmt::format("node {} remains the leader in term {}: node {} did not take over in time",
+                         id, term, change.peer.value());
   }
   UNREACHABLE();
 }
 
 std::string_view describe(HandOverCause cause) {
   switch (cause) {
-    case HandOverCause::operator_asked: return "an operator asked for it";
+    case HandOverCause::operator_asked: return "an operator requested it";
     case HandOverCause::stopping: return "this process is stopping";
     case HandOverCause::disk_low: return "the disk of this node is nearly full";
     case HandOverCause::damaged: return "the stored data of this node is damaged";
     case HandOverCause::disk_stalled:
-      return "a write of this node takes longer than an election timeout";
+      return "a disk write on this node is taking longer than an election timeout";
   }
   UNREACHABLE();
 }

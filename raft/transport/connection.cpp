@@ -95,11 +95,12 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::secure(std::string host)
   const net::Handshake outcome = co_await stream_.handshake(std::move(host));
   if (outcome == net::Handshake::done && !closed_) co_return std::nullopt;
   if (timed_out_)
-    co_return PeerRefusal{RefusalReason::timed_out, "no TLS handshake came: timed out"};
+    co_return PeerRefusal{RefusalReason::timed_out, "no TLS handshake received: timed out"};
   if (outcome == net::Handshake::plain_http)
-    co_return PeerRefusal{RefusalReason::not_a_node, "it does not speak this protocol"};
+    co_return PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
   if (outcome == net::Handshake::failed)
-    co_return PeerRefusal{RefusalReason::broke_off, "no TLS handshake came: " + stream_.failure()};
+    co_return PeerRefusal{RefusalReason::broke_off,
+                          "no TLS handshake received: " + stream_.failure()};
   const std::string why = "TLS: " + stream_.failure();
   co_await hear_out();
   co_return PeerRefusal{RefusalReason::no_certificate, why};
@@ -158,7 +159,7 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& 
       continue;
     }
     if (decoder.failed())
-      co_return PeerRefusal{RefusalReason::not_a_node, "it does not speak this protocol"};
+      co_return PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
     asio::error_code error;
     const std::size_t size = co_await read_some(asio::buffer(chunk), error);
     if (error) co_return ended(reason(error));

@@ -54,7 +54,7 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
       if (with_addresses)
         text += fmt::format(" ({})", attempt->endpoint.address().to_string());
     }
-    return text.empty() ? "another node is there" : text;
+    return text.empty() ? "a different node is at that address" : text;
   }
 
  private:
@@ -162,13 +162,13 @@ std::vector<Dialer::Endpoint> Dialer::in_order() const {
 asio::awaitable<Dialer::Dialled> Dialer::dial() {
   Dialled dialled;
   if (target_.host.empty()) {
-    dialled.failure = fmt::format("{} is not a host:port", address_);
+    dialled.failure = fmt::format("{} is not in the form host:port", address_);
     co_return dialled;
   }
   const asio::error_code unresolved = co_await resolve();
   const bool is_silent = unresolved == asio::error::timed_out ||
                          unresolved == asio::error::host_not_found_try_again;
-  const std::string why = is_silent ? "no name server answers" : text_of(unresolved);
+  const std::string why = is_silent ? "no name server responds" : text_of(unresolved);
   if (known_.empty()) dialled.failure = fmt::format("cannot resolve {}: {}", address_, why);
   const std::vector<Endpoint> endpoints = in_order();
   if (endpoints.empty() || unresolved == asio::error::operation_aborted) co_return dialled;
@@ -186,7 +186,7 @@ asio::awaitable<Dialer::Dialled> Dialer::dial() {
   const bool is_name = known_.front().address().to_string() != target_.host;
   dialled.failure = fmt::format("cannot connect to {}: {}{}", address_,
                                 race->failure(known_, is_name),
-                                unresolved ? "; its name cannot be resolved any more: " + why
+                                unresolved ? "; its name can no longer be resolved: " + why
                                            : hint());
   co_return dialled;
 }
@@ -215,8 +215,7 @@ std::string Dialer::hint() const {
     return endpoint.address().is_loopback();
   });
   if (!leads_here) return {};
-  return fmt::format("; on this machine {} leads to a loopback address, which is this machine "
-                     "itself: see /etc/hosts",
+  return fmt::format("; on this machine, {} resolves to a loopback address, so check /etc/hosts",
                      target_.host);
 }
 

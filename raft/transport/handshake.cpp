@@ -27,9 +27,10 @@ std::optional<PeerRefusal> check_founding(const Handshake& self, const Handshake
     return std::nullopt;
   return PeerRefusal{
       RefusalReason::other_cluster,
-      fmt::format("node {} has data of another cluster, founded {}; that of this node, {}, was "
-                  "founded {}. Whichever is to join the other has to start with an empty data "
-                  "directory: `ipam export` there first, and import the file afterwards",
+      fmt::format("node {} has data of another cluster, created {}. The cluster of this node "
+                  "(node {}) was created {}. A node can join only with an empty data directory. "
+                  "Run `ipam export` on the joining node before you empty it, and import the file "
+                  "after it has joined",
                   other.node_id.value(), time_text(its.time_ms), self.node_id.value(),
                   time_text(own.time_ms))};
 }
@@ -40,15 +41,15 @@ std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake
   if (known_there < self.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
-        fmt::format("it is node {}, whose program knows commands up to version {}, and this "
-                    "cluster uses version {}: install the version there that the other nodes run",
+        fmt::format("the binary of node {} supports commands up to version {}, and this cluster "
+                    "uses version {}. Upgrade that node to the version that the other nodes run",
                     other.node_id.value(), known_there, self.command_version_in_force)};
   if (known < other.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
-        fmt::format("its cluster uses commands of version {}, and the program of this node, {}, "
-                    "knows them up to version {}: install the version here that the other nodes "
-                    "run",
+        fmt::format("its cluster uses command version {}, but the binary of this node (node {}) "
+                    "supports only versions up to {}. Upgrade this node to the version that the "
+                    "other nodes run",
                     other.command_version_in_force, self.node_id.value(), known)};
   return std::nullopt;
 }
@@ -126,32 +127,36 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
     return PeerRefusal{reason, std::move(text)};
   };
   if (other.protocol_min > self.protocol_max || other.protocol_max < self.protocol_min)
-    return refusal(other_protocol, fmt::format("it speaks protocol {} to {}, this node {} to {}",
-                                               other.protocol_min, other.protocol_max,
-                                               self.protocol_min, self.protocol_max));
+    return refusal(other_protocol,
+                   fmt::format("it supports peer protocol versions {} to {}, but this node "
+                               "supports {} to {}. Upgrade the older node",
+                               other.protocol_min, other.protocol_max, self.protocol_min,
+                               self.protocol_max));
   if (other.cluster_id != self.cluster_id)
-    return refusal(other_cluster, fmt::format("it belongs to cluster {}, this node to cluster {}",
-                                              other.cluster_id, self.cluster_id));
+    return refusal(other_cluster,
+                   fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
+                               other.cluster_id, self.cluster_id));
   if (auto foreign = check_founding(self, other)) return foreign;
   if (other.cluster_epoch != self.cluster_epoch && other.cluster_epoch != 0 &&
       self.cluster_epoch != 0)
     return refusal(
         other_cluster,
-        fmt::format("it is of cluster epoch {}, this node of epoch {}: one was recovered or "
-                    "restored without the other, and each may have what the other does not. To go "
-                    "on with one of them, `ipam export` at the other, and add that anew with an "
-                    "empty data directory",
+        fmt::format("it has cluster epoch {}, but this node has epoch {}. One of the two was "
+                    "recovered or restored without the other, so each may have data that the other "
+                    "lacks. Choose the side to keep, run `ipam export` on the other side, and add "
+                    "its nodes again with empty data directories (see docs/recovery.md)",
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)
-    return refusal(wrong_node, fmt::format("it has this node's own id {}", self.node_id.value()));
+    return refusal(wrong_node,
+                   fmt::format("it has the same node id as this node ({})", self.node_id.value()));
   if (!other.twin.empty())
-    return refusal(twin, describe_twins(self.node_id, "here and at " + other.twin));
+    return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
   if (self.proof == Proof::required && other.proof == Proof::none)
-    return refusal(no_proof, "it has no cluster secret, or is of a version that cannot prove it, "
-                             "and this node requires proof");
+    return refusal(no_proof, "it has no cluster secret, or its version is too old to use one, and "
+                             "this node requires it. Copy cluster.secret to that node");
   if (other.proof == Proof::required && self.proof == Proof::none)
-    return refusal(no_proof, "it requires proof of the cluster secret, and this node has none: "
-                             "give this node a copy of cluster.secret");
+    return refusal(no_proof, "it requires proof of the cluster secret, and this node has none. "
+                             "Copy cluster.secret from another node to this node");
   return check_programs(self, other);
 }
 
@@ -162,8 +167,9 @@ std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run
 }
 
 std::string describe_twins(NodeId node, std::string_view places) {
-  return fmt::format("node {} is there twice: {}; one runs on a copy of the other's disk: stop "
-                     "that one, and let it join with an empty directory and an id of its own",
+  return fmt::format("node {} is running twice: {}. One process runs on a copy of the other's "
+                     "disk. Stop the copy. To use it as another node, add it with an empty data "
+                     "directory and a new node id",
                      node.value(), places);
 }
 

@@ -42,7 +42,7 @@ base::Bytes Introduction::receive(base::BytesView payload) {
 base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   std::optional<Handshake> other = decode_handshake(payload);
   if (!other) {
-    refusal_ = PeerRefusal{RefusalReason::not_a_node, "it does not speak this protocol"};
+    refusal_ = PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
     return {};
   }
   other_ = std::move(*other);
@@ -64,7 +64,7 @@ void Introduction::refuse_twin() {
   if (self_.twin.empty()) return;
   own_bytes_ = encode(self_);
   refusal_ = PeerRefusal{RefusalReason::twin,
-                         describe_twins(other_.node_id, "there and at " + self_.twin)};
+                         describe_twins(other_.node_id, "at that address and at " + self_.twin)};
 }
 
 base::Bytes Introduction::receive_proof(base::BytesView payload) {
@@ -74,7 +74,7 @@ base::Bytes Introduction::receive_proof(base::BytesView payload) {
   const bool has_length = payload.size() == given.size();
   if (has_length) std::copy(payload.begin(), payload.end(), given.begin());
   if (!has_length || !base::equal_in_constant_time(given, right)) {
-    refusal_ = PeerRefusal{RefusalReason::wrong_secret, "it has another cluster secret"};
+    refusal_ = PeerRefusal{RefusalReason::wrong_secret, "it has a different cluster secret"};
     return {};
   }
   state_ = State::done;
@@ -92,9 +92,10 @@ base::Sha256 Introduction::proof(Role prover) const {
 }
 
 std::string_view Introduction::missing() const {
-  if (state_ == State::handshake) return "no handshake came";
-  if (role_ == Role::acceptor) return "no proof of the cluster secret came";
-  return "it did not accept this node's proof of the cluster secret; has it another one?";
+  if (state_ == State::handshake) return "no handshake received";
+  if (role_ == Role::acceptor) return "no proof of the cluster secret received";
+  return "it did not accept this node's proof of the cluster secret; check that both nodes "
+         "have the same cluster.secret";
 }
 
 }  // namespace raft

@@ -74,7 +74,9 @@ Listener::Inbound::Inbound(tcp::socket socket, net::TlsContext::Pointer tls,
 base::Result<base::Ok, std::string> Listener::listen(const std::string& address) {
   ASSERT(acceptors_.empty() && !closed_);
   const std::optional<HostPort> own = split_address(address);
-  if (!own) return base::fail(fmt::format("cannot listen on {}: it is not a host:port", address));
+  if (!own)
+    return base::fail(
+        fmt::format("cannot listen on {}: the address is not in the form host:port", address));
   port_ = own->port;
   asio::error_code failure;
   for (const asio::ip::address& ip : own_addresses(own->host)) {
@@ -227,13 +229,14 @@ asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(anybody));
   if (!refusal) refusal = co_await connection.introduce(introduction, decoder);
   if (inbound.crowded_out)
-    co_return PeerRefusal{RefusalReason::crowded, "others came before it had introduced itself"};
+    co_return PeerRefusal{RefusalReason::crowded, "too many connections are in the handshake"};
   if (refusal) co_return refusal;
   inbound.other = introduction.other();
   if (!established_.contains(inbound.other.node_id) &&
       established_.size() >= limits_.inbound_connections_max)
     co_return PeerRefusal{RefusalReason::crowded,
-                      fmt::format("{} nodes are connected", established_.size())};
+                          fmt::format("the limit of {} peer connections is reached",
+                                      established_.size())};
   decoder.set_limit(frame_bytes_max);
   co_return std::nullopt;
 }
@@ -292,7 +295,7 @@ asio::awaitable<std::string> Listener::receive(Inbound& inbound, FrameDecoder& d
     const bool asks = heard / twin_check_interval != inbound.heard / twin_check_interval;
     inbound.heard = heard;
     if (const std::string twin = asks ? twin_of(inbound.other) : std::string(); !twin.empty())
-      co_return describe_twins(inbound.other.node_id, "there and at " + twin);
+      co_return describe_twins(inbound.other.node_id, "at that address and at " + twin);
     decoder.feed(base::BytesView(chunk.data(), size));
   }
   co_return "closed";

@@ -84,7 +84,8 @@ bool Peer::send(const Message& message) {
   const bool encoded = encode(message, link.queued);
   if (!encoded || link.queued.size() + link.in_flight.size() > limits_.queue_bytes_max) {
     link.queued.resize(offset);
-    if (!encoded) logger_.error("raft", "dropped a message to node {}: too large", id_.value());
+    if (!encoded)
+      logger_.error("raft", "dropped a message to node {} because it is too large", id_.value());
     return false;
   }
   end_frame(link.queued, offset);
@@ -129,7 +130,7 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
                          dialled.failure.empty()
                              ? ""
-                             : ", where it has come from, for its own does not lead there: " +
+                             : ", its source address, because its configured address failed: " +
                                    dialled.failure);
       self->last_failure_.clear();
       self->delay_ = self->limits_.reconnect_delay_min;
@@ -158,7 +159,7 @@ asio::awaitable<std::string> Peer::connect(Connection& connection, std::string h
     const bool nothing_came = refusal->reason == RefusalReason::timed_out ||
                               refusal->reason == RefusalReason::broke_off ||
                               refusal->reason == RefusalReason::not_a_node;
-    co_return fmt::format("{} at {}: {}{}", nothing_came ? "no answer" : "refused the node",
+    co_return fmt::format("{} at {}: {}{}", nothing_came ? "no response" : "rejected the node",
                           address_, refusal->text, dialer_.hint());
   }
   connection.expire_never();
@@ -182,7 +183,7 @@ asio::awaitable<std::string> Peer::watch(Connection& connection) {
   std::array<char, 1> byte;
   asio::error_code error;
   co_await connection.read_some(asio::buffer(byte), error);
-  if (!error) co_return "it spoke out of turn";
+  if (!error) co_return "it sent unexpected data";
   co_return "connection lost: " + connection.reason(error);
 }
 

@@ -1,5 +1,5 @@
-"""Addresses and names as machines have them, and what the operator is told: the rows about them of
-the last table of docs/operations.md. Each machine has a hosts file of its own."""
+"""Tests host names, network addresses and the related messages in docs/troubleshooting.md. Each
+machine has its own hosts file."""
 import os
 import re
 
@@ -101,7 +101,7 @@ def a_name_may_be_of_loopback_on_its_own_machine(env):
     # Of another node it is a mistake, which does harm once that one is gone for a moment.
     second.knows([first], '127.0.0.1 m2 m3')
     third.process.stop()
-    second.says(r'node 3 is not reached: .*m3 leads to a loopback address, which is this machine')
+    second.says(r'node 3 is not reached: .*m3 resolves to a loopback address, so check /etc/hosts')
     second.knows(hosts)
     third.start()
     are_healthy(hosts)
@@ -152,7 +152,7 @@ def a_silent_name_server_holds_nobody_up(env):
              '02:00:00:00:00:99', 'dev', 'ipam1p', 'nud', 'permanent'])
     host.form('1:a.example.net:5001,2:b.example.net:5001', 'a.example.net:5001').start()
     wait_until('it lives', lambda: ask(1, 'GET', '/health/live').status == 200, 5)
-    host.says(r'node 2 is not reached: .*no name server answers')
+    host.says(r'node 2 is not reached: .*no name server responds')
 
 
 @test()

@@ -1,4 +1,4 @@
-"""A wrong clock changes nothing, and somebody is told: rows of the table in docs/operations.md."""
+"""A wrong clock affects no data and is reported as docs/troubleshooting.md describes."""
 import datetime
 import os
 
@@ -73,7 +73,7 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
         check_held(other, lease)
         set_clock(leader, 0)
         wait_until('it is well again', lambda hours=hours: leader.process.log().count(
-            'the clock of this machine is right again') == (1 if hours > 0 else 2))
+            'the clock of this machine is correct again') == (1 if hours > 0 else 2))
     short = allocate(other, network, ttl=1)
     wait_until('a lease of a second ends', lambda: short['id'] not in {
         one['id'] for one in other.get('/allocations?limit=1000').json()})

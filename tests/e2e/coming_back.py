@@ -1,5 +1,5 @@
-"""Nodes that come back, late or twice, and removals right after a death: what operators see of them
-stands in docs/operations.md."""
+"""Tests nodes that rejoin late or run twice, and removing a member right after a node has
+failed."""
 import json
 import os
 import re
@@ -41,7 +41,7 @@ def node_that_is_there_twice_is_named_and_does_no_harm(env):
     original.start().wait_healthy()
     twin.process = env.start('clone', ['./ipam', 'server', '--cluster', '--config', twin.config,
                                        '--port', str(twin.http_port)])
-    words = f'node {original.id} is there twice'
+    words = f'node {original.id} is running twice'
 
     def is_named():
         status, body = health(twin)

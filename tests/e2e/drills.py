@@ -94,7 +94,7 @@ def refused(nodes):
         node.start()
         wait_until(f'node {node.id} serves', node.status)
         wait_until(f'node {node.id} is refused',
-                   lambda node=node: 'of cluster epoch' in node.process.log())
+                   lambda node=node: 'has cluster epoch' in node.process.log())
         check(node.status()['leader_id'] == 0, f'node {node.id} follows: {node.status()}')
         node.kill()
 

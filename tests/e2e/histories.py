@@ -1,5 +1,5 @@
-"""Data of another cluster, and disks that were set back to an older copy: what an operator sees and
-does, as docs/operations.md says."""
+"""Tests the messages and the recovery procedures (docs/recovery.md) for nodes that hold another
+cluster's data or were rolled back to an old disk snapshot."""
 import json
 import os
 import shutil
@@ -58,7 +58,7 @@ def server_with_data_of_its_own_is_refused_by_name(env):
     other, own_network = alone(env, 4)
     leader = cluster.leader()
     leader.post('/cluster/nodes', {'node_id': 4, 'addr': other.address}, expect=204)
-    why = 'node 4 has data of another cluster, founded 20'
+    why = 'node 4 has data of another cluster, created 20'
 
     def explained():
         member = next(one for one in leader.status()['members'] if one['node_id'] == 4)
@@ -112,7 +112,7 @@ def roll_back_first_node(env, restarts_others):
     wait_until('another node leads', lambda: second.status()['leader_id'] in (2, 3))
     set_back(first)
     first.start()
-    wait_until('its data is set aside', lambda: 'sets its data aside' in first.process.log())
+    wait_until('its data is set aside', lambda: 'diverged data aside' in first.process.log())
     check('this node was rolled back to an old disk snapshot' in first.process.log(), 'no reason')
     first.wait_healthy()
     allocate(first, network, ['after'])
@@ -172,7 +172,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
     third.start().wait_healthy()
     check_equal(set(hosts(third)), {'old', 'new-1', 'new-2'}, 'hosts that were kept')
     first.start()
-    wait_until('node 1 is refused', lambda: 'it is of cluster epoch' in third.process.log())
+    wait_until('node 1 is refused', lambda: 'it has cluster epoch' in third.process.log())
     run_lines(env, comparing)
     with open(env.path('only-there.json'), encoding='utf-8') as file:
         check_equal([json.loads(line)['hostname'] for line in file], ['other'], 'only there')

@@ -89,9 +89,9 @@ def peers_prove_the_secret(env):
     with open(secret_file(other), 'w', encoding='ascii') as file:
         file.write('s' * 40 + '\n')
     start_stranger(env, other, 'other')
-    expect_in_log(other.process, "it did not accept this node's proof of the cluster secret; has it "
-                                 'another one?')
-    expect_in_some_log(cluster, 'it has another cluster secret')
+    expect_in_log(other.process, "it did not accept this node's proof of the cluster secret; check "
+                                 'that both nodes have the same cluster.secret')
+    expect_in_some_log(cluster, 'it has a different cluster secret')
     check(refusals_of_all(cluster, 'wrong_secret') > 0, 'no refusal was counted as wrong_secret')
     other.process.kill()
 
@@ -104,8 +104,9 @@ def peers_prove_the_secret(env):
     foreign = stranger(env, cluster, 6, 'foreign', cluster_id=101)
     shutil.copy(secret_file(cluster.nodes[0]), secret_file(foreign))
     start_stranger(env, foreign, 'foreign')
-    expect_in_log(foreign.process, 'it belongs to cluster 100, this node to cluster 101')
-    expect_in_some_log(cluster, 'it belongs to cluster 101, this node to cluster 100')
+    expect_in_log(foreign.process,
+                  'it belongs to cluster 100, but this node belongs to cluster 101')
+    expect_in_some_log(cluster, 'it belongs to cluster 101, but this node belongs to cluster 100')
     foreign.process.kill()
 
     # A member whose secret was changed is no member any more, whatever it was.
@@ -327,7 +328,7 @@ def peers_speak_tls(env):
     # Nodes: without TLS, of another CA, of another cluster, and one that is right.
     shares = {}
     for number, (name, cluster_id, variables, own, others) in enumerate((
-            ('plain', None, {}, 'no handshake came', 'TLS: '),
+            ('plain', None, {}, 'no handshake received', 'TLS: '),
             ('alien', None, peer_tls(env, 'foreign', 'otherca'), 'TLS: ', 'TLS: '),
             ('elsewhere', 101, peer_tls(env, 'node4'), 'it belongs to cluster 100',
              'it belongs to cluster 101'))):

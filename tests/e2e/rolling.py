@@ -186,16 +186,17 @@ def each_change_of_leader_says_why(env):
     node = cluster.follower()
     node.post('/cluster/transfer-leader', {'node_id': node.id}, expect=204)
     check_equal(cluster.leader().id, node.id, 'the leader that was asked for')
-    expect_logged(first, f'node {first.id} hands leadership over to node {node.id} in term',
-                  'an operator asked for it')
-    expect_logged(first, f'node {first.id} leads no more', f'handed over to node {node.id}')
+    expect_logged(first, f'node {first.id} transfers leadership to node {node.id} in term',
+                  'an operator requested it')
+    expect_logged(first, f'node {first.id} is no longer the leader',
+                  f'transferred leadership to node {node.id}')
     expect_logged(node, f'node {node.id} leads in term', f'node {first.id} hands over to it')
 
     leader = cluster.leader()
     leader.kill()
     others = [node for node in cluster.nodes if node is not leader]
     second = led_by_another(others, leader)
-    expect_logged(second, f'node {second.id} asks for votes in term',
+    expect_logged(second, f'node {second.id} requests votes in term',
                   f'the connection from the leader, node {leader.id}, broke')
     leader.start().wait_healthy()
 
@@ -208,7 +209,7 @@ def each_change_of_leader_says_why(env):
         second.process.popen.send_signal(signal.SIGCONT)
     expect_logged(third, f'node {third.id} leads in term',
                   f'nothing was heard of the leader, node {second.id}, for')
-    expect_logged(second, f'node {second.id} leads no more, as of term')
+    expect_logged(second, f'node {second.id} is no longer the leader in term')
     # The entry is written once the new leader's first one is committed.
     wait_until('the audit says why', lambda: any(
         entry['action'] == 'leader_elected' and 'nothing was heard of the leader' in

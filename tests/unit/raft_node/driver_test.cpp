@@ -443,13 +443,13 @@ TEST_CASE("changes of role are told in words") {
     return describe({event, cause, Term(3), NodeId(2), 27}, NodeId(1), 50);
   };
   CHECK(words(RoleEvent::campaigns, RoleCause::leader_silent) ==
-        "node 1 asks for votes in term 4: nothing was heard of the leader, node 2, for 1350 ms");
+        "node 1 requests votes in term 4: nothing was heard of the leader, node 2, for 1350 ms");
   CHECK(words(RoleEvent::leads, RoleCause::asked_by_leader) ==
         "node 1 leads in term 3: node 2 hands over to it");
   CHECK(words(RoleEvent::leads_no_more, RoleCause::higher_term) ==
-        "node 1 leads no more, as of term 3: node 2 is in that term already");
+        "node 1 is no longer the leader in term 3: node 2 is already in that term");
   CHECK(words(RoleEvent::hand_over_failed, RoleCause::handed_over) ==
-        "node 1 leads on in term 3: node 2 did not take over in time");
+        "node 1 remains the leader in term 3: node 2 did not take over in time");
 }
 
 TEST_CASE("a change waits for one that is under way") {

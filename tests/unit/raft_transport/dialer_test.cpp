@@ -114,8 +114,8 @@ TEST_CASE("the last addresses serve while a name server is away") {
   CHECK(dial(at.io, dialer) == found);
   at.acceptors.clear();
   CHECK(dial(at.io, dialer) ==
-        "cannot connect to node:1: connection refused (127.0.0.1); its name cannot be resolved any "
-        "more: no name server answers");
+        "cannot connect to node:1: connection refused (127.0.0.1); its name can no longer be "
+        "resolved: no name server responds");
 }
 
 TEST_CASE("a node whose address leads nowhere is found where it has come from") {
@@ -137,8 +137,8 @@ TEST_CASE("a failure says which addresses were tried, and where a name leads to 
   Names names{{{}, {at.refusing()}}};
   Dialer named(at.io, limits(), "node:1", names.function());
   CHECK(dial(at.io, named) ==
-        "cannot connect to node:1: connection refused (127.0.0.1); on this machine node leads to a "
-        "loopback address, which is this machine itself: see /etc/hosts");
+        "cannot connect to node:1: connection refused (127.0.0.1); on this machine, node resolves "
+        "to a loopback address, so check /etc/hosts");
   const std::string address = "127.0.0.1:" + std::to_string(at.refusing().port());
   Dialer numeric(at.io, limits(), address);
   CHECK(dial(at.io, numeric) == "cannot connect to " + address + ": connection refused");
@@ -146,5 +146,5 @@ TEST_CASE("a failure says which addresses were tried, and where a name leads to 
   Dialer unknown(at.io, limits(), "node:1", names.function());
   CHECK(dial(at.io, unknown).starts_with("cannot resolve node:1: host not found"));
   Dialer nowhere(at.io, limits(), "node");
-  CHECK(dial(at.io, nowhere) == "node is not a host:port");
+  CHECK(dial(at.io, nowhere) == "node is not in the form host:port");
 }

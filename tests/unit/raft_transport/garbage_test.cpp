@@ -79,8 +79,8 @@ TEST_CASE_FIXTURE(GarbageFixture, "a node of another cluster is refused, and bot
   TestNode other(io, logger, 2, 0, fast_limits(), 9);
   introduce({&one, &other});
   REQUIRE(run_until(io, [&] {
-    return log.has("it belongs to cluster 9, this node to cluster 1") &&
-           log.has("it belongs to cluster 1, this node to cluster 9");
+    return log.has("it belongs to cluster 9, but this node belongs to cluster 1") &&
+           log.has("it belongs to cluster 1, but this node belongs to cluster 9");
   }));
   CHECK_FALSE(one.send(2, 0));
   CHECK(one.lost.empty());
@@ -108,7 +108,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "a node at the address of another is not taken
   CHECK_FALSE(one.send(2, 0));
   // and a node that dials itself finds out
   one.transport->set_peers({{NodeId{2}, one.address}});
-  REQUIRE(run_until(io, [&] { return log.has("it has this node's own id 1"); }));
+  REQUIRE(run_until(io, [&] { return log.has("it has the same node id as this node (1)"); }));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "garbage on the port is refused and does no harm") {
@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "garbage on the port is refused and does no ha
   CHECK(one.lost.empty());
   CHECK(two.send(1, 1));
   REQUIRE(run_until(io, [&] { return one.received.size() == 1; }));
-  CHECK(log.has("it does not speak this protocol"));
+  CHECK(log.has("it does not use the Raft peer protocol"));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a half-open handshake times out") {
@@ -141,12 +141,12 @@ TEST_CASE_FIXTURE(GarbageFixture, "a half-open handshake times out") {
   slow.write(hello(handshake_of(2)).substr(0, 20));
   CHECK(silent.ends());
   CHECK(slow.ends());
-  CHECK(log.has("no handshake came: timed out"));
+  CHECK(log.has("no handshake received: timed out"));
   // and so it does for the one who dials
   asio::ip::tcp::acceptor mute(io, {asio::ip::address_v4::loopback(), 0});
   one.transport->set_peers(
       {{NodeId{3}, "127.0.0.1:" + std::to_string(mute.local_endpoint().port())}});
-  REQUIRE(run_until(io, [&] { return log.has("node 3: no answer at"); }));
+  REQUIRE(run_until(io, [&] { return log.has("node 3: no response at"); }));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a peer that says something wrong is hung up on") {
@@ -244,7 +244,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "nodes beyond the limit are refused") {
   Raw late(io, one);
   late.write(hello(handshake_of(5)));
   CHECK(late.ends());
-  CHECK(log.has("3 nodes are connected"));
+  CHECK(log.has("the limit of 3 peer connections is reached"));
   CHECK(count_of(one, RefusalReason::crowded) == 1);
   open.pop_back();
   REQUIRE(run_until(io, [&] { return one.lost.size() == 1; }));
@@ -281,9 +281,9 @@ TEST_CASE_FIXTURE(GarbageFixture, "strangers crowd out each other, and keep no n
   three.transport->set_peers({{one.id, one.address}});
   REQUIRE(connect(io, three, one));
   const std::string text = log.text();
-  const std::size_t first = text.find("others came before it had introduced itself");
+  const std::size_t first = text.find("too many connections are in the handshake");
   CHECK(first != std::string::npos);
-  CHECK(text.find("others came before it had introduced itself", first + 1) == std::string::npos);
+  CHECK(text.find("too many connections are in the handshake", first + 1) == std::string::npos);
 }
 
 TEST_CASE_FIXTURE(GarbageFixture,
@@ -304,7 +304,7 @@ TEST_CASE_FIXTURE(GarbageFixture,
   }
   SUBCASE("with another one") {
     credentials = {std::string(32, 't'), false};
-    expected = "it has another cluster secret";
+    expected = "it has a different cluster secret";
     expected_of_the_other = "it did not accept this node's proof of the cluster secret";
     reason = RefusalReason::wrong_secret;
   }
@@ -330,7 +330,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "no message is read before the proof, and none
   silent.write(hello(liar));
   silent.socket.shutdown(asio::ip::tcp::socket::shutdown_send);
   CHECK(silent.ends());
-  CHECK(log.has("no proof of the cluster secret came: closed by the other side"));
+  CHECK(log.has("no proof of the cluster secret received: closed by the other side"));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a node of version 1 is understood where proof is not required") {

@@ -106,7 +106,7 @@ TEST_CASE("check names what keeps two nodes apart") {
   CHECK_FALSE(check(self, node(2)).has_value());
   Handshake other = node(2);
   other.cluster_id = 8;
-  CHECK(check(self, other)->text == "it belongs to cluster 8, this node to cluster 7");
+  CHECK(check(self, other)->text == "it belongs to cluster 8, but this node belongs to cluster 7");
   CHECK(check(self, other)->reason == other_cluster);
   other = node(2);
   other.cluster_epoch = 3;
@@ -115,9 +115,10 @@ TEST_CASE("check names what keeps two nodes apart") {
   CHECK_FALSE(check(self, other).has_value());
   other = node(2);
   other.protocol_min = other.protocol_max = 5;
-  CHECK(check(self, other)->text == "it speaks protocol 5 to 5, this node 1 to 4");
+  CHECK(check(self, other)->text == "it supports peer protocol versions 5 to 5, but this node "
+                                    "supports 1 to 4. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
-  CHECK(check(self, node(1))->text == "it has this node's own id 1");
+  CHECK(check(self, node(1))->text == "it has the same node id as this node (1)");
   CHECK(check(self, node(1))->reason == wrong_node);
   other = node(2);
   other.protocol_max = 5;  // the ranges overlap
@@ -133,8 +134,8 @@ TEST_CASE("a node with data of another cluster is refused, and neither is told t
   REQUIRE(refusal.has_value());
   CHECK(refusal->reason == RefusalReason::other_cluster);
   CHECK(refusal->text.starts_with(
-      "node 2 has data of another cluster, founded 2023-11-14 22:15:00 UTC; that of this node, 1, "
-      "was founded 2023-11-14 22:13:20 UTC. Whichever is to join the other"));
+      "node 2 has data of another cluster, created 2023-11-14 22:15:00 UTC. The cluster of this "
+      "node (node 1) was created 2023-11-14 22:13:20 UTC. A node can join only"));
   CHECK(check_again(self, other).has_value());
   // Without data, and programs that do not say it.
   other = node(2);
@@ -151,12 +152,12 @@ TEST_CASE("a node whose program does not know the commands in force is refused b
   old.process.command_version = 1;
   old.command_version_in_force = 0;  // it waits to be added
   const std::string there = check(member, old)->text;
-  CHECK(there == "it is node 4, whose program knows commands up to version 1, and this cluster "
-                 "uses version 2: install the version there that the other nodes run");
+  CHECK(there == "the binary of node 4 supports commands up to version 1, and this cluster "
+                 "uses version 2. Upgrade that node to the version that the other nodes run");
   CHECK(check(member, old)->reason == RefusalReason::old_program);
   const std::string here = check(old, member)->text;
-  CHECK(here == "its cluster uses commands of version 2, and the program of this node, 4, knows "
-                "them up to version 1: install the version here that the other nodes run");
+  CHECK(here == "its cluster uses command version 2, but the binary of this node (node 4) supports "
+                "only versions up to 1. Upgrade this node to the version that the other nodes run");
 }
 
 TEST_CASE("of two processes with one id, the one at its address counts, else the first one heard") {

@@ -93,7 +93,7 @@ TEST_CASE("whether two sides come together, for all they may have") {
         CHECK(refused(two, RefusalReason::wrong_secret));
         CHECK_FALSE(one.done());
         CHECK(frames == 3);  // the acceptor gives no proof to who has none
-        CHECK(one.missing().find("has it another one?") != std::string::npos);
+        CHECK(one.missing().find("have the same cluster.secret") != std::string::npos);
       }
     }
 }

@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(TlsFixture,
   two.transport->use_tls(tls(elsewhere, pki.ca_file));
   introduce({&one, &two});
   REQUIRE(connect(io, two, one));  // who dials shows one of the CA, wherever it comes from
-  REQUIRE(run_until(io, [&] { return log.has("node 2: refused the node at"); }));
+  REQUIRE(run_until(io, [&] { return log.has("node 2: rejected the node at"); }));
   CHECK_FALSE(one.send(2, 0));
 }
 
@@ -130,8 +130,8 @@ TEST_CASE_FIXTURE(TlsFixture,
   for (TestNode* node : {&one, &foreign, &other}) node->transport->use_tls(good());
   introduce({&one, &foreign, &other});
   REQUIRE(run_until(io, [&] {
-    return log.has("it belongs to cluster 9, this node to cluster 1") &&
-           log.has("it has another cluster secret");
+    return log.has("it belongs to cluster 9, but this node belongs to cluster 1") &&
+           log.has("it has a different cluster secret");
   }));
   CHECK(one.received.empty());
 }

@@ -211,7 +211,7 @@ TEST_CASE_FIXTURE(Fixture, "a newer connection of a node replaces the older with
 TEST_CASE_FIXTURE(Fixture, "of two processes with one id the one at the node's address stays") {
   const TransportLimits limits = fast_limits();
   const auto says_so = [](const TestNode& node) {
-    return node.transport->twins().starts_with("node 2 is there twice: ");
+    return node.transport->twins().starts_with("node 2 is running twice: ");
   };
   TestNode one(io, logger, 1, 0, limits, 1, {}, 11);
   TestNode twin(io, logger, 2, 0, limits, 1, {}, 33);
@@ -334,8 +334,8 @@ TEST_CASE_FIXTURE(Fixture, "a program that is too old is refused, also once it i
     return failure_of(node, other).find(reason) != std::string::npos;
   };
   REQUIRE(run_until(io, [&] {
-    return refuses(one, two, "it is node 2, whose program knows commands up to version 0") &&
-           refuses(two, one, "the program of this node, 2, knows them up to version 0");
+    return refuses(one, two, "the binary of node 2 supports commands up to version 0") &&
+           refuses(two, one, "the binary of this node (node 2) supports only versions up to 0");
   }));
   CHECK_FALSE(one.send(2, 0));
 }
@@ -433,7 +433,7 @@ TEST_CASE_FIXTURE(Fixture, "listen says what is wrong") {
   Transport bad(io, logger, handshake_of(3), none);
   const auto no_port = bad.listen("localhost");
   REQUIRE_FALSE(no_port.ok());
-  CHECK(no_port.error() == "cannot listen on localhost: it is not a host:port");
+  CHECK(no_port.error() == "cannot listen on localhost: the address is not in the form host:port");
 }
 
 TEST_CASE_FIXTURE(Fixture, "listen takes a local address, or all for a name") {
