@@ -15,16 +15,24 @@ usage() {
   cat <<TEXT
 Usage: scripts/3-node-cluster.sh [COMMAND]
 
-  (none)      build, start the three nodes, stay in the foreground; Ctrl-C stops them
-  --detach    the same, but leave them running and return
-  status      which nodes run, and who leads
-  stop        stop the nodes that this script started; their data stays
-  clean       stop them and delete $data/
-  --help      this text
+Runs a three-node ipam cluster on this machine.
 
-HTTP on ports $http_port to $((http_port + 2)), raft on $raft_port to $((raft_port + 2)); data and logs in $data/.
-Environment: IPAM_CLUSTER_HTTP_PORT, IPAM_CLUSTER_RAFT_PORT (the first of three),
-IPAM_CLUSTER_DATA, IPAM_HOST (the address to listen on, default 127.0.0.1).
+  (none)      build ipam and run the three nodes in the foreground; Ctrl-C stops them
+  --detach    build ipam and start the three nodes in the background
+  status      show which nodes are running and which one is the leader
+  stop        stop the nodes that this script started, and keep their data
+  clean       stop the nodes and delete $data/
+  --help      show this help
+
+HTTP ports:     $http_port to $((http_port + 2))
+Raft ports:     $raft_port to $((raft_port + 2))
+Data and logs:  $data/
+
+Environment variables:
+  IPAM_CLUSTER_HTTP_PORT   first of the three HTTP ports (default 8081)
+  IPAM_CLUSTER_RAFT_PORT   first of the three Raft ports (default 5001)
+  IPAM_CLUSTER_DATA        directory for data and logs (default cluster-data)
+  IPAM_HOST                address that the HTTP servers listen on (default 127.0.0.1)
 TEXT
 }
 
@@ -77,7 +85,7 @@ refuse_taken_ports() {
     running_pid "$node" >/dev/null && continue
     for port in "$(http_port_of "$node")" "$(raft_port_of "$node")"; do
       if holder=$(port_holder "$port"); then
-        die "port $port is taken by $holder; $1"
+        die "port $port is in use by $holder; $1"
       fi
     done
   done
@@ -113,7 +121,8 @@ form_node() {
   local node=$1 command=(join)
   if [ -e "$data/node$node/cluster.json" ]; then
     grep -q "\"raft_addr\": *\"localhost:$(raft_port_of "$node")\"" "$data/node$node/cluster.json" ||
-      die "$data/node$node was made for another raft port: give that one, or delete the data with" \
+      die "$data/node$node was created with a different Raft port." \
+        "Set IPAM_CLUSTER_RAFT_PORT as before, or delete the data with:" \
         "scripts/3-node-cluster.sh clean"
     return
   fi
@@ -122,7 +131,8 @@ form_node() {
   [ "$node" != 1 ] || command=(init)
   ./ipam cluster "${command[@]}" --node-id "$node" --cluster-id 100 \
     --raft-addr "localhost:$(raft_port_of "$node")" --data-dir "$data/node$node" \
-    --initial-members "$(members)" >>"$(log_of "$node")" 2>&1 || node_failed "$node" "did not form"
+    --initial-members "$(members)" >>"$(log_of "$node")" 2>&1 ||
+    node_failed "$node" "could not be initialized"
 }
 
 # Data of an earlier version has no secret.
@@ -158,17 +168,17 @@ wait_until_formed() {
   local deadline=$((SECONDS + start_seconds_max)) node leader
   while ! leader=$(formed); do
     for node in "${started[@]}"; do
-      running_pid "$node" >/dev/null || node_failed "$node" "ended by itself"
+      running_pid "$node" >/dev/null || node_failed "$node" "exited unexpectedly"
     done
     if [ $SECONDS -ge $deadline ]; then
       for node in "${nodes[@]}"; do
         healthy "$node" || node_failed "$node" "was not healthy within $start_seconds_max seconds"
       done
-      node_failed 1 "sees no leader that all agree on after $start_seconds_max seconds"
+      node_failed 1 "did not agree with the others on a leader within $start_seconds_max seconds"
     fi
     sleep 0.1
   done
-  say "Healthy: nodes 1, 2 and 3; node $leader leads."
+  say "Nodes 1, 2 and 3 are healthy. Node $leader is the leader."
 }
 
 print_use() {
@@ -176,9 +186,9 @@ print_use() {
   [ "$probe" != 127.0.0.1 ] || shown=localhost
   cat <<TEXT
 
-The plan in a browser: http://$shown:$first/
+Web UI: http://$shown:$first/
 
-Any node answers everything:
+You can send any request to any node:
   curl http://$shown:$first/api/v1/health
   curl -X POST http://$shown:$((first + 1))/api/v1/networks \\
     -H "Content-Type: application/json" -d '{"cidr": "10.0.0.0/16", "description": "Production network"}'
@@ -196,13 +206,13 @@ start() {
   started=()
   for node in "${nodes[@]}"; do running_pid "$node" >/dev/null || started+=("$node"); done
   if [ ${#started[@]} -eq 0 ]; then
-    say "Already running: HTTP on ports $http_port to $((http_port + 2))." \
+    say "The cluster is already running on HTTP ports $http_port to $((http_port + 2))." \
       "Stop it with: scripts/3-node-cluster.sh stop"
     return
   fi
   refuse_taken_ports "nothing was started"
   scripts/setup.sh build
-  say "Building ipam (the first time takes some minutes) …"
+  say "Building ipam (the first build takes several minutes) …"
   scripts/build.sh
   refuse_taken_ports "nothing was started"
 
@@ -213,10 +223,11 @@ start() {
   wait_until_formed
   print_use
   if [ "$detach" = 1 ]; then
-    say "Stop: scripts/3-node-cluster.sh stop     Delete the data too: scripts/3-node-cluster.sh clean"
+    say "To stop the cluster: scripts/3-node-cluster.sh stop"
+    say "To stop it and delete its data: scripts/3-node-cluster.sh clean"
     return
   fi
-  say "Stop: Ctrl-C (the data stays; delete it with: scripts/3-node-cluster.sh clean)"
+  say "Press Ctrl-C to stop. The data is kept until you run: scripts/3-node-cluster.sh clean"
   stay "${started[@]}"
 }
 
@@ -230,7 +241,7 @@ stay() {
       if running_pid "$node" >/dev/null; then
         still+=("$node")
       else
-        say "Node $node has ended; see $(log_of "$node"). The others go on."
+        say "Node $node has exited; see $(log_of "$node"). The other nodes are not stopped."
       fi
     done
     alive=("${still[@]}")
@@ -292,12 +303,13 @@ status() {
 
 clean() {
   local node
-  refuse_taken_ports "it was not started by this script, so nothing was deleted"
+  refuse_taken_ports "this script did not start that process, so nothing was deleted"
   stop
   for node in "${nodes[@]}"; do
     rm -rf "$data/node$node" "$(log_of "$node")" "$(pid_file_of "$node")"
   done
-  [ ! -d "$data" ] || rmdir "$data" 2>/dev/null || say "$data/ holds other files too and was kept."
+  [ ! -d "$data" ] || rmdir "$data" 2>/dev/null ||
+    say "$data/ was kept because it contains other files."
   say "Deleted the data of the cluster."
 }
 

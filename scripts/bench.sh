@@ -5,12 +5,13 @@ cd "$(dirname "$0")/.."
 case ${1:-} in
   -h | --help)
     cat <<'TEXT'
-Usage: scripts/bench.sh [WHAT] [OPTION...]    as build/tools/bench --help says
-       scripts/bench.sh --all [OPTION...]     everything, each three times: hours
-       scripts/bench.sh --document FILE...    tables and plots of docs/performance.md, from files
-                                              that --json FILE has written
+Usage: scripts/bench.sh [WHAT] [OPTION...]    run one benchmark (see build/tools/bench --help)
+       scripts/bench.sh --all [OPTION...]     run every benchmark three times, which takes hours
+       scripts/bench.sh --document FILE...    update the tables and plots of docs/performance.md
+                                              from result files written by --json FILE
 
-Sets up and builds first. Default: writes --clients 64.
+Before a benchmark, the script installs missing packages and builds ipam.
+Without arguments, it runs `writes --clients 64`.
 TEXT
     exit 0
     ;;

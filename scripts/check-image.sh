@@ -7,15 +7,18 @@ usage() {
   cat <<'TEXT'
 Usage: scripts/check-image.sh [--keep] [--ccache] [WORK_DIR]
 
-Builds the image as `docker build` would, starts examples/cluster/docker-compose.yml with it (three nodes
-and nginx), writes at one node and reads at another, kills the leader and goes on, stops all of them,
-and installs the Debian package of the image's binary in a plain Debian. Ten minutes on two cores,
-and 10 GB in WORK_DIR (default: a new folder in /tmp), which is removed at the end unless --keep.
+Builds the container image from the Dockerfile and tests it. The script starts three nodes and nginx
+from examples/cluster/docker-compose.yml, writes to one node and reads from another. It kills the
+leader, checks that writes continue, and stops all containers. Finally, it installs a Debian package
+of the image's binary on a plain Debian system.
 
-Needs root on Debian 12, ports 8080 to 8083, and a network for packages; no Docker and no registry:
-buildah and podman do the work, and where debian:bookworm cannot be pulled, debootstrap makes it.
-With --keep, calling it again with the same WORK_DIR takes what is there. With --ccache the compilers in
-the build use this machine's cache, so that a second build is done in a few minutes.
+The check takes ten minutes on two cores and needs 10 GB in WORK_DIR (default: a new directory in
+/tmp). It requires root on Debian 12, free ports 8080 to 8083, and network access for packages.
+It uses buildah and podman, so Docker is not required. If debian:bookworm cannot be pulled from a
+registry, the script creates it with debootstrap.
+
+  --keep     keep WORK_DIR at the end; a later run with the same WORK_DIR reuses its contents
+  --ccache   use this machine's compiler cache, so that a second build takes a few minutes
 TEXT
 }
 
@@ -32,7 +35,7 @@ for argument in "$@"; do
     *) work=$argument ;;
   esac
 done
-[ "$(id -u)" = 0 ] || { echo "check-image: needs root" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "check-image: run this script as root" >&2; exit 1; }
 
 say() { printf '%s %4d s  %s\n' "$(date +%T)" "$SECONDS" "$*"; }
 fail() { echo "check-image: $*" >&2; exit 1; }
@@ -40,7 +43,7 @@ fail() { echo "check-image: $*" >&2; exit 1; }
 packages=(buildah podman podman-compose runc debootstrap iptables containernetworking-plugins
   golang-github-containernetworking-plugin-dnsname curl python3)
 if ! dpkg-query -W "${packages[@]}" >/dev/null 2>&1; then
-  say "installing what it takes"
+  say "installing the required packages"
   apt-get -qq update || true
   DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install "${packages[@]}" \
     >/dev/null || fail "apt-get failed"
@@ -51,7 +54,7 @@ mkdir -p "$work"
 work=$(cd "$work" && pwd)
 # It is deleted at the end: only what is this script's own.
 if [ ! -e "$work/storage.conf" ] && [ -n "$(ls -A "$work")" ]; then
-  echo "check-image: $work holds something else; give a folder that is empty or not there" >&2
+  echo "check-image: $work contains other files; choose an empty or new directory" >&2
   exit 1
 fi
 # A storage and a configuration of its own: nothing of this machine's containers is touched. vfs and
@@ -101,10 +104,10 @@ if ! have docker.io/library/debian:bookworm || ! have $slim; then
     timeout 60 buildah pull -q $slim >/dev/null 2>&1; then
     say "pulled debian:bookworm"
   else
-    say "no registry: debian:bookworm from debootstrap"
+    say "cannot pull debian:bookworm; creating it with debootstrap"
     rm -rf "$work/root"
     debootstrap --variant=minbase bookworm "$work/root" >"$work/debootstrap.log" 2>&1 ||
-      fail "debootstrap failed: $work/debootstrap.log"
+      fail "debootstrap failed; see $work/debootstrap.log"
     (cd "$work/root" && rm -rf var/cache/apt/archives/*.deb var/lib/apt/lists/*)
     # As in the registry's: packages are unpacked without a wait for the disk after each file.
     echo force-unsafe-io >"$work/root/etc/dpkg/dpkg.cfg.d/unsafe-io"
@@ -119,7 +122,7 @@ if ! have docker.io/library/debian:bookworm || ! have $slim; then
   fi
 fi
 if ! have localhost/ipam; then
-  say "building the image: $work/build.log"
+  say "building the image; the log is $work/build.log"
   nice buildah bud --pull-never "${volumes[@]}" -t localhost/ipam . >"$work/build.log" 2>&1 ||
     { tail -n 20 "$work/build.log" >&2; fail "the image does not build"; }
 fi
@@ -130,11 +133,11 @@ say "image: $((size / 1000000)) MB, of which debian:bookworm-slim is $((base_siz
   fail "the image runs as root"
 if ! have docker.io/library/nginx:stable &&
   ! timeout 60 buildah pull -q docker.io/library/nginx:stable >/dev/null 2>&1; then
-  say "nginx:stable from Debian's nginx"
+  say "creating nginx:stable from Debian's nginx package"
   front=$(buildah from $slim)
   buildah run "$front" -- sh -c 'apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq -y \
     --no-install-recommends install nginx-light curl' >"$work/nginx.log" 2>&1 ||
-    fail "no nginx: $work/nginx.log"
+    fail "cannot create the nginx image; see $work/nginx.log"
   buildah config --cmd '["nginx", "-g", "daemon off;"]' --port 80 --stop-signal SIGQUIT "$front"
   buildah commit -q "$front" docker.io/library/nginx:stable >/dev/null
   buildah rm "$front" >/dev/null
@@ -147,7 +150,7 @@ field() { python3 -c 'import json,sys; print(json.load(sys.stdin)[sys.argv[1]])'
 wait_for() {  # what, command...
   local deadline=$((SECONDS + 90))
   until "${@:2}" >/dev/null 2>&1; do
-    [ $SECONDS -lt $deadline ] || fail "not within 90 s: $1"
+    [ $SECONDS -lt $deadline ] || fail "timed out after 90 s waiting until $1"
     sleep 0.2
   done
 }
@@ -175,19 +178,19 @@ say "started node1, node2, node3 and nginx"
 for service in node1 node2 node3 nginx; do
   wait_for "$service is healthy" podman healthcheck run "$(name $service)"
 done
-say "all four are healthy by their own health checks"
+say "all four containers pass their health checks"
 api 8081 /networks -H 'Content-Type: application/json' -d '{"cidr": "10.0.0.0/16"}' >/dev/null
 first=$(allocate 8081)
 api 8083 "/addresses/$first" >/dev/null
 second=$(allocate 8080)
-[ "$first" != "$second" ] || fail "one address twice: $first"
+[ "$first" != "$second" ] || fail "$first was allocated twice"
 say "written at node1 ($first) and through nginx ($second), read at node3"
 page=$(curl -fsS -m 10 -H 'Accept: text/html' http://localhost:8080/)
-[[ $page == *"<title>"* ]] || fail "no page through nginx"
+[[ $page == *"<title>"* ]] || fail "nginx does not serve the web UI"
 url=$(curl -fsS -m 10 -H 'Origin: http://localhost:8080' --json '{}' \
   http://localhost:8080/api/ipam/prefixes/1/available-ips/ | field url)
 curl -fsS -m 10 "$url" >/dev/null
-say "through nginx also the page, and NetBox's API: $url"
+say "nginx also serves the web UI and the NetBox API: $url"
 
 leader=$(api 8082 /cluster/status | field leader_id)
 other=808$((leader % 3 + 1))
@@ -205,13 +208,13 @@ wait_for "node$leader is back" podman healthcheck run "$(name "node$leader")"
 for address in "$first" "$second" "$third"; do
   api "808$leader" "/addresses/$address" >/dev/null
 done
-say "node$leader is back and has all of it"
+say "node$leader has restarted and has all the data"
 for service in nginx node1 node2 node3; do
   podman stop -t 20 "$(name $service)" >/dev/null
   code=$(podman inspect "$(name $service)" --format '{{.State.ExitCode}}')
-  [ "$code" = 0 ] || fail "$service ended with $code when it was stopped"
+  [ "$code" = 0 ] || fail "$service exited with code $code when it was stopped"
 done
-say "all four stopped with exit code 0"
+say "all four containers stopped with exit code 0"
 
 # ---- the package ----
 image=$(buildah from --pull-never localhost/ipam)

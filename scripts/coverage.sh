@@ -5,7 +5,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 case ${1:-} in
-  -h | --help) echo "Usage: scripts/coverage.sh [PERCENT]"; exit 0 ;;
+  -h | --help)
+    echo "Usage: scripts/coverage.sh [PERCENT]"
+    echo "Measures the branch coverage of raft/core, and fails if it is below PERCENT (default 95)."
+    exit 0
+    ;;
 esac
 wanted=${1:-95}
 build=build-coverage

@@ -9,13 +9,14 @@ usage() {
   cat <<'TEXT'
 Usage: scripts/dev-certs.sh DIR [HOST...]
 
-Makes in DIR, which must not have them yet:
-  ca.pem, ca.key            a certificate authority
-  server.pem, server.key    for localhost, 127.0.0.1, ::1 and each HOST (a name or an address); good
-                            for peers too, which are server and client at once
-  client.pem, client.key    for a client, where a server asks for one
+Creates these files in DIR. Existing files are never overwritten.
+  ca.pem, ca.key            a certificate authority (CA)
+  server.pem, server.key    a server certificate for localhost, 127.0.0.1, ::1 and each HOST (a host
+                            name or an IP address); it also works for TLS between nodes
+  client.pem, client.key    a client certificate, for servers that require one
 
-For trying it: the key of the CA lies beside the others, unencrypted. Needs openssl(1).
+Use these certificates only for testing, because the CA key is stored unencrypted in DIR.
+The script requires openssl(1).
 TEXT
 }
 
@@ -28,12 +29,12 @@ case ${1:-} in
 esac
 dir=$1
 shift
-command -v openssl >/dev/null || die "openssl is not installed (scripts/setup.sh test)"
+command -v openssl >/dev/null || die "openssl is not installed; run scripts/setup.sh test"
 
 names=DNS:localhost,IP:127.0.0.1,IP:::1
 for host in "$@"; do
   case $host in
-    *[!A-Za-z0-9.:*-]* | '' | -*) die "'$host' is neither a name nor an address" ;;
+    *[!A-Za-z0-9.:*-]* | '' | -*) die "'$host' is not a valid host name or IP address" ;;
     *:*) names+=,IP:$host ;;
     *[!0-9.]*) names+=,DNS:$host ;;
     *) names+=,IP:$host ;;
@@ -42,7 +43,7 @@ done
 
 for name in ca server client; do
   for file in "$dir/$name.pem" "$dir/$name.key"; do
-    [ ! -e "$file" ] || die "$file is there already: remove it, or name another directory"
+    [ ! -e "$file" ] || die "$file already exists; remove it or choose another directory"
   done
 done
 mkdir -p "$dir"
@@ -88,7 +89,8 @@ issue client ipam-client extendedKeyUsage=clientAuth
 chmod 644 "$work"/*.pem
 cp -p "$work"/{ca,server,client}.{pem,key} "$dir"
 cat <<TEXT
-Made in $dir, good for ${names//,/, }. Next:
+Created the certificates in $dir. The server certificate is valid for ${names//,/, }.
+To try them, run:
 
   ipam server --tls-cert $dir/server.pem --tls-key $dir/server.key
   ipam network list --server https://localhost:8080 --ca-cert $dir/ca.pem

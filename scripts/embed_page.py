@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""embed_page.py OUTPUT FILE...: writes the files of the web page, and each gzipped, as C++.
+"""embed_page.py OUTPUT FILE... embeds the web UI's files in C++, both plain and gzipped.
 
-The same files give the same bytes. {version} in index.html becomes a hash of all of them.
+The output is reproducible. {version} in index.html is replaced with a hash of all the files.
 """
 import gzip
 import hashlib

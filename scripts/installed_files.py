@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Lays out what an installation has beside the binary: manual pages, completions, systemd units and
-documents, as share/ and lib/ in a directory. Both `meson install` and scripts/package.sh take them
-from here."""
+"""Creates share/ and lib/ in a directory, with the files that are installed with the binary: man
+pages, shell completions, systemd units and documents. Both `meson install` and scripts/package.sh
+use this script."""
 import argparse
 import json
 import os
@@ -21,10 +21,10 @@ BUILT = shutil.ignore_patterns('build*', 'ipam')
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('binary', help='it writes the pages and completions itself')
-    parser.add_argument('directory', help='share/ and lib/ are made here, and replaced')
-    parser.add_argument('--bindir', default='/usr/bin', help='where the units find the binary')
-    parser.add_argument('--depfile', help='for ninja: all that was read')
+    parser.add_argument('binary', help='ipam binary that generates the man pages and completions')
+    parser.add_argument('directory', help='directory in which share/ and lib/ are replaced')
+    parser.add_argument('--bindir', default='/usr/bin', help='binary directory for systemd units')
+    parser.add_argument('--depfile', help='write the list of input files here, for ninja')
     return parser.parse_args()
 
 

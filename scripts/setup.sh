@@ -7,12 +7,14 @@ usage() {
   cat <<'TEXT'
 Usage: scripts/setup.sh [build|short|test]
 
-  build   what it takes to build ipam (the default)
-  short   that, and what scripts/test.sh needs: linters, nginx, faketime, …
-  test    that, and what scripts/test.sh --all needs: sanitizers, Chromium, haproxy, wrk, zsh, …
+Installs the packages that are needed to build and test ipam.
 
-Only packages that are missing are installed, with apt-get; that needs root or sudo.
-IPAM_SKIP_SETUP=1 skips the check, for a system where you installed them by other means.
+  build   packages to build ipam (the default)
+  short   also the packages for scripts/test.sh, such as linters, nginx and faketime
+  test    also the packages for scripts/test.sh --all, such as sanitizers, Chromium and haproxy
+
+The script installs only missing packages. It uses apt-get, which requires root or sudo.
+If you installed the packages in another way, set IPAM_SKIP_SETUP=1 to skip the check.
 TEXT
 }
 
@@ -20,7 +22,7 @@ profile=${1:-build}
 case $profile in
   build | short | test) ;;
   -h | --help) usage; exit 0 ;;
-  *) echo "setup: unknown profile '$profile'; one of: build, short, test" >&2; exit 2 ;;
+  *) echo "setup: unknown profile '$profile'; use build, short or test" >&2; exit 2 ;;
 esac
 [ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
 
@@ -48,11 +50,11 @@ fi
 
 if [ "$system" != "debian 12" ] && [ "$system" != "ubuntu 24.04" ]; then
   cat >&2 <<TEXT
-setup: this script knows Debian 12 and Ubuntu 24.04; this is '$system'.
-Please install these, by the names that your system gives them:
+setup: this script supports only Debian 12 and Ubuntu 24.04, but this system is '$system'.
+Install the following packages, whose names may differ on your system:
   a C++20 compiler (g++ 12 or newer), meson, ninja, pkg-config, curl, python3
   asio 1.22 (the standalone one), boost 1.81 with json and program_options (static libraries),
-  sqlite 3.40 and OpenSSL 3 (static libraries), fmt 9, doctest 2.4; where they help: ccache, mold
+  sqlite 3.40 and OpenSSL 3 (static libraries), fmt 9, doctest 2.4; optional: ccache, mold
 TEXT
   [ "$profile" = build ] || echo "  and for the tests: clang 19 with its sanitizer runtimes, nginx," \
     "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \
@@ -74,7 +76,8 @@ done
 sudo=()
 if [ "$(id -u)" != 0 ]; then
   if ! command -v sudo >/dev/null; then
-    echo "setup: needs root (or sudo) to run: apt-get install ${missing[*]}" >&2
+    echo "setup: packages are missing and sudo is not available." \
+      "Run as root: apt-get install ${missing[*]}" >&2
     exit 1
   fi
   sudo=(sudo)
@@ -104,5 +107,5 @@ fail() {
   tail -n 15 "$log" >&2
   exit 1
 }
-apt update || echo "setup: apt-get update failed; trying with the lists at hand" >&2
+apt update || echo "setup: apt-get update failed; continuing with the existing package lists" >&2
 apt install -y --no-install-recommends "${missing[@]}" || fail "install ${missing[*]}"

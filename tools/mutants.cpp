@@ -81,7 +81,7 @@ Arguments parse(int count, char** words) {
   if (arguments.mutants.empty()) arguments.mutants = every;
   for (const std::string& mutant : arguments.mutants) {
     if (std::find(every.begin(), every.end(), mutant) != every.end()) continue;
-    fmt::print(stderr, "no such mutant: {}; simulate --list-mutants names them\n", mutant);
+    fmt::print(stderr, "no such mutant: {}; simulate --list-mutants lists them\n", mutant);
     std::exit(2);
   }
   return arguments;

@@ -73,7 +73,7 @@ std::uint64_t number(const char* text, const char** end) {
 std::uint64_t number(const char* text) {
   const char* end = nullptr;
   const std::uint64_t value = number(text, &end);
-  if (*end != '\0') usage("not a number");
+  if (*end != '\0') usage("the value is not a number");
   return value;
 }
 
@@ -104,8 +104,8 @@ Arguments parse(int count, char** words) {
       list_mutants();
       std::exit(0);
     }
-    if (word == "--help") usage("runs simulated clusters");
-    if (i + 1 >= count) usage("a value is missing");
+    if (word == "--help") usage("Runs simulated clusters under faults generated from a seed.");
+    if (i + 1 >= count) usage("the last option requires a value");
     const char* value = words[++i];
     if (word == "--seed") {
       arguments.first = arguments.last = number(value);
@@ -121,7 +121,7 @@ Arguments parse(int count, char** words) {
       arguments.minutes = static_cast<unsigned>(std::max<std::uint64_t>(1, number(value)));
     } else if (word == "--level") {
       arguments.nodes = std::strcmp(value, "node") == 0;
-      if (!arguments.nodes && std::strcmp(value, "core") != 0) usage("--level core or node");
+      if (!arguments.nodes && std::strcmp(value, "core") != 0) usage("unknown --level");
     } else if (word == "--mutant") {
       SimulationOptions unused;
       if (!put_in(value, unused)) usage("no such mutant; see --list-mutants");
@@ -183,11 +183,11 @@ void report(const Arguments& arguments, const SimulationOptions& options, const 
     std::string list;
     for (const std::size_t fault : faults)
       list += fmt::format("{}{}", list.empty() ? "" : ",", fault);
-    text += fmt::format("faults that suffice:\n{}",
+    text += fmt::format("these faults are enough to cause it:\n{}",
                         arguments.nodes
                             ? describe_node_faults(options.seed, options.duration, faults)
                             : describe_faults(options.seed, options.duration, faults));
-    text += fmt::format("with them only: {} --faults {} --trace\n",
+    text += fmt::format("replay with only these: {} --faults {} --trace\n",
                         replay_command(arguments, options.seed), list);
   }
   text += fmt::format("replay: {} --trace\n", replay_command(arguments, options.seed));
@@ -352,7 +352,7 @@ bool report_coverage(const Arguments& arguments, const Totals& totals) {
 int run_scenario_file(const Arguments& arguments) {
   std::ifstream in(arguments.scenario);
   std::stringstream text;
-  if (!in || !(text << in.rdbuf())) usage("the file of the scenario cannot be read");
+  if (!in || !(text << in.rdbuf())) usage("cannot read the scenario file");
   SimulationOptions options;
   if (!arguments.mutant.empty()) put_in(arguments.mutant, options);
   try {
@@ -365,7 +365,7 @@ int run_scenario_file(const Arguments& arguments) {
     const bool equal = result.traced == text.str();
     if (!equal && arguments.update) std::ofstream(arguments.scenario) << result.traced;
     if (!equal && !arguments.update) {
-      fmt::print("the traces differ from those in the file: --update writes them\n");
+      fmt::print("the traces differ from those in the file; run with --update to replace them\n");
       return 1;
     }
     fmt::print("scenario={} passed\n", arguments.scenario);

@@ -134,23 +134,23 @@ def interrupted(*_):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split('\n')[0])
-    parser.add_argument('names', nargs='*', metavar='NAME', help='a test, or part of its name')
+    parser.add_argument('names', nargs='*', metavar='NAME', help='a test name, or part of one')
     parser.add_argument('--selection', choices=sorted(SELECTIONS),
-                        help='only those that matter most')
-    parser.add_argument('--list', action='store_true', help='print the names and do nothing')
+                        help='run only the most important tests')
+    parser.add_argument('--list', action='store_true', help='list the tests without running them')
     parser.add_argument('--full', action='store_true',
-                        help="the real sizes (7,500 networks, 20,000 allocations, ten kills)")
-    parser.add_argument('--jobs', type=int, default=1, metavar='N', help='so many at a time')
+                        help="use the full sizes (7,500 networks, 20,000 allocations, ten kills)")
+    parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run N tests at once')
     parser.add_argument('--times', action='store_true',
-                        help='write how long they took to times.txt, by which they are ordered')
+                        help='record the durations in times.txt, which sets the test order')
     parser.add_argument('--keep', action='store_true', help='keep the folders of passed tests too')
-    parser.add_argument('--seed', type=int, help='of the random choices; a failure prints it')
+    parser.add_argument('--seed', type=int, help='random seed, as printed by a failed test')
     parser.add_argument('--seconds', type=int,
-                        help='of faults in the test torture (60; 600 if full)')
-    parser.add_argument('--nodes', type=int, help='in the test torture (3)')
+                        help='duration of the torture test (default 60, or 600 with --full)')
+    parser.add_argument('--nodes', type=int, help='number of nodes in the torture test (default 3)')
     parser.add_argument('--binary', default=os.path.join(harness.ROOT, 'build/src/server/ipam'))
     parser.add_argument('--released', default=os.path.join(harness.ROOT, 'build-released'),
-                        help='the folder with COMMIT/ipam of each release, for rolling updates')
+                        help='folder with COMMIT/ipam for each release, for rolling upgrades')
     arguments = parser.parse_args()
     arguments.binary = os.path.abspath(arguments.binary)
 

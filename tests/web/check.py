@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""The web page: its types by TypeScript, its code by ESLint, and what people do on it in Chromium.
+"""Checks the web UI with TypeScript and ESLint, and tests user workflows in Chromium.
 
-These come from the npm registry into a temporary folder, at fixed versions; Chromium is Debian's.
-Where one of them cannot be had, the first line says "skipped: " and why. `check.py keyboard,mouse`
-runs these parts of flows.mjs alone, `--sign-in token` all of them with a token, and `check.py
-picture NETBOX.json` makes docs/page.png anew, of a dump of NetBox's database or, without one, of
-networks like those in its demo data.
+Pinned versions of the tools are installed from npm into a temporary folder, and Chromium comes from
+Debian. If a tool is unavailable, the first line of output is "skipped: " and the reason.
+
+`check.py keyboard,mouse` runs only those parts of flows.mjs. `--sign-in token` runs all parts with
+a token. `check.py picture NETBOX.json` recreates docs/page.png from a NetBox database dump. Without
+a dump, it uses networks similar to NetBox's demo data.
 """
 import argparse
 import concurrent.futures
@@ -44,7 +45,7 @@ def install(env):
     """Empty, or why something is missing."""
     for program in ('npm', 'chromium'):
         if not shutil.which(program):
-            return f'{program} is not installed: scripts/setup.sh test does it'
+            return f'{program} is not installed; run scripts/setup.sh test'
     try:
         done = env.run(['npm', 'install', '--no-save', '--no-package-lock', '--no-audit',
                         '--no-fund', '--prefix', env.directory, *PACKAGES], expect=None,
@@ -88,11 +89,11 @@ def start_guarded(env):
 
 def main():
     parser = argparse.ArgumentParser(description='What people do on the page, in Chromium.')
-    parser.add_argument('parts', nargs='?', help='of flows.mjs, with commas between them')
+    parser.add_argument('parts', nargs='?', help='comma-separated parts of flows.mjs to run')
     parser.add_argument('dump', nargs='?', type=os.path.abspath,
-                        help="of NetBox's database, for the picture")
+                        help="NetBox database dump to use for the screenshot")
     parser.add_argument('--sign-in', choices=('none', 'token', 'proxy'),
-                        help='how all parts are signed in; without it each has its own way')
+                        help='authentication method for all parts (default: set by each part)')
     arguments = parser.parse_args()
     env, guarded_env = [harness.Environment(name, os.path.join(ROOT, 'ipam'))
                         for name in ('web', 'web-guarded')]

@@ -165,7 +165,7 @@ void IpamCluster::wait_until_written(std::size_t node) const {
     const auto answer = ask(ports_[node], "GET", "/metrics");
     if (!answer || answer->status != 200) return false;
     const std::size_t at = answer->body.find(queued);
-    if (at == std::string::npos) throw std::runtime_error("/metrics has no queue of state.db");
+    if (at == std::string::npos) throw std::runtime_error("/metrics lacks the state.db queue");
     return answer->body.substr(at + queued.size()).starts_with("0\n");
   });
 }
@@ -221,7 +221,7 @@ std::string ask_for(int status, std::uint16_t port, std::string_view method,
                     std::string_view target, std::string_view body) {
   auto answer = ask(port, method, target, body);
   if (!answer || answer->status != status)
-    throw std::runtime_error(fmt::format("{} {} was not answered with {}: {:.300}", method, target,
+    throw std::runtime_error(fmt::format("{} {} did not return {}: {:.300}", method, target,
                                          status, answer ? answer->body : "no answer"));
   return std::move(answer->body);
 }
@@ -231,7 +231,7 @@ void wait_until(const std::string& what, unsigned seconds_max,
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds_max);
   while (!is_so()) {
     if (std::chrono::steady_clock::now() > deadline)
-      throw std::runtime_error(fmt::format("not there after {} s: {}", seconds_max, what));
+      throw std::runtime_error(fmt::format("timed out after {} s: {}", seconds_max, what));
     std::this_thread::sleep_for(poll_interval);
   }
 }

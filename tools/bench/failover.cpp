@@ -87,7 +87,7 @@ class HandOver {
             [this](std::size_t) {
               const std::optional<Answer> answer = asking_.get();
               if (!answer || answer->status != 204)
-                throw std::runtime_error("no hand-over: " + (answer ? answer->body : ""));
+                throw std::runtime_error("transfer failed: " + (answer ? answer->body : ""));
             }};
   }
 

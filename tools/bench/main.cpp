@@ -24,24 +24,24 @@ struct Measurement {
   void (*work)(const bench::Settings&, bench::Report&);
 };
 constexpr Measurement measurements[] = {
-    {"writes", "allocations at the leader and at a follower, beside etcd's puts",
+    {"writes", "allocations at the leader and at a follower, compared with etcd puts",
      bench::measure_writes},
-    {"reads", "of an address, an allocation, a network; beside a bare server",
+    {"reads", "address, allocation and network reads, compared with a bare server",
      bench::measure_reads},
     {"batches", "transactions of 1,000 allocations", bench::measure_batches},
     {"nodes", "allocations with 1, 3, 5 and 7 nodes", bench::measure_nodes},
-    {"failover", "the gap after kill -9, SIGTERM and a hand-over, beside etcd's",
+    {"failover", "downtime after kill -9, SIGTERM and a leadership transfer, compared with etcd",
      bench::measure_failover},
-    {"idle", "processor and memory of nodes without a request", bench::measure_idle},
-    {"import", "a file of a million prefixes (--file)", bench::measure_import},
-    {"catchup", "a follower that missed --entries, by the log and by a snapshot",
+    {"idle", "CPU and memory use of idle nodes", bench::measure_idle},
+    {"import", "import of a million prefixes (--file)", bench::measure_import},
+    {"catchup", "time for a follower to catch up on --entries, from the log and from a snapshot",
      bench::measure_catchup},
-    {"memory", "bytes for each of --records allocations, and a start with them",
+    {"memory", "memory per allocation and startup time, with --records allocations",
      bench::measure_memory},
-    {"snapshot", "a new node gets a state of --records allocations", bench::measure_snapshot},
+    {"snapshot", "time to send --records allocations to a new node", bench::measure_snapshot},
     {"growth", "latency with 10,000 to --records allocations, with 1 to --networks networks",
      bench::measure_growth},
-    {"steady", "--minutes of an open loop at 70 % of the highest rate, found in each",
+    {"steady", "open-loop load for --minutes, at 70% of the maximum rate measured each minute",
      bench::measure_steady},
 };
 
@@ -51,34 +51,35 @@ std::string what_help() {
     out += fmt::format("      {:<10} {}\n", one.name, one.what);
   return out +
          "      all        all of these\n"
-         "      guard      what an allocation and a read cost: exit code 1 above a bound\n"
-         "      engine     the pure parts, without processes";
+         "      guard      cost of an allocation and a read; exits with 1 if it is too high\n"
+         "      engine     in-memory components, without starting servers";
 }
 
 const cli::CommandSpec& spec() {
   static const cli::CommandSpec spec{
       "bench",
-      "How fast ipam is: starts clusters of its own on this machine and loads them.",
+      "Measures the performance of ipam on clusters that it starts on this machine.",
       {{"WHAT", what_help()}},
-      {{"ipam", 0, "FILE", "the binary (default ./ipam)"},
-       {"etcd", 0, "FILE", "etcd's binary, measured beside it (default etcd; none: without)"},
-       {"folder", 0, "DIR", "where the data lies: on the disk to be measured (default /var/tmp)"},
-       {"nodes", 0, "N", "nodes of each cluster (default 3)"},
-       {"clients", 0, "N,N", "connections (default 1,16,64,256)"},
-       {"seconds", 0, "S", "of each round (default 3)"},
-       {"rate", 0, "N", "open loop: so many requests a second are due (default: closed loop)"},
-       {"rounds", 0, "N", "of each measurement, alternating with etcd (default 3)"},
-       {"tries", 0, "N", "of fail-over (default 20)"},
-       {"server-options", 0, "TEXT", "options for `ipam server`, with blanks between them"},
-       {"records", 0, "N", "engine, memory, snapshot, growth: allocations (default 10000000)"},
-       {"networks", 0, "N", "growth: networks (default 1000000)"},
-       {"entries", 0, "N", "catchup: what the follower missed (default 1000000)"},
-       {"minutes", 0, "N", "steady: how long (default 30)"},
-       {"file", 0, "FILE", "import: of prefixes (default: one that is made)"},
-       {"burden", 0, "N", "guard: each request asks for N things, which has to fail (default 1)"},
-       {"json", 0, "FILE", "write all results there, with the machine and the command"},
-       {"commit", 0, "TEXT", "what was built, for that file"},
-       {"probes", 0, "N", "engine: of each measurement (default 1000000)"}},
+      {{"ipam", 0, "FILE", "ipam binary (default ./ipam)"},
+       {"etcd", 0, "FILE", "etcd binary to compare with, or none (default etcd)"},
+       {"folder", 0, "DIR", "data directory, on the disk to be measured (default /var/tmp)"},
+       {"nodes", 0, "N", "number of nodes in each cluster (default 3)"},
+       {"clients", 0, "N,N", "numbers of client connections (default 1,16,64,256)"},
+       {"seconds", 0, "S", "duration of each round (default 3)"},
+       {"rate", 0, "N", "requests per second, sent in an open loop (default: closed loop)"},
+       {"rounds", 0, "N", "rounds per measurement, alternating with etcd (default 3)"},
+       {"tries", 0, "N", "number of failovers to measure (default 20)"},
+       {"server-options", 0, "TEXT", "space-separated options for `ipam server`"},
+       {"records", 0, "N", "number of allocations for engine, memory, snapshot and growth "
+                           "(default 10000000)"},
+       {"networks", 0, "N", "number of networks for growth (default 1000000)"},
+       {"entries", 0, "N", "log entries that the follower misses in catchup (default 1000000)"},
+       {"minutes", 0, "N", "duration of steady (default 30)"},
+       {"file", 0, "FILE", "prefix file for import (default: a generated file)"},
+       {"burden", 0, "N", "multiply the work per request, to test that guard fails (default 1)"},
+       {"json", 0, "FILE", "write the results, machine details and command line to FILE"},
+       {"commit", 0, "TEXT", "commit to record in the --json file"},
+       {"probes", 0, "N", "operations per measurement in engine (default 1000000)"}},
       {"bench writes --clients 64 --seconds 5", "bench all --json results.json",
        "bench engine --records 1000000"}};
   return spec;

@@ -82,7 +82,7 @@ milliseconds Process::cpu_time() const {
 
 Folder::Folder(const std::string& parent) : path_(parent + "/ipam-bench-XXXXXX") {
   if (::mkdtemp(path_.data()) == nullptr)
-    throw std::runtime_error(fmt::format("cannot make {}: {}", path_, std::strerror(errno)));
+    throw std::runtime_error(fmt::format("cannot create {}: {}", path_, std::strerror(errno)));
 }
 
 Folder::~Folder() {

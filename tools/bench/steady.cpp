@@ -94,7 +94,7 @@ void measure_steady(const Settings& settings, Report& report) {
       minutes.push_back(pass_minute(bed, settings, work));
       const Minute& now = minutes.back();
       if (now.steady.done == 0)
-        throw std::runtime_error("a minute passed without an answer: " + now.first_failure);
+        throw std::runtime_error("no response for a minute: " + now.first_failure);
       const Histogram& latency = now.steady.latency;
       const double stolen_percent = 100 * (now.sample.stolen_seconds - stolen_before) /
                                     (60 * std::thread::hardware_concurrency());

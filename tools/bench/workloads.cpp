@@ -27,7 +27,7 @@ std::string text_of(std::string_view body, std::string_view key) {
   const std::string quoted = fmt::format("\"{}\":\"", key);
   const std::size_t at = body.find(quoted);
   if (at == std::string_view::npos)
-    throw std::runtime_error(fmt::format("an answer without {}: {}", key, body));
+    throw std::runtime_error(fmt::format("the response lacks {}: {}", key, body));
   const std::string_view rest = body.substr(at + quoted.size());
   return std::string(rest.substr(0, rest.find('"')));
 }
@@ -35,16 +35,16 @@ std::string text_of(std::string_view body, std::string_view key) {
 std::uint32_t address_of(std::string_view body) {
   in_addr address{};
   if (::inet_pton(AF_INET, text_of(body, "ip").c_str(), &address) != 1)
-    throw std::runtime_error(fmt::format("an answer with a strange address: {}", body));
+    throw std::runtime_error(fmt::format("the response has an invalid address: {}", body));
   return ntohl(address.s_addr);
 }
 
 }  // namespace
 
 void HeldAddresses::take(std::uint32_t address) {
-  if (address >> 24 != 10) throw std::runtime_error(fmt::format("{:#x} is elsewhere", address));
+  if (address >> 24 != 10) throw std::runtime_error(fmt::format("{:#x} is outside 10/8", address));
   auto bit = is_held_[address & 0xff'ffff];
-  if (bit) throw std::runtime_error(fmt::format("{:#x} was handed out twice", address));
+  if (bit) throw std::runtime_error(fmt::format("{:#x} was allocated twice", address));
   bit = true;
   ++count_;
 }

@@ -127,7 +127,7 @@ def text_of(violations):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('history', help='the file that a failed run has kept')
+    parser.add_argument('history', help='the history.jsonl file of a failed run')
     arguments = parser.parse_args()
     report = check_history(history.read_history(arguments.history))
     if report.violations:
