@@ -1,5 +1,5 @@
-// Must fail: shows that ThreadSanitizer, as it is built in, finds two threads at one variable.
-// tests/run_all.py runs it and wants a finding.
+// Contains a deliberate data race. tests/run_all.py runs this program and fails unless
+// ThreadSanitizer reports the race.
 #include <thread>
 
 int main() {

@@ -1,5 +1,5 @@
-"""How run_all.py runs a step: a command with its output in a log, its line when it has ended, what
-helps where it failed, and at the end where the time went."""
+"""Runs the steps of run_all.py. Each step is a command whose output goes to a log. This module
+prints the result of each step, advice after a failure, and a final summary of the durations."""
 import concurrent.futures
 import contextlib
 import os

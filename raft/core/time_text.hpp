@@ -1,4 +1,4 @@
-// A time in ms since 1970 for people: "2026-03-01 12:00:00 UTC". Pure.
+// Formats milliseconds since 1970 for messages, such as "2026-03-01 12:00:00 UTC". Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Which members' clocks are off, for people: told once, and again when they are well. Pure; part of
-// Node.
+// Reports once when a member's clock becomes wrong, and once when it is correct again. Pure; part
+// of Node.
 #pragma once
 
 #include <cstdint>

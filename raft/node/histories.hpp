@@ -1,8 +1,8 @@
-// Whether the other nodes have the history that this one has. To Raft, two entries of one index and
-// term are the same one. That holds as long as no node votes twice in a term, and nodes that were
-// set back to an older copy of their disks do. So before two nodes speak of entries, they compare
-// the records of their state machines (Record in raft/core/types.hpp): the latest that both have
-// and, where it differs, by halving, the first one that does.
+// Checks whether other nodes share this node's history. Raft assumes that two entries with the same
+// index and term are identical. That holds only if no node votes twice in a term, which a node can
+// do after a rollback to an old disk snapshot. Before two nodes exchange entries, they therefore
+// compare the records of their state machines (Record in raft/core/types.hpp). They start with the
+// latest record that both have. If it differs, a binary search finds the first difference.
 //
 // If the histories have diverged, a side counts as rolled back if it lacks a record that it was
 // seen to hold, or if only the other side has client writes since the fork. If that applies to both

@@ -1,10 +1,10 @@
-// What the clocks of all members say, as this node hears it (MemberClock), and what a majority of
-// the voters agrees on. One clock that is wrong, or one that is silent, moves nothing: a time is
-// later than some moment only where a majority of all voters says so, and earlier likewise.
-// (Rejected: an average, or the clocks of those that are there. One of two would decide.)
+// Tracks the clock readings that members report (MemberClock) and the time on which a majority of
+// the voters agrees. The current time counts as earlier or later than a given moment only if a
+// majority of all voters says so, so one wrong or silent clock has no effect. An average, or a
+// majority of only the reachable nodes, was rejected because one of two clocks could then decide.
 //
-// Pure; part of Driver. All times in milliseconds; a "base" is what has to be added to the
-// monotonic clock of this node, so that what was heard some time ago still holds.
+// All times are in milliseconds. A "base" is an offset from this node's monotonic clock, which
+// keeps an older reading valid as time passes. Pure; part of Driver.
 #pragma once
 
 #include <cstdint>

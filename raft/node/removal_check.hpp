@@ -1,6 +1,6 @@
-// Whether those that remain answer, before a voter is removed. What a leader heard a moment ago
-// says nothing of who has died since: it asks, and counts who has answered after that.
-// On a leader. Pure; owned by the driver.
+// Checks that the remaining voters respond before the leader removes a voter. A node may have
+// failed since its last message, so the leader sends a new request and counts only later responses.
+// Pure; owned by Driver.
 #pragma once
 
 #include <cstdint>

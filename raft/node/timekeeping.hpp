@@ -1,6 +1,6 @@
-// Replicated time on one node: hears what leaders and members say of it, tells them, and has the
-// leader agree with the others on how late it is. ReplicatedClock has the line itself.
-// Pure; part of Driver, which brings it messages and readings of this node's clocks.
+// Maintains the replicated time on one node. It exchanges clock readings with the other members,
+// and on the leader it keeps the time in agreement with them. ReplicatedClock holds the time
+// itself. Pure; part of Driver, which supplies the messages and the readings of this node's clocks.
 #pragma once
 
 #include <cstdint>

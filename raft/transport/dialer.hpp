@@ -1,7 +1,7 @@
-// The way to one other node: from its name to its addresses, and to the first that answers. A name
-// may lead to several, some of them nowhere or elsewhere: each has a deadline of its own, and the
-// next is tried beside it after a moment (RFC 8305, "happy eyeballs"). Owned by its Peer, across
-// its connections. io thread only.
+// Resolves the name of one peer and connects to the first address that responds. Some addresses may
+// be unreachable or belong to another machine. Each attempt therefore has its own deadline, and the
+// next one starts in parallel after a short delay (RFC 8305, "happy eyeballs"). A Peer keeps its
+// Dialer across connections. Use it only on the io thread.
 #pragma once
 
 #include <asio/awaitable.hpp>

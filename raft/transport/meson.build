@@ -1,4 +1,4 @@
-# Bytes and messages alone, without sockets.
+# This part handles only bytes and messages, and uses no sockets.
 raft_wire_sources = files('codec.cpp', 'frame.cpp', 'handshake.cpp')
 raft_transport_sources = ['address.cpp', 'codec.cpp', 'connection.cpp', 'dialer.cpp', 'frame.cpp',
   'handshake.cpp', 'introduction.cpp', 'listener.cpp', 'name_lookup.cpp', 'peer.cpp', 'refusal.cpp',

@@ -1,17 +1,16 @@
-// Values as bytes and back, field by field: put(out, value) and get(in, value) for whatever has
-// fields() (fields.hpp) and for what those are made of.
+// Encodes and decodes values field by field. put(out, value) and get(in, value) work for every type
+// that has fields() (see fields.hpp) and for these types:
 //
-//   bool, enum, 8 bits     one byte; an enum has is_valid(), which what is read must satisfy
-//   other numbers, ids     a varint, but signed ones and fixed() take all of their bytes
-//   string, vector, map    their size as a varint, then what is in them; SharedBytes, too
-//   optional, Boxed        whether there is one, as a bool, then that; an enum or an id that is
-//                          absent is just 0
-//   std::array of bytes    these
+//   bool, enum, 8 bits     one byte; a decoded enum must satisfy its is_valid()
+//   other numbers, ids     a varint; signed numbers and fixed() use their full width
+//   string, vector, map    the size as a varint, then the contents; the same for SharedBytes
+//   optional, Boxed        a bool for presence, then the value; an absent enum or id is just 0
+//   std::array of bytes    the bytes, without a size
 //
-// A type with a form of its own has a put() and a get() in its own namespace, declared before the
-// first use: they are found by the type of their argument. get() takes a value as it is by default,
-// and leaves anything in it where the decoder has failed. It takes only what put() can have
-// written: one value is one string of bytes. Pure.
+// A type with a custom encoding declares put() and get() in its own namespace before their first
+// use, so that argument-dependent lookup finds them. get() expects a default-constructed value and
+// leaves it unspecified if decoding fails. It accepts only bytes that put() could have written, so
+// each value has exactly one encoding. Pure.
 #pragma once
 
 #include <algorithm>

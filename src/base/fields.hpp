@@ -1,6 +1,5 @@
-// A struct names its fields once, in the order in which they are written, and whoever goes over all
-// of them uses that: the encoding in the log, on disk and on the wire (codec.hpp), the digest of
-// the state. Leaf header.
+// A struct lists its fields once, in encoding order. The encodings for the log, the disk and the
+// network (codec.hpp) and the state digest all use that list. This is a leaf header.
 //
 //   struct Lease {
 //     std::string host;
@@ -13,9 +12,9 @@
 //     }
 //   };
 //
-// `it` is a Lease, or a const one. visit() takes any number of fields, any number of times; a field
-// may depend on those before it. A new one comes last, with since(). The functions below mark what
-// is written in another way.
+// `it` is a Lease or a const Lease. visit() accepts any number of fields and can be called
+// repeatedly. A field may depend on earlier fields. Add a new field at the end, wrapped in since().
+// The functions below mark fields that have a special encoding.
 #pragma once
 
 namespace base {

@@ -1,4 +1,4 @@
-// The one rule by which clients share something of which there is only so much. Pure.
+// The rule that divides a limited resource among clients (the per-client quota). Pure.
 #pragma once
 
 #include <cstddef>

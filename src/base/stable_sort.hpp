@@ -1,5 +1,5 @@
-// std::stable_sort of a vector. That of libstdc++ 12 uses what the library itself calls deprecated,
-// which clang does not take.
+// A stable sort for vectors. std::stable_sort in libstdc++ 12 calls a deprecated function, which
+// clang rejects.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,5 @@
--- wrk: POST /allocations in the network named on the command line, and count what is no 201.
+-- A wrk script that sends POST /allocations for the network named on the command line and counts
+-- the responses other than 201.
 local threads = {}
 
 function setup(thread)

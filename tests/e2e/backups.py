@@ -1,4 +1,5 @@
-"""Backups in pipes, the gap after a restore or recovery, rescues, and the directories of nodes."""
+"""Tests backups through pipes, the id gap after a restore or recovery, data rescue, and the
+handling of node data directories."""
 import json
 import os
 import shutil

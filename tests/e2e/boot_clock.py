@@ -1,4 +1,4 @@
-"""A standalone server follows its machine's clock, and a wrong clock at boot ends nothing."""
+"""A standalone server follows its machine's clock, and a wrong clock at boot expires nothing."""
 import datetime
 import os
 import subprocess

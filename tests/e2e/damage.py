@@ -1,4 +1,4 @@
-"""Damaged, missing and copied files: a node says what is wrong, and the damage does not spread."""
+"""A node reports damaged, missing and copied files, and the damage does not spread."""
 import glob
 import os
 import re

@@ -1,4 +1,4 @@
-"""A node that cannot serve names the cause and the next step: in /health, status and its log."""
+"""A node that cannot serve reports the cause and the next step in /health, status and its log."""
 import re
 import shutil
 

@@ -1,4 +1,4 @@
-"""Files for other programs: zone files, as BIND takes them."""
+"""Tests that BIND accepts the exported zone files."""
 import os
 import shutil
 

@@ -1,5 +1,5 @@
-"""ipam outside its checkout: installed by Meson, found as the service of its machine, and its Raft
-library as a subproject."""
+"""Tests ipam outside its source tree: installation with Meson, discovery of the local service, and
+use of the Raft library as a subproject."""
 import json
 import os
 import re

@@ -1,5 +1,5 @@
-/* Preloaded into a node: once the file that IPAM_IO_ERROR names is there, writing and syncing fail
-   with EIO for every file whose name ends with what that file holds. */
+/* This library is preloaded into a node. Once the file named by IPAM_IO_ERROR exists, writes and
+   syncs fail with EIO for every file whose name ends with the contents of that file. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>

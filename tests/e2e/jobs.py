@@ -1,7 +1,7 @@
-"""Runs tests in processes of their own, several at a time.
+"""Runs tests in parallel, each in its own process.
 
-Each has a network and mount namespace of its own within that of run.py, so that two may use the
-same ports, links and mounts. What it prints comes out in one piece when it has ended.
+Each test has its own network and mount namespaces inside those of run.py, so tests can use the same
+ports, links and mounts. A test's output is printed in one piece when the test ends.
 """
 import ctypes
 import os

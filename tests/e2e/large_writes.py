@@ -1,4 +1,4 @@
-"""Writes that do not fit in one log entry."""
+"""Tests writes that do not fit in one log entry."""
 from harness import Cluster, check_equal, test
 
 

@@ -1,4 +1,4 @@
-"""HTTP as libraries, browsers and shells speak it, and the conventions that they expect."""
+"""Tests the HTTP behavior and conventions that libraries, browsers and shells expect."""
 import collections
 import gzip
 import http.client

@@ -1,4 +1,4 @@
-"""NetBox's API: its routes, filters and rules (docs/netbox.md)."""
+"""Tests the routes, filters and rules of the NetBox-compatible API (docs/netbox.md)."""
 import collections
 import concurrent.futures
 import ipaddress

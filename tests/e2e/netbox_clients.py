@@ -1,4 +1,4 @@
-"""Clients of NetBox: pynetbox and Ansible as the system has them, and what Terraform sends."""
+"""Tests NetBox clients: the installed pynetbox and Ansible, and the requests of Terraform."""
 import json
 import os
 import re

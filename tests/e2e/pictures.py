@@ -1,4 +1,4 @@
-"""`ipam tree` and `ipam map`, with and without a server, and in terminals of several kinds."""
+"""Tests `ipam tree` and `ipam map` with and without a server, in several kinds of terminal."""
 import fcntl
 import json
 import os

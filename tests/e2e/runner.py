@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""The runner itself: tests beside each other do not meet, and none that fails is passed over.
+"""Tests that the test runner isolates parallel tests and reports every failure.
 
-As a program it runs the tests below, two at a time, in the folder that it is started in.
+When run as a program, this file runs the tests below, two at a time, in the current directory.
 """
 import json
 import os

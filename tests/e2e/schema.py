@@ -1,5 +1,5 @@
-"""Whether a value is what a schema of openapi.json says: so much of JSON Schema as that document
-uses. A member of an object that its schema does not name is wrong: nobody could know of it."""
+"""Validates a value against a schema in openapi.json, using the subset of JSON Schema that the
+document needs. A field that the schema does not name is an error, because it is undocumented."""
 import re
 
 TYPES = {'object': dict, 'array': list, 'string': str, 'boolean': bool, 'null': type(None)}

@@ -1,5 +1,5 @@
-"""People whom a proxy has signed in: nginx with examples/sign-in/nginx.conf, of which only the
-addresses and the secret are changed, and in the place of oauth2-proxy what it answers nginx."""
+"""Tests authentication through a proxy. nginx runs with examples/sign-in/nginx.conf, in which only
+the addresses and the secret are changed. A stub replaces oauth2-proxy."""
 import http.server
 import json
 import os

@@ -1,5 +1,5 @@
-"""Two teams on one node: two hundred clients of red do the worst that its token allows, while blue
-allocates, lists, imports and watches."""
+"""Tests isolation between two teams on one node. Two hundred clients of team red send the most
+expensive requests that its token allows, while team blue allocates, lists, imports and watches."""
 import collections
 import contextlib
 import http.client

@@ -1,4 +1,4 @@
-"""How the web page is served. What it does is for tests/web, which has a browser."""
+"""Tests how the web UI is served. tests/web tests its behavior in a browser."""
 import gzip
 import http.client
 import re

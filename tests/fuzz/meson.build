@@ -1,6 +1,6 @@
-# A fuzzer is one function over bytes from outside, fuzz_NAME.cpp, with a corpus in corpus/NAME.
-# Each is a libFuzzer, built with -Dfuzz=true (clang) alone: it begins with the whole corpus.
-# Each row: name, dependencies.
+# Each fuzzer is one function in fuzz_NAME.cpp that parses external input. It starts from the corpus
+# in corpus/NAME. The fuzzers use libFuzzer, so they are built only with clang and -Dfuzz=true.
+# Each row has a name and its dependencies.
 fuzzers = [
   ['http_request', [base, http]],
   ['http_response', [base, http]],

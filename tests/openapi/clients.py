@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Two generators make clients of /openapi.json; a program for each is compiled strictly, and run.
+"""Generates two clients from /openapi.json, then strictly compiles and runs a program with each.
 
-The tools come from npm, as that of validate.py does, and it is skipped in the same way.
+The generators come from npm. Like validate.py, the test is skipped if they are unavailable.
 """
 import os
 import re

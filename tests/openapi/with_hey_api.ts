@@ -1,4 +1,4 @@
-// The life of an allocation, through the client that @hey-api/openapi-ts generates.
+// Tests the lifecycle of an allocation with the client that @hey-api/openapi-ts generates.
 import assert from 'node:assert/strict';
 
 import {type Allocation, getAllocations, getAllocationsId, getWatch, patchAllocationsId,

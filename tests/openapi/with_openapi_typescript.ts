@@ -1,4 +1,4 @@
-// The life of an allocation, through the types that openapi-typescript generates.
+// Tests the lifecycle of an allocation with the types that openapi-typescript generates.
 import assert from 'node:assert/strict';
 
 import {EventSourceParserStream} from 'eventsource-parser/stream';

@@ -1,4 +1,4 @@
-// What both simulators ask of all machines of a cluster, which are held by id - 1.
+// Queries over all machines of a cluster, for both simulators. A machine's index is its id - 1.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What a run of either simulator is made of.
+// Types that describe a run, shared by both simulators.
 #pragma once
 
 #include <fmt/format.h>

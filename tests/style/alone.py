@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Each source compiles by itself, as it must in a subproject and with `scripts/build.sh --single`:
-in a group, what one file includes or declares serves the next one too.
+"""Checks that each source file compiles separately, as it must in a subproject and with
+`scripts/build.sh --single`. A unity build can hide a missing include or declaration.
 
-`alone.py PATH…` reads the sources whose path begins so; without any, all of them.
+`alone.py PATH…` checks the files whose paths begin with PATH. Without arguments, it checks all.
 """
 import concurrent.futures
 import json
@@ -37,7 +37,7 @@ def main():
                                   shell=True, cwd=build).returncode != 0
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
             failed = [path for path, bad in zip(paths, pool.map(fails, paths)) if bad]
-    print(f'{len(failed)} of {len(paths)} sources do not compile by themselves')
+    print(f'{len(failed)} of {len(paths)} sources do not compile separately')
     if failed:
         print('again: tests/style/alone.py', *failed)
     return 1 if failed or not paths else 0

@@ -1,7 +1,7 @@
-"""clang-tidy on some files of the tree.
+"""Runs clang-tidy on a set of files.
 
-Most of its time goes into what the files include, so many are read as one source that includes
-them. Where that does not compile, as where two files have a name in common, so are its halves.
+Parsing headers takes most of the time, so many files are combined into one translation unit. If
+that unit does not compile, for example because two files define the same name, it is split in half.
 """
 import json
 import math

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The usual linters on all files but those of files-without-lint.txt, which were there before them.
+"""Runs the linters on all files except the older ones in files-without-lint.txt.
 
-`lint.py` checks itself, too: each linter must find the mistake in its canary. `lint.py FILE…` reads
-these files alone, listed or not. With `--changed`, clang-tidy, which takes minutes, reads only the
-files that differ from the upstream branch, or all where there is none. Prints one line a finding,
-in the linter's words.
+Without arguments, the script also checks that each linter finds a deliberate mistake (its canary).
+`lint.py FILE…` checks only the given files, even if they are on that list. With `--changed`, the
+slow clang-tidy checks only files that differ from the upstream branch, or all files if there is no
+upstream. Each finding is printed on one line.
 """
 import concurrent.futures
 import os

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Every route and every error of the API has a test that shows it: coverage.txt names them.
+"""Checks that every route and error of the API has a test, as listed in coverage.txt.
 
-Checks that list against the route table, the table of errors and the tests: each route and each
-error is there, each test that it names exists, and its text speaks of the route or the reason.
-`--write` adds what is missing, with tests that are found; what still holds stays as it is. A route
-or an error that the program no longer has stays there, too, and fails: clients may need it.
+Every route and error must be in the list. Each listed test must exist and mention the route or the
+error reason. `--write` adds missing entries with the tests that it finds, and keeps valid entries.
+An entry for a route or error that was removed stays and fails, because clients may depend on it.
 """
 import collections
 import os
@@ -116,7 +115,7 @@ def parse(text):
         if line.startswith('  '):
             tests.append(tuple(line.strip().split(': ', 1)))
         elif line in listed:
-            raise ValueError(f'{line} is there twice')
+            raise ValueError(f'{line} is listed twice')
         else:
             tests = listed[line] = []
     return listed
@@ -187,7 +186,7 @@ def main():
     self_test()
     wanted, tests = all_wanted(), all_tests()
     if not routes_served() or not reasons():
-        print('coverage: the tables of routes and errors are not where they were')
+        print('coverage: cannot find the tables of routes and errors in the source')
         return 1
     if '--write' in sys.argv[1:]:
         text = completed(parse(read(LIST)), wanted, tests)

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Every link of every document leads somewhere, and what names a file names one that is there.
+"""Checks that links and file references point to files that exist.
 
-Of documents (*.md) that is each link, with its heading, and each path in `code` that ends like a
-file of the repository. Of all other files it is each document and each path that they name. The
-canaries come first. Prints one line for each that leads nowhere.
+In documents (*.md), the script checks each link with its heading, and each path in `code` that
+looks like a repository file. In other files, it checks each document and path that they mention. It
+first tests itself on known mistakes (canaries), and then prints one line per broken reference.
 """
 import functools
 import os
@@ -95,7 +95,7 @@ def main():
         found += [f'{path} {message}' for check in checks for message in check(path, text)]
     for line in broken + found:
         print(line)
-    print(f'{len(CANARIES)} canaries, {len(broken)} broken; {len(found)} that lead nowhere')
+    print(f'{len(CANARIES)} canaries, {len(broken)} broken; {len(found)} dead references')
     return 1 if broken or found else 0
 
 

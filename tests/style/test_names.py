@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""A name in an anonymous namespace stands in one source of a folder: whole folders are compiled as
-one source (scripts/build.sh), where the second would be an error, minutes later.
+"""Checks that each name in an anonymous namespace is unique within its folder. scripts/build.sh
+compiles a folder as one translation unit, so a duplicate would cause an error minutes later.
 
-The canaries come first. Prints one line for each name that is there twice; functions are told apart
-by the types that they take.
+The script first tests itself on known mistakes (canaries), and then prints one line per duplicate.
+Functions with different parameter types are not duplicates.
 """
 import collections
 import os
@@ -81,7 +81,7 @@ def main():
                 sources.append((path, file.read()))
     found = twice(sources)
     print(*found, sep='\n', end='\n' if found else '')
-    print(f'{len(CANARIES)} canaries, {broken} broken; {len(found)} names that are there twice')
+    print(f'{len(CANARIES)} canaries, {broken} broken; {len(found)} duplicate names')
     return 1 if broken or found else 0
 
 

@@ -1,6 +1,6 @@
-// How much of a long random test runs: all of it, or a tenth. A tenth with a sanitizer, where it
-// takes ten times as long and the question is how memory and threads are used; and where
-// IPAM_TEST_SHORT is set, as by scripts/test.sh without --all.
+// Decides whether a long random test runs in full or only for a tenth of its rounds. It runs a
+// tenth under a sanitizer, which is ten times slower and checks only memory and thread use. It also
+// runs a tenth if IPAM_TEST_SHORT is set, as scripts/test.sh does without --all.
 #pragma once
 
 #include <cstdlib>

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""What people wait for on the page with a million networks and ten million allocations.
+"""Measures the web UI's response times with a million networks and ten million allocations.
 
-Takes some ten minutes and 4 GB of memory. `sizes.py 100` makes a hundredth of both.
+It takes about ten minutes and 4 GB of memory. `sizes.py 100` uses a hundredth of the data.
 """
 import json
 import os

@@ -1,4 +1,4 @@
-# first_available and `state: new` take another one at each run, in NetBox too: hence their `when`.
+# first_available and `state: new` allocate again on each run, as in NetBox, so they need `when`.
 - hosts: localhost
   connection: local
   gather_facts: false

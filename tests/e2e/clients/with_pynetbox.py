@@ -1,4 +1,4 @@
-"""with_pynetbox.py URL TOKEN: what scripts do, on a server with nothing but the VRF blue."""
+"""with_pynetbox.py URL TOKEN runs typical pynetbox calls on a server that has only the VRF blue."""
 import sys
 import unittest
 

@@ -1,1 +1,1 @@
-"""Promises of releases: what was written for them keeps working, what they stored opens."""
+"""Tests that clients of earlier releases keep working and that their stored data opens."""

@@ -1,8 +1,7 @@
-"""Whether requests written for an earlier OpenAPI document are accepted by a later one, and whether
-their answers have what that document said.
+"""Checks that a later OpenAPI document is compatible with an earlier one.
 
-Two directions: of what a client sends, a later document may allow more; of what it gets, it may
-promise more. Schemas are compared as far as this document uses them.
+The later document may accept more in requests and guarantee more in responses, but never less. The
+comparison covers only the schema features that our document uses.
 """
 import re
 from typing import Any, Dict, Iterator, Set

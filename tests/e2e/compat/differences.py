@@ -1,4 +1,4 @@
-"""What an earlier answer had and today's has not. More is allowed, less or other is not."""
+"""Compares a recorded response with the current one. Only additions are allowed."""
 import csv
 import io
 import json

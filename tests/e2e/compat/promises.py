@@ -1,8 +1,8 @@
-"""What was written for a release works with today's program, and what it stored opens whole.
+"""Tests that clients of a release work with the current binary and that its data opens intact.
 
-releases/COMMIT has what that release answered (record.py), and in corrected.json what differs on
-purpose, with the reason: {"where the difference is": "why"}. In "allowed" stand requests that the
-release refused and today's program does.
+releases/COMMIT holds the responses of that release (see record.py). Its corrected.json lists the
+intentional differences as {"location": "reason"}. The "allowed" section lists requests that the
+release rejected and the current binary accepts.
 """
 import json
 import os

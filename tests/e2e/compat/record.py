@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Records what a release promises: `record.py BINARY COMMIT`, once, with the binary of that commit.
+"""Records the behavior of a release. Run `record.py BINARY COMMIT` once, with that commit's binary.
 
-Makes releases/COMMIT beside this file. From then on run.py compares every later program with it.
+The script creates releases/COMMIT next to this file. run.py compares every later binary with it.
 """
 import datetime
 import json
@@ -71,7 +71,7 @@ def main() -> int:
         return 2
     binary, folder = os.path.abspath(sys.argv[1]), os.path.join(RELEASES, sys.argv[2])
     if os.path.exists(folder):
-        print(f'{folder} is there: a release is recorded once', file=sys.stderr)
+        print(f'{folder} already exists; a release is recorded only once', file=sys.stderr)
         return 1
     os.makedirs(folder)
     try:
@@ -90,7 +90,7 @@ def main() -> int:
         raise
     with open(f'{folder}/corrected.json', 'w', encoding='utf-8') as file:
         file.write(json.dumps({part: {} for part in PARTS}, indent=1) + '\n')
-    print(f'{folder} holds the promises of {sys.argv[2]}')
+    print(f'recorded {sys.argv[2]} in {folder}')
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Gives requests and command lines, and notes what a program could rely on in their answers."""
+"""Replays requests and command lines, and records the output that clients may rely on."""
 import getpass
 import json
 import re

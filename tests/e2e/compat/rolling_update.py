@@ -1,6 +1,6 @@
-"""Nodes of a release and of today's program in one cluster, as in the course of a rolling update.
+"""Tests clusters that mix nodes of a release with current nodes, as during a rolling upgrade.
 
-They need the binary of each release, which build_release.sh puts in build-released/COMMIT/.
+The tests need the binary of each release, which build_release.sh puts in build-released/COMMIT/.
 """
 import collections
 import json

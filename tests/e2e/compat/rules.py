@@ -1,4 +1,4 @@
-"""The comparison itself: each rule finds its break, and lets pass what is only more."""
+"""Tests the comparison rules. Each must detect an incompatible change and accept an addition."""
 from typing import Any, Dict, List, Tuple
 
 from harness import check_equal, test

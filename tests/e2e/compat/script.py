@@ -1,7 +1,7 @@
-"""What is recorded of a release: requests to an empty server, and command lines.
+"""Defines the requests to an empty server and the command lines that are recorded for a release.
 
-A recording keeps its own copy of them, so this file may change: it says what the next one holds.
-In a path or a header, <etag> and <revision> are those of the latest answer that had one.
+Each recording keeps its own copy, so a change to this file affects only future recordings. In a
+path or header, <etag> and <revision> stand for the values in the latest response that had them.
 """
 from typing import Any, Dict, List, Tuple
 

@@ -1,7 +1,7 @@
-"""Data directories as a release left them, and what it answered from them.
+"""Handles the data directories that a release wrote and the responses that it served from them.
 
-The processes that read them believe that it is still the day of the recording: leases, keys and
-history would end otherwise.
+Processes that read this data run with the date of the recording. Otherwise, leases, idempotency
+keys and history would have expired.
 """
 import glob
 import json

@@ -1,5 +1,5 @@
-// Subnets as people make them: around hosts that are there, taken away again, put into another VRF,
-// emptied; pools, and hosts with names that no DNS knows.
+// Tests everyday subnet changes: creating a subnet around existing hosts, deleting it, moving it to
+// another VRF and emptying it. Also tests pools, and hostnames that are not valid DNS names.
 #include <doctest/doctest.h>
 
 #include "harness.hpp"

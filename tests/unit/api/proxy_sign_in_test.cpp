@@ -1,4 +1,4 @@
-// Who is signed in by a proxy: each reason for and against, one at a time.
+// Tests each condition for accepting or rejecting a user that a proxy has authenticated.
 #include <doctest/doctest.h>
 
 #include "api/auth/sign_in.hpp"

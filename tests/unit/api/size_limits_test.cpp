@@ -1,4 +1,4 @@
-// Small requests whose work or result is very large.
+// Tests small requests whose work or result is very large.
 #include "both_apis.hpp"
 
 using namespace api_test;

@@ -1,6 +1,6 @@
-// What a team is told has nothing to do with what another one does: blue works on two servers, of
-// which one has a second team on the same addresses. Its answers are the same on both, but for ids
-// and revisions, which are one line for all.
+// Tests that one team's activity does not affect another team's responses. Team blue works on two
+// servers, one of which has a second team that uses the same addresses. Blue's responses must be
+// equal on both, except for ids and revisions, which all teams share.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-// The pictures of `ipam tree` and `ipam map`, character by character.
+// Checks the output of `ipam tree` and `ipam map` character by character.
 #include <doctest/doctest.h>
 
 #include "cli/commands/drawing.hpp"

@@ -1,4 +1,4 @@
-// Networks that are emptied, VRFs that an import made, hosts with names that no DNS knows.
+// Tests emptying networks, VRFs created by an import, and hostnames that are not valid DNS names.
 #include <doctest/doctest.h>
 
 #include "world.hpp"

@@ -1,4 +1,4 @@
-// `ipam tree` and `ipam map`: what they ask the API, and what they make of its answers.
+// Tests the requests that `ipam tree` and `ipam map` send, and how they display the responses.
 #include <doctest/doctest.h>
 
 #include "world.hpp"

@@ -1,4 +1,4 @@
-// Who gets how much of the io thread, by a clock that only work moves.
+// Tests fair scheduling on the io thread, with a clock that advances only when work is done.
 #include "http/turns.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Why a command was refused; nothing where it was not.
+// Returns the error of a rejected command, or nothing if the command succeeded.
 #pragma once
 
 #include <optional>

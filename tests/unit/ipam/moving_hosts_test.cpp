@@ -1,5 +1,5 @@
-// Hosts that go from one network to another: where a network is made over them, and where one is
-// deleted in favour of its parent; and those on the addresses that no network hands out by itself.
+// Tests allocations that move to another network when a subnet is created around them or deleted.
+// Also tests allocations on addresses that are excluded from automatic allocation.
 #include <doctest/doctest.h>
 
 #include "ipam/state_machine.hpp"

@@ -1,4 +1,4 @@
-// The map of a network against questions about single addresses.
+// Compares the occupancy map of a network with queries for individual addresses.
 #include <doctest/doctest.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// What stands in logs and in state.db of older programs, byte by byte: each kind of command and
-// outcome with every field set and with none, and the digest of each change. A test that fails here
-// says that a new program reads old data wrongly, or differs from an old one that it runs beside.
-// Bytes are added for what is new; those of a release stay.
+// Checks the exact bytes that older versions stored in the log and in state.db. It covers each kind
+// of command and outcome, with all fields set and with none, and the digest of each change. A
+// failure means that this version misreads old data or disagrees with an older node in its cluster.
+// Add bytes for new features, but never change the bytes of a release.
 #include <doctest/doctest.h>
 
 #include "ipam/model/command.hpp"

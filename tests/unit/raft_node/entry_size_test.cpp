@@ -1,4 +1,4 @@
-// The size limit of log entries, and logs from a version that did not enforce it.
+// Tests the size limit of log entries, and logs from a version that did not enforce it.
 #include <doctest/doctest.h>
 
 #include "drivers.hpp"

@@ -1,4 +1,4 @@
-// Snapshot transfers over links of different speeds, with the timeouts of the server.
+// Tests snapshot transfers over links of different speeds, with the timeouts of the server.
 #include <doctest/doctest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Time stamps of a cluster of drivers, whatever the wall clocks say.
+// Tests the timestamps of a cluster of drivers whose wall clocks may be wrong.
 #include <doctest/doctest.h>
 
 #include "drivers.hpp"

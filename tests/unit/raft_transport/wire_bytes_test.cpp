@@ -1,5 +1,5 @@
-// What nodes of older programs send and read, byte by byte: each kind of message with every field
-// set and with none. A test that fails here says that a cluster cannot be updated node by node.
+// Checks the exact bytes that older versions send and receive for each kind of message, with all
+// fields set and with none. A failure means that a rolling upgrade would not work.
 #include <doctest/doctest.h>
 
 #include "base/crc32c.hpp"

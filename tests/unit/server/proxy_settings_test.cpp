@@ -1,4 +1,4 @@
-// The settings of a proxy that signs people in, and what they need of one another.
+// Tests the settings for proxy authentication and the dependencies between them.
 #include "parse_options.hpp"
 
 #include <doctest/doctest.h>

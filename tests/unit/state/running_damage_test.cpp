@@ -1,4 +1,4 @@
-// Damage and lost files that a running store finds.
+// Tests that a running store detects damaged and missing files.
 #include "helpers.hpp"
 #include "state/row_scan.hpp"
 

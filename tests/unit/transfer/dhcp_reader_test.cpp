@@ -1,4 +1,4 @@
-// Configurations of DHCP servers, and hosts files, as people keep them.
+// Tests reading realistic DHCP server configurations and hosts files.
 #include <doctest/doctest.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// Tables as people and tools export them.
+// Tests reading tables from spreadsheets and from the exports of other tools.
 #include <doctest/doctest.h>
 
 #include <string>

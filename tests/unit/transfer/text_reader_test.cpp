@@ -1,4 +1,4 @@
-// Files as programs save them: the same text whatever the bytes are.
+// Tests that files in different encodings are decoded to the same text.
 #include <doctest/doctest.h>
 
 #include <string>
