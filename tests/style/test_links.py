@@ -74,7 +74,8 @@ CANARIES = [
     (dead_links, 'README.md', '[a](docs/n' 'o.md)', 1),
     (dead_links, 'docs/limits.md', '[a](../README.md#no-such-heading)', 1),
     (dead_links, 'docs/limits.md', '[a](../README.md#start) [b](https://a.b/c) [](#a)\n## A', 0),
-    (lost_names, 'src/README.md', '`ipam/n' 'o.cpp` `ipam/model/model.hpp` `tests/README.md` `a.cpp`', 1),
+    (lost_names, 'src/README.md',
+     '`ipam/n' 'o.cpp` `ipam/model/model.hpp` `tests/README.md` `a.cpp`', 1),
     (lost_names, 'src/ipam/model/model.hpp', '// README.md, docs/n' 'o.md, raft/n' 'o.cpp', 2),
 ]
 
