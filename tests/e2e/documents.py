@@ -1,6 +1,7 @@
-"""The commands of README.md, docs/security.md, docs/configuration.md, docs/installation.md and
-docs/api.md, word for word.
+"""Runs the commands of README.md, docs/api-tour.md, docs/security.md, docs/configuration.md,
+docs/installation.md and docs/api.md verbatim. Pages that show their output are in tutorial.py.
 Those of the guide are in guide.py, the drills of docs/operations.md in drills.py."""
+import json
 import os
 import re
 import shlex
@@ -13,10 +14,14 @@ from harness import ROOT, Client, check, check_equal, test
 NO_CLUSTER = ('/cluster/nodes', '/cluster/transfer-leader')
 
 
+def read_document(path):
+    with open(os.path.join(ROOT, path), encoding='utf-8') as file:
+        return file.read()
+
+
 def commands_in(path, heading=None):
     """The commands in the shell blocks of a document, or of one of its sections, in order."""
-    with open(os.path.join(ROOT, path), encoding='utf-8') as file:
-        text = file.read()
+    text = read_document(path)
     if heading is not None:
         check(f'\n## {heading}\n' in text, f'{path} has no section {heading!r}')
         text = re.split(r'\n## ', text.partition(f'\n## {heading}\n')[2])[0]
@@ -71,10 +76,17 @@ def readme_on_one_machine(env):
 @test()
 def readme_tour(env):
     drill_cluster(env, 3)
-    commands = commands_in('README.md', 'A tour of the API')
+    commands = commands_in('docs/api-tour.md')
+    sample = json.loads(re.search(r'```json\n(.*?)```', read_document('docs/api-tour.md'), re.S)[1])
     for command in commands:
         status = answered(env, command)
         check(200 <= status < 300, f'{status} for {command}')
+        if command == commands[1]:
+            with open(env.path('body'), encoding='utf-8') as file:
+                allocation = json.load(file)
+            varying = {name: allocation[name] for name in ('allocated_at', 'revision')}
+            check_equal(list(sample), list(allocation), 'fields of the sample allocation')
+            check_equal({**sample, **varying}, allocation, 'the sample allocation')
     env.notes.append(f'{len(commands)} commands')
 
 

@@ -63,10 +63,10 @@ def performance_document(env):
         text = file.read()
     measured = next(result['cpu_us']['all'] for result in results['results']
                     if result['work'] == 'allocate, 64 connections')
-    check(f'| an allocation at the leader | {number(measured)} |' in text, text)
+    check(f'| 64 connections | {number(measured)} |' in text, text)
     runs = text.partition('<!-- runs: begin -->')[2].partition('<!-- runs: end -->')[0]
-    check_equal(re.findall(r'^(?:Of \w+|`.*`)', runs, re.M),
-                ['Of abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
+    check_equal(re.findall(r'commit \w+|^`.*`', runs, re.M),
+                ['commit abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
     drawn = sorted(os.listdir(env.path('plots')))
     check_equal(drawn, ['latency-1.svg', 'latency-64.svg'], 'plots')
     for name in drawn:

@@ -23,7 +23,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'cluster_script', 'balancers', 'openapi', 'watch', 'contest', 'leases', 'clocks',
            'restarts', 'drills', 'rolling', 'disks', 'histories', 'shells', 'packaging',
            'installing', 'reference', 'documents', 'importing', 'exporting', 'monitoring', 'security',
-           'teams', 'large_writes',
+           'teams', 'large_writes', 'tutorial',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
@@ -35,6 +35,7 @@ SELECTIONS = {'short': (
     'guide_single_node', 'guide_three_machines', 'guide_single_machine_in_any_order',
     'cluster_script_detached', 'readme_on_one_machine', 'readme_tour', 'configuration_document',
     'security_document', 'reference_is_what_the_binary_says', 'docker_entrypoint_forms_a_node',
+    'tutorial_prints_what_it_shows',
     # No address twice, nothing acknowledged lost: whoever is killed, full or cut off.
     'cluster_survives_a_killed_leader', 'cluster_survives_the_death_of_all',
     'cluster_survives_an_unplugged_leader', 'writes_without_a_quorum_are_not_acknowledged',

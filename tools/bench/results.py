@@ -101,13 +101,13 @@ def writes_of(results):
         slow, slower = (statistics.median(side['p99_ms']) for side in (ours, theirs))
         bare = results.values(f'writes at {place}', f'the same bytes, {connections}', 'bare')
         share = 100 * statistics.median(ours['rates']) / statistics.median(bare)
-        rows.append((f'at {place}, {connections}',
+        rows.append((f'At {place}, {connections}',
                      marked(f'{share:.0f}', share >= goal) + (f' ({goal})' if goal else ''),
                      f'{ratio:.2f} ({min(ratios):.2f}–{max(ratios):.2f})',
                      spread(ours['rates']), spread(theirs['rates']),
                      marked(number(slow), slow < slower), number(slower)))
-    return table(('allocations', '% of the bare server (goal)', 'times etcd', 'ipam/s', 'etcd/s',
-                  'ipam p99 ms', 'etcd p99 ms'), rows)
+    return table(('Requests', '% of bare server rate (goal)', 'Multiple of etcd rate',
+                  'ipam allocations/s', 'etcd puts/s', 'ipam p99 (ms)', 'etcd p99 (ms)'), rows)
 
 
 def reads_of(results):
@@ -119,12 +119,13 @@ def reads_of(results):
                          ('stale at leader, 64',), ('the same body, 64', 'bare')))
         if leader and follower and stale and bare:
             part = 100 * statistics.median(stale) / statistics.median(bare)
-            rows.append((f'of {kind}',
+            rows.append((kind.capitalize(),
                          marked(spread(leader), statistics.median(leader) >= 40000),
                          marked(spread(follower), statistics.median(follower) >= 25000),
                          marked(f'{part:.0f} %', part >= 75), spread(stale)))
-    return table(('reads a second', 'linearizable at the leader: 40,000', 'at a follower: 25,000',
-                  'stale: 75 % of the bare server', 'stale'), rows)
+    return table(('Lookup', 'Linearizable reads/s at the leader (goal: 40,000)',
+                  'Linearizable reads/s at a follower (goal: 25,000)',
+                  'Stale reads as % of bare server rate (goal: 75 %)', 'Stale reads/s'), rows)
 
 
 # ---- the other goals ----
@@ -166,45 +167,53 @@ def goals_of(results):
     goals = Goals(results)
     batches = [results.values('batches', f'transaction, {clients}')
                for clients in ('1 connection', '4 connections', '16 connections')]
-    goals.add('transactions of 1,000 allocations: 200,000 addresses/s',
+    goals.add('Transactions of 1,000 allocations reach 200,000 addresses/s',
               max(batches, key=statistics.median) if all(batches) else [],
               median_at_least(200000), '/s')
-    goals.value('import of 1 million prefixes: 15 s', 'import', 'the whole command',
+    goals.value('Importing 1 million prefixes takes at most 15 s', 'import', 'the whole command',
                 median_at_most(15), ' s')
-    goals.value('fail-over after kill -9: median 150 ms, never over 500', 'failover', 'kill -9',
+    goals.value('Failover after kill -9 takes at most 150 ms (median) and 500 ms (maximum)',
+                'failover', 'kill -9',
                 lambda values: statistics.median(values) <= 150 and max(values) <= 500, ' ms')
     for work in ('SIGTERM', 'transfer-leader'):
-        goals.value(f'hand-over by {work}: never over 50 ms', 'failover', work,
+        goals.value(f'A leadership transfer by {work} always takes less than 50 ms',
+                    'failover', work,
                     lambda values: max(values) < 50, ' ms')
-    goals.steady('steady load: p99 of the last minute 1.5 times that of the second', 'p99 ms', 1.5)
-    goals.steady('… memory 1.1 times', 'memory MiB', 1.1)
+    goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
+                 'p99 ms', 1.5)
+    goals.steady('Under steady load, memory grows to at most 1.1 times its early value',
+                 'memory MiB', 1.1)
     for way in ('the log', 'a snapshot'):
-        goals.value(f'throughput while a follower catches up by {way}: 80 %', 'catchup',
+        goals.value(f'Throughput stays at 80 % or more while a follower catches up from {way}',
+                    'catchup',
                     f'throughput meanwhile, by {way}', median_at_least(80), ' %')
-    goals.value('snapshot of 10 million allocations: 100 MB/s', 'snapshot', 'while it moved',
+    goals.value('A snapshot of 10 million allocations transfers at 100 MB/s or more',
+                'snapshot', 'while it moved',
                 median_at_least(100), ' MB/s')
-    goals.value('idle node: 1 % of a core', 'idle', 'the busiest node', median_at_most(1), ' %')
-    goals.value('… 30 MB of memory', 'idle', 'the largest node',
+    goals.value('An idle node uses at most 1 % of a core',
+                'idle', 'the busiest node', median_at_most(1), ' %')
+    goals.value('An idle node uses at most 30 MB of memory', 'idle', 'the largest node',
                 lambda values: statistics.median(values) <= 30e6 / 2**20, ' MiB')
-    goals.value('each of 10 million allocations: 120 bytes of memory', 'memory',
+    goals.value('Each of 10 million allocations uses at most 120 bytes of memory', 'memory',
                 'memory for each, as they came', median_at_most(120), ' bytes')
-    goals.value('… after a restart', 'memory', 'memory for each, after a restart',
+    goals.value('After a restart, each allocation uses at most 120 bytes of memory',
+                'memory', 'memory for each, after a restart',
                 median_at_most(120), ' bytes')
-    goals.value('restart with 10 million allocations: 10 s', 'memory',
+    goals.value('A restart with 10 million allocations takes at most 10 s', 'memory',
                 'from the start of the process to ready', median_at_most(10), ' s')
     for what in ('allocations', 'networks'):
-        goals.value(f'latency with ever more {what}: 20 % more', 'growth',
+        goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
                     f'p50 of the last to the first, {what}', median_at_most(20), ' %')
-    return table(('goal', 'measured'), goals.rows)
+    return table(('Goal', 'Measured'), goals.rows)
 
 
 # ---- where the time goes, and on what it was measured ----
 def costs_of(results):
     """Processor time by threads of what clients ask for most."""
-    works = [('an allocation at the leader', 'writes at the leader', 'allocate, 64 connections'),
-             ('… 256 connections', 'writes at the leader', 'allocate, 256 connections'),
-             ('… 1 connection', 'writes at the leader', 'allocate, 1 connection'),
-             ('… in a transaction', 'batches', 'transaction, 4 connections')]
+    works = [('64 connections', 'writes at the leader', 'allocate, 64 connections'),
+             ('256 connections', 'writes at the leader', 'allocate, 256 connections'),
+             ('1 connection', 'writes at the leader', 'allocate, 1 connection'),
+             ('In a transaction', 'batches', 'transaction, 4 connections')]
     columns = [f'{role}{thread}' for role in ('leader', 'follower')
                for thread in ('/io', '/raft.db', '/state.db')]
     rows = []
@@ -213,8 +222,8 @@ def costs_of(results):
         if result is not None:
             cpu = result['cpu_us']
             rows.append((name, number(cpu['all']), *(number(cpu.get(key, 0)) for key in columns)))
-    return table(('µs of processor for', 'all nodes', 'leader: io', 'raft.db', 'state.db',
-                  'each follower: io', 'raft.db', 'state.db'), rows)
+    return table(('Load', 'All nodes', 'Leader io', 'Leader raft.db', 'Leader state.db',
+                  'Follower io', 'Follower raft.db', 'Follower state.db'), rows)
 
 
 def runs_of(results):
@@ -222,7 +231,7 @@ def runs_of(results):
     places = {}
     for run in results.runs:
         machine = run['machine']
-        name = (f'{run["commit"] or "an unknown commit"} on {machine["cores"]} cores of '
+        name = (f'{run["commit"] or "(unknown)"} on {machine["cores"]} cores of '
                 f'{machine["processor"]}, {int(machine["memory"].split()[0]) / 2**20:.0f} GiB, '
                 f'{machine["kernel"]}')
         places.setdefault(name, []).append(run)
@@ -230,7 +239,9 @@ def runs_of(results):
     for name, runs in places.items():
         syncs = [run['machine']['fdatasync']['overwritten']['p50_us'] for run in runs]
         commands = dict.fromkeys(f'`{measured_by(run["command"])}`' for run in runs)
-        paragraphs.append(f'Of {name}; an fdatasync takes {spread(syncs, " µs")}.\n'
+        paragraphs.append(f'The run measured commit {name}.\n'
+                          f'One disk sync (fdatasync) took {spread(syncs, " µs")}.\n'
+                          'The benchmark tool was run with these arguments:\n'
                           + ',\n'.join(commands) + '.\n')
     return '\n'.join(paragraphs)
 
@@ -244,7 +255,7 @@ def nodes_of(results):
             p99_ms = statistics.median(result['p99_ms'])
             rows.append((str(nodes), spread(result['rates']), number(p99_ms),
                          number(result['cpu_us']['all'])))
-    return table(('nodes', 'allocations/s', 'p99 ms', 'µs of processor for each'), rows)
+    return table(('Nodes', 'Allocations/s', 'p99 (ms)', 'CPU time per allocation (µs)'), rows)
 
 
 def main():
