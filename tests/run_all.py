@@ -39,7 +39,8 @@ NODE_MUTANTS = ('answers_before_write', 'messages_before_write', 'commit_without
                 'install_drops_later_entries', 'second_snapshot_is_taken',
                 'old_snapshot_is_installed', 'snapshot_keeps_later_rows',
                 'late_ack_counts_for_snapshot', 'old_snapshot_is_only_rejected',
-                'overtaken_is_called_refused')
+                'overtaken_is_called_refused', 'only_dates_tell', 'undecided_goes_on',
+                'sets_aside_without_quorum', 'boot_guard_is_missing', 'step_moves_old_deadlines')
 
 # Ten clusters of different sizes, whose traces do not depend on the compiler.
 HASH_SEEDS = range(1, 11)
@@ -140,7 +141,7 @@ def simulations(run):
     run.side_by_side([
         Step('simulate core', ['build/tools/simulate', '--seeds', '301-500', '--coverage', *jobs]),
         Step('simulate nodes',
-             ['build/tools/simulate', '--level', 'node', '--seeds', '21-40', '--coverage',
+             ['build/tools/simulate', '--level', 'node', '--seeds', '21-80', '--coverage',
               *jobs]),
         Step('mutants core', [*mutants, '--seeds', '500']),
         Step('mutants nodes', [*mutants, '--level', 'node', '--seeds', '100', *NODE_MUTANTS]),

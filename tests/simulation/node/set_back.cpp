@@ -1,6 +1,7 @@
 #include "set_back.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -14,9 +15,11 @@ SetBack::SetBack(NodeWorld& world, NodeCluster& cluster, NodeWorkload& workload,
                  std::uint64_t seed)
     : world_(world), cluster_(cluster), workload_(workload), random_(seed ^ 0x636f70696573) {
   if (random_.chance(80)) copy_at_ = (40 + random_.below(55)) * second;
+  grows_ = random_.chance(40);
 }
 
 void SetBack::operate() {
+  if (other_ != nullptr && grows_) grow();
   if (copy_at_ == 0 || world_.now < copy_at_) return;
   std::map<NodeId, DiskCopy> copies;
   for (const auto& [id, member] : world_.oracle.configuration().members) {
@@ -30,6 +33,23 @@ void SetBack::operate() {
   // To them, whoever is not set back is down from now on.
   for (std::size_t i = 0; i < cluster_.size(); ++i) other_->invariants.stopped(cluster_.id_at(i));
   for (const auto& [id, copy] : copies_) other_->invariants.watch(id, &copy.model);
+}
+
+// A quorum of the copies and a quorum of the other nodes can exist at once only if the cluster has
+// gained members since the copies were made.
+void SetBack::grow() {
+  SimulatedNode* const leader = cluster_.leader();
+  if (leader == nullptr || cluster_.damaged() || cluster_.recovering()) return;
+  const raft::Configuration& members = leader->core().configuration();
+  // The request is repeated once. The node may also have been added and removed again.
+  const NodeId waiting = std::exchange(newcomer_, NodeId());
+  if (waiting && !members.contains(waiting)) return cluster_.change_members(true, waiting);
+  if (members.members.size() >= 2 * (copies_.size() / 2 + 1) + 1) return;
+  SimulatedNode* const fresh = cluster_.add_node();
+  if (fresh == nullptr) return;
+  newcomer_ = fresh->id();
+  fresh->start();
+  cluster_.change_members(true, newcomer_);
 }
 
 // Mostly with the leader: where that is left, the others follow it, and there is no election. Who
@@ -73,16 +93,20 @@ void SetBack::part() {
 
 bool SetBack::begin() {
   if (other_ == nullptr || cluster_.damaged() || cluster_.recovering()) return false;
-  nodes_ = draw_nodes();
   const raft::Configuration& members = world_.oracle.configuration();
   const auto is_left = [&](NodeId id) { return std::ranges::count(nodes_, id) == 0; };
+  // Two quorums are rare by chance, so runs that have grown for them draw several times.
+  for (int tries = grows_ ? 30 : 1; tries > 0; --tries) {
+    nodes_ = draw_nodes();
+    if (may_go_on(nodes_) && raft::has_quorum(members, is_left)) break;
+  }
   const bool any_left = std::ranges::any_of(members.members, [&](const auto& item) {
     return item.second.voter && is_left(item.first);
   });
   if (!any_left && !nodes_.empty()) nodes_.erase(nodes_.begin());
   if (nodes_.empty()) return false;
   const bool has_lost_writes = world_.oracle.has_client_write_after(other_->oracle.records());
-  const bool apart = has_lost_writes && may_go_on(nodes_) && random_.chance(75);
+  const bool apart = has_lost_writes && may_go_on(nodes_) && (grows_ || random_.chance(75));
   // Who was alone goes on before it can hear of anybody.
   if (!apart && other_->oracle.configuration().voter_count() == 1) return false;
   others_go_on_ = !apart || raft::has_quorum(members, is_left);

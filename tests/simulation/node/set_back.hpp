@@ -33,6 +33,7 @@ class SetBack {
  private:
   enum class Stage : std::uint8_t { apart, meeting, met, apart_again, together };
 
+  void grow();
   std::vector<raft::NodeId> draw_nodes();
   bool may_go_on(const std::vector<raft::NodeId>& nodes);
   bool has_gone_on() const;
@@ -50,6 +51,8 @@ class SetBack {
   std::map<raft::NodeId, DiskCopy> copies_;
   OtherHistory* other_ = nullptr;    // as of the copies
   std::vector<raft::NodeId> nodes_;  // that were set back
+  bool grows_ = false;               // members are added after the copies were made
+  raft::NodeId newcomer_;
   std::size_t records_before_ = 0;
   bool others_go_on_ = false;
   bool others_forget_ = false;  // they restart, and no longer know which records they have seen

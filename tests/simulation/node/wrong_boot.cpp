@@ -33,7 +33,9 @@ void WrongBoot::check_date() {
 
 bool WrongBoot::advance() {
   if (world_.now < stage_ends_) return false;
-  constexpr std::int64_t wrong_ms[] = {10'000, 7'200'000, 864'000'000};
+  // The uptime is set to nearly ten minutes, so a smaller error would put the last write after the
+  // boot.
+  constexpr std::int64_t wrong_ms[] = {1'200'000, 7'200'000, 864'000'000};
   constexpr std::int64_t guard_left_ms = 8000;
   switch (stage_) {
     case Stage::settling:
