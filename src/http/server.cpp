@@ -44,11 +44,11 @@ milliseconds sweep_period(const Limits& limits) {
 // Outlives the Server where coroutines still run: each of them holds it.
 struct Server::Implementation : std::enable_shared_from_this<Server::Implementation> {
   Implementation(asio::io_context& io_context, base::Logger& log, const Limits& limits,
-                 Handler handler, ErrorRenderer render_error)
+                 Admit admit, ErrorRenderer render_error)
       : io(io_context),
         logger(log),
         context(new SessionContext{
-            log, limits, std::move(handler), std::move(render_error),
+            log, limits, std::move(admit), std::move(render_error),
             Turns([] { return Session::Clock::now().time_since_epoch(); },
                   [this](Turns::Time time) { run_turns_in(time); })}),
         turn_timer(io_context),
@@ -310,9 +310,9 @@ void Server::Implementation::close() {
   stop_timer.cancel();
 }
 
-Server::Server(asio::io_context& io, base::Logger& logger, const Limits& limits, Handler handler,
+Server::Server(asio::io_context& io, base::Logger& logger, const Limits& limits, Admit admit,
                ErrorRenderer render_error)
-    : implementation_(std::make_shared<Implementation>(io, logger, limits, std::move(handler),
+    : implementation_(std::make_shared<Implementation>(io, logger, limits, std::move(admit),
                                                        std::move(render_error))) {}
 
 Server::~Server() { implementation_->close(); }
@@ -323,10 +323,6 @@ base::Result<base::Ok, std::string> Server::listen(const std::string& host, std:
 
 void Server::use_tls(net::TlsContext::Pointer context) {
   implementation_->context->tls = std::move(context);
-}
-
-void Server::tell_clients_by(SenderOf sender_of) {
-  implementation_->context->sender_of = std::move(sender_of);
 }
 
 void Server::note_wanting(std::string_view client) {

@@ -21,7 +21,7 @@ namespace http {
 // REQUIRES: `io` and `logger` outlive the last session, so in practice the Server.
 class Server {
  public:
-  Server(asio::io_context& io, base::Logger& logger, const Limits& limits, Handler handler,
+  Server(asio::io_context& io, base::Logger& logger, const Limits& limits, Admit admit,
          ErrorRenderer render_error);
   ~Server();
 
@@ -29,8 +29,6 @@ class Server {
   // that are there keep what they have. Before listen() at first.
   void use_tls(net::TlsContext::Pointer context);
 
-  // Without it each address is a client. Before listen().
-  void tell_clients_by(SenderOf sender_of);
   // The client is at work elsewhere, with something that those here share with it.
   void note_wanting(std::string_view client);
 

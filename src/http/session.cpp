@@ -264,7 +264,7 @@ asio::awaitable<bool> Session::answer() {
   Response response;
   bool failed = false;
   try {
-    response = co_await context_->handler(request);
+    response = co_await handler_();
   } catch (const std::exception& error) {
     context_->logger.error("http", "the handler of {} {} failed: {}", to_string(request.method),
                            request.path, error.what());
@@ -433,15 +433,13 @@ void Session::enter_handling() {
 // not for an address that others may have too. False: it has too many.
 bool Session::begin_request() {
   if (std::exchange(has_request_, true)) return true;
-  bool is_another = false;
-  if (context_->sender_of) {
-    const Sender sender = context_->sender_of(parser_.request());
-    is_stranger_ = sender.is_stranger;
-    is_another = sender.name != account_->name;
-    if (is_another) {
-      account_ = context_->turns.account(sender.name);
-      parser_.set_client(Client(account_));
-    }
+  Admission admission = context_->admit(parser_.request());
+  handler_ = std::move(admission.handler);
+  is_stranger_ = admission.sender.is_stranger;
+  const bool is_another = admission.sender.name != account_->name;
+  if (is_another) {
+    account_ = context_->turns.account(admission.sender.name);
+    parser_.set_client(Client(account_));
   }
   ++account_->requests;
   if (is_stranger_) return true;

@@ -40,10 +40,9 @@ class DateCache {
 struct SessionContext {
   base::Logger& logger;
   const Limits limits;
-  const Handler handler;
+  const Admit admit;
   const ErrorRenderer render_error;
   Turns turns;
-  SenderOf sender_of = {};  // empty: each address is a client
   std::size_t stranger_bytes = 0;  // of counts.request_bytes
   DateCache date = {};
   bool stopping = false;
@@ -123,6 +122,7 @@ class Session {
   std::string body_;    // a large body, sent after output_
   Connections::Place place_;
   Turns::Pointer account_;  // of who sent the latest request; before the first, of the address
+  Handler handler_;         // of the latest request
   bool is_stranger_ = false;
   bool has_request_ = false;          // counted in account_
   std::size_t request_bytes_ = 0;     // counted in context_->counts

@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
-#include <asio/async_result.hpp>
 #include <asio/io_context.hpp>
 #include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
-#include <asio/use_awaitable.hpp>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
@@ -59,17 +57,6 @@ InstanceOptions instance_options(const ServerOptions& options) {
   const bool required = options.peer_auth_required && !options.cluster_secret.empty();
   out.credentials = {options.cluster_secret, required};
   return out;
-}
-
-asio::awaitable<http::Response> handle(Instance& instance, const http::Request& request) {
-  auto start = [&instance, &request](auto handler) {
-    auto done = [handler = std::move(handler)](http::Response response) mutable {
-      std::move(handler)(std::move(response));
-    };
-    instance.gate().perform(request, std::move(done));
-  };
-  return asio::async_initiate<const asio::use_awaitable_t<>, void(http::Response)>(
-      std::move(start), asio::use_awaitable);
 }
 
 // Descriptors for all connections, the peers and the files.
@@ -158,15 +145,13 @@ class Process {
     }
     http_ = std::make_unique<http::Server>(
         io_, logger_, options_.http,
-        [this](const http::Request& request) { return handle(*instance_, request); },
+        [this](const http::Request& request) { return instance_->gate().admit(request); },
         [this](int status, std::string_view detail) {
           instance_->metrics().on_answered(nullptr, status, 0);
           http::Response response = api::problem_for_status(status, detail);
           response.headers.push_back(instance_->executor().revision_header());
           return response;
         });
-    http_->tell_clients_by(
-        [this](const http::Request& request) { return instance_->gate().sender_of(request); });
     instance_->executor().count_connections([this] { return http_->counts(); });
     if (auto secured = load_tls(); !secured.ok()) return secured;
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())

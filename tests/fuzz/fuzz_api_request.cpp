@@ -168,7 +168,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr};
   const bool is_netbox = netbox::has_path(request.path);
   const auto route = is_netbox ? netbox::route : api::route;
-  const api::Action action = route(request, api::identify(rules, request, state, 1000));
+  const api::Action action =
+      route(request, api::Authentication(rules, request).identify(state, 1000));
   http::Response response = std::visit(Perform{state}, action.body);
   if (is_netbox) response = netbox::translated(std::move(response));
   ASSERT(response.status >= 200 && response.status < 600 && response.status != 500);

@@ -17,19 +17,15 @@ inline constexpr std::uint64_t attempts_max = 10;
 // The addresses that are told apart in a window; those beyond share one count.
 inline constexpr std::size_t attempt_addresses_max = 4096;
 
-// What counts as one client: an IPv4 address, or the /64 that an IPv6 one is in, as whoever has one
-// of its addresses has them all.
-std::string source_of(const std::string& client_address);
-
 class FailedAttempts {
  public:
-  // Times are milliseconds of a clock that never goes back.
-  bool are_too_many(const std::string& client_address, std::int64_t now);
-  void note(const std::string& client_address, std::int64_t now);
+  // `source` is Peer::source. Times are milliseconds of a clock that never goes back.
+  bool are_too_many(const std::string& source, std::int64_t now);
+  void note(const std::string& source, std::int64_t now);
 
  private:
   void forget(std::int64_t now);
-  std::uint64_t& count_of(const std::string& client_address);
+  std::uint64_t& count_of(const std::string& source);
 
   std::int64_t window_ = 0;  // which one is being counted
   std::map<std::string, std::uint64_t> counts_;

@@ -19,9 +19,9 @@ std::vector<std::string_view> values_of(const http::Request& request, std::strin
   return values;
 }
 
-bool is_trusted(const ProxyRules& rules, const http::Request& request) {
+bool is_trusted(const ProxyRules& rules, const http::Request& request,
+                const std::optional<ipam::Address>& address) {
   if (!rules.addresses.empty()) {
-    const auto address = ipam::parse_address(request.client_address);
     const auto has_it = [&address](const ipam::Prefix& prefix) {
       return prefix.contains(*address);
     };
@@ -73,13 +73,21 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
 
 }  // namespace
 
-// The proxy adds its own word at the end; what stands before it is the client's.
-std::string address_of(const ProxyRules& rules, const http::Request& request) {
-  if (!is_trusted(rules, request)) return request.client_address;
-  const auto fields = values_of(request, "X-Forwarded-For");
-  const auto named = split_list(fields.empty() ? "" : fields.back());
-  const auto address = named.empty() ? std::nullopt : ipam::parse_address(named.back());
-  return address ? ipam::to_string(*address) : request.client_address;
+Peer peer_of(const ProxyRules& rules, const http::Request& request) {
+  auto address = ipam::parse_address(request.client_address);
+  const bool is_proxy = is_trusted(rules, request, address);
+  if (is_proxy) {
+    // The proxy appends the last address. Any address before it comes from the client.
+    const auto fields = values_of(request, "X-Forwarded-For");
+    const auto named = split_list(fields.empty() ? "" : fields.back());
+    if (auto last = named.empty() ? std::nullopt : ipam::parse_address(named.back()))
+      address = last;
+  }
+  if (!address) return {is_proxy, request.client_address};
+  if (address->family == ipam::Family::ipv4) return {is_proxy, ipam::to_string(*address)};
+  ipam::Prefix network{*address, 64};
+  network.base.value &= network.mask();
+  return {is_proxy, ipam::to_string(network)};
 }
 
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
@@ -87,7 +95,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
                                            const ipam::ExpiryClock& clock) {
   if (!rules.is_on()) return std::nullopt;
   const auto names = values_of(request, rules.user_header);
-  if (names.empty() || !is_trusted(rules, request)) return std::nullopt;
+  if (names.empty()) return std::nullopt;
   const auto groups_given = values_of(request, rules.groups_header);
   // One of them is the client's own.
   if (names.size() > 1 || groups_given.size() > 1)

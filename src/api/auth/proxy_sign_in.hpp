@@ -40,10 +40,16 @@ struct ProxyRules {
   bool is_on() const { return !groups.empty(); }
 };
 
-// Where the request came from: as a trusted proxy says in X-Forwarded-For, or by its connection.
-std::string address_of(const ProxyRules& rules, const http::Request& request);
+// Where a request came from.
+struct Peer {
+  bool is_trusted_proxy = false;
+  // The client's IPv4 address, or the /64 of its IPv6 address, because one host can use all of a
+  // /64. It is taken from X-Forwarded-For if the peer is a trusted proxy.
+  std::string source;
+};
+Peer peer_of(const ProxyRules& rules, const http::Request& request);
 
-// nullopt: no trusted proxy says who this is.
+// Returns nullopt if the request names no user. REQUIRES: it comes from a trusted proxy.
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
                                            const ipam::StateMachine& state,
                                            const ipam::ExpiryClock& clock);

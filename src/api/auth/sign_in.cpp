@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "api/auth/cross_origin.hpp"
-#include "api/auth/failed_attempts.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
 
@@ -79,51 +78,48 @@ Identity anybody(const http::Request& request, Origins origins) {
 
 }  // namespace
 
-Identity identify(const SignInRules& rules, const http::Request& request,
-                  const ipam::StateMachine& state,
-                  const ipam::ExpiryClock& clock) {
-  if (!rules.is_required) return anybody(request, rules.origins);
-  if (is_open(request)) return Caller{"nobody", ipam::Role::viewer};
-  // Before a token: some proxies send one of their own beside the name.
-  if (auto identity = signed_in_by_proxy(rules.proxy, request, state, clock))
-    return person(request, *std::move(identity));
-  const auto hash = presented_hash(request);
-  if (!hash)
-    return rules.proxy.is_on() && request.header(rules.proxy.user_header) != nullptr
+Authentication::Authentication(const SignInRules& rules, const http::Request& request)
+    : rules_(rules), request_(request), peer_(peer_of(rules.proxy, request)) {
+  const Route* const route = find_route(request);
+  is_open_ = route != nullptr && !route->access.role;
+  if (rules.is_required) secret_hash_ = presented_hash(request);
+}
+
+Identity Authentication::identify(const ipam::StateMachine& state,
+                                  const ipam::ExpiryClock& clock) const {
+  if (!rules_.is_required) return anybody(request_, rules_.origins);
+  if (is_open_) return Caller{"nobody", ipam::Role::viewer};
+  // The user comes first, because some proxies also send a token of their own.
+  if (peer_.is_trusted_proxy)
+    if (auto identity = signed_in_by_proxy(rules_.proxy, request_, state, clock))
+      return person(request_, *std::move(identity));
+  if (!secret_hash_)
+    return rules_.proxy.is_on() && request_.header(rules_.proxy.user_header) != nullptr
                ? Denial::untrusted_proxy
                : Denial::no_token;
-  if (rules.local_hash && base::equal_in_constant_time(*rules.local_hash, *hash))
+  if (rules_.local_hash && base::equal_in_constant_time(*rules_.local_hash, *secret_hash_))
     return Caller{.actor = local_actor};
-  const ipam::Token* const token = state.token_of(*hash);
+  const ipam::Token* const token = state.token_of(*secret_hash_);
   if (token == nullptr) return Denial::unknown_token;
   if (clock.has_expired(*token)) return Denial::expired_token;
   return Caller{token->name, token->role, token->vrfs, token->id};
 }
 
-std::string counted_as(const SignInRules& rules, const http::Request& request,
-                       const Caller& caller) {
-  if (is_open(request)) return "";
+std::string Authentication::counted_as(const Caller& caller) const {
+  if (is_open_) return "";
   if (caller.is_person) return "person " + caller.actor;
   if (caller.token) return ipam::to_string(caller.token);
-  return rules.is_required ? "" : source_of(address_of(rules.proxy, request));
+  return rules_.is_required ? "" : source();
+}
+
+// A load balancer's health check never waits behind other requests from the same address.
+http::Sender Authentication::sender(const Identity& identity) const {
+  if (is_open_) return {"check of " + source(), true};
+  const auto* const caller = std::get_if<Caller>(&identity);
+  if (caller == nullptr) return {"stranger at " + source(), true};
+  return {rules_.is_required ? client_name(caller->actor) : source()};
 }
 
 std::string client_name(std::string_view actor) { return std::string("@").append(actor); }
-
-// A load balancer's check waits behind nothing else that comes from its address.
-http::Sender sender_of(const SignInRules& rules, const http::Request& request,
-                       const Identity& identity) {
-  const auto* const caller = std::get_if<Caller>(&identity);
-  const bool is_check = is_open(request);
-  if (caller != nullptr && !is_check && rules.is_required) return {client_name(caller->actor)};
-  std::string source = source_of(address_of(rules.proxy, request));
-  if (caller != nullptr && !is_check) return {std::move(source)};
-  return {(is_check ? "check of " : "stranger at ") + source, true};
-}
-
-bool is_open(const http::Request& request) {
-  const Route* const route = find_route(request);
-  return route != nullptr && !route->access.role;
-}
 
 }  // namespace api

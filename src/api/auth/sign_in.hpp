@@ -1,5 +1,5 @@
-// Who sent a request: all that a server asks of it for that is asked here, in one place. Pure; the
-// state is what the node has applied, so that who is unknown may only be too new for it.
+// Authenticates a request. Pure: tokens are looked up in the state that this node has applied, so a
+// token that is unknown here may only be too new for this node.
 #pragma once
 
 #include <optional>
@@ -17,23 +17,30 @@ struct SignInRules {
   std::vector<std::string> origins = {};  // whose pages are no strangers: cross_origin.hpp
 };
 
-// A Caller, or why there is none. Denial::unknown_token alone may be another answer later: that of
-// a state that is up to date.
-Identity identify(const SignInRules& rules, const http::Request& request,
-                  const ipam::StateMachine& state,
-                  const ipam::ExpiryClock& clock);
+// The client address and credentials of one request, which are read from its headers once.
+class Authentication {
+ public:
+  // REQUIRES: `rules` and `request` outlive this object.
+  Authentication(const SignInRules& rules, const http::Request& request);
 
-// Who counts as one client where requests are limited: a person, a token, or an address where
-// nobody needs a token. Empty: nothing limits this request.
-std::string counted_as(const SignInRules& rules, const http::Request& request,
-                       const Caller& caller);
+  // Returns the Caller that the credentials stand for in this state, or why there is none.
+  Identity identify(const ipam::StateMachine& state, const ipam::ExpiryClock& clock) const;
+  // The key for rate limits: a user, a token, or an address if authentication is off. It is empty
+  // if the request is not limited.
+  std::string counted_as(const Caller& caller) const;
+  // The client for fair scheduling: a user or token name, or else an address.
+  http::Sender sender(const Identity& identity) const;
+  const std::string& source() const { return peer_.source; }
+  bool is_open() const { return is_open_; }  // The route needs no authentication.
 
-// Whose share of the node it takes: that of a person or of a token's name, or else of an address.
-http::Sender sender_of(const SignInRules& rules, const http::Request& request,
-                       const Identity& identity);
+ private:
+  const SignInRules& rules_;
+  const http::Request& request_;
+  Peer peer_;
+  std::optional<base::Sha256> secret_hash_;
+  bool is_open_ = false;
+};
+
 std::string client_name(std::string_view actor);
-
-// Whether it is answered whoever sent it.
-bool is_open(const http::Request& request);
 
 }  // namespace api

@@ -1,5 +1,7 @@
 #include "server/requests/gate.hpp"
 
+#include <asio/async_result.hpp>
+#include <asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
@@ -23,70 +25,76 @@ std::int64_t steady_ms() {
 
 }  // namespace
 
-http::Sender Gate::sender_of(const http::Request& request) const {
-  return api::sender_of(options_.sign_in, request,
-                        netbox::is_open(request) ? api::Denial::no_token : identify(request));
+http::Admission Gate::admit(const http::Request& request) {
+  Visit visit{request, api::Authentication(options_.sign_in, request),
+              netbox::has_path(request.path), netbox::is_open(request)};
+  http::Sender sender =
+      visit.authentication.sender(visit.is_netbox_open ? api::Denial::no_token : identify(visit));
+  auto handler = [this, visit = std::move(visit)] {
+    auto start = [this, &visit](auto done) { line_up(visit, std::move(done)); };
+    return asio::async_initiate<const asio::use_awaitable_t<>, void(http::Response)>(
+        std::move(start), asio::use_awaitable);
+  };
+  return {std::move(sender), std::move(handler)};
 }
 
-void Gate::perform(const http::Request& request, Executor::Done done) {
+void Gate::line_up(const Visit& visit, Executor::Done done) {
+  const http::Request& request = visit.request;
   const api::Origins origins = options_.sign_in.origins;
-  const bool is_netbox = netbox::has_path(request.path);
-  if (is_netbox || !origins.empty() || !api::forwarded_prefix(request).empty())
-    done = [&request, origins, is_netbox, done = std::move(done)](http::Response response) mutable {
-      if (is_netbox) response = netbox::translated(std::move(response));
-      api::prefix_links(request, response);
-      api::allow_origin(origins, request, response);
+  if (visit.is_netbox || !origins.empty() || !api::forwarded_prefix(request).empty())
+    done = [&visit, origins, done = std::move(done)](http::Response response) mutable {
+      if (visit.is_netbox) response = netbox::translated(std::move(response));
+      api::prefix_links(visit.request, response);
+      api::allow_origin(origins, visit.request, response);
       done(std::move(response));
     };
-  auto begin = [this, &request, came = steady_ms(), done = std::move(done)]() mutable {
-    if (steady_ms() - came <= turn_wait_ms_max) return admit(request, std::move(done));
-    http::Response refusal = api::problem(
-        api::Problem::overloaded, "this client's other requests take all of its share of the node: "
-                                  "nothing was changed; try again, with fewer at a time");
-    executor_.perform({0, api::Answer{std::move(refusal)}}, std::move(done));
+  auto begin = [this, &visit, came = steady_ms(), done = std::move(done)]() mutable {
+    if (steady_ms() - came <= turn_wait_ms_max) return perform(visit, std::move(done));
+    respond(api::problem(api::Problem::overloaded,
+                         "this client's other requests take all of its share of the node: "
+                         "nothing was changed; try again, with fewer at a time"),
+            std::move(done));
   };
   const bool reads = request.method == http::Method::get || request.method == http::Method::head;
   request.client.in_turn(reads ? http::Lane::reads : http::Lane::writes, std::move(begin));
 }
 
-void Gate::admit(const http::Request& request, Executor::Done done) {
+void Gate::respond(http::Response response, Executor::Done done) {
+  executor_.perform({0, api::Answer{std::move(response)}}, std::move(done));
+}
+
+void Gate::perform(const Visit& visit, Executor::Done done) {
   if (options_.has_page)
-    if (auto file = page::answer(request))
-      return executor_.perform({0, api::Answer{*std::move(file)}}, std::move(done));
-  if (auto preflight = api::answer_preflight(options_.sign_in.origins, request))
-    return executor_.perform({0, api::Answer{*std::move(preflight)}}, std::move(done));
-  const api::Identity identity = identify(request);
+    if (auto file = page::answer(visit.request)) return respond(*std::move(file), std::move(done));
+  if (auto preflight = api::answer_preflight(options_.sign_in.origins, visit.request))
+    return respond(*std::move(preflight), std::move(done));
+  // The token may have expired or been revoked while the request waited for its body or its turn.
+  const api::Identity identity = identify(visit);
   if (identity != api::Identity(api::Denial::unknown_token))
-    return perform_as(request, identity, std::move(done));
-  if (attempts_.are_too_many(api::address_of(options_.sign_in.proxy, request), steady_ms()))
-    return perform_as(request, api::Denial::too_many_attempts, std::move(done));
-  perform_behind_barrier(request, std::move(done));
+    return perform_as(visit, identity, std::move(done));
+  if (attempts_.are_too_many(visit.authentication.source(), steady_ms()))
+    return perform_as(visit, api::Denial::too_many_attempts, std::move(done));
+  // Only a secret that turns out to be nobody's counts: many requests with a new token may be on
+  // their way to a node that does not know it yet. Trying many at once gains nothing against 256
+  // bits, and they share the barrier.
+  node_.read([this, &visit, done = std::move(done)](bool is_up_to_date) mutable {
+    if (!is_up_to_date)
+      return respond(node_.stopping() ? api::problem_shutting_down() : api::problem_read_timeout(),
+                     std::move(done));
+    const api::Identity latest = identify(visit);
+    if (latest == api::Identity(api::Denial::unknown_token))
+      attempts_.note(visit.authentication.source(), steady_ms());
+    perform_as(visit, latest, std::move(done));
+  });
 }
 
-// Only a secret that turns out to be nobody's counts: many requests with a new token may be on
-// their way to a node that does not know it yet. Trying many at once gains nothing against 256
-// bits, and they share the barrier.
-void Gate::perform_behind_barrier(const http::Request& request, Executor::Done done) {
-  auto looked_up = [this, &request, done = std::move(done)](bool is_up_to_date) mutable {
-    if (!is_up_to_date) {
-      auto response = node_.stopping() ? api::problem_shutting_down() : api::problem_read_timeout();
-      return executor_.perform({0, api::Answer{std::move(response)}}, std::move(done));
-    }
-    const api::Identity identity = identify(request);
-    if (identity == api::Identity(api::Denial::unknown_token))
-      attempts_.note(api::address_of(options_.sign_in.proxy, request), steady_ms());
-    perform_as(request, identity, std::move(done));
-  };
-  node_.read(std::move(looked_up));
-}
-
-void Gate::perform_as(const http::Request& request, const api::Identity& identity,
-                      Executor::Done done) {
-  if (is_too_fast(request, identity))
-    return perform_as(request, api::Denial::too_many_requests, std::move(done));
+void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done) {
+  const http::Request& request = visit.request;
+  if (is_too_fast(visit, identity))
+    return perform_as(visit, api::Denial::too_many_requests, std::move(done));
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
   if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
-  const auto route = netbox::has_path(request.path) ? netbox::route : api::route;
+  const auto route = visit.is_netbox ? netbox::route : api::route;
   api::Action action;
   try {
     action = route(request, identity);
@@ -109,17 +117,16 @@ void Gate::count(api::Denial denial) {
 }
 
 // Where the rate is off this costs a comparison.
-bool Gate::is_too_fast(const http::Request& request, const api::Identity& identity) {
+bool Gate::is_too_fast(const Visit& visit, const api::Identity& identity) {
   const auto* caller = std::get_if<api::Caller>(&identity);
   if (rate_.is_off() || caller == nullptr) return false;
-  const std::string client = api::counted_as(options_.sign_in, request, *caller);
+  const std::string client = visit.authentication.counted_as(*caller);
   return !client.empty() && !rate_.admit(client, steady_ms());
 }
 
-api::Identity Gate::identify(const http::Request& request) const {
-  if (netbox::is_open(request)) return api::Caller{"nobody", ipam::Role::viewer};
-  return api::identify(options_.sign_in, request, replica_.state_machine(),
-                       replica_.expiry_clock());
+api::Identity Gate::identify(const Visit& visit) const {
+  if (visit.is_netbox_open) return api::Caller{"nobody", ipam::Role::viewer};
+  return visit.authentication.identify(replica_.state_machine(), replica_.expiry_clock());
 }
 
 void Gate::note_use(const api::Caller& caller) {

@@ -13,6 +13,7 @@
 #include "api/auth/failed_attempts.hpp"
 #include "api/auth/request_rate.hpp"
 #include "api/auth/sign_in.hpp"
+#include "http/handler.hpp"
 #include "server/requests/executor.hpp"
 
 namespace server {
@@ -36,21 +37,27 @@ class Gate {
         rate_(options.requests_per_second),
         counts_(metrics.denied) {}
 
-  // As Executor::perform(), in the turn of its client. `request` lives until `done` is called.
-  void perform(const http::Request& request, Executor::Done done);
-
-  http::Sender sender_of(const http::Request& request) const;
+  // An http::Admit. The handler has the executor perform the request in the turn of its client.
+  http::Admission admit(const http::Request& request);
 
   // Called now and then: proposes that the tokens were used which came since.
   void note_uses();
 
  private:
-  void admit(const http::Request& request, Executor::Done done);
-  void perform_as(const http::Request& request, const api::Identity& identity,
-                  Executor::Done done);
-  void perform_behind_barrier(const http::Request& request, Executor::Done done);
-  bool is_too_fast(const http::Request& request, const api::Identity& identity);
-  api::Identity identify(const http::Request& request) const;
+  // What is worked out once for each request. Its handler owns it until `done` is called.
+  struct Visit {
+    const http::Request& request;
+    api::Authentication authentication;
+    bool is_netbox = false;
+    bool is_netbox_open = false;  // netbox::is_open()
+  };
+
+  void line_up(const Visit& visit, Executor::Done done);
+  void perform(const Visit& visit, Executor::Done done);
+  void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done);
+  void respond(http::Response response, Executor::Done done);
+  bool is_too_fast(const Visit& visit, const api::Identity& identity);
+  api::Identity identify(const Visit& visit) const;
   void count(api::Denial denial);
   void note_use(const api::Caller& caller);
 

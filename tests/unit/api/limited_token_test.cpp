@@ -134,9 +134,9 @@ TEST_CASE("what a limited token writes is decided where it is applied") {
   const std::string secret = text_at(made, "secret");
   const auto perform = [&](http::Request request) {
     request.headers.push_back({"Authorization", "Bearer " + secret});
-    return two.world.perform(api::route(
-        request,
-        api::identify({.is_required = true}, request, two.world.state, two.world.now)));
+    const api::Identity identity = api::Authentication({.is_required = true}, request)
+                                       .identify(two.world.state, two.world.now);
+    return two.world.perform(api::route(request, identity));
   };
   CHECK(perform(post("networks", R"({"cidr":"10.9.0.0/24","vrf":"blue"})")).status == 201);
   CHECK(perform(post("allocations", R"({"network_id":"net-2"})")).status == 201);

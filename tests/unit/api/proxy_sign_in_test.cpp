@@ -26,7 +26,7 @@ struct Proxied {
 
   api::Identity identify(http::Request request) const {
     if (request.client_address.empty()) request.client_address = "10.0.0.7";
-    return api::identify(rules, request, world.state, world.now);
+    return api::Authentication(rules, request).identify(world.state, world.now);
   }
   // The 403's reason; empty: it is none.
   std::string why(const http::Request& request) const {
@@ -158,7 +158,7 @@ TEST_CASE("requests are counted by person, by token, or by address where nobody 
   http::Request request = of_person("alice", "netops");
   request.client_address = "10.0.0.7";
   const auto counted = [&](const api::Identity& identity) {
-    return api::counted_as(it.rules, request, std::get<api::Caller>(identity));
+    return api::Authentication(it.rules, request).counted_as(std::get<api::Caller>(identity));
   };
   CHECK(counted(it.identify(request)) == "person alice");
   CHECK(counted(api::Caller{.actor = "ci", .token = ipam::TokenId(7)}) == "token-7");
@@ -202,7 +202,7 @@ TEST_CASE("a client is a token's name, or else an address as a trusted proxy nam
     http::Request asked = api_test::get(path);
     asked.client_address = from;
     asked.headers.push_back({"X-Forwarded-For", "203.0.113.9, 198.51.100.7"});
-    return api::sender_of(rules, asked, identity);
+    return api::Authentication(rules, asked).sender(identity);
   };
   CHECK(sender("192.0.2.1", api::Caller()).name == "198.51.100.7");
   CHECK(sender("192.0.2.2", api::Caller()).name == "192.0.2.2");

@@ -20,7 +20,7 @@ http::Request with_token(http::Request request, const std::string& secret) {
 
 // As the server does with --auth required.
 api::Identity identity_of(const World& world, const http::Request& request) {
-  return api::identify({.is_required = true}, request, world.state, world.now);
+  return api::Authentication({.is_required = true}, request).identify(world.state, world.now);
 }
 
 http::Response perform_as(World& world, const http::Request& request) {
@@ -99,7 +99,7 @@ TEST_CASE("where no token is asked for, a page of another site changes nothing")
   const auto is_refused = [&world](http::Request request, const char* origin) {
     request.headers.push_back({"Host", "127.0.0.1:8080"});
     if (origin != nullptr) request.headers.push_back({"Origin", origin});
-    const api::Identity identity = api::identify({}, request, world.state, world.now);
+    const api::Identity identity = api::Authentication({}, request).identify(world.state, world.now);
     if (!std::holds_alternative<api::Forbidden>(identity)) return false;
     const http::Response response = world.perform(api::route(request, identity));
     CHECK(text_at(response, "reason") == "FORBIDDEN");
@@ -147,7 +147,7 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
     const std::string nobody = perform_as(world, plain).body;
     const bool is_open = route.pattern.starts_with("/health");
     CHECK(is_open == !route.access.role);
-    CHECK(is_open == api::is_open(plain));
+    CHECK(is_open == api::Authentication({}, plain).is_open());
     for (const std::string& secret : {std::string("wrong"), revoked, of_role[1] + "x"}) {
       const http::Response response = answer(secret);
       if (is_open) continue;
@@ -195,7 +195,7 @@ TEST_CASE("a secret is sent as Bearer, once") {
     http::Request request = get("networks");
     for (std::string& value : values)
       request.headers.push_back({"authorization", std::move(value)});
-    return api::identify(rules, request, world.state, world.now);
+    return api::Authentication(rules, request).identify(world.state, world.now);
   };
   const api::Identity known = api::Caller{.actor = "cli"};
   CHECK(sent({"Bearer abc"}) == known);
@@ -307,10 +307,15 @@ TEST_CASE("wrong tokens are counted by address and minute, in bounded memory") {
   now += 60'000;
   CHECK_FALSE(attempts.are_too_many("10.0.0.1", now));
   // One network of IPv6 is one.
+  const auto source = [](std::string address) {
+    http::Request from;
+    from.client_address = std::move(address);
+    return api::peer_of({}, from).source;
+  };
   for (std::uint64_t i = 0; i < api::attempts_max; ++i)
-    attempts.note(fmt::format("2001:db8::{:x}", i + 1), now);
-  CHECK(attempts.are_too_many("2001:db8::ffff", now));
-  CHECK_FALSE(attempts.are_too_many("2001:db8:0:1::1", now));
+    attempts.note(source(fmt::format("2001:db8::{:x}", i + 1)), now);
+  CHECK(attempts.are_too_many(source("2001:db8::ffff"), now));
+  CHECK_FALSE(attempts.are_too_many(source("2001:db8:0:1::1"), now));
   // Beyond so many addresses they share one count; who is counted already keeps its own.
   for (std::size_t i = 0; i < api::attempt_addresses_max; ++i)
     attempts.note(fmt::format("10.{}.{}.{}", i >> 16, (i >> 8) & 255, i & 255), now);

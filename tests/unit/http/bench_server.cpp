@@ -13,11 +13,14 @@ int main(int argc, char** argv) {
   asio::io_context io(1);
   base::Logger logger(base::LogLevel::info, base::LogFormat::text);
   const std::string json = "{\"text\":\"" + std::string(189, 'x') + "\"}";
-  const http::Handler handler = [&](const http::Request&) -> asio::awaitable<http::Response> {
+  const http::Handler handler = [&]() -> asio::awaitable<http::Response> {
     http::Response response;
     response.content_type = "application/json";
     response.body = json;
     co_return response;
+  };
+  const http::Admit admit = [&](const http::Request& request) {
+    return http::Admission{{std::string(request.client.name())}, handler};
   };
   const http::ErrorRenderer render_error = [](int status, std::string_view detail) {
     http::Response response;
@@ -26,7 +29,7 @@ int main(int argc, char** argv) {
     response.body = detail;
     return response;
   };
-  http::Server server(io, logger, http::Limits{}, handler, render_error);
+  http::Server server(io, logger, http::Limits{}, admit, render_error);
   const auto listening = server.listen("127.0.0.1", port);
   if (!listening) {
     std::fprintf(stderr, "%s\n", listening.error().c_str());

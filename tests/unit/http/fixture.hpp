@@ -74,7 +74,7 @@ class TestServer {
       : logger_(base::LogLevel::off, base::LogFormat::text),
         gate_(io_, asio::steady_timer::time_point::max()),
         server_(
-            io_, logger_, limits, [this](const http::Request& request) { return handle(request); },
+            io_, logger_, limits, [this](const http::Request& request) { return admit(request); },
             render_error) {
     server_.use_tls(std::move(tls));
     const auto listening = server_.listen("127.0.0.1", 0);
@@ -127,6 +127,10 @@ class TestServer {
   void await_waiting() { waiting_.get_future().wait(); }
 
  private:
+  // Each address is one client.
+  http::Admission admit(const http::Request& request) {
+    return {{std::string(request.client.name())}, [this, &request] { return handle(request); }};
+  }
   asio::awaitable<http::Response> handle(const http::Request& request) {
     if (request.path == "/throw") throw std::runtime_error("as asked");
     if (request.path == "/wait") {

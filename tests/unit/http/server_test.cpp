@@ -13,10 +13,8 @@ using std::chrono::milliseconds;
 
 namespace {
 
-http::Handler nothing() {
-  return [](const http::Request&) -> asio::awaitable<http::Response> {
-    co_return http::Response{};
-  };
+http::Admit nothing() {
+  return [](const http::Request&) { return http::Admission{}; };
 }
 
 }  // namespace
