@@ -120,9 +120,11 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   instance->node_ = std::make_unique<raft::Node>(io, logger, node, std::move(files->log_store),
                                                  std::move(files->durable), *instance->replica_);
   instance->replica_->attach(*instance->node_);
-  instance->executor_ = std::make_unique<Executor>(io, options.node, node.tick,
-                                                   *instance->replica_, *instance->node_, hub,
-                                                   instance->metrics_);
+  instance->status_ = std::make_unique<StatusReporter>(
+      io, options.node, node.tick, *instance->replica_, *instance->node_, hub, instance->metrics_);
+  instance->executor_ =
+      std::make_unique<Executor>(io, options.node, *instance->replica_, *instance->node_, hub,
+                                 instance->metrics_, *instance->status_);
   instance->gate_ = std::make_unique<Gate>(options.gate, *instance->replica_, *instance->node_,
                                            *instance->executor_, instance->metrics_);
   return instance;
@@ -132,7 +134,7 @@ Instance::~Instance() = default;
 
 base::Result<base::Ok, std::string> Instance::start() {
   if (auto started = node_->start(); !started.ok()) return started;
-  executor_->start();
+  status_->start();
   replica_->store().watch_files();
   schedule_leases();
   schedule_keep_alive();
@@ -169,7 +171,7 @@ void Instance::schedule_upkeep() {
   upkeep_timer_.expires_after(upkeep_interval);
   upkeep_timer_.async_wait([this](const std::error_code& ec) {
     if (ec || node_->stopping()) return;
-    for (const std::string& line : executor_->look_at_peers())
+    for (const std::string& line : status_->look_at_peers())
       logger_.warning("server", "{}", line);
     give_back_free_memory();
     schedule_upkeep();
@@ -180,6 +182,7 @@ void Instance::stop(std::function<void()> done) {
   lease_timer_.cancel();
   keep_alive_timer_.cancel();
   upkeep_timer_.cancel();
+  status_->stop();
   executor_->stop();
   auto stopped = [this, done = std::move(done)] {
     // Only now: a watcher that has all that was applied can go on here after the restart.

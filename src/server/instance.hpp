@@ -19,6 +19,7 @@
 #include "server/requests/executor.hpp"
 #include "server/requests/gate.hpp"
 #include "server/status/node_metrics.hpp"
+#include "server/status/status_reporter.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 namespace server {
@@ -46,6 +47,7 @@ class Instance {
 
   base::Result<base::Ok, std::string> start();
   Executor& executor() { return *executor_; }
+  StatusReporter& status() { return *status_; }
   NodeMetrics& metrics() { return metrics_; }
   // The TLS of connections to other nodes from now on; before start() where none may be plain.
   void use_peer_tls(raft::TransportTls tls) { node_->use_peer_tls(std::move(tls)); }
@@ -71,6 +73,7 @@ class Instance {
   NodeMetrics metrics_;
   std::unique_ptr<Replica> replica_;
   std::unique_ptr<raft::Node> node_;
+  std::unique_ptr<StatusReporter> status_;
   std::unique_ptr<Executor> executor_;
   std::unique_ptr<Gate> gate_;
   asio::steady_timer lease_timer_;

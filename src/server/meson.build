@@ -5,7 +5,7 @@ server_sources = files(
   'requests/backup_performer.cpp', 'requests/burdens.cpp', 'requests/executor.cpp',
   'requests/gate.cpp', 'requests/list_performer.cpp', 'serve.cpp', 'status/free_memory.cpp',
   'status/fullest_networks.cpp', 'status/metrics_page.cpp', 'status/node_metrics.cpp',
-  'status/peer_watch.cpp', 'status/readiness.cpp')
+  'status/peer_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp')
 server_lib = static_library('server', server_sources,
   dependencies: [usual, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)

@@ -141,7 +141,7 @@ class Process {
     instance_ = std::move(*instance);
     for (const std::string& ignored : options_.ignored) {
       logger_.warning("server", "{}", ignored);
-      instance_->executor().warn_always(ignored);
+      instance_->status().warn_always(ignored);
     }
     http_ = std::make_unique<http::Server>(
         io_, logger_, options_.http,
@@ -152,7 +152,7 @@ class Process {
           response.headers.push_back(instance_->executor().revision_header());
           return response;
         });
-    instance_->executor().count_connections([this] { return http_->counts(); });
+    instance_->status().count_connections([this] { return http_->counts(); });
     if (auto secured = load_tls(); !secured.ok()) return secured;
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())
       return listening;

@@ -11,52 +11,36 @@
 #include "api/core/action.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/unique_function.hpp"
-#include "http/counts.hpp"
 #include "raft/node/node.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/replica.hpp"
 #include "server/requests/backup_performer.hpp"
 #include "server/requests/list_performer.hpp"
-#include "server/status/fullest_networks.hpp"
 #include "server/status/node_metrics.hpp"
-#include "server/status/peer_watch.hpp"
-#include "server/status/readiness.hpp"
+#include "server/status/status_reporter.hpp"
 
 namespace server {
 
 class Executor {
  public:
-  Executor(asio::io_context& io, const NodeSpec& spec, std::chrono::milliseconds tick,
-           Replica& replica, raft::Node& node, api::WatchHub& hub, NodeMetrics& metrics)
+  Executor(asio::io_context& io, const NodeSpec& spec, Replica& replica, raft::Node& node,
+           api::WatchHub& hub, NodeMetrics& metrics, StatusReporter& status)
       : io_(io),
         spec_(spec),
-        tick_(tick),
         replica_(replica),
         node_(node),
         hub_(hub),
         metrics_(metrics),
+        status_(status),
         lists_(io, replica),
-        backups_(replica.store()),
-        readiness_(io, node) {}
-
-  // Of a node that runs; until then it is not ready.
-  void start();
+        backups_(replica.store()) {}
 
   using Done = base::UniqueFunction<void(http::Response)>;
   // `done` is called once, on the io thread, never from within this call.
   // All steps but the first wait for a turn of `client`; `body_bytes` are those of its request.
   void perform(api::Action action, Done done, const http::Client& client = {},
                std::size_t body_bytes = 0);
-  api::NodeStatus status() const;
   http::Header revision_header() const;  // X-Ipam-Revision: what is applied
-  // What the HTTP server counts, for the metrics.
-  void count_connections(std::function<http::Counts()> connections) {
-    connections_ = std::move(connections);
-  }
-  // Adds to the warnings of status() what holds as long as this process runs.
-  void warn_always(std::string warning) { standing_warnings_.push_back(std::move(warning)); }
-  // Once a second: what is to be logged of the ways to the other nodes.
-  std::vector<std::string> look_at_peers();
   // Nothing: there is none, or it is there still and has not expired.
   std::optional<api::Denial> denial_of(ipam::TokenId token) const;
   // Long answers under way are cut.
@@ -118,31 +102,19 @@ class Executor {
   void survey(api::Write&& write, Reply&& reply);
   void keep_until_stored(http::Burden burden);
   void deliver(Done done, http::Response response);
-  http::Response metrics_answer();
-  Surroundings surroundings() const;
   http::Response problem_of(WriteFailure failure) const;
-  std::string not_ready_reason() const;
-  std::string two_histories() const;
-  std::vector<std::string> warnings() const;
-  void fill_members(api::NodeStatus& status) const;
 
   asio::io_context& io_;
   const NodeSpec spec_;
-  const std::chrono::milliseconds tick_;
   Replica& replica_;
   raft::Node& node_;
   api::WatchHub& hub_;
   NodeMetrics& metrics_;
-  FullestNetworks fullest_;
-  PeerWatch peer_watch_;
-  std::vector<std::string> standing_warnings_;
-  std::function<http::Counts()> connections_ = [] { return http::Counts{}; };
+  StatusReporter& status_;
   ListPerformer lists_;
   BackupPerformer backups_;
-  Readiness readiness_;  // of a member of a cluster; who is alone answers itself
   std::vector<Delivery> deliveries_;  // leave together, in their order
   std::vector<Delivery> delivering_;  // empty; keeps its memory
-  const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace server
