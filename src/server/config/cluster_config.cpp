@@ -11,9 +11,9 @@
 #include <fstream>
 #include <optional>
 
+#include "api/core/json.hpp"
 #include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
-#include "server/config/duplicate_keys.hpp"
 #include "server/config/settings.hpp"
 
 namespace server {
@@ -102,6 +102,15 @@ using Members = std::map<std::uint64_t, std::string>;
 
 std::string duplicate_node(std::uint64_t id) {
   return fmt::format("initial_members: duplicate node id {}", id);
+}
+
+// api::parse_json() quotes a repeated key in its error. Only node ids are numeric keys.
+std::string explain_json_error(const std::string& error) {
+  const std::size_t first = error.find('"') + 1;
+  const std::size_t end = error.find_first_not_of("0123456789", first);
+  if (end > first && end < error.size() && error[end] == '"')
+    return "initial_members: duplicate node id " + error.substr(first, end - first);
+  return "not valid JSON: " + error;
 }
 
 // {"1":"host:port"}
@@ -218,16 +227,10 @@ base::Result<ClusterConfig, std::string> parse_cluster_config(std::string_view t
   const auto fail = [file](std::string_view reason) {
     return base::fail(fmt::format("{}: {}", file, reason));
   };
-  boost::system::error_code error;
-  const json::value value = json::parse(text, error);
-  if (error) return fail("not valid JSON: " + error.message());
-  if (!value.is_object()) return fail("not a JSON object");
-  if (const auto key = find_duplicate_key(text)) {
-    const bool is_id = key->find_first_not_of("0123456789") == std::string::npos;
-    return fail(is_id ? "initial_members: duplicate node id " + *key
-                      : fmt::format("{}: duplicate key", json::serialize(json::string(*key))));
-  }
-  auto config = read_fields(value.as_object());
+  const auto value = api::parse_json(text);
+  if (!value) return fail(explain_json_error(value.error()));
+  if (!value->is_object()) return fail("not a JSON object");
+  auto config = read_fields(value->as_object());
   if (!config) return fail(config.error());
   if (const auto checked = check_cluster_config(*config); !checked) return fail(checked.error());
   return std::move(*config);

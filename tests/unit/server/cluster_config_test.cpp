@@ -2,7 +2,6 @@
 
 #include "base/random.hpp"
 #include "server/config/cluster_config.hpp"
-#include "server/config/duplicate_keys.hpp"
 #include "server/config/new_file.hpp"
 #include "temporary_directory.hpp"
 
@@ -189,17 +188,24 @@ TEST_CASE("every broken file gives one line that names file and key") {
     CHECK(error_of(file_with(key, value)) == "d/cluster.json: " + reason);
   }
   CHECK(error_of("[]") == "d/cluster.json: not a JSON object");
-  CHECK(error_of("{\"node_id\":1,\"node_id\":2}") == "d/cluster.json: \"node_id\": duplicate key");
   for (const char* text : {"", "{", "{} x", "nonsense"})
     CHECK(error_of(text).starts_with("d/cluster.json: not valid JSON: "));
 }
 
 TEST_CASE("duplicate keys are found in the object that has them") {
-  using server::find_duplicate_key;
-  CHECK_FALSE(find_duplicate_key(R"({"a":{"a":1},"b":[{"a":1},{"a":"a"}],"c":"a\":"})"));
-  CHECK(find_duplicate_key(R"({"a" : 1, "b":{"x":1,"x" :2}})") == "x");
-  CHECK(find_duplicate_key(R"([{"q\"":1,"q\u0022":2}])") == "q\"");
-  CHECK_FALSE(find_duplicate_key("5"));
+  const auto is_refused_for = [](const std::string& text, const char* key) {
+    const std::string error = error_of(text);
+    return error.starts_with("d/cluster.json: not valid JSON: ") &&
+           error.find(key) != std::string::npos;
+  };
+  CHECK(is_refused_for(R"({"node_id":1,"node_id":2})", R"("node_id")"));
+  CHECK(is_refused_for(R"({"join" : true, "j\u006fin":true})", R"("join")"));
+  CHECK(is_refused_for(
+      file_with("initial_members", R"([{"node_id":1,"addr":"n1:5001","addr":"n2:1"}])"),
+      R"("addr")"));
+  // The same key may appear in different objects.
+  const std::string members = R"([{"node_id":1,"addr":"n1:5001"},{"node_id":2,"addr":"n2:1"}])";
+  CHECK(error_of(file_with("initial_members", members)).empty());
 }
 
 TEST_CASE("reading a file names what is wrong with it") {
