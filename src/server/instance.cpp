@@ -5,9 +5,9 @@
 #include <random>
 #include <utility>
 
-#include "raft/node/envelope.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/set_aside.hpp"
+#include "server/replica/whole_log.hpp"
 #include "server/status/free_memory.hpp"
 
 namespace server {
@@ -62,25 +62,6 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   return out;
 }
 
-// Applies the rest of a standalone server's log, so that `ipam restore`, which reads only state.db,
-// recovers every write that is left. No other node could have overwritten any of these entries.
-void save_log_in_state(base::Logger& logger, const NodeSpec& spec, NodeFiles& files) {
-  ReplicaEvents events;
-  events.on_stop_wanted = [](const std::string&, bool) {};
-  Replica replica(logger, spec, 0, files, std::move(events));
-  for (const raft::Entry& entry : files.durable.entries) {
-    if (entry.index <= replica.applied()) continue;
-    raft::AppliedEntry next{{entry.index, entry.term}, entry.kind, {}, 0, entry.data, *entry.data};
-    if (entry.kind == raft::EntryKind::command) {
-      const auto envelope = raft::open_envelope(*entry.data);
-      if (!envelope) return;
-      next.timestamp_ms = envelope->timestamp_ms;
-      next.content = envelope->command;
-    }
-    replica.apply(next);
-  }
-}
-
 }  // namespace
 
 base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
@@ -95,7 +76,10 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   auto files = open_for_use(self->file_system_, options.node, random_number(), post, failed);
   if (!files.ok()) return base::fail(files.error());
   if (!files->may_start) {
-    if (!options.node.cluster_mode) save_log_in_state(logger, options.node, *files);
+    // `ipam restore` reads only state.db, so it recovers the remaining writes only if they are
+    // applied. No other node could have overwritten the entries of a standalone server.
+    if (!options.node.cluster_mode)
+      static_cast<void>(apply_whole_log(logger, options.node, *files, state::Execution::thread));
     return base::fail(files->missing_log);
   }
   const std::uint64_t origin = random_number();

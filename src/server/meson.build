@@ -24,7 +24,7 @@ server_config = declare_dependency(link_with: server_config_lib,
 server_node_sources = files(
   'replica/audit_records.cpp', 'replica/no_history.cpp', 'replica/node_files.cpp',
   'replica/replica.cpp', 'replica/restoration.cpp', 'replica/set_aside.cpp',
-  'replica/storage_advice.cpp')
+  'replica/storage_advice.cpp', 'replica/whole_log.cpp')
 server_node_lib = static_library('server_node', server_node_sources,
   dependencies: [usual, base, ipam, state, raft_driver, raft_storage])
 server_node = declare_dependency(link_with: server_node_lib,

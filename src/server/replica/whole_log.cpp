@@ -1,0 +1,39 @@
+#include "server/replica/whole_log.hpp"
+
+#include <utility>
+
+#include "raft/node/envelope.hpp"
+#include "server/replica/replica.hpp"
+
+namespace server {
+
+base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
+                                                    NodeFiles& files, state::Execution execution) {
+  ReplicaEvents events;
+  events.on_stop_wanted = [](const std::string&, bool) {};  // failure() is read below.
+  std::string failure = "state.db could not be written";
+  Replica replica(logger, spec, 0, files, std::move(events));
+  for (const raft::Entry& entry : files.durable.entries) {
+    if (entry.index <= replica.applied()) continue;
+    raft::AppliedEntry next{{entry.index, entry.term}, entry.kind, {}, 0, entry.data, *entry.data};
+    if (entry.kind == raft::EntryKind::command) {
+      const auto envelope = raft::open_envelope(*entry.data);
+      if (!envelope) return base::fail(std::string("raft.db contains an unreadable log entry"));
+      next.timestamp_ms = envelope->timestamp_ms;
+      next.content = envelope->command;
+    }
+    replica.apply(next);
+    if (!replica.failure().empty()) return base::fail(replica.failure());
+    replica.store().perform_due(state::Moment());
+  }
+  // A store with its own thread writes what is queued when it is destroyed.
+  if (execution == state::Execution::thread) return base::Ok();
+  replica.store().flush([&failure](const state::StateStore::Flushed& flushed) {
+    failure = flushed ? "" : flushed.error();
+  });
+  replica.store().perform_due(state::Moment());
+  if (!failure.empty()) return base::fail(failure);
+  return base::Ok();
+}
+
+}  // namespace server
