@@ -58,7 +58,7 @@ ChunkDecoder::Step ChunkDecoder::take_size(InputBuffer& in, std::size_t decoded_
   const InputBuffer::Line line = in.take_line(chunk_line_bytes_max);
   if (line.status == InputBuffer::LineStatus::need_more) return Step::need_more;
   if (line.status == InputBuffer::LineStatus::too_long)
-    return fail(400, "a chunk's line is too long");
+    return fail(400, "the line with a chunk's size is too long");
   if (line.status != InputBuffer::LineStatus::line)
     return fail(400, "a line ends without a carriage return");
   std::uint64_t size = 0;
@@ -68,7 +68,7 @@ ChunkDecoder::Step ChunkDecoder::take_size(InputBuffer& in, std::size_t decoded_
   if (digits < line.text.size() && (extension.empty() || extension.front() != ';'))
     return fail(400, "a chunk's size is not a hexadecimal number");
   if (!is_field_text(extension))
-    return fail(400, "a chunk's extension holds a control character");
+    return fail(400, "a chunk's extension contains a control character");
   extension_bytes_ += extension.size();
   if (extension_bytes_ > limits_.header_bytes_max)
     return fail(400, "the chunk extensions are too large");
@@ -94,7 +94,7 @@ ChunkDecoder::Step ChunkDecoder::take_data_end(InputBuffer& in) {
   const InputBuffer::Line line = in.take_line(0);
   if (line.status == InputBuffer::LineStatus::need_more) return Step::need_more;
   if (line.status != InputBuffer::LineStatus::line)
-    return fail(400, "a chunk is longer than its size says");
+    return fail(400, "a chunk is longer than its declared size");
   state_ = State::size;
   return Step::done;
 }

@@ -1,6 +1,6 @@
-// Whoever sends requests, however many connections that takes: a token, a person, an address. All
-// that is done for a client is done in its turn, so that none has the io thread for itself while
-// others want it (turns.hpp). A handle, cheap to copy; on the io thread.
+// A client is a token, a user or an address, however many connections it uses. All work for a
+// client runs in its turn, so that no client can monopolize the io thread (turns.hpp). Client is a
+// handle that is cheap to copy, and it is used only on the io thread.
 #pragma once
 
 #include <chrono>

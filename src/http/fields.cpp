@@ -69,9 +69,9 @@ const char* parse_field_line(std::string_view line, FieldLine& field) {
   if (colon == std::string_view::npos) return "a header line has no colon";
   field.name = line.substr(0, colon);
   // Also catches whitespace before the colon, which RFC 9112 §5.1 wants refused.
-  if (!is_token(field.name)) return "a header field's name is not a token";
+  if (!is_token(field.name)) return "a header field's name is empty or has an invalid character";
   field.value = trim_whitespace(line.substr(colon + 1));
-  if (!is_field_text(field.value)) return "a header field's value holds a control character";
+  if (!is_field_text(field.value)) return "a header field's value has a control character";
   return nullptr;
 }
 

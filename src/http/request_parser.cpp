@@ -92,7 +92,8 @@ RequestParser::Step RequestParser::take_request_line() {
     case InputBuffer::LineStatus::line: break;
   }
   if (line.text.empty()) {
-    if (++empty_lines_ > empty_lines_max) return fail(400, "empty lines instead of a request");
+    if (++empty_lines_ > empty_lines_max)
+      return fail(400, "too many empty lines precede the request");
     return Step::request;
   }
   request_.method = Method::other;
@@ -107,11 +108,11 @@ const char* RequestParser::parse_request_line(std::string_view line) {
   const std::size_t first_space = line.find(' ');
   const std::size_t last_space = line.rfind(' ');
   if (first_space == std::string_view::npos || first_space == last_space)
-    return "the request line is not: method, target, version";
+    return "the request line must consist of a method, a target and an HTTP version";
   const std::string_view method = line.substr(0, first_space);
   const std::string_view target = line.substr(first_space + 1, last_space - first_space - 1);
   const std::string_view version = line.substr(last_space + 1);
-  if (!is_token(method)) return "the method is not a token";
+  if (!is_token(method)) return "the HTTP method contains an invalid character";
   request_.method = parse_method(method);
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   if (version.size() != 8 || version.substr(0, 5) != "HTTP/" || !is_digit(version[5]) ||
@@ -149,12 +150,12 @@ bool RequestParser::note_field(const FieldLine& field) {
   if (field.name.size() == 4 && equal_ignoring_case(field.name, "host")) {
     ++hosts_;
     if (!is_host(field.value)) {
-      fail(400, "the Host field is malformed");
+      fail(400, "the Host header is malformed");
       return false;
     }
   } else if (field.name.size() == 6 && equal_ignoring_case(field.name, "expect")) {
     if (!equal_ignoring_case(field.value, "100-continue")) {
-      fail(417, "the only supported expectation is 100-continue");
+      fail(417, "the only supported value of the Expect header is 100-continue");
       return false;
     }
     expects_continue_ = request_.minor_version > 0;  // RFC 9110 §10.1.1: ignored in HTTP/1.0
@@ -166,8 +167,8 @@ bool RequestParser::note_field(const FieldLine& field) {
 }
 
 RequestParser::Step RequestParser::finish_head() {
-  if (hosts_ > 1) return fail(400, "the Host field is given more than once");
-  if (hosts_ == 0 && request_.minor_version > 0) return fail(400, "the Host field is missing");
+  if (hosts_ > 1) return fail(400, "the Host header is given more than once");
+  if (hosts_ == 0 && request_.minor_version > 0) return fail(400, "the Host header is missing");
   if (!framing_.finish(request_.minor_version))
     return fail(framing_.error().status, framing_.error().detail);
   request_.keep_alive = !framing_.says_close() &&

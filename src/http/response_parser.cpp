@@ -111,7 +111,7 @@ ResponseParser::Step ResponseParser::take_field() {
 
 // RFC 9112 §6.3, in its order.
 ResponseParser::Step ResponseParser::finish_head() {
-  if (response_.status == 101) return fail("the server switched protocols unasked");
+  if (response_.status == 101) return fail("the server unexpectedly switched protocols");
   if (response_.status < 200) {
     if (++interim_responses_ > interim_responses_max) return fail("too many interim responses");
     reset();

@@ -189,8 +189,10 @@ bool Server::Implementation::admits(const tcp::socket& socket) {
   const Session::Clock::time_point now = Session::Clock::now();
   if (now - refusal_logged < refusal_log_interval) return false;
   refusal_logged = now;
-  logger.warning("http", "closed a connection from {}, which has {} others", source,
-                 context->limits.connections_per_address_max);
+  logger.warning("http",
+                 "closed a new connection from {}: that address has reached its connection limit "
+                 "of {}",
+                 source, context->limits.connections_per_address_max);
   return false;
 }
 

@@ -73,12 +73,13 @@ asio::awaitable<BodySource::Piece> next_piece(std::shared_ptr<BodySource> source
 
 constexpr std::string_view continue_text = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::string_view plain_http_text = "this port speaks https: use https:// in the URL";
-constexpr std::string_view request_timeout_text = "the request was not complete in time";
+constexpr std::string_view request_timeout_text =
+    "the server did not receive the complete request in time; send it again";
 constexpr std::string_view memory_text =
-    "large requests under way fill this client's share of the memory for them: nothing was "
-    "changed; try again, with fewer at a time";
+    "the server has no more memory for large requests from this client, so nothing was changed. "
+    "Retry with fewer requests at a time";
 constexpr std::string_view connections_text =
-    "this client has its share of the connections: nothing was changed; use one of those";
+    "this client has too many open connections, so nothing was changed. Reuse an open connection";
 
 }  // namespace
 

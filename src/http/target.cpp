@@ -60,11 +60,11 @@ const char* parse_target(std::string_view target, Request& request) {
   request.path.clear();
   request.query.clear();
   if (target == "*") {
-    if (request.method != Method::options) return "the target * is for OPTIONS alone";
+    if (request.method != Method::options) return "only OPTIONS requests may have the target *";
     request.path = "*";
     return nullptr;
   }
-  if (!is_target_text(target)) return "the request target holds a character that it may not";
+  if (!is_target_text(target)) return "the request target contains an invalid character";
   if (!base::is_utf8(target)) return "the request target is not UTF-8: percent-encode it as UTF-8";
   if (target.empty() || target.front() != '/') {
     const bool plain = starts_with_ignoring_case(target, "http://");
@@ -79,7 +79,7 @@ const char* parse_target(std::string_view target, Request& request) {
   const std::size_t question = std::min(target.find('?'), target.size());
   if (question == 0) request.path = "/";  // http://host or http://host?query
   if (!percent_decode(target.substr(0, question), request.path))
-    return "the path holds a bad percent-encoding";
+    return "the path contains invalid percent-encoding";
   // A base URL that ends with a slash, and a path that begins with one.
   const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
   std::string& path = request.path;

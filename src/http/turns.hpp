@@ -1,8 +1,9 @@
-// Whose work the io thread does next. Clients with work take turns, a slice each before the sockets
-// are looked at again. One that has many requests under way also rests after its work while another
-// one wants some: who asks one thing after the other then mostly finds the node idle. Nobody rests
-// for one that has had more, so busy clients share all of the time. Pure: the clock is its owner's.
-// Rejected: turns alone. The other client would wait for one piece of work at each of its steps.
+// Fair scheduling of the io thread. Clients with pending work take turns, and each gets one time
+// slice before the sockets are polled again. A client with many requests in flight also pauses
+// after its work while another client is active, so a client that sends one request at a time
+// usually finds the node idle. No client pauses for one that has used more time, so busy clients
+// still share all of the time. Turns without pauses were rejected, because the light client would
+// wait for one piece of work at each of its steps. Pure: the owner supplies the clock.
 #pragma once
 
 #include <array>

@@ -35,9 +35,9 @@ base::Result<std::string, std::string> read_file(const std::string& file) {
   }
   if (in.bad() || (!in && !in.eof()))
     return base::fail(fmt::format("cannot read {}: {}", file,
-                                  errno != 0 ? std::strerror(errno) : "it is no file"));
+                                  errno != 0 ? std::strerror(errno) : "it is not a file"));
   if (text.size() > pem_bytes_max)
-    return base::fail(fmt::format("{} is too large for certificates in PEM form", file));
+    return base::fail(fmt::format("{} is too large to be a PEM file", file));
   return text;
 }
 
@@ -68,10 +68,10 @@ base::Result<std::vector<Certificate>, std::string> read_certificates(const std:
       ERR_GET_LIB(last) == ERR_LIB_PEM && ERR_GET_REASON(last) == PEM_R_NO_START_LINE;
   const std::string reason = take_openssl_error();
   if (found.empty() && at_end)
-    return base::fail(fmt::format("{} holds no certificate in PEM form", file));
+    return base::fail(fmt::format("{} contains no certificate in PEM format", file));
   if (!at_end)
     return base::fail(
-        fmt::format("certificate {} of {} is broken: {}", found.size() + 1, file, reason));
+        fmt::format("certificate {} in {} is malformed: {}", found.size() + 1, file, reason));
   return found;
 }
 
@@ -85,10 +85,10 @@ base::Result<Key, std::string> read_key(const std::string& file) {
   ERR_clear_error();
   if (key) return key;
   if (encrypted)
-    return base::fail(fmt::format("the private key in {} is encrypted: nobody is there to type its "
-                                  "password, so store it decrypted, readable to its owner alone",
+    return base::fail(fmt::format("the private key in {} is encrypted, and ipam cannot ask for a "
+                                  "password. Store it decrypted and readable only by its owner",
                                   file));
-  return base::fail(fmt::format("{} holds no private key in PEM form", file));
+  return base::fail(fmt::format("{} contains no private key in PEM format", file));
 }
 
 std::string fingerprint_of(const X509& certificate) {

@@ -1,4 +1,4 @@
-// Which hosts are the machine itself. Pure.
+// Recognizes loopback host names and addresses. Pure.
 #pragma once
 
 #include <string_view>

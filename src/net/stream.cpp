@@ -113,7 +113,7 @@ std::error_code Stream::send_own_answers() {
   const std::error_code ec = is_sending_ ? std::error_code() : try_send_unsent();
   if (ec && !is_would_block(ec)) return ec;
   if (tls_->output_bytes() <= own_answers_bytes_max) return {};
-  failure_ = "it asks for more than it reads";
+  failure_ = "the other side keeps sending TLS messages without reading the responses";
   return std::make_error_code(std::errc::protocol_error);
 }
 

@@ -103,7 +103,7 @@ TlsContext::Done TlsContext::load_own(const std::string& certificate_file,
   if (X509_check_private_key(own.get(), key->get()) != 1) {
     ERR_clear_error();
     return base::fail(
-        fmt::format("the private key in {} is not that of the first certificate in {}", key_file,
+        fmt::format("the private key in {} does not match the first certificate in {}", key_file,
                     certificate_file));
   }
   ERR_clear_error();

@@ -67,7 +67,7 @@ void raise_descriptor_limit(base::Logger& logger, std::size_t connections_max) {
   ::setrlimit(RLIMIT_NOFILE, &limit);
   if (limit.rlim_cur >= connections_max + other_descriptors_max) return;
   logger.warning("server",
-                 "this process may open {} files: too few for {} connections; raise the limit "
+                 "the limit of {} open files is too low for {} connections; raise the limit "
                  "(ulimit -n, LimitNOFILE), or lower --connections-max",
                  limit.rlim_cur, connections_max);
 }
@@ -162,15 +162,14 @@ class Process {
       // Before the address: whoever finds that finds this.
       if (auto written = write_local_token(options_.data_dir, secret); !written.ok())
         logger_.warning("server",
-                        "{}: commands on this machine need a token of their own (--token), like "
-                        "those from elsewhere",
+                        "{}. Without this file, ipam commands on this machine need --token",
                         written.error());
     } else {
       remove_local_token(options_.data_dir);  // of an earlier server
       if (!net::is_loopback(options_.host))
         logger_.warning("server",
                         "whoever can reach {} may read and change everything: start with --auth "
-                        "required (docs/security.md), or listen on 127.0.0.1 alone",
+                        "required (docs/security.md), or listen only on 127.0.0.1",
                         cli::to_string(cli::Endpoint{options_.host, http_->port()}));
     }
     warn_of_strangers();
@@ -192,13 +191,13 @@ class Process {
       const auto folder = set_aside_if_marked(files, options_.data_dir);
       if (!folder.empty())
         logger_.warning("server",
-                        "the data that this node had is in {} now: what others did not have was "
-                        "never taken over. `ipam restore {}/state.db --data-dir NEW` makes it "
-                        "readable",
+                        "the previous data of this node was moved to {}. Changes that exist only "
+                        "there are not part of the cluster. To read them, run `ipam restore "
+                        "{}/state.db --data-dir NEW`",
                         folder.string(), folder.string());
       return base::Ok();
     } catch (const std::system_error& error) {
-      return base::fail(fmt::format("the data that was set back cannot be set aside: {}",
+      return base::fail(fmt::format("cannot move the diverged data of this node aside: {}",
                                     error.what()));
     }
   }
@@ -237,10 +236,10 @@ class Process {
     if (!endpoint.ok() || net::is_loopback(endpoint->host)) return;
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",
-                    "whoever can reach {} may speak as a node of the cluster and change "
+                    "whoever can reach {} can act as a node of the cluster and change "
                     "everything: {}start all nodes with --peer-auth required (docs/security.md)",
                     address,
-                    has_secret ? "" : "give each node a copy of one cluster.secret, and then ");
+                    has_secret ? "" : "give each node the same cluster.secret file, and then ");
   }
 
   bool has_peer_tls() const { return options_.cluster && !options_.peer_tls_cert.empty(); }
@@ -251,7 +250,7 @@ class Process {
     auto loaded = load_peer_tls(options_);
     if (!loaded.ok()) return base::fail(loaded.error());
     for (const std::string& warning : loaded->warnings) logger_.warning("server", "{}", warning);
-    logger_.info("server", "other nodes are shown the certificate in {}, sha256 {}",
+    logger_.info("server", "peer TLS uses the certificate in {}, sha256 {}",
                  options_.peer_tls_cert, loaded->fingerprint);
     instance_->metrics().peer_certificate_end =
         std::chrono::system_clock::to_time_t(loaded->tls.accepting->not_after());
@@ -261,8 +260,8 @@ class Process {
 
   std::string held_by_another() const {
     const auto server = server_of(options_.data_dir);
-    return fmt::format("the data directory {} is in use by another ipam{}; stop it first, or "
-                       "choose another directory",
+    return fmt::format("the data directory {} is in use by another ipam process{}; stop it first, "
+                       "or choose another directory",
                        options_.data_dir, server ? " that serves " + server->url : std::string());
   }
 
@@ -299,16 +298,17 @@ class Process {
     if (stopping_ || !instance_) return;
     reload_tls();
     if (const auto loaded = use_peer_tls(); !loaded.ok())
-      logger_.error("server", "SIGHUP: towards other nodes nothing has changed: {}",
+      logger_.error("server", "SIGHUP: reload failed, so the old peer certificate stays in use: {}",
                     loaded.error());
     await_reload();
   }
 
   void reload_tls() {
     if (options_.tls_cert.empty()) {
-      logger_.info("server", "SIGHUP: HTTP has no certificate to read anew");
+      logger_.info("server", "SIGHUP: HTTPS is off, so there is no HTTPS certificate to reload");
     } else if (const auto loaded = load_tls(); !loaded.ok()) {
-      logger_.error("server", "SIGHUP: the certificate stays the one it was: {}", loaded.error());
+      logger_.error("server", "SIGHUP: reload failed, so the old certificate stays in use: {}",
+                    loaded.error());
     } else {
       publish();
       logger_.info("server", "SIGHUP: new connections get the certificate in {}, sha256 {}",

@@ -101,7 +101,7 @@ def a_name_may_be_of_loopback_on_its_own_machine(env):
     # Of another node it is a mistake, which does harm once that one is gone for a moment.
     second.knows([first], '127.0.0.1 m2 m3')
     third.process.stop()
-    second.says(r'node 3 is not reached: .*m3 resolves to a loopback address, so check /etc/hosts')
+    second.says(r'node 3 is unreachable: .*m3 resolves to a loopback address, so check /etc/hosts')
     second.knows(hosts)
     third.start()
     are_healthy(hosts)
@@ -152,7 +152,7 @@ def a_silent_name_server_holds_nobody_up(env):
              '02:00:00:00:00:99', 'dev', 'ipam1p', 'nud', 'permanent'])
     host.form('1:a.example.net:5001,2:b.example.net:5001', 'a.example.net:5001').start()
     wait_until('it lives', lambda: ask(1, 'GET', '/health/live').status == 200, 5)
-    host.says(r'node 2 is not reached: .*no name server responds')
+    host.says(r'node 2 is unreachable: .*no name server responds')
 
 
 @test()
@@ -163,8 +163,9 @@ def an_old_address_is_named_on_both_sides(env):
     for host in hosts:
         host.form(members).start()
     are_healthy(hosts[2:])
-    first.says('node 2 does not get through to this node at m1:5001')
-    second.says('node 1 reaches this node, but is not reached: cannot connect to m1:5001: .*99')
+    first.says('node 2 cannot connect to this node at m1:5001')
+    second.says('node 1 connects to this node, but this node cannot connect to it: '
+                'cannot connect to m1:5001: .*99')
 
 
 @test()
@@ -172,7 +173,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
     first, second, _ = drill_nodes(env, 3).nodes
     for node in (first, second):
         node.start()
-    named = 'the first one is elected once all initial members are running, and node 3 is not '
+    named = 'leader is elected once all initial members are running, and node 3 is unreachable'
     for node in (first, second):
         wait_until('the log names node 3 twice',
                    lambda node=node: node.process.log().count(named) > 1, 40)
@@ -180,10 +181,10 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
             health = client.request('GET', '/health')
             check(health.status == 503 and named in health.json()['detail'], repr(health))
             refused = client.request('POST', '/networks', {'cidr': '10.0.0.0/16'})
-            check('node 3 is not reached' in refused.json()['detail'], repr(refused))
+            check('node 3 is unreachable' in refused.json()['detail'], repr(refused))
         told = env.ipam('cluster', 'status', '--server',
                         f'http://localhost:{node.http_port}').stdout
-        check('Warning: node 3 is not reached' in told and 'Last log index: 0\n' in told, told)
+        check('Warning: node 3 is unreachable' in told and 'Last log index: 0\n' in told, told)
     run_lines(env, commands_of('A founder that never comes', DRILLS))
     for node in (first, second):
         wait_until(f'node {node.id} serves', lambda node=node: ask_port(
@@ -223,9 +224,8 @@ def a_cluster_on_localhost_grows_to_three_machines(env):
     on(machines[1], joining[0])
     on(machines[1], joining[1])
     warned = on(machines[1], joining[2])
-    known = 'is known as localhost:5001, where no other machine finds it'
     check('localhost:5001, which other machines cannot reach' in warned.stderr, warned.stderr)
-    wait_until('the log says it', lambda: known in server.log())
+    wait_until('the log says it', lambda: "this node's address localhost:5001" in server.log())
     for line in moving:
         if 'set-address' in line:
             wait_until('it serves again', serves)

@@ -172,7 +172,7 @@ def warning_without_peer_auth(env):
         log = process.log()
         secret = open(os.path.join(directory, 'cluster.secret'), encoding='ascii').read().strip()
         check(secret not in log, 'the log has the secret')
-        return log.count('may speak as a node of the cluster')
+        return log.count('can act as a node of the cluster')
     check_equal(warnings('everywhere', '0.0.0.0'), 1, 'warnings on all addresses')
     check_equal(warnings('loopback', 'localhost'), 0, 'warnings on loopback')
     check_equal(warnings('required', '0.0.0.0', '--peer-auth', 'required'), 0,
@@ -356,9 +356,9 @@ def peers_speak_tls(env):
                    lambda: node.process.log().count(expected) > lines)
     with open(env.path('node2.pem'), 'w', encoding='ascii') as file:
         file.write('nothing\n')
-    hang_up(two, 'SIGHUP: towards other nodes nothing has changed: ')
+    hang_up(two, 'SIGHUP: reload failed, so the old peer certificate stays in use: ')
     make_certificate(env, 'ca', 'node2')
-    hang_up(two, 'other nodes are shown the certificate in')
+    hang_up(two, 'peer TLS uses the certificate in')
     three.process.stop()
     three.start()
     cluster.wait_healthy()

@@ -205,7 +205,7 @@ def sighup_reads_the_certificate_anew(env):
         target.write(source.read())
     install('server.key')
     server.hang_up(1)
-    check('the certificate stays the one it was' in server.process.log(), server.process.log())
+    check('the old certificate stays in use' in server.process.log(), server.process.log())
     server.get('/health')
     server.get('/health', kept)
 
@@ -232,7 +232,7 @@ def sighup_without_tls_is_logged(env):
                                    '--db', data])
     wait_until('the server serves', lambda: ' serves ' in process.log())
     process.popen.send_signal(signal.SIGHUP)
-    wait_until('SIGHUP was seen', lambda: 'SIGHUP: HTTP has no certificate' in process.log())
+    wait_until('SIGHUP was seen', lambda: 'no HTTPS certificate to reload' in process.log())
     env.ipam('network', 'list', '--db', data)
     check_equal(process.stop(), 0, 'exit code')
 

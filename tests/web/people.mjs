@@ -58,7 +58,7 @@ if (servers.ways.proxy) {
     await page.context().addCookies([{...cookie, value: 'bob'}]);
     await page.reload();
     await heading(page, 'Access denied');
-    await page.locator('#network').getByText('none of their groups has rights here').waitFor();
+    await page.locator('#network').getByText(/none of their groups .* has permissions/).waitFor();
     await page.getByRole('button', {name: 'Reload'}).waitFor();
   }, {hash, isAlone: true});
 

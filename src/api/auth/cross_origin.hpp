@@ -1,5 +1,6 @@
-// CORS (the Fetch standard, §3.2): pages of the origins that the operator names may use the API.
-// They bring a token where one is needed; cookies, and so a proxy's sign-in, are not allowed. Pure.
+// CORS (the Fetch standard, §3.2) lets web pages from the origins in --cors-origins use the API.
+// They must send a token if authentication is on. Cookies are not allowed, so they cannot use
+// authentication by a proxy. Pure.
 #pragma once
 
 #include <optional>

@@ -50,24 +50,25 @@ std::vector<std::string_view> split_list(std::string_view text) {
 
 // Why the audit log cannot have this name, if so. Others there are called so.
 std::optional<std::string> check_person(const std::string& name) {
-  if (auto complaint = check_text("the name of who is signed in", name, ipam::actor_bytes_max))
+  if (auto complaint = check_text("the user name from the proxy", name, ipam::actor_bytes_max))
     return complaint;
   if (name != "system" && name != "cli") return std::nullopt;
-  return fmt::format("nobody may sign in as {}: the audit log calls others so", name);
+  return fmt::format("the user name {} is reserved for the audit log; use another name", name);
 }
 
 std::string why_no_token(const ProxyRules& rules, const std::string& name, std::string_view groups,
                          const GroupToken* without_token) {
   if (without_token != nullptr)
-    return fmt::format("{} is signed in, but the token {}, whose rights the group {} has here, is "
-                       "not there or has expired",
+    return fmt::format("{} is authenticated, but the token {} that grants the group {} its "
+                       "permissions does not exist or has expired. Ask an administrator to create "
+                       "the token again",
                        quoted(name), quoted(without_token->token), quoted(without_token->group));
   if (groups.empty())
-    return fmt::format("{} is signed in, but the proxy names no group in {}, and it is groups that "
-                       "have rights here (--proxy-groups)",
+    return fmt::format("{} is authenticated, but the proxy sent no group in {}. Permissions are "
+                       "granted to groups (--proxy-groups), so configure the proxy to send them",
                        quoted(name), rules.groups_header);
-  return fmt::format("{} is signed in, but none of their groups has rights here (--proxy-groups): "
-                     "{}",
+  return fmt::format("{} is authenticated, but none of their groups ({}) has permissions on this "
+                     "server. Ask an administrator to add one to --proxy-groups",
                      quoted(name), quoted(groups));
 }
 
@@ -99,8 +100,8 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   const auto groups_given = values_of(request, rules.groups_header);
   // One of them is the client's own.
   if (names.size() > 1 || groups_given.size() > 1)
-    return Forbidden{fmt::format("{} came more than once: the proxy has to put its own in the "
-                                 "place of what clients send",
+    return Forbidden{fmt::format("the header {} was sent more than once. Configure the proxy to "
+                                 "replace the value that clients send",
                                  names.size() > 1 ? rules.user_header : rules.groups_header)};
   const std::string name(names.front());
   if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};

@@ -1,11 +1,10 @@
-// People whom a proxy in front of this server has signed in: it names them, and the groups they are
-// in, in headers (oauth2-proxy, Authelia and their like do). From anybody but a proxy that is
-// trusted these headers say nothing.
+// Authentication by a reverse proxy such as oauth2-proxy or Authelia, which sends the user's name
+// and groups in headers. These headers are ignored unless they come from a trusted proxy.
 //
-// Who is in a group has the rights of one token: what that may do, for as long as it is valid. In
-// several groups it is that of the first in the order of the rules, so that whoever runs the server
-// decides, and nobody may ever do more than some token may. Rejected: to add up the rights of all
-// groups. Where a command is applied it has the limits of one token. Pure.
+// Each group has the permissions of one token, for as long as that token is valid. If a user is in
+// several groups, the first matching rule applies, so no user can do more than some token can.
+// Combining the permissions of all groups was rejected, because a command is checked against the
+// limits of one token when it is applied. Pure.
 #pragma once
 
 #include <optional>

@@ -62,8 +62,9 @@ bool is_of_foreign_page(const http::Request& request) {
 // A proxy knows people by a cookie, which their browser adds to what any page sends.
 Identity person(const http::Request& request, Identity identity) {
   if (!std::holds_alternative<Caller>(identity) || !is_of_foreign_page(request)) return identity;
-  return Forbidden{fmt::format("a page of {} may change nothing in the name of {}; if it is this "
-                               "server's own, the proxy has to pass on the Host with its port",
+  return Forbidden{fmt::format("a web page from {} may not make changes as the user {}. If that "
+                               "is this server's own URL, configure the proxy to forward the Host "
+                               "with its port",
                                quoted(*request.header("Origin")),
                                quoted(std::get<Caller>(identity).actor))};
 }
@@ -71,9 +72,10 @@ Identity person(const http::Request& request, Identity identity) {
 // A page of another site needs no more than that its user can reach this server.
 Identity anybody(const http::Request& request, Origins origins) {
   if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
-  return Forbidden{fmt::format("a page of {} may change nothing here, where no token is asked for: "
-                             "start with --auth required or --cors-origins, or leave Origin out",
-                             quoted(*request.header("Origin")))};
+  return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
+                               "off. Start the server with --auth required, list the origin in "
+                               "--cors-origins, or omit the Origin header",
+                               quoted(*request.header("Origin")))};
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ base::Result<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::try_acq
   std::error_code ec = make_data_directory(directory);
   if (ec)
     return base::fail(
-        fmt::format("cannot make the data directory {}: {}", directory.string(), ec.message()));
+        fmt::format("cannot create the data directory {}: {}", directory.string(), ec.message()));
   const std::string path = directory / lock_name;
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (descriptor < 0)

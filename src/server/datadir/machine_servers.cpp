@@ -16,8 +16,10 @@ std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger) {
     (*lock)->let_all_read();
     return std::move(*lock);
   }
-  logger.warning("server", "commands of this machine need --server: {}",
-                 lock.ok() ? std::string(given) + " is in use by another ipam" : lock.error());
+  logger.warning("server",
+                 "ipam commands on this machine cannot find this server without --server: {}",
+                 lock.ok() ? std::string(given) + " is in use by another ipam process"
+                           : lock.error());
   return nullptr;
 }
 

@@ -1,6 +1,6 @@
-// How commands that name no server find that of their machine. systemd gives each unit of ours a
-// directory below /run/ipam (RuntimeDirectory); its server says there how it is reached, also to
-// those who may not read the data directory.
+// Lets a command that names no server find the servers on its machine. systemd gives each ipam unit
+// a directory below /run/ipam (RuntimeDirectory). The server publishes its URL there, so that users
+// who cannot read the data directory can find it too.
 #pragma once
 
 #include <filesystem>

@@ -1,5 +1,5 @@
-// How many records a request may go over, as far as that can be told before it is done: what
-// http::Client::bear() is given. Rather too many than too few. Pure.
+// Estimates the cost of a request as the number of records that it may touch. The fair scheduler
+// receives it through http::Client::bear(). An estimate should be too high rather than low. Pure.
 #pragma once
 
 #include "api/core/action.hpp"

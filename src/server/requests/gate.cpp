@@ -51,8 +51,8 @@ void Gate::line_up(const Visit& visit, Executor::Done done) {
   auto begin = [this, &visit, came = steady_ms(), done = std::move(done)]() mutable {
     if (steady_ms() - came <= turn_wait_ms_max) return perform(visit, std::move(done));
     respond(api::problem(api::Problem::overloaded,
-                         "this client's other requests take all of its share of the node: "
-                         "nothing was changed; try again, with fewer at a time"),
+                         "the request waited too long behind other requests from this client, so "
+                         "nothing was changed. Retry with fewer requests at a time"),
             std::move(done));
   };
   const bool reads = request.method == http::Method::get || request.method == http::Method::head;

@@ -1,5 +1,5 @@
-// The allocator's memory: how much is in use, and the return to the machine of what something large
-// took, a look back in time or a big answer.
+// Reports how much memory is in use, and returns free memory to the operating system after large
+// operations such as a point-in-time read or a large response.
 #pragma once
 
 #include <cstddef>

@@ -17,10 +17,10 @@ using metrics::TextWriter;
 using metrics::Type;
 
 void write_connections(TextWriter& page, const http::Counts& http) {
-  page.single("ipam_http_connections", Type::gauge, "Open connections",
+  page.single("ipam_http_connections", Type::gauge, "Number of open HTTP connections",
               std::uint64_t{http.connections});
   page.family("ipam_http_connections_closed_total", Type::counter,
-              "Connections that were closed because of a limit");
+              "HTTP connections closed because they exceeded a limit, by reason");
   const auto closed = [&](std::uint64_t count, std::string_view reason) {
     page.sample(count, {{"reason", reason}});
   };
@@ -31,7 +31,7 @@ void write_connections(TextWriter& page, const http::Counts& http) {
   closed(http.refused_for_memory, "request_memory");
   closed(http.cut_for_memory, "answer_memory");
   page.family("ipam_http_buffered_bytes", Type::gauge,
-              "Memory of large requests, and of answers that wait for their client");
+              "Bytes of memory held by large request bodies and unsent responses");
   page.sample(std::uint64_t{http.request_bytes}, {{"of", "requests"}});
   page.sample(std::uint64_t{http.answer_bytes}, {{"of", "answers"}});
 }
@@ -49,7 +49,8 @@ void write_http(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
       next(http::to_string(route.method), "/api", route.pattern);
     next("none", "", "none");
   };
-  page.family("ipam_http_requests_total", Type::counter, "Answered requests");
+  page.family("ipam_http_requests_total", Type::counter,
+              "HTTP requests completed, by method, route and status");
   each([&](std::string_view method, const std::string& route, const auto& requests) {
     for (const auto& [status, count] : requests.by_status)
       page.sample(count, {{"method", method},
@@ -57,19 +58,19 @@ void write_http(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
                           {"status", fmt::format_int(status).str()}});
   });
   page.family("ipam_http_request_duration_seconds", Type::histogram,
-              "From the whole request to its answer, or to the beginning of a long one");
+              "Time from the start of processing a request until its response begins");
   each([&](std::string_view method, const std::string& route, const auto& requests) {
     page.sample(requests.seconds, {{"method", method}, {"route", route}});
   });
   page.family("ipam_http_requests_denied_total", Type::counter,
-              "Requests without a valid token, where one is needed, or too many of one client");
+              "Requests denied by authentication or a rate limit, by reason");
   page.sample(metrics.denied.without_token, {{"reason", "no_token"}});
   page.sample(metrics.denied.unknown_token, {{"reason", "unknown_token"}});
   page.sample(metrics.denied.expired_token, {{"reason", "expired_token"}});
   page.sample(metrics.denied.too_many_attempts, {{"reason", "too_many_attempts"}});
   page.sample(metrics.denied.too_many_requests, {{"reason", "too_many_requests"}});
   write_connections(page, readings.http);
-  page.single("ipam_watchers", Type::gauge, "Readers of the change stream",
+  page.single("ipam_watchers", Type::gauge, "Number of clients reading the change stream",
               std::uint64_t{readings.watchers});
 }
 
@@ -78,33 +79,34 @@ void write_tls(TextWriter& page, const NodeMetrics& metrics, const NodeReadings&
   const auto& peers = metrics.peer_certificate_end;
   if (!http && !peers) return;
   page.family("ipam_tls_handshakes_failed_total", Type::counter,
-              "TLS handshakes that were refused or too slow");
+              "TLS handshakes that failed or timed out");
   if (http) page.sample(readings.http.handshakes_failed, {{"port", "http"}});
   if (peers && readings.refusals != nullptr) {
     const auto reason = static_cast<std::size_t>(raft::RefusalReason::no_certificate);
     page.sample((*readings.refusals)[reason], {{"port", "raft"}});
   }
   page.family("ipam_tls_certificate_expiry_seconds", Type::gauge,
-              "When the certificate ends, in Unix time");
+              "Expiry time of the TLS certificate, as a Unix timestamp");
   if (http) page.sample(static_cast<std::uint64_t>(*http), {{"port", "http"}});
   if (peers) page.sample(static_cast<std::uint64_t>(*peers), {{"port", "raft"}});
 }
 
 void write_writes(TextWriter& page, const NodeMetrics& metrics, const NodeReadings& readings) {
   page.single("ipam_write_duration_seconds", Type::histogram,
-              "From the proposal of a command at this node to its outcome", metrics.writes);
+              "Time from proposing a write on this node until its result is known", metrics.writes);
   page.family("ipam_writes_failed_total", Type::counter,
-              "Commands without an outcome; all but the unknown were certainly not appended");
+              "Writes that failed, by reason; those with reason unknown may have been applied");
   page.sample(metrics.writes_refused, {{"reason", "no_leader"}});
   page.sample(metrics.writes_overloaded, {{"reason", "overloaded"}});
   page.sample(metrics.writes_unknown, {{"reason", "unknown"}});
   page.family("ipam_allocations_requested_total", Type::counter,
-              "Allocations that clients asked this node for, by result");
+              "Allocation requests received by this node, by result");
   for (const auto& [result, count] : metrics.allocations) page.sample(count, {{"result", result}});
-  page.single("ipam_proposals_pending", Type::gauge, "Commands of this node without an outcome yet",
+  page.single("ipam_proposals_pending", Type::gauge,
+              "Writes proposed by this node that are waiting for their result",
               std::uint64_t{readings.proposals_pending});
   page.single("ipam_state_changes_queued", Type::gauge,
-              "Changes that are applied and not yet taken up by the writer of state.db",
+              "Applied changes that are waiting to be written to state.db",
               std::uint64_t{readings.state_changes_queued});
 }
 
@@ -113,22 +115,23 @@ void write_members(TextWriter& page, const NodeReadings& readings) {
   const auto id = [](const api::MemberStatus& member) {
     return fmt::format_int(member.node_id).str();
   };
-  page.family("ipam_raft_member", Type::gauge, "1 for each member, by its role");
+  page.family("ipam_raft_member", Type::gauge,
+              "Always 1; the labels give the address and role of each cluster member");
   for (const api::MemberStatus& member : members)
     page.sample(std::uint64_t{1},
                 {{"member", id(member)}, {"addr", member.address}, {"role", member.role}});
   page.family("ipam_clock_offset_seconds", Type::gauge,
-              "How far the clock of the member is ahead of the time that records are dated by");
+              "Seconds by which the member's clock is ahead of the time used for timestamps");
   for (const api::MemberStatus& member : members)
     if (member.clock_offset_ms)
       page.sample(static_cast<double>(*member.clock_offset_ms) / 1000, {{"member", id(member)}});
   if (readings.status.role != "leader") return;
   page.family("ipam_raft_member_lag_entries", Type::gauge,
-              "Entries that the member is known not to have; on the leader, of whom it heard");
+              "Log entries by which the member is behind; reported only by the leader");
   for (const api::MemberStatus& member : members)
     if (member.last_heard_ms >= 0) page.sample(member.lag, {{"member", id(member)}});
   page.family("ipam_raft_member_last_heard_seconds", Type::gauge,
-              "Since the leader heard from the member, or since it leads; on the leader alone");
+              "Seconds since the member last responded to this leader, or since the election");
   for (const api::MemberStatus& member : members)
     page.sample(static_cast<double>(member.silent_ms) / 1000, {{"member", id(member)}});
 }
@@ -136,7 +139,7 @@ void write_members(TextWriter& page, const NodeReadings& readings) {
 void write_refusals(TextWriter& page, const NodeReadings& readings) {
   if (readings.refusals == nullptr) return;
   page.family("ipam_raft_connections_refused_total", Type::counter,
-              "Connections to the raft port that were not let in");
+              "Connections to the Raft port that were refused, by reason");
   for (std::size_t i = 0; i < readings.refusals->size(); ++i)
     page.sample((*readings.refusals)[i],
                 {{"reason", raft::to_string(static_cast<raft::RefusalReason>(i))}});
@@ -150,15 +153,15 @@ void write_roles(TextWriter& page, const NodeMetrics& metrics) {
       page.sample(count, {{"cause", std::string(raft::name_of(cause))}});
   };
   page.single("ipam_raft_leader_changes_total", Type::counter,
-              "How often this node saw another leader than the one before", metrics.leader_changes);
-  by_cause("ipam_raft_campaigns_total", "How often this node set out to lead, by why",
+              "Leader changes seen by this node", metrics.leader_changes);
+  by_cause("ipam_raft_campaigns_total", "Elections started by this node, by cause",
            metrics.campaigns);
-  by_cause("ipam_raft_elections_won_total", "How often this node began to lead, by why",
+  by_cause("ipam_raft_elections_won_total", "Elections won by this node, by cause",
            metrics.elections_won);
-  by_cause("ipam_raft_leaderships_ended_total", "How often this node ceased to lead, by why",
+  by_cause("ipam_raft_leaderships_ended_total", "Times this node stopped leading, by cause",
            metrics.leaderships_ended);
   page.single("ipam_raft_hand_overs_failed_total", Type::counter,
-              "How often a successor did not take over in time", metrics.hand_overs_failed);
+              "Leadership transfers that timed out", metrics.hand_overs_failed);
 }
 
 void write_raft(TextWriter& page, const NodeMetrics& metrics, const NodeReadings& readings) {
@@ -166,42 +169,46 @@ void write_raft(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
   const auto gauge = [&](std::string_view name, std::string_view help, std::uint64_t value) {
     page.single(name, Type::gauge, help, value);
   };
-  gauge("ipam_ready", "1 where GET /health says that this node serves",
+  gauge("ipam_ready", "1 if GET /health reports this node as ready, otherwise 0",
         status.not_ready_reason.empty());
-  gauge("ipam_warnings", "What somebody should see to: GET /health says it",
+  gauge("ipam_warnings", "Number of active warnings; GET /health lists them",
         status.warnings.size());
-  gauge("ipam_raft_is_leader", "1 where this node leads", status.role == "leader");
-  gauge("ipam_raft_has_leader", "1 where this node knows who leads", status.leader_id != 0);
-  gauge("ipam_raft_term", "The term of this node", status.term);
-  gauge("ipam_raft_commit_index", "The last entry known to be committed", status.commit_index);
-  gauge("ipam_raft_applied_index", "The last entry applied: the revision", status.applied_index);
-  gauge("ipam_raft_last_log_index", "The last entry in the log", status.last_log_index);
-  gauge("ipam_raft_compacted_index", "The log begins after this entry", status.snapshot_index);
+  gauge("ipam_raft_is_leader", "1 if this node is the leader", status.role == "leader");
+  gauge("ipam_raft_has_leader", "1 if this node knows the leader", status.leader_id != 0);
+  gauge("ipam_raft_term", "Current Raft term of this node", status.term);
+  gauge("ipam_raft_commit_index", "Index of the last committed entry", status.commit_index);
+  gauge("ipam_raft_applied_index", "Index of the last applied entry, which is the revision",
+        status.applied_index);
+  gauge("ipam_raft_last_log_index", "Index of the last entry in the log", status.last_log_index);
+  gauge("ipam_raft_compacted_index", "Index of the last entry removed by log compaction",
+        status.snapshot_index);
   write_roles(page, metrics);
   page.single("ipam_raft_log_write_duration_seconds", Type::histogram,
-              "Transactions of raft.db, with their fsync", metrics.log_writes);
+              "Duration of write transactions on raft.db, including fsync", metrics.log_writes);
   page.single("ipam_raft_log_entries_written_total", Type::counter, "Entries written to raft.db",
               metrics.log_entries_written);
   page.single("ipam_raft_commit_duration_seconds", Type::histogram,
-              "From append to commit, of the last entry of each turn; on the leader alone",
+              "Time from appending a log entry to committing it, sampled on the leader",
               metrics.commits);
   page.single("ipam_raft_turn_duration_seconds", Type::histogram,
-              "One turn: entries that were committed are applied, messages leave", metrics.turns);
+              "Duration of one Raft loop iteration, which applies entries and sends messages",
+              metrics.turns);
   write_members(page, readings);
   write_refusals(page, readings);
   if (!readings.snapshot) return;
-  page.family("ipam_raft_snapshot_sent_bytes", Type::gauge, "Of the snapshot that is being sent");
+  page.family("ipam_raft_snapshot_sent_bytes", Type::gauge, "Bytes of the snapshot sent so far");
   const std::string peer = fmt::format_int(readings.snapshot->peer.value()).str();
   page.sample(readings.snapshot->sent_bytes, {{"member", peer}});
   page.family("ipam_raft_snapshot_bytes", Type::gauge,
-              "The size of the snapshot that is being sent; 0 while it is made");
+              "Total size of the snapshot being sent; 0 while it is being created");
   page.sample(readings.snapshot->total_bytes, {{"member", peer}});
 }
 
 void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks& fullest) {
   const ipam::StateMachine& plan = *readings.plan;
-  page.single("ipam_networks", Type::gauge, "Networks", std::uint64_t{plan.network_count()});
-  page.single("ipam_allocations", Type::gauge, "Active allocations",
+  page.single("ipam_networks", Type::gauge, "Number of networks",
+              std::uint64_t{plan.network_count()});
+  page.single("ipam_allocations", Type::gauge, "Number of active allocations",
               std::uint64_t{plan.allocation_count()});
   struct Row {
     std::string network, cidr, vrf;
@@ -213,12 +220,12 @@ void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks&
       rows.push_back({ipam::to_string(id), ipam::to_string(network->prefix),
                       plan.context(*network).vrf, plan.stats(id)});
   page.family("ipam_network_utilization_ratio", Type::gauge,
-              "The part of the usable addresses that is allocated, of the fullest networks");
+              "Fraction of usable addresses that are allocated; only for the fullest networks");
   for (const Row& row : rows)
     page.sample(allocated_part(row.stats),
                 {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
   page.family("ipam_network_threshold_reached", Type::gauge,
-              "Whether the network has reached its threshold_percent, where it has one");
+              "1 if the network's utilization has reached its threshold_percent, otherwise 0");
   for (const Row& row : rows)
     if (row.stats.threshold_percent > 0)
       page.sample(std::uint64_t{row.stats.threshold_reached},
@@ -233,18 +240,18 @@ std::uint64_t size_of(const std::filesystem::path& file) {
 
 void write_disk(TextWriter& page, const NodeReadings& readings) {
   page.single("ipam_other_histories", Type::gauge,
-              "Nodes with another history than this one: a disk was set back to an older copy",
+              "Number of nodes whose log has diverged from this node's after a disk rollback",
               std::uint64_t{readings.other_histories});
-  page.family("ipam_file_bytes", Type::gauge, "The files of the data directory");
+  page.family("ipam_file_bytes", Type::gauge, "Size of each database file, in bytes");
   for (const char* file : {"raft.db", "raft.db-wal", "state.db", "state.db-wal"})
     page.sample(std::uint64_t{size_of(readings.data_dir / file)}, {{"file", file}});
   page.single("ipam_disk_low", Type::gauge,
-              "1 where the disk is nearly full: this node leads only where nobody else can",
+              "1 if the disk is nearly full; this node then leads only if no other node can",
               std::uint64_t{readings.status.disk_low});
   std::error_code unknown;
   const auto space = std::filesystem::space(readings.data_dir, unknown);
   if (unknown) return;
-  page.single("ipam_disk_free_bytes", Type::gauge, "Free on the disk of the data directory",
+  page.single("ipam_disk_free_bytes", Type::gauge, "Free bytes on the data directory's disk",
               std::uint64_t{space.available});
 }
 
@@ -260,9 +267,10 @@ void write_process(TextWriter& page) {
   if (field.size() <= 24) return;
   const auto number = [&](std::size_t index) { return std::stod(field[index]); };
   const double ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
-  page.single("process_cpu_seconds_total", Type::counter, "Processor time, user and system",
+  page.single("process_cpu_seconds_total", Type::counter,
+              "Total user and system CPU time, in seconds",
               (number(14) + number(15)) / ticks);
-  page.single("process_resident_memory_bytes", Type::gauge, "Resident memory",
+  page.single("process_resident_memory_bytes", Type::gauge, "Resident memory, in bytes",
               number(24) * static_cast<double>(::sysconf(_SC_PAGESIZE)));
 }
 
@@ -272,9 +280,9 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
                          FullestNetworks& fullest) {
   std::string text;
   TextWriter page(text);
-  page.family("ipam_build_info", Type::gauge, "1, with the version that runs");
+  page.family("ipam_build_info", Type::gauge, "Always 1; the label gives the version of ipam");
   page.sample(std::uint64_t{1}, {{"version", IPAM_VERSION}});
-  page.single("ipam_uptime_seconds", Type::gauge, "Since the start of the process",
+  page.single("ipam_uptime_seconds", Type::gauge, "Seconds since the process started",
               static_cast<std::uint64_t>(readings.status.uptime_seconds));
   page.single("ipam_log_lines_dropped_total", Type::counter,
               "Log lines that were dropped because standard error was not being read",
@@ -288,7 +296,8 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_process(page);
   if (const auto used = memory_in_use())
     page.single("ipam_memory_used_bytes", Type::gauge,
-                "Memory in use, without what the allocator keeps for later", std::uint64_t{*used});
+                "Bytes of memory in use, excluding free memory cached by the allocator",
+                std::uint64_t{*used});
   return text;
 }
 

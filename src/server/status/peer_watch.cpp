@@ -23,34 +23,33 @@ bool is_loopback(const std::string& address) {
 
 // How to get out of an address that others cannot use.
 constexpr const char* change_it =
-    "give it one that they reach (docs/operations.md, From localhost to several machines)";
+    "give it an address that they can reach (see docs/membership.md)";
 
 // Empty where both connections stand.
 std::string warning_of(const PeerView& peer, const Surroundings& now) {
   if (!peer.is_reached) {
     if (is_loopback(peer.address) && !is_loopback(now.own_address))
-      return fmt::format("node {} is known as {}, where no other machine finds it: {}",
+      return fmt::format("node {} has the address {}, which other machines cannot reach: {}",
                          peer.node_id, peer.address, change_it);
-    const std::string why = peer.failure.empty() ? "no answer yet" : peer.failure;
+    const std::string why = peer.failure.empty() ? "no response yet" : peer.failure;
     if (peer.reaches_us)
-      return fmt::format("node {} reaches this node, but is not reached: {}; tell the cluster "
-                         "where it is (ipam cluster set-address), or see to that name",
+      return fmt::format("node {} connects to this node, but this node cannot connect to it: {}. "
+                         "Correct its address with `ipam cluster set-address`, or fix its DNS name",
                          peer.node_id, why);
-    return fmt::format("node {} is not reached: {}", peer.node_id, why);
+    return fmt::format("node {} is unreachable: {}", peer.node_id, why);
   }
   if (peer.reaches_us || !now.is_member) return {};
   if (is_loopback(now.own_address) && !is_loopback(peer.address))
-    return fmt::format("node {} does not get through to this node, which is known as {}, where no "
-                       "other machine finds it: {}",
+    return fmt::format("node {} cannot connect to this node, because other machines cannot reach "
+                       "this node's address {}: {}",
                        peer.node_id, now.own_address, change_it);
-  return fmt::format("node {} does not get through to this node at {}: does that address lead here "
-                     "from there, and does a firewall let it in? `ipam cluster status` there says "
-                     "why",
+  return fmt::format("node {} cannot connect to this node at {}. Check that address and any "
+                     "firewall, or run `ipam cluster status` against that node to see the error",
                      peer.node_id, now.own_address);
 }
 
 constexpr const char* recover_advice =
-    "`ipam cluster recover` on a node that has the data (docs/operations.md, Loss of a quorum)";
+    "`ipam cluster recover` on a node that has the data (see docs/recovery.md)";
 
 // "node 2", "node 2 and node 3". Empty if no voter has a new data directory.
 std::string voters_with_new_directory(const Surroundings& now) {
@@ -62,11 +61,10 @@ std::string voters_with_new_directory(const Surroundings& now) {
 }
 
 std::string why_not_founded(const std::string& missing) {
-  const std::string rule = "the first one is elected once all initial members are running";
+  const std::string rule = "the first leader is elected once all initial members are running";
   if (missing.empty()) return rule + "; they all are, so try again in a moment";
-  return fmt::format("{}, and {}. Start the missing nodes, or see docs/operations.md, A founder "
-                     "that never comes",
-                     rule, missing);
+  return fmt::format("{}, and {}. Start the missing nodes, or see docs/membership.md", rule,
+                     missing);
 }
 
 // The causes are ordered so that the one which explains the others comes first.
@@ -82,7 +80,7 @@ std::string cause_of_no_leader(const Surroundings& now) {
   if (const std::string wiped = voters_with_new_directory(now); !wiped.empty())
     return fmt::format(
         "the data directory of {} is new or was emptied, and such a node cannot vote. If the "
-        "remaining voters are no majority, stop all nodes and run {}.{}",
+        "remaining voters are not a majority, stop all nodes and run {}.{}",
         wiped, recover_advice, besides);
   if (now.lacks_entries)
     return fmt::format(

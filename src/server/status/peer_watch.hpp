@@ -1,6 +1,6 @@
-// Watches the ways between this node and the others, and says what an operator has to see to: whom
-// it does not reach, who does not get through to it, and addresses that others cannot use. Pure: it
-// is shown the situation once a second. Owned by Executor.
+// Watches the connections between this node and its peers. It warns about peers that this node
+// cannot reach, peers that cannot reach this node, and addresses that other machines cannot use.
+// Pure: StatusReporter owns it and passes in the current state once a second.
 #pragma once
 
 #include <chrono>
@@ -36,7 +36,7 @@ struct Surroundings {
   std::string not_ready_reason = {};  // empty if the node serves requests
 };
 
-// Whom of the voters it lacks: "node 3 is not reached: …; node 4 …". Empty: nobody.
+// Whom of the voters it lacks: "node 3 is unreachable: …; node 4 …". Empty: nobody.
 std::string missing_voters(const Surroundings& now);
 // Why there is no leader, as far as this node can see, and what to do about it.
 std::string why_no_leader(const Surroundings& now);

@@ -1,6 +1,6 @@
-// Whether requests to this node are answered: it asks itself, by a read that the leader has to
-// confirm, one after the other. A node that catches up knows its leader long before it can answer.
-// Owned by the executor; io thread only.
+// Finds out whether this node can serve requests, by repeating a read that the leader must confirm.
+// Knowing the leader is not enough, because a node that is catching up knows it long before it can
+// respond. It is owned by StatusReporter and runs on the io thread.
 #pragma once
 
 #include <asio/io_context.hpp>

@@ -70,8 +70,8 @@ std::string StatusReporter::two_histories() const {
   if (text.empty() && node_.is_set_back())
     text = "an earlier run found that this node was rolled back to an old disk snapshot. ";
   if (text.empty()) return {};
-  return text + "No writes are accepted until a quorum has one history. To choose it, see `Disks "
-                "that were set back` in docs/operations.md";
+  return text + "No writes are accepted until a quorum has one history. To choose the history "
+                "to keep, see docs/recovery.md";
 }
 
 Surroundings StatusReporter::surroundings() const {
@@ -135,8 +135,8 @@ std::vector<std::string> StatusReporter::warnings() const {
   if (std::string twins = node_.twins(); !twins.empty()) warnings.push_back(std::move(twins));
   for (std::string& warning : replica_.storage_warnings()) warnings.push_back(std::move(warning));
   if (node_.is_disk_low())
-    warnings.emplace_back("the disk is nearly full: make room; this node leads only where nobody "
-                          "else can");
+    warnings.emplace_back("the disk is nearly full: free some space. Until then, this node becomes "
+                          "the leader only if no other node can");
   return warnings;
 }
 

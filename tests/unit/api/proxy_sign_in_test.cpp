@@ -78,9 +78,9 @@ TEST_CASE("a person has the rights of the token of the first group that fits") {
 
 TEST_CASE("who is signed in without rights is told why") {
   Proxied it;
-  CHECK(has(it.why(of_person("bob", "sales")), "\"bob\" is signed in"));
+  CHECK(has(it.why(of_person("bob", "sales")), "\"bob\" is authenticated"));
   CHECK(has(it.why(of_person("bob", "sales")), "sales"));
-  CHECK(has(it.why(of_person("bob", "")), "names no group in X-Forwarded-Groups"));
+  CHECK(has(it.why(of_person("bob", "")), "sent no group in X-Forwarded-Groups"));
   REQUIRE(it.world.perform(del("tokens/editors")).status == 204);
   CHECK(has(it.why(of_person("bob", "netops")), "the token \"editors\""));
   for (const char* name : {"system", "cli"}) CHECK(has(it.why(of_person(name, "staff")), name));
@@ -88,9 +88,9 @@ TEST_CASE("who is signed in without rights is told why") {
   CHECK(has(it.why(of_person(std::string(254, 'x'), "staff")), "253"));
   CHECK(has(it.why(of_person("\xff", "staff")), "UTF-8"));
   const http::Request twice = of(of_person("bob", "staff"), {{"X-Forwarded-User", "alice"}});
-  CHECK(has(it.why(twice), "X-Forwarded-User came more than once"));
+  CHECK(has(it.why(twice), "X-Forwarded-User was sent more than once"));
   const http::Request groups = of(of_person("bob", "staff"), {{"X-Forwarded-Groups", "netops"}});
-  CHECK(has(it.why(groups), "X-Forwarded-Groups came more than once"));
+  CHECK(has(it.why(groups), "X-Forwarded-Groups was sent more than once"));
 }
 
 TEST_CASE("the headers are worth something from a trusted proxy alone") {

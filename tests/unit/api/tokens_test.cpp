@@ -99,7 +99,8 @@ TEST_CASE("where no token is asked for, a page of another site changes nothing")
   const auto is_refused = [&world](http::Request request, const char* origin) {
     request.headers.push_back({"Host", "127.0.0.1:8080"});
     if (origin != nullptr) request.headers.push_back({"Origin", origin});
-    const api::Identity identity = api::Authentication({}, request).identify(world.state, world.now);
+    const api::Identity identity =
+        api::Authentication({}, request).identify(world.state, world.now);
     if (!std::holds_alternative<api::Forbidden>(identity)) return false;
     const http::Response response = world.perform(api::route(request, identity));
     CHECK(text_at(response, "reason") == "FORBIDDEN");

@@ -117,7 +117,7 @@ TEST_CASE("a malformed request is refused, answers before it stand, and the conn
   CHECK(client.receive().body == "GET /a ");
   const auto response = client.receive();
   CHECK(response.status == 400);
-  CHECK(response.body == "error: the Host field is missing");
+  CHECK(response.body == "error: the Host header is missing");
   CHECK_FALSE(client.keep_alive());
   CHECK(client.receive().body == "closed");
 }

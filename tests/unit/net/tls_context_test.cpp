@@ -32,27 +32,27 @@ TEST_CASE("a context names the file that is wrong, and what is wrong with it") {
 
   const std::string text = folder.write("text.pem", "no certificate");
   CHECK(server_error({text, pki.server_key, "", ""}) ==
-        text + " holds no certificate in PEM form");
+        text + " contains no certificate in PEM format");
   CHECK(server_error({pki.server_file, text, "", ""}) ==
-        text + " holds no private key in PEM form");
+        text + " contains no private key in PEM format");
   CHECK(server_error({pki.server_file, pki.server_key, text, ""}) ==
-        text + " holds no certificate in PEM form");
+        text + " contains no certificate in PEM format");
   const std::string swapped = server_error({pki.server_key, pki.server_file, "", ""});
-  CHECK(swapped == pki.server_key + " holds no certificate in PEM form");
+  CHECK(swapped == pki.server_key + " contains no certificate in PEM format");
 
   const std::string whole = pem(pki.server);
   const std::string cut = folder.write("cut.pem", whole + whole.substr(0, whole.size() / 2));
-  CHECK(server_error({cut, pki.server_key, "", ""}).starts_with("certificate 2 of " + cut));
+  CHECK(server_error({cut, pki.server_key, "", ""}).starts_with("certificate 2 in " + cut));
 
   CHECK(server_error({pki.server_file, pki.client_key, "", ""}) ==
-        "the private key in " + pki.client_key + " is not that of the first certificate in " +
+        "the private key in " + pki.client_key + " does not match the first certificate in " +
             pki.server_file);
   const std::string encrypted = folder.write("locked.key", key_pem(pki.server, "secret"));
   CHECK(server_error({pki.server_file, encrypted, "", ""})
             .starts_with("the private key in " + encrypted + " is encrypted"));
   const std::string large = folder.write("large.pem", std::string(5u << 20, 'x'));
   CHECK(server_error({large, pki.server_key, "", ""}) ==
-        large + " is too large for certificates in PEM form");
+        large + " is too large to be a PEM file");
 }
 
 TEST_CASE("a certificate that is over, nearly over or not yet valid is taken with a warning") {

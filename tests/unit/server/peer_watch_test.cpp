@@ -41,7 +41,7 @@ TEST_CASE("a peer that is away for a moment is no warning, one that stays away i
     CHECK(watch.warnings().empty() == (second < 25));
   }
   CHECK(lines == std::vector<std::string>{
-                     "node 3 is not reached: cannot connect to n3:5001: connection refused"});
+                     "node 3 is unreachable: cannot connect to n3:5001: connection refused"});
   watch.look(seconds(60), cluster({reached(2), reached(3)}));
   CHECK(watch.warnings().empty());
 }
@@ -61,11 +61,11 @@ TEST_CASE("while there is no leader the log says every ten seconds who is missin
   REQUIRE(lines.size() == 4);  // after 5 seconds at first
   for (const std::string& line : lines) {
     CHECK(line == server::why_no_leader(now));
-    CHECK(contains(line, "initial members are running, and node 3 is not reached: cannot connect"));
+    CHECK(contains(line, "initial members are running, and node 3 is unreachable: cannot connect"));
     CHECK_FALSE(contains(line, "node 4"));  // it has no vote
   }
   now.is_founding = false;
-  CHECK(server::why_no_leader(now).starts_with("no leader: node 3 is not reached: "));
+  CHECK(server::why_no_leader(now).starts_with("no leader: node 3 is unreachable: "));
 }
 
 TEST_CASE("the reason for a missing leader names the cause and the next step") {
@@ -77,7 +77,7 @@ TEST_CASE("the reason for a missing leader names the cause and the next step") {
     CHECK(contains(text, step));
   };
   Surroundings now = cluster({missing(2), missing(3)});
-  says(now, "node 2 is not reached", "`ipam cluster recover`");
+  says(now, "node 2 is unreachable", "`ipam cluster recover`");
   now.recorded_address = "old:5001";
   says(now, "changed to n1:5001, but the other nodes still connect to old:5001", "set-address");
   now = cluster({reached(2), reached(3)});
@@ -100,14 +100,15 @@ TEST_CASE("a warning says in which direction nothing gets through, and what to s
   Surroundings now = cluster({reached(2)});
   CHECK(text(now).empty());
   now.peers[0].reaches_us = false;
-  CHECK(contains(text(now), "node 2 does not get through to this node at n1:5001: "));
+  CHECK(contains(text(now), "node 2 cannot connect to this node at n1:5001. "));
   now.own_address = "localhost:5001";
-  CHECK(contains(text(now), "which is known as localhost:5001, where no other machine finds it: "));
+  CHECK(contains(text(now), "other machines cannot reach this node's address localhost:5001: "));
   now.is_member = false;  // nobody dials it yet
   CHECK(text(now).empty());
   now = cluster({missing(2)});
   now.peers[0].reaches_us = true;
-  CHECK(contains(text(now), "node 2 reaches this node, but is not reached: cannot connect"));
+  CHECK(contains(text(now), "node 2 connects to this node, but this node cannot connect to it: "
+                            "cannot connect"));
   now.peers[0].address = "127.0.0.1:5002";
-  CHECK(contains(text(now), "node 2 is known as 127.0.0.1:5002, where no other machine finds it"));
+  CHECK(contains(text(now), "node 2 has the address 127.0.0.1:5002, which other machines cannot"));
 }

@@ -63,5 +63,5 @@ TEST_CASE("a directory that cannot be made is the answer to the write") {
       (*opened)->perform(api_request(http::Method::post, "/networks", R"({"cidr":"10.0.0.0/8"})"));
   REQUIRE(answer);
   CHECK(answer->status == 500);
-  CHECK(answer->body.find("cannot make the data directory") != std::string::npos);
+  CHECK(answer->body.find("cannot create the data directory") != std::string::npos);
 }
