@@ -32,6 +32,15 @@ std::string_view raft_state_name(raft::Role role) {
   return "StateFollower";
 }
 
+// An operator who sees a new voter may stop an old one, which is safe only after the promotion is
+// committed and complete.
+bool is_being_promoted(const raft::RaftCore& core, raft::NodeId id) {
+  const raft::Configuration& committed = core.configuration_at(core.commit());
+  const auto member = committed.members.find(id);
+  if (member == committed.members.end()) return false;
+  return committed.joint ? !member->second.outgoing : !member->second.voter;
+}
+
 }  // namespace
 
 void StatusReporter::start() {
@@ -177,8 +186,8 @@ void StatusReporter::fill_members(api::NodeStatus& status) const {
     api::MemberStatus out;
     out.node_id = id.value();
     out.address = member.address;
-    out.role = id == core.leader() ? "leader" : member.learner() ? "learner" : "follower";
-    out.voter = !member.learner();
+    out.voter = !member.learner() && !is_being_promoted(core, id);
+    out.role = id == core.leader() ? "leader" : out.voter ? "follower" : "learner";
     out.command_version = member.command_version;
     out.clock_offset_ms = node_.clock_offset_ms(id);
     if (const auto found = failures.find(id); found != failures.end())
