@@ -58,10 +58,14 @@ std::string look_at_kind(Connection& connection, const fs::path& path, const For
     return fmt::format("{}: is a SQLite database, but no {} of ipam. {}", path.string(),
                        format.kind, advice);
   const std::int64_t version = connection.integer("PRAGMA user_version");
-  if (version != format.version)
-    return fmt::format("{}: has format version {}, this program knows version {}. Use the program "
-                       "that wrote it, or a newer one.", path.string(), version, format.version);
-  return {};
+  const std::int32_t latest = format.version + format.later_versions;
+  if (version >= format.version && version <= latest) return {};
+  return fmt::format("{}: has format version {}, but this ipam binary supports only {}. Use the "
+                     "binary that wrote the file{}.", path.string(), version,
+                     latest == format.version
+                         ? fmt::format("version {}", latest)
+                         : fmt::format("versions {} to {}", format.version, latest),
+                     version > latest ? ", or a newer one" : "");
 }
 
 std::string set_up(Connection& connection, const fs::path& path, const Format& format,

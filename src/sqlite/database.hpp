@@ -19,6 +19,7 @@ struct Format {
   std::int32_t application_id = 0;   // PRAGMA application_id
   std::int32_t version = 0;          // PRAGMA user_version
   std::string_view remedy;           // what the user can do where the file is lost; a sentence
+  std::int32_t later_versions = 0;   // How many versions after `version` are accepted too.
 };
 
 // Who checks the structure of a file that is opened.

@@ -9,7 +9,8 @@
 namespace state {
 
 base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
-                                                      const std::filesystem::path& file) {
+                                                      const std::filesystem::path& file,
+                                                      Migrations migrations) {
   try {
     if (!files.exists(file))
       return base::fail(fmt::format("{}: there is no such file", file.string()));
@@ -22,7 +23,7 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                          : "is no SQLite database. If it is compressed or encrypted, pipe it "
                            "through gunzip or gpg, and name - as the file."));
     }
-    auto database = Database::open_copy(files, file);
+    auto database = Database::open_copy(files, file, migrations);
     if (!database) return base::fail(database.error());
     auto verification =
         std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
@@ -57,9 +58,10 @@ base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& fil
 
 base::Result<ipam::Gap, std::string> write_gap(sqlite::FileSystem& files,
                                                const std::filesystem::path& file, Position last,
-                                               std::uint64_t size, std::string_view cause) {
+                                               std::uint64_t size, std::string_view cause,
+                                               Migrations migrations) {
   try {
-    auto opened = Database::open(files, file, sqlite::Check::later);
+    auto opened = Database::open(files, file, sqlite::Check::later, migrations);
     if (!opened) return base::fail(opened.error());
     Database& database = **opened;
     ASSERT(database.position().index == last.index);

@@ -22,7 +22,8 @@ struct CheckedBackup {
 // Takes the memory of a node that runs on it, and the time of its start and twice that of reading
 // the file, which is left as it is. The error is a text for the user.
 base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
-                                                      const std::filesystem::path& file);
+                                                      const std::filesystem::path& file,
+                                                      Migrations migrations = known_migrations());
 
 // Turns a private copy of a node's state.db, with its write-ahead log if there is one, into a file
 // that check_backup() accepts. A backup is left unchanged.
@@ -34,6 +35,7 @@ base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& fil
 // REQUIRES: the file is not open, and its state is as of `last.index`.
 base::Result<ipam::Gap, std::string> write_gap(sqlite::FileSystem& files,
                                                const std::filesystem::path& file, Position last,
-                                               std::uint64_t size, std::string_view cause);
+                                               std::uint64_t size, std::string_view cause,
+                                               Migrations migrations = known_migrations());
 
 }  // namespace state

@@ -9,8 +9,8 @@
 namespace state {
 
 CopyCheck::CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& path,
-                     Execution execution) {
-  auto opened = Database::open_copy(files, path);
+                     Execution execution, Migrations migrations) {
+  auto opened = Database::open_copy(files, path, migrations);
   if (!opened) throw std::runtime_error(opened.error());
   copy_ = std::move(opened).value();
   // Unlike sqlite3_interrupt(), a progress handler also ends statements that start later.

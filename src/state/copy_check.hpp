@@ -15,7 +15,8 @@ namespace state {
 class CopyCheck {
  public:
   // With Execution::caller, finish() does the work. Throws if the copy cannot be opened.
-  CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& path, Execution execution);
+  CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& path, Execution execution,
+            Migrations migrations);
   ~CopyCheck();  // Interrupts the thread and joins it.
   CopyCheck(const CopyCheck&) = delete;
   CopyCheck& operator=(const CopyCheck&) = delete;

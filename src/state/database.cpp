@@ -18,16 +18,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr sqlite::Format format{
+constexpr sqlite::Format node_format{
     .kind = "state database",
     .application_id = 0x69707374,  // "ipst"
-    .version = 8,
+    .version = format_first,
     .remedy = StateStore::remedy};
 
 constexpr sqlite::Format copy_format{.kind = "backup",
-                                     .application_id = format.application_id,
-                                     .version = format.version,
+                                     .application_id = node_format.application_id,
+                                     .version = node_format.version,
                                      .remedy = "Use another backup."};
+
+sqlite::Format with_migrations(sqlite::Format kind, Migrations migrations) {
+  kind.later_versions = static_cast<std::int32_t>(migrations.size());
+  return kind;
+}
 
 std::string describe_as(const sqlite::Format& kind, const fs::path& path,
                         const std::exception& error) {
@@ -67,21 +72,24 @@ std::uint32_t crc_of(const Position& position, const ipam::Counters& counters,
 
 base::Result<std::unique_ptr<Database>, std::string> Database::open(sqlite::FileSystem& files,
                                                                     const fs::path& path,
-                                                                    sqlite::Check check) {
+                                                                    sqlite::Check check,
+                                                                    Migrations migrations) {
   try {
     const ipam::Counters counters;
     sqlite::create_database(
-        files, path, format,
-        schema() +
+        files, path, node_format,
+        state::schema() +
             fmt::format("INSERT INTO meta VALUES(1,0,0,x'',{},{},{},{},{},{},{},0,0,"
                         "zeroblob(32),{});",
                         counters.next_network, counters.next_allocation, counters.next_audit,
                         counters.next_vrf, counters.next_reservation, counters.next_token,
                         counters.now,
                         crc_of({}, counters, {})));
-    auto connection = sqlite::open_database(files, path, format, check);
+    auto connection =
+        sqlite::open_database(files, path, with_migrations(node_format, migrations), check);
     if (!connection) return base::fail(connection.error());
-    std::unique_ptr<Database> database(new Database(files, path, std::move(connection).value()));
+    std::unique_ptr<Database> database(
+        new Database(files, path, std::move(connection).value(), migrations));
     database->read_meta();
     return database;
   } catch (const std::exception& error) {
@@ -90,20 +98,21 @@ base::Result<std::unique_ptr<Database>, std::string> Database::open(sqlite::File
 }
 
 std::string Database::describe(const fs::path& path, const std::exception& error) {
-  return describe_as(format, path, error);
+  return describe_as(node_format, path, error);
 }
 
 std::string Database::explain(const std::exception& error) const {
-  return describe_as(is_copy_ ? copy_format : format, path_, error);
+  return describe_as(is_copy_ ? copy_format : node_format, path_, error);
 }
 
 base::Result<std::unique_ptr<Database>, std::string> Database::open_copy(sqlite::FileSystem& files,
-                                                                         const fs::path& path) {
-  auto connection = sqlite::open_copy(files, path, copy_format);
+                                                                         const fs::path& path,
+                                                                         Migrations migrations) {
+  auto connection = sqlite::open_copy(files, path, with_migrations(copy_format, migrations));
   if (!connection) return base::fail(connection.error());
   try {
     std::unique_ptr<Database> database(
-        new Database(files, path, std::move(connection).value(), true));
+        new Database(files, path, std::move(connection).value(), migrations, true));
     database->read_meta();
     return database;
   } catch (const std::exception& error) {
@@ -112,18 +121,26 @@ base::Result<std::unique_ptr<Database>, std::string> Database::open_copy(sqlite:
 }
 
 Database::Database(sqlite::FileSystem& files, fs::path path, sqlite::Connection connection,
-                   bool is_copy)
+                   Migrations migrations, bool is_copy)
     : files_(files),
       path_(std::move(path)),
       is_copy_(is_copy),
       connection_(std::move(connection)),
+      migrations_(migrations),
+      migrated_(static_cast<std::size_t>(connection_.integer("PRAGMA user_version") -
+                                         format_first)),
       vrf_versions_(connection_),
       network_versions_(connection_),
-      allocation_versions_(connection_),
-      new_networks_(connection_, "networks", network_columns),
-      new_allocations_(connection_, "allocations", allocation_columns),
-      new_audit_(connection_, "audit", audit_columns) {
+      allocation_versions_(connection_) {
   if (!is_copy_) guard_.emplace(files_, path_, connection_);
+  prepare_statements();
+}
+
+// This runs again after a migration. Prepare a statement only if format() has its table.
+void Database::prepare_statements() {
+  new_networks_ = RowWriter(connection_, "networks", network_columns);
+  new_allocations_ = RowWriter(connection_, "allocations", allocation_columns);
+  new_audit_ = RowWriter(connection_, "audit", audit_columns);
   begin_ = connection_.prepare("BEGIN IMMEDIATE");
   commit_ = connection_.prepare("COMMIT");
   put_vrf_ = connection_.prepare(put_vrf_sql);
@@ -182,7 +199,7 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     return query_audit(connection_, *audit);
   if (std::holds_alternative<ipam::VerifyQuery>(query)) {
     ASSERT(!in_transaction_);
-    return verify(connection_, counters_);
+    return verify(connection_, schema(), counters_);
   }
   if (const auto* one = std::get_if<ipam::AllocationQuery>(&query)) {
     std::vector<ipam::Allocation> found;
@@ -262,11 +279,22 @@ void Database::append(const ipam::Counters& counters, Position position,
                       const std::vector<ipam::Change>& changes) {
   ASSERT_MSG(position.index > position_.index, "an entry is written twice or out of order");
   begin();
+  migrate(position.command_version);
   for (const ipam::Change& change : changes) write(change, position.index);
   counters_ = counters;
   position_.index = position.index;
   position_.term = position.term;
   if (!position.configuration.empty()) position_.configuration = std::move(position.configuration);
+}
+
+void Database::migrate(ipam::CommandVersion version) {
+  while (migrated_ < migrations_.size() && migrations_[migrated_].command_version <= version) {
+    begin();
+    flush();
+    run_last_migration(connection_, migrations_.first(migrated_ + 1));
+    ++migrated_;
+    prepare_statements();
+  }
 }
 
 void Database::begin() {

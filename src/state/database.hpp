@@ -16,6 +16,7 @@
 #include "sqlite/file_guard.hpp"
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/schema.hpp"
 #include "state/state_store.hpp"
 #include "state/versions.hpp"
 
@@ -26,10 +27,10 @@ class Database {
   // Makes it where there is none. The text is for the user.
   static base::Result<std::unique_ptr<Database>, std::string> open(
       sqlite::FileSystem& files, const std::filesystem::path& path,
-      sqlite::Check check = sqlite::Check::now);
+      sqlite::Check check = sqlite::Check::now, Migrations migrations = known_migrations());
   // A copy, to be read alone; it is left as it is.
   static base::Result<std::unique_ptr<Database>, std::string> open_copy(
-      sqlite::FileSystem& files, const std::filesystem::path& path);
+      sqlite::FileSystem& files, const std::filesystem::path& path, Migrations migrations);
   // The user's text for an exception of this class about the file at `path`.
   static std::string describe(const std::filesystem::path& path, const std::exception& error);
 
@@ -42,6 +43,14 @@ class Database {
   // Adds to the open transaction; begins one where there is none. REQUIRES: position.index rises.
   void append(const ipam::Counters& counters, Position position,
               const std::vector<ipam::Change>& changes);
+  // Runs the pending migrations of this command version and of earlier ones in the open
+  // transaction, and begins one if necessary. append() calls this before it writes an entry.
+  void migrate(ipam::CommandVersion version);
+  // The format of the file, including the migrations in the open transaction.
+  std::int32_t format() const { return format_first + static_cast<std::int32_t>(migrated_); }
+  // The schema that this format must have.
+  Schema schema() const { return expected_schema(migrations_.first(migrated_)); }
+  Migrations migrations() const { return migrations_; }
   bool in_transaction() const { return in_transaction_; }
   void commit();  // nothing where no transaction is open
   // Of the last append; durable after a commit.
@@ -69,7 +78,8 @@ class Database {
 
  private:
   Database(sqlite::FileSystem& files, std::filesystem::path path, sqlite::Connection connection,
-           bool is_copy = false);
+           Migrations migrations, bool is_copy = false);
+  void prepare_statements();
   std::string explain(const std::exception& error) const;
   void read_meta();
   void load_allocations(ipam::StateMachine& machine);
@@ -84,6 +94,8 @@ class Database {
   std::filesystem::path path_;
   const bool is_copy_;
   sqlite::Connection connection_;
+  const Migrations migrations_;
+  std::size_t migrated_;  // The number of migrations that the file has gone through.
   std::optional<sqlite::FileGuard> guard_;  // A copy has none.
   Versions<ipam::Vrf> vrf_versions_;
   Versions<ipam::Network> network_versions_;

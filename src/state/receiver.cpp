@@ -40,7 +40,7 @@ bool Receiver::write(std::uint64_t offset, base::BytesView data) {
   return true;
 }
 
-base::Result<Loaded, std::string> Receiver::check(const Position& expected) {
+base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migrations migrations) {
   const auto refuse = [&](std::string_view reason) {
     return base::fail(fmt::format("{}: the received snapshot cannot be used: {}", path_.string(),
                                   reason));
@@ -49,7 +49,7 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected) {
     return refuse(fmt::format("{} of {} bytes are here", received_bytes_, total_bytes_));
   file_.reset();  // before SQLite opens it: see file_system.hpp
   try {
-    auto database = Database::open(files_, path_, sqlite::Check::later);
+    auto database = Database::open(files_, path_, sqlite::Check::later, migrations);
     if (!database) return refuse(database.error());
     const auto found = std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
     if (!found.intact)
@@ -63,6 +63,8 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected) {
         (!expected.configuration.empty() && position.configuration != expected.configuration))
       return refuse(fmt::format("it holds index {} of term {}, not index {} of term {}",
                                 position.index, position.term, expected.index, expected.term));
+    database.value()->migrate(expected.command_version);
+    database.value()->commit();
     auto loaded = database.value()->load();
     if (!loaded) return refuse(loaded.error());
     database.value()->seal();

@@ -13,50 +13,44 @@
 namespace state {
 namespace {
 
-struct ScannedTable {
-  std::string_view name;
-  std::string_view key;  // The columns of the primary key. The first is the table's first column.
-  // The position of the key's second column, or 0. A negative position counts from the end.
-  int second_column = 0;
-  void (*check)(const Row&) = nullptr;  // The audit log has none, because it needs state.
-};
+using RowCheck = void (*)(const Row&);
 
 template <auto read>
 void check_by_reading(const Row& row) {
   (void)read(row);
 }
 
-void check_moved_row(const Row& row) { check_row("moved_allocations", row, 3); }
+// The values of these tables are verified too. For any other table, only the checksums are.
+constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck>>({
+    {"allocations", check_by_reading<read_allocation>},
+    {"old_allocations", check_by_reading<Versions<ipam::Allocation>::read>},
+    {"networks", check_by_reading<read_network>},
+    {"old_networks", check_by_reading<Versions<ipam::Network>::read>},
+    {"vrfs", check_by_reading<read_vrf>},
+    {"old_vrfs", check_by_reading<Versions<ipam::Vrf>::read>},
+    {"quarantines", check_by_reading<read_quarantine>},
+    {"last_held", check_by_reading<read_last_held>},
+    {"reservations", check_by_reading<read_reservation>},
+    {"tokens", check_by_reading<read_token>},
+    {"idempotency", check_by_reading<read_outcome>},
+});
 
-constexpr std::array<ScannedTable, 13> scanned_tables = {{
-    {"old_vrfs", "id, until", -2, check_by_reading<Versions<ipam::Vrf>::read>},
-    {"old_networks", "id, until", -2, check_by_reading<Versions<ipam::Network>::read>},
-    {"old_allocations", "id, until", -2, check_by_reading<Versions<ipam::Allocation>::read>},
-    {"moved_allocations", "id, until", 1, check_moved_row},
-    {"vrfs", "id", 0, check_by_reading<read_vrf>},
-    {"networks", "id", 0, check_by_reading<read_network>},
-    {"quarantines", "network_id, ip", 1, check_by_reading<read_quarantine>},
-    {"last_held", "network_id, owner", 1, check_by_reading<read_last_held>},
-    {"reservations", "id", 0, check_by_reading<read_reservation>},
-    {"allocations", "id", 0, check_by_reading<read_allocation>},
-    {"tokens", "id", 0, check_by_reading<read_token>},
-    {"idempotency", "key", 0, check_by_reading<read_outcome>},
-    {"audit", "id", 0, nullptr},
-}};
-
-std::string scan_sql(const ScannedTable& table, bool resumes) {
-  std::string sql = table.check != nullptr ? fmt::format("SELECT * FROM {}", table.name)
-                                           : std::string(select_audit_sql);
-  if (resumes)
-    sql += fmt::format(" WHERE ({}) > ({})", table.key, table.second_column == 0 ? "?" : "?, ?");
+std::string scan_sql(const Table& table, bool resumes) {
+  std::string sql = table.name == "audit" ? std::string(select_audit_sql)
+                                          : fmt::format("SELECT * FROM {}", table.name);
+  if (resumes) {
+    sql += fmt::format(" WHERE ({}) > (?", table.key);
+    for (std::size_t part = 1; part < table.key_columns.size(); ++part) sql += ", ?";
+    sql += ')';
+  }
   return fmt::format("{} ORDER BY {}", sql, table.key);
 }
 
 }  // namespace
 
 bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max) {
-  for (std::size_t count = 0; table_ < scanned_tables.size(); ++table_) {
-    const ScannedTable& table = scanned_tables.at(table_);
+  for (std::size_t count = 0; table_ < tables_.size(); ++table_) {
+    const Table& table = tables_.at(table_);
     const std::vector<KeyPart> after = std::exchange(last_key_, {});
     sqlite::Statement rows = connection.prepare(scan_sql(table, !after.empty()));
     int position = 0;
@@ -64,21 +58,25 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max) {
       rows.bind(++position, Row::Value{part.type, part.integer, part.bytes});
     while (rows.step()) {
       const Row row(rows);
-      if (table.check != nullptr)
-        table.check(row);
-      else
-        follow_chain(row);
+      check(table.name, row);
       ++rows_;
       if (++count < rows_max) continue;
-      const auto keep = [&](int column) {
+      for (const int column : table.key_columns)
         last_key_.push_back({row.type(column), row.integer(column), std::string(row.text(column))});
-      };
-      keep(0);
-      if (table.second_column != 0) keep((row.columns() + table.second_column) % row.columns());
       return false;
     }
   }
   return true;
+}
+
+void RowScan::check(std::string_view table, const Row& row) {
+  if (table == "audit") return follow_chain(row);
+  for (const auto& [name, check_values] : value_checks)
+    if (name == table) return check_values(row);
+  if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
+  table.remove_prefix(std::string_view("old_").size());
+  check_version(table, row);
+  check_row(table, row, row.columns() - 3);
 }
 
 void RowScan::follow_chain(const Row& row) {

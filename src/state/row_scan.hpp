@@ -1,21 +1,26 @@
 // Verifies every row of a state.db, a limited number of rows at a time: the checksum, the values
-// and the hash chain of the audit log. The database may be written between two steps. Used on the
-// thread that owns the connection.
+// and the hash chain of the audit log. The database may be written between two steps, but not
+// migrated. Used on the thread that owns the connection.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/sha256.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/row.hpp"
+#include "state/schema.hpp"
 
 namespace state {
 
 class RowScan {
  public:
+  explicit RowScan(std::vector<Table> tables) : tables_(std::move(tables)) {}
+
   // Verifies the next rows, and returns true after the last table. Throws Damage or sqlite::Error.
   bool step(sqlite::Connection& connection, std::size_t rows_max);
 
@@ -30,8 +35,10 @@ class RowScan {
     std::int64_t integer = 0;
     std::string bytes;
   };
+  void check(std::string_view table, const Row& row);
   void follow_chain(const Row& row);
 
+  std::vector<Table> tables_;
   std::size_t table_ = 0;
   std::vector<KeyPart> last_key_;  // Empty before the first row of a table.
   std::uint64_t rows_ = 0;

@@ -26,7 +26,7 @@ sqlite::Statement prepare_insert(sqlite::Connection& connection, std::string_vie
 }  // namespace
 
 RowWriter::RowWriter(sqlite::Connection& connection, std::string_view table, int columns)
-    : connection_(connection),
+    : connection_(&connection),
       columns_(static_cast<std::size_t>(columns)),
       cells_(columns_ * rows_per_statement),
       insert_one_(prepare_insert(connection, table, columns, 1)),
@@ -61,7 +61,7 @@ void RowWriter::flush() {
       if (column == columns_) insert_one_.run_bound();
     }
   }
-  if (connection_.last_key() != last_key_)
+  if (connection_->last_key() != last_key_)
     throw Damage(fmt::format("a table has rows beyond its newest one, {}", last_key_));
 }
 

@@ -18,6 +18,7 @@ namespace state {
 
 class RowWriter {
  public:
+  RowWriter() = default;
   RowWriter(sqlite::Connection& connection, std::string_view table, int columns);
 
   // A row of all columns, the key first. REQUIRES: which is greater than all of the table; or it is
@@ -57,8 +58,8 @@ class RowWriter {
     else set_number(Type::null, 0);
   }
 
-  sqlite::Connection& connection_;
-  const std::size_t columns_;
+  sqlite::Connection* connection_ = nullptr;
+  std::size_t columns_ = 0;
   std::vector<Cell> cells_;
   std::size_t filled_ = 0;                      // by the rows that wait
   std::uint64_t first_key_ = 0, last_key_ = 0;  // of those

@@ -12,7 +12,9 @@
 
 namespace state {
 
-// Format version 8. Each row ends with its checksum (row_checksum.hpp). `allocations` keeps every
+// Format version 8. This text is frozen: every change is a migration (migrations.cpp).
+//
+// Each row ends with its checksum (row_checksum.hpp). `allocations` keeps every
 // one that ever was (status 1 allocated, 2 released, 3 expired); `end_ip` is NULL for a single
 // address, `owner`, `metadata`, `gateway` and `threshold_percent` where there is none. `cover` is
 // the number (cover_key()) of the longest prefix that contains all of it: who held an address has

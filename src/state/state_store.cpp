@@ -32,10 +32,12 @@ base::Result<std::unique_ptr<StateStore>, std::string> StateStore::open(sqlite::
                                                                         const fs::path& directory,
                                                                         Post post,
                                                                         OnFailure on_failure,
-                                                                        Execution execution) {
+                                                                        Execution execution,
+                                                                        Migrations migrations) {
   const bool is_threaded = execution == Execution::thread;
   auto database = Database::open(files, directory / "state.db",
-                                 is_threaded ? sqlite::Check::later : sqlite::Check::now);
+                                 is_threaded ? sqlite::Check::later : sqlite::Check::now,
+                                 migrations);
   if (!database) return base::fail(database.error());
   try {
     // Left by a crash; only now, as nobody else has the directory open.

@@ -22,6 +22,7 @@
 #include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
 #include "sqlite/file_system.hpp"
+#include "state/migrations.hpp"
 
 namespace state {
 
@@ -30,6 +31,9 @@ struct Position {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   base::Bytes configuration;
+  // A command version that all members know as of this position. A file that is written or
+  // installed at the position goes through its migrations. The value itself is not stored.
+  ipam::CommandVersion command_version = 0;
 };
 
 struct Loaded {
@@ -83,10 +87,11 @@ class StateStore {
 
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.
-  // `files` outlives the store.
+  // `files` and `migrations` outlive the store. Opening never migrates the file.
   static base::Result<std::unique_ptr<StateStore>, std::string> open(
       sqlite::FileSystem& files, const std::filesystem::path& directory, Post post,
-      OnFailure on_failure, Execution execution = Execution::thread);
+      OnFailure on_failure, Execution execution = Execution::thread,
+      Migrations migrations = known_migrations());
   // Valid once, after open().
   Loaded take_loaded();
 
@@ -173,9 +178,9 @@ class StateStore {
   void drop_received();  // nobody will install it
   void write_chunk(std::uint64_t offset, base::SharedBytes data, std::function<void(bool ok)> done);
   // Checks the received file (every row, position equal to the one given; an empty configuration
-  // is not compared), makes it durable, replaces state.db by it (rename and fsync of the directory)
-  // and reads it. On an error the old state.db is untouched. Until `done`, no append(): what was
-  // queued before is written to the old database.
+  // is not compared), migrates it, makes it durable, replaces state.db by it (rename and fsync of
+  // the directory) and reads it. On an error the old state.db is untouched. Until `done`, no
+  // append(): what was queued before is written to the old database.
   void install_received(Position expected,
                         std::function<void(base::Result<Loaded, std::string>)> done);
 

@@ -9,38 +9,24 @@
 namespace state {
 namespace {
 
-// The text of every table and index.
-std::string schema_of(sqlite::Connection& connection) {
-  std::string text;
-  sqlite::Statement rows = connection.prepare(
-      "SELECT type, name, tbl_name, coalesce(sql, '') FROM sqlite_schema ORDER BY name");
-  while (rows.step())
-    for (int column = 0; column < 4; ++column) text += fmt::format("{}\n", rows.text(column));
-  return text;
-}
-
-void check_schema(sqlite::Connection& connection) {
-  sqlite::Connection expected(":memory:", sqlite::OpenMode::create);
-  expected.execute(schema());
-  if (schema_of(connection) != schema_of(expected)) throw Damage("its tables are not ours");
-}
-
-void verify_all(sqlite::Connection& connection, const ipam::Counters& counters, RowScan& scan) {
+void verify_all(sqlite::Connection& connection, const Schema& expected,
+                const ipam::Counters& counters, RowScan& scan) {
   connection.forget_cached_pages();
   const std::string structure = connection.text("PRAGMA integrity_check(1)");
   if (structure != "ok") throw Damage(structure);
-  check_schema(connection);
+  if (schema_text(connection) != expected.text) throw Damage("its tables or indexes differ");
   scan.step(connection, std::numeric_limits<std::size_t>::max());
   check_audit_end(scan, counters);
 }
 
 }  // namespace
 
-ipam::Verification verify(sqlite::Connection& connection, const ipam::Counters& counters) {
+ipam::Verification verify(sqlite::Connection& connection, const Schema& expected,
+                          const ipam::Counters& counters) {
   ipam::Verification found;
-  RowScan scan;
+  RowScan scan(expected.tables);
   try {
-    verify_all(connection, counters, scan);
+    verify_all(connection, expected, counters, scan);
     found.intact = true;
   } catch (const std::runtime_error& error) {
     if (!is_damage(error)) throw;

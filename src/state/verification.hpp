@@ -11,7 +11,8 @@ namespace state {
 
 // Takes as long as reading the file twice. REQUIRES: no open transaction; `counters` are as of the
 // last commit. Throws what is not damage, such as a disk that cannot be read.
-ipam::Verification verify(sqlite::Connection& connection, const ipam::Counters& counters);
+ipam::Verification verify(sqlite::Connection& connection, const Schema& expected,
+                          const ipam::Counters& counters);
 
 // Throws Damage unless the finished scan has ended with the audit entry that `counters` name.
 void check_audit_end(const RowScan& scan, const ipam::Counters& counters);

@@ -93,13 +93,17 @@ void Versions<Object>::keep_row(std::uint64_t id, std::uint64_t until) {
 }
 
 // A row of old_NAME: that of NAME with its checksum, then `until` and the checksum over both.
+void check_version(std::string_view table, const Row& row) {
+  const int until = row.columns() - 2;
+  if (row.number(until + 1) !=
+      version_checksum(table, row.number(0), row.number(until), row.number(until - 1)))
+    throw Damage(
+        fmt::format("row {} of table old_{}: its checksum is wrong", row.number(0), table));
+}
+
 template <class Object>
 Object Versions<Object>::read(const Row& row) {
-  const int until = row.columns() - 2;
-  if (row.number(until + 1) != version_checksum(Versioned<Object>::table, row.number(0),
-                                                row.number(until), row.number(until - 1)))
-    throw Damage(fmt::format("row {} of table old_{}: its checksum is wrong", row.number(0),
-                             Versioned<Object>::table));
+  check_version(Versioned<Object>::table, row);
   return Versioned<Object>::read(row);
 }
 

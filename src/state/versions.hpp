@@ -39,6 +39,9 @@ struct Versioned<ipam::Allocation> {
   static constexpr auto read = read_allocation;
 };
 
+// Throws Damage if the last checksum of this row of old_`table` is wrong.
+void check_version(std::string_view table, const Row& row);
+
 template <class Object>
 class Versions {
  public:

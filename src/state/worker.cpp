@@ -15,6 +15,7 @@ Worker::Worker(sqlite::FileSystem& files, std::filesystem::path directory,
       post_(std::move(post)),
       on_failure_(std::move(on_failure)),
       execution_(execution),
+      migrations_(database->migrations()),
       database_(std::move(database)) {}
 
 // ---- the loop ----
@@ -71,7 +72,9 @@ void Worker::perform_one(Append append, Moment now) {
   or_poison([&] {
     if (!database_->in_transaction()) commit_deadline_ = now + commit_delay;
     open_changes_ += 1 + append.changes->size();
+    const std::int32_t format = database_->format();
     database_->append(append.counters, append.position, *append.changes);
+    if (database_->format() != format) scan_.reset();  // It starts again with the new tables.
     uncommitted_.push_back(std::move(append));
     if (NODE_MUTANT(durable_before_commit) && durable_listener_)
       post_([listener = durable_listener_, index = database_->position().index] {
@@ -149,7 +152,7 @@ bool Worker::write_chunk(std::uint64_t offset, base::BytesView data) {
 
 base::Result<Loaded, std::string> Worker::install(const Position& expected) {
   if (!receiver_) return base::fail(std::string("no snapshot is being received"));
-  auto loaded = receiver_->check(expected);
+  auto loaded = receiver_->check(expected, migrations_);
   if (!loaded) {
     receiver_.reset();
     return loaded;

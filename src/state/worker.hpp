@@ -145,6 +145,7 @@ class Worker {
   const Post post_;
   const OnFailure on_failure_;
   const Execution execution_;
+  const Migrations migrations_;
 
   std::unique_ptr<Database> database_;
   std::function<void(std::uint64_t)> durable_listener_;

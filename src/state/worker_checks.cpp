@@ -48,7 +48,8 @@ void Worker::repeat_transaction() {
 
 // REQUIRES: the structure of the file needs no check.
 void Worker::open_database() {
-  auto database = Database::open(files_, directory_ / "state.db", sqlite::Check::later);
+  auto database =
+      Database::open(files_, directory_ / "state.db", sqlite::Check::later, migrations_);
   if (!database) throw std::runtime_error(database.error());
   database_ = std::move(database).value();
 }
@@ -71,7 +72,7 @@ void Worker::watch_if_due() {
 
 void Worker::continue_scan() {
   if (!scan_) {
-    scan_.emplace();
+    scan_.emplace(database_->schema().tables);
     next_scan_ = now_ + schedule_->scan_interval;
     database_->connection().forget_cached_pages();
   }

@@ -57,7 +57,8 @@ void Worker::finish_copy() {
   const std::uint64_t bytes = copy_->finish();
   const std::filesystem::path path = copies_.front().path;
   const bool is_snapshot = copies_.front().number == 0;
-  auto check = is_snapshot ? std::make_unique<CopyCheck>(files_, path, execution_) : nullptr;
+  auto check =
+      is_snapshot ? std::make_unique<CopyCheck>(files_, path, execution_, migrations_) : nullptr;
   auto file = is_snapshot ? nullptr : files_.open(path, sqlite::FileMode::read);
   copy_.reset();
   const CopyRequest request = std::move(copies_.front());

@@ -149,7 +149,7 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   if (!log.ok()) return base::fail(with_advice(spec, log.error()));
   if (auto same = check_identity(spec, log->identity); !same.ok()) return base::fail(same.error());
   auto state = state::StateStore::open(files, spec.data_dir, std::move(post),
-                                       std::move(on_failure), execution);
+                                       std::move(on_failure), execution, spec.migrations);
   const bool is_log_complete =
       log->compacted.index == raft::Index() && !log->regressed && !log->is_end_unknown;
   if (!state.ok())

@@ -257,12 +257,16 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   std::vector<ipam::Change> changes;
   state::Position position{entry.position.index.value(), entry.position.term.value(), {}};
   const raft::LogPosition before = std::exchange(applied_, entry.position);
-  if (entry.kind == raft::EntryKind::command) apply_command(entry, changes);
+  if (entry.kind == raft::EntryKind::command)
+    position.command_version = apply_command(entry, changes);
   if (entry.kind == raft::EntryKind::configuration) apply_configuration(entry, changes);
   if (!failure_.empty()) {  // not applied, and state.db must not say so: a newer program will
     applied_ = before;
     return;
   }
+  // A standalone server writes commands in its latest version before a configuration activates
+  // that version, so either of the two triggers a migration.
+  position.command_version = std::max(position.command_version, version_in_force(configuration_));
   // The members as of the beginning of the log are written with the first entry.
   if (entry.kind == raft::EntryKind::configuration || !configuration_stored_) {
     position.configuration = raft::encode(configuration_);
@@ -279,12 +283,15 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   store_->append(state_machine_.counters(), std::move(position), std::move(shared));
 }
 
-void Replica::apply_command(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes) {
+ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
+                                            std::vector<ipam::Change>& changes) {
   const auto logged = ipam::decode_command(entry.content, spec_.command_version);
-  if (!logged)
-    return on_failure(fmt::format("entry {} holds a command that this version of ipam does not "
-                                  "know: install the version that the other nodes run",
-                                  entry.position.index.value()));
+  if (!logged) {
+    on_failure(fmt::format("log entry {} contains a command that this version of ipam does not "
+                           "support. To continue, install the version that wrote the entry, or a "
+                           "newer one", entry.position.index.value()));
+    return 0;
+  }
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command,
                                                NODE_MUTANT(decides_by_own_version)
@@ -294,6 +301,7 @@ void Replica::apply_command(const raft::AppliedEntry& entry, std::vector<ipam::C
   if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
     events_.on_write_elsewhere(logged->command.actor);
   complete(entry.id, Decided{std::move(applied.outcome), applied.replayed});
+  return logged->version;
 }
 
 void Replica::apply_configuration(const raft::AppliedEntry& entry,
@@ -468,7 +476,8 @@ void Replica::write_chunk(std::uint64_t offset, base::SharedBytes data, Done don
 
 void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
   const state::Position expected{meta.last.index.value(), meta.last.term.value(),
-                                 raft::encode(meta.configuration)};
+                                 raft::encode(meta.configuration),
+                                 version_in_force(meta.configuration)};
   auto finished = [this, meta,
                    done = std::move(done)](base::Result<state::Loaded, std::string> loaded) {
     if (!loaded.ok()) {

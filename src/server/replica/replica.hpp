@@ -147,7 +147,9 @@ class Replica : public raft::Host {
 
  private:
   std::optional<ipam::HistoryAnswer> answer_from_memory(const ipam::HistoryQuery& query) const;
-  void apply_command(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes);
+  // Returns the version in which the command was written.
+  ipam::CommandVersion apply_command(const raft::AppliedEntry& entry,
+                                     std::vector<ipam::Change>& changes);
   void apply_configuration(const raft::AppliedEntry& entry, std::vector<ipam::Change>& changes);
   void record_event(ipam::RecordEvent event, ipam::Revision revision,
                     ipam::CommandVersion version, std::vector<ipam::Change>& changes);

@@ -101,7 +101,8 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
                           std::move(*members)};
   ipam::Counters counters = checked.loaded.state_machine.counters();
   if (gap > 0) {
-    const auto skipped = state::write_gap(files, draft, position, gap, "a backup was restored");
+    const auto skipped =
+        state::write_gap(files, draft, position, gap, "a backup was restored", spec.migrations);
     if (!skipped) return base::fail(skipped.error());
     meta.last.index = raft::Index(skipped->revision.value());
     counters = skipped->counters;

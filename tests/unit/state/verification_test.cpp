@@ -121,7 +121,7 @@ TEST_CASE("what somebody changes by SQL is found") {
   finds("UPDATE audit SET user=(SELECT user FROM audit WHERE id=8), details=(SELECT details FROM "
         "audit WHERE id=8), crc=crc+0 WHERE id=9", "row 9 of table audit");
   finds("CREATE TRIGGER t AFTER INSERT ON audit BEGIN DELETE FROM audit; END",
-        "its tables are not ours");
+        "its tables or indexes differ");
 }
 
 TEST_CASE("an audit entry whose checksum was made to fit still breaks the chain") {

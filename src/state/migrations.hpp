@@ -1,0 +1,29 @@
+// The migrations of state.db. Each one raises the format by one, and belongs to the command version
+// that needs it. README.md explains when a migration runs and how to add one.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "ipam/model/command.hpp"
+
+namespace state {
+
+// The format of rows.hpp. Every new file starts in it, because other nodes may know no later one.
+inline constexpr std::int32_t format_first = 8;
+
+struct Migration {
+  ipam::CommandVersion command_version = 0;
+  // Any number of statements, without transaction control. A statement that writes rows computes
+  // their last column with row_checksum('table', value, ...).
+  std::string_view sql;
+};
+
+// The first element leads to format_first + 1, the second to format_first + 2, and so on.
+using Migrations = std::span<const Migration>;
+
+// The migrations of this binary. Tests pass their own instead.
+Migrations known_migrations();
+
+}  // namespace state
