@@ -151,8 +151,8 @@ base::Result<base::Ok, std::string> LogStore::create(sqlite::FileSystem& files,
                                                      const Identity& identity) {
   const fs::path path = path_in(directory);
   if (exists(files, directory))
-    return base::fail(fmt::format("{}: this directory already holds the log of a node, or what is "
-                                  "left of one. It is never overwritten: name another data "
+    return base::fail(fmt::format("{}: the data directory already contains the Raft log of a node, "
+                                  "or part of one. A log is never overwritten. Use another data "
                                   "directory, or move this one away.", path.string()));
   try {
     if (!sqlite::create_database(files, path, format,
@@ -182,7 +182,8 @@ base::Result<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::File
   const fs::path path = path_in(directory);
   try {
     if (!files.exists(path) && exists(files, directory))
-      return base::fail(sqlite::describe_damage(path, format, "is missing, but was there once"));
+      return base::fail(sqlite::describe_damage(
+          path, format, "is missing, but other files show that it existed"));
     const fs::path wal = sqlite::with_suffix(path, "-wal");
     const bool has_only_main_file = !files.exists(SideFile::path_in(directory)) &&
                                     (!files.exists(wal) || files.file_size(wal) == 0);
@@ -239,7 +240,8 @@ std::string LogStore::Implementation::read_meta() {
   meta.hard_state = {Term(row.number(3)), NodeId(row.number(4)), Index(row.number(5))};
   meta.compacted = {Index(row.number(6)), Term(row.number(7))};
   if (!row.is_null(8)) meta.clock_offset_ms = static_cast<std::int64_t>(row.number(8));
-  if (row.number(9) != meta.crc()) return damaged("is damaged (the checksum of its meta row)");
+  if (row.number(9) != meta.crc())
+    return damaged("is damaged (the checksum of its meta row is wrong)");
   return {};
 }
 
@@ -254,13 +256,15 @@ base::Result<LoadedLog, std::string> LogStore::load() {
       return base::fail(text);
     if (self.meta.hard_state.commit > self.last.index)
       return base::fail(self.damaged(fmt::format(
-          "is damaged (the log ends at {}, but {} is committed)", self.last.index.value(),
+          "is damaged (the log ends at entry {}, but entry {} is committed)",
+          self.last.index.value(),
           self.meta.hard_state.commit.value())));
     self.was_in_use = self.read_in_use();
     loaded.is_end_unknown = self.was_in_use && self.had_only_main_file;
     if (loaded.is_end_unknown) {
       // No side file is created, so the next start finds the same.
-      self.poison = self.damaged("was not closed, and raft.db-wal and raft.last are missing");
+      self.poison =
+          self.damaged("was not closed cleanly, and raft.db-wal and raft.last are missing");
     } else {
       self.side_file.emplace(self.files, self.path.parent_path(), self.meta.identity);
       self.compare_with_side_file(loaded);
@@ -308,15 +312,15 @@ std::string LogStore::Implementation::append_row(const LogRow& row, std::uint64_
   if (row.crc(meta.identity.cluster_id) != crc && !NODE_MUTANT(entry_checksum_unchecked))
     return "wrong checksum";
   auto decoded = decode(row);
-  if (!decoded) return "not readable";
+  if (!decoded) return "they cannot be decoded";
   // A compaction may have ended within the first row; otherwise none has what another one has.
   const bool begins_log = entries.empty() && row.first <= last.index;
   if (!begins_log && row.first != last.index + 1)
-    return fmt::format("the one before them is {}", last.index.value());
+    return fmt::format("they do not follow the previous entry, {}", last.index.value());
   for (Entry& entry : *decoded) {
     if (entry.index <= meta.compacted.index) continue;
     if (entry.term < last.term)
-      return fmt::format("the term of {} is older than that of the one before it",
+      return fmt::format("entry {} has a lower term than the previous entry",
                          entry.index.value());
     last = {entry.index, entry.term};
     entries.push_back(std::move(entry));
@@ -510,7 +514,7 @@ void LogStore::Implementation::cut_from(Index index) {
   const bool keeps_part = row.first < index;
   if (is_intact && keeps_part) row_bytes = row.entries.substr(0, bytes_before(row, index));
   select_from.reset();
-  if (!is_intact) throw DamagedRow("is damaged (a row of the log: wrong checksum)");
+  if (!is_intact) throw DamagedRow("is damaged (a row of the log has a wrong checksum)");
   delete_from.run(index.value());
   if (keeps_part) insert_row(row.first, index - 1, row_bytes);
 }

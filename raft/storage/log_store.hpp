@@ -71,9 +71,9 @@ class LogStore {
  public:
   // Ends every error that means that the log is lost. A caller may replace it with its own advice.
   static constexpr std::string_view remedy =
-      "The log of this node is lost: move the data directory away, and let the node join the "
-      "cluster again under a new node id, or restore a backup. Never copy the file from another "
-      "node.";
+      "The Raft log of this node is lost. To recover, move the data directory away, and then add "
+      "the node to the cluster under a new node id or restore a backup. Never copy the file from "
+      "another node.";
 
   // Makes `directory`/raft.db. Fails where one exists, with a text for the user. `files` outlives
   // the store.

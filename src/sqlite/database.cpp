@@ -20,15 +20,16 @@ std::string look_at_file(FileSystem& files, const fs::path& path, const Format& 
   try {
     const FileKind kind = files.kind(path);
     if (kind == FileKind::missing && files.exists(with_suffix(path, "-wal")))
-      return describe_damage(path, format, "is missing, but its write-ahead log is there");
+      return describe_damage(path, format, "is missing, although its write-ahead log exists");
     if (kind == FileKind::missing)
       return fmt::format("{}: does not exist. Check the data directory.", path.string());
     if (kind != FileKind::regular)
-      return fmt::format("{}: is not a regular file. Move it away.", path.string());
+      return fmt::format("{}: is not a regular file. Move it out of the data directory.",
+                         path.string());
     if (files.file_size(path) == 0)
-      return describe_damage(path, format, "is empty: it has been truncated");
+      return describe_damage(path, format, "is empty, so it must have been truncated");
   } catch (const std::system_error& error) {
-    return fmt::format("{}: cannot be looked at ({}). Check owner and permissions of the data "
+    return fmt::format("{}: cannot be accessed ({}). Check the owner and permissions of the data "
                        "directory.", path.string(), error.code().message());
   }
   return {};
@@ -55,7 +56,7 @@ void make_durable(FileSystem& files, const fs::path& path) {
 std::string look_at_kind(Connection& connection, const fs::path& path, const Format& format,
                          std::string_view advice) {
   if (connection.integer("PRAGMA application_id") != format.application_id)
-    return fmt::format("{}: is a SQLite database, but no {} of ipam. {}", path.string(),
+    return fmt::format("{}: is a SQLite database, but not an ipam {}. {}", path.string(),
                        format.kind, advice);
   const std::int64_t version = connection.integer("PRAGMA user_version");
   const std::int32_t latest = format.version + format.later_versions;
@@ -71,7 +72,7 @@ std::string look_at_kind(Connection& connection, const fs::path& path, const For
 std::string set_up(Connection& connection, const fs::path& path, const Format& format,
                    Check check) {
   if (connection.read_only())
-    return fmt::format("{}: may not be written by this user. Check owner and permissions of the "
+    return fmt::format("{}: is not writable by this user. Check the owner and permissions of the "
                        "file and its directory.", path.string());
   // Before any access: the index of the log then lives in memory, and no second process gets in.
   connection.execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; "
@@ -79,7 +80,8 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
                      // Debian's default writes pages that fall free once more, with zeros.
                      "PRAGMA secure_delete=FAST");
   std::string text = look_at_kind(connection, path, format,
-                                  "Move it away, and check the data directory.");
+                                  "Check that this is the right data directory, or move the file "
+                                  "out of it.");
   if (!text.empty()) return text;
   if (connection.text("PRAGMA journal_mode=WAL") != "wal")
     return fmt::format("{}: the file system does not support a write-ahead log. Use a local disk.",
@@ -132,13 +134,14 @@ base::Result<Connection, std::string> open_copy(FileSystem& files, const fs::pat
     const std::string version =
         files.open(path, FileMode::read)->read_at(write_version_offset, 1);
     if (version == "\x02" || files.exists(with_suffix(path, "-wal")))
-      return base::fail(fmt::format("{}: is the database of a node, not a copy: what is in its "
-                                    "write-ahead log would be missing. Make one with `ipam "
-                                    "backup`.", path.string()));
+      return base::fail(fmt::format("{}: is the database of a node, not a backup, so recent writes "
+                                    "may be in a separate write-ahead log. Create a backup with "
+                                    "`ipam backup`.", path.string()));
     Connection connection(path, OpenMode::read_only, files.vfs());
     connection.execute("PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF; PRAGMA mmap_size=0; "
                        "PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384");
-    if (std::string text = look_at_kind(connection, path, format, "Name another file.");
+    if (std::string text =
+            look_at_kind(connection, path, format, "Specify a file that `ipam backup` created.");
         !text.empty())
       return base::fail(text);
     return connection;
@@ -176,20 +179,21 @@ std::string describe(const fs::path& path, const Format& format, const Error& er
   switch (error.primary_code()) {
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-      return fmt::format("{}: is in use by another process. Stop that one first, or name another "
-                         "data directory.", path.string());
+      return fmt::format("{}: is in use by another process. Stop that process, or use another data "
+                         "directory.", path.string());
     case SQLITE_NOTADB:
-      return describe_damage(path, format, "is no SQLite database: it has been overwritten");
+      return describe_damage(path, format,
+                             "is not a SQLite database, so it has been overwritten or damaged");
     case SQLITE_CORRUPT:
       return describe_damage(path, format, fmt::format("is damaged ({})", error.what()));
     case SQLITE_CANTOPEN:
     case SQLITE_PERM:
     case SQLITE_AUTH:
     case SQLITE_READONLY:
-      return fmt::format("{}: cannot be opened ({}). Check owner and permissions of the file and "
-                         "its directory.", path.string(), error.what());
+      return fmt::format("{}: cannot be opened ({}). Check the owner and permissions of the file "
+                         "and its directory.", path.string(), error.what());
     case SQLITE_FULL:
-      return fmt::format("{}: cannot be written ({}). Make room on the disk and start again.",
+      return fmt::format("{}: cannot be written ({}). Free some disk space and start ipam again.",
                          path.string(), error.what());
     case SQLITE_IOERR:
       return fmt::format("{}: cannot be read or written ({}). Check the disk.", path.string(),

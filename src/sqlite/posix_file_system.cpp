@@ -90,7 +90,7 @@ FileKind PosixFileSystem::kind(const fs::path& path) {
   std::error_code error;
   const fs::file_status status = fs::status(path, error);
   if (status.type() == fs::file_type::not_found) return FileKind::missing;
-  if (error) throw std::system_error(error, path.string() + ": cannot be looked at");
+  if (error) throw std::system_error(error, path.string() + ": cannot be accessed");
   return status.type() == fs::file_type::regular ? FileKind::regular : FileKind::other;
 }
 

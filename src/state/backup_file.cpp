@@ -20,8 +20,9 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
         return base::fail(fmt::format(
             "{}: {}", file.string(),
             head.empty() ? "is empty. Check the command that produced it, or use another backup."
-                         : "is no SQLite database. If it is compressed or encrypted, pipe it "
-                           "through gunzip or gpg, and name - as the file."));
+                         : "is not a SQLite database. If it is compressed or encrypted, pipe it "
+                           "through gunzip or gpg, and pass - as the file name to read standard "
+                           "input."));
     }
     auto database = Database::open_copy(files, file, migrations);
     if (!database) return base::fail(database.error());

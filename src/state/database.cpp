@@ -186,7 +186,7 @@ void Database::read_meta() {
                row.number(8), row.integer(9), row.number(10), read_hash(row, 11)};
   oldest_known_ = ipam::Revision(row.number(12));
   if (row.number(13) != crc_of(position_, counters_, oldest_known_))
-    throw Damage("the checksum of its meta row");
+    throw Damage("the checksum of its meta row is wrong");
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }

@@ -27,8 +27,8 @@ class NumberCheck {
   NumberCheck(std::string_view table, std::uint64_t next) : table_(table), next_(next) {}
 
   void see(std::uint64_t number) {
-    if (number == 0 || number >= next_) fail(number, "is beyond its counter");
-    if (number <= last_) fail(number, "is not in its place");
+    if (number == 0 || number >= next_) fail(number, "has an id that was never assigned");
+    if (number <= last_) fail(number, "is duplicated or out of order");
     last_ = number;
   }
 

@@ -46,7 +46,7 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
                                   reason));
   };
   if (received_bytes_ != total_bytes_ || total_bytes_ == 0)
-    return refuse(fmt::format("{} of {} bytes are here", received_bytes_, total_bytes_));
+    return refuse(fmt::format("only {} of {} bytes were received", received_bytes_, total_bytes_));
   file_.reset();  // before SQLite opens it: see file_system.hpp
   try {
     auto database = Database::open(files_, path_, sqlite::Check::later, migrations);
@@ -61,7 +61,9 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
     const Position& position = database.value()->position();
     if (position.index != expected.index || position.term != expected.term ||
         (!expected.configuration.empty() && position.configuration != expected.configuration))
-      return refuse(fmt::format("it holds index {} of term {}, not index {} of term {}",
+      return refuse(fmt::format("its position or its members differ from what the leader announced "
+                                "(it ends at log entry {} of term {}, and entry {} of term {} was "
+                                "announced)",
                                 position.index, position.term, expected.index, expected.term));
     database.value()->migrate(expected.command_version);
     database.value()->commit();

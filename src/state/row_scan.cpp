@@ -82,14 +82,15 @@ void RowScan::check(std::string_view table, const Row& row) {
 void RowScan::follow_chain(const Row& row) {
   const ipam::AuditEntry entry = read_audit(row);
   if (entry.id.value() != audit_entries_ + 1)
-    throw Damage(fmt::format("audit-{} is missing", audit_entries_ + 1));
+    throw Damage(fmt::format("audit-{} is missing from the audit log", audit_entries_ + 1));
   if (entry.previous_hash != audit_head_ || entry.hash != ipam::chain_hash(entry))
     throw Damage(
-        fmt::format("{} does not have the hash of what it says", ipam::to_string(entry.id)));
+        fmt::format("the hash of {} does not match its contents", ipam::to_string(entry.id)));
   const ipam::AllocationId newest(row.number(8));
   const bool made_it = entry.action == making_action;
   if (newest.value() < newest_allocation_ || (made_it && entry.resource != ipam::to_string(newest)))
-    throw Damage(fmt::format("{} has the wrong newest allocation", ipam::to_string(entry.id)));
+    throw Damage(fmt::format("{} has a wrong value in its newest_allocation column",
+                             ipam::to_string(entry.id)));
   audit_head_ = entry.hash;
   newest_allocation_ = newest.value();
   ++audit_entries_;

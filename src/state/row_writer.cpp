@@ -62,7 +62,8 @@ void RowWriter::flush() {
     }
   }
   if (connection_->last_key() != last_key_)
-    throw Damage(fmt::format("a table has rows beyond its newest one, {}", last_key_));
+    throw Damage(fmt::format("a table has a row with a higher id than its newest row, {}",
+                             last_key_));
 }
 
 }  // namespace state

@@ -12,7 +12,7 @@ namespace {
 
 [[noreturn]] void damaged(std::string_view table, const Row& row,
                           std::string_view column) {
-  throw Damage(fmt::format("row {} of table {}: its {} cannot be read", row.number(0), table,
+  throw Damage(fmt::format("row {} of table {}: its {} column cannot be read", row.number(0), table,
                            column));
 }
 
@@ -281,7 +281,7 @@ ipam::Allocation read_allocation(const Row& row) {
 base::Sha256 read_hash(const Row& row, int column) {
   base::Sha256 hash{};
   const std::string_view bytes = row.blob(column);
-  if (bytes.size() != hash.size()) throw Damage("a hash has the wrong length");
+  if (bytes.size() != hash.size()) throw Damage("a stored hash has the wrong length");
   std::copy(bytes.begin(), bytes.end(), hash.begin());
   return hash;
 }

@@ -46,7 +46,8 @@ std::uint64_t SnapshotCopy::finish() {
     sqlite::Connection copy(path_, sqlite::OpenMode::existing, files_.vfs());
     copy.execute("PRAGMA locking_mode=EXCLUSIVE");
     const std::string mode = copy.text("PRAGMA journal_mode=DELETE");
-    if (mode != "delete") throw sqlite::Error(SQLITE_ERROR, "the copy stays in mode " + mode);
+    if (mode != "delete")
+      throw sqlite::Error(SQLITE_ERROR, "the copy cannot leave journal mode " + mode);
   }
   sqlite::sync_file(files_, path_);
   files_.sync_directory(path_.parent_path());

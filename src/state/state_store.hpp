@@ -82,8 +82,8 @@ class StateStore {
  public:
   // Ends every error that means that state.db is lost. A caller may replace it with its own advice.
   static constexpr std::string_view remedy =
-      "Move the data directory away, and restore a backup, or let the node join the cluster again "
-      "under a new node id.";
+      "Move the data directory away. Then restore a backup, or add the node to the cluster under a "
+      "new node id.";
 
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.

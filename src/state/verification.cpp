@@ -14,7 +14,8 @@ void verify_all(sqlite::Connection& connection, const Schema& expected,
   connection.forget_cached_pages();
   const std::string structure = connection.text("PRAGMA integrity_check(1)");
   if (structure != "ok") throw Damage(structure);
-  if (schema_text(connection) != expected.text) throw Damage("its tables or indexes differ");
+  if (schema_text(connection) != expected.text)
+    throw Damage("its tables or indexes differ from those that ipam creates");
   scan.step(connection, std::numeric_limits<std::size_t>::max());
   check_audit_end(scan, counters);
 }
@@ -40,7 +41,8 @@ ipam::Verification verify(sqlite::Connection& connection, const Schema& expected
 
 void check_audit_end(const RowScan& scan, const ipam::Counters& counters) {
   if (scan.audit_entries() + 1 != counters.next_audit || scan.audit_head() != counters.audit_hash)
-    throw Damage(fmt::format("the audit log ends with audit-{}, not with audit-{}",
+    throw Damage(fmt::format("the audit log ends with audit-{}, and does not match the recorded "
+                             "last entry, audit-{}",
                              scan.audit_entries(), counters.next_audit - 1));
 }
 

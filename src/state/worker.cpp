@@ -158,7 +158,7 @@ base::Result<Loaded, std::string> Worker::install(const Position& expected) {
     return loaded;
   }
   delete_snapshot();  // a copy of what is about to go
-  fail_copies("a snapshot of the leader took the place of state.db meanwhile; try again");
+  fail_copies("state.db was replaced by a snapshot from the leader during the copy. Try again");
   commit();
   database_->check_files();
   database_->seal();

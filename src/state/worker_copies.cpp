@@ -35,7 +35,8 @@ void Worker::start_copy(CopyRequest request) {
 void Worker::begin_copy() {
   try {
     if (!has_room(files_.file_size(directory_ / "state.db")))
-      return fail_copy(0, {Reason::no_room, "too little free disk space for a copy of state.db"});
+      return fail_copy(0, {Reason::no_room,
+                           "the server has too little free disk space for a copy of state.db"});
     copy_.emplace(files_, *database_, copies_.front().path);
   } catch (const std::exception& error) {
     fail_copy(0, {Reason::failed, error.what()});
@@ -100,7 +101,7 @@ void Worker::start_snapshot(SnapshotDone done) {
   if (unchecked_ || std::ranges::count(copies_, std::uint64_t{0}, &CopyRequest::number) > 0)
     return deliver(std::move(done),
                    base::Result<StateStore::SnapshotFile, std::string>(
-                       base::fail(std::string("a snapshot is already being made"))));
+                       base::fail(std::string("a snapshot is already being created"))));
   snapshot_.reset();
   start_copy({0, directory_ / "snapshot.db", std::move(done), nullptr});
 }
@@ -147,10 +148,10 @@ base::Result<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offse
 void Worker::delete_snapshot() {
   for (std::size_t at = 0; at < copies_.size(); ++at)
     if (copies_[at].number == 0) {
-      fail_copy(at, {Reason::failed, "it was given up"});
+      fail_copy(at, {Reason::failed, "it was canceled"});
       break;
     }
-  fail_unchecked_snapshot("it was given up");
+  fail_unchecked_snapshot("it was canceled");
   snapshot_.reset();
   sqlite::remove_database(files_, directory_ / "snapshot.db");
 }
@@ -162,7 +163,8 @@ void Worker::start_backup(BackupDone done) {
   if (slot == nullptr)
     return deliver(std::move(done),
                    base::Result<StateStore::Backup, Failure>(base::fail(Failure{
-                       Reason::too_many, fmt::format("{} backups are under way", backups_max)})));
+                       Reason::too_many,
+                       fmt::format("the limit of {} backups at a time is reached", backups_max)})));
   commit();  // what fails here poisons: the slot stays free
   slot->number = next_backup_++;
   const auto index = static_cast<std::size_t>(slot - backups_.data());
@@ -173,7 +175,8 @@ base::Result<base::Bytes, std::string> Worker::read_backup(std::uint64_t number,
                                                            std::uint64_t offset,
                                                            std::size_t size) {
   const BackupSlot* const slot = slot_of(number);
-  if (slot == nullptr || !slot->file) return base::fail(std::string("there is no such backup"));
+  if (slot == nullptr || !slot->file)
+    return base::fail(std::string("the backup is no longer available on the server"));
   try {
     return slot->file->read_at(offset, size);
   } catch (const std::system_error& error) {

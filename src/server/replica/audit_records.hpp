@@ -1,6 +1,6 @@
-// The audit log as the records by which nodes compare their histories (raft/node/histories.hpp):
-// the first one, which names the cluster, and the latest ones, for which state.db need not be
-// asked. Owned by Replica; io thread only.
+// Keeps the audit entries that nodes compare to detect diverged logs (raft/node/histories.hpp). The
+// first entry identifies the cluster. The latest entries are cached, so that most comparisons do
+// not read state.db. Owned by Replica and used only on the io thread.
 #pragma once
 
 #include <deque>

@@ -42,13 +42,13 @@ base::Result<base::Ok, Error> check_identity(const NodeSpec& spec, const raft::I
   const std::string directory = spec.data_dir.string();
   if (found.cluster_id != spec.cluster_id)
     return base::fail(fmt::format(
-        "{}/raft.db belongs to cluster {}, but the configuration says cluster {}: this is the data "
-        "directory of another cluster; choose another one",
+        "{}/raft.db belongs to cluster {}, but this node is configured for cluster {}. Use the "
+        "data directory of this node, or correct the cluster id",
         directory, found.cluster_id, spec.cluster_id));
   if (found.node_id.value() != spec.node_id)
     return base::fail(fmt::format(
-        "{}/raft.db belongs to node {}, but the configuration says node {}: this is the data "
-        "directory of another node; choose another one",
+        "{}/raft.db belongs to node {}, but this node is configured as node {}. Use the data "
+        "directory of this node, or correct the node id",
         directory, found.node_id.value(), spec.node_id));
   return base::Ok();
 }
@@ -59,8 +59,8 @@ base::Result<std::unique_ptr<raft::LogStore>, Error> open_log(sqlite::FileSystem
   if (!raft::LogStore::exists(files, spec.data_dir)) {
     if (files.exists(spec.data_dir / "state.db"))
       return base::fail(fmt::format(
-          "{0}/raft.db is missing, though {0}/state.db is there. A node cannot run without its "
-          "log. {1}",
+          "{0}/raft.db is missing, although {0}/state.db exists. A node cannot run without its "
+          "Raft log. {1}",
           spec.data_dir.string(), advice_for_lost_log(spec)));
     raft::Identity identity;
     identity.cluster_id = spec.cluster_id;
@@ -96,8 +96,8 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
   if (const auto term = view.term_at(applied.last.index);
       term && *term > applied.last.term && was_committed)
     return base::fail(fmt::format(
-        "{0}/state.db and {0}/raft.db do not belong together: entry {1} is of term {2} in one and "
-        "of term {3} in the other. {4}",
+        "{0}/state.db and {0}/raft.db do not belong together, because log entry {1} has term {2} "
+        "in state.db and term {3} in raft.db. {4}",
         spec.data_dir.string(), applied.last.index.value(), applied.last.term.value(),
         term->value(), advice_for_lost_log(spec)));
   if (applied.last.term > log.hard_state.term) {
@@ -132,9 +132,9 @@ std::string explain_missing_log(const NodeSpec& spec, const raft::LoadedLog& log
 
 std::string check_program(const NodeSpec& spec, const raft::Configuration& members) {
   if (members.command_version() <= spec.command_version) return {};
-  return fmt::format("the program of node {} knows commands up to version {}, and its cluster uses "
-                     "version {}: install the version of ipam that the other nodes run, or the one "
-                     "that ran here before",
+  return fmt::format("the ipam binary of node {} is too old. It supports command versions up to "
+                     "{}, but the cluster uses version {}. Install the version of ipam that the "
+                     "other nodes run, or the one that ran here before",
                      spec.node_id, spec.command_version, members.command_version());
 }
 
@@ -163,7 +163,8 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   if (stored) {
     auto configuration = raft::decode_configuration(loaded.position.configuration);
     if (!configuration)
-      return base::fail(fmt::format("{}/state.db holds no readable list of members. {}",
+      return base::fail(fmt::format("{}/state.db is damaged (its list of cluster members cannot be "
+                                    "read). {}",
                                     spec.data_dir.string(),
                                     advice_for_lost_state(spec, {is_log_complete})));
     applied.configuration = std::move(*configuration);

@@ -1,6 +1,6 @@
-// How many epochs go by where an operator makes a cluster out of one copy of its data (`ipam
-// restore`, `ipam cluster recover`): so many that two who do so hardly ever draw the same, and that
-// a few hundred million of them fit into the epoch.
+// Chooses how far the epoch advances when `ipam restore` or `ipam cluster recover` creates a
+// cluster from one copy of the data. The range is large enough that two such clusters almost never
+// get the same epoch, and small enough that the epoch can advance a few hundred million times.
 #pragma once
 
 #include <cstdint>

@@ -432,7 +432,7 @@ void Replica::make_snapshot(Made done) {
   auto finished = [this, done = std::move(done)](
                       base::Result<state::StateStore::SnapshotFile, std::string> file) {
     if (!file.ok()) {
-      logger_.warning("server", "no snapshot could be made: {}", file.error());
+      logger_.warning("server", "cannot create a snapshot for another node: {}", file.error());
       send_failure_ = fmt::format("another node needs a snapshot to catch up, but {}. Check the "
                                   "disk of this node, or run `ipam cluster transfer-leader`.",
                                   file.error());

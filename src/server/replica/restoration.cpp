@@ -67,8 +67,8 @@ base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, cons
                        opened->durable.applied.last == restoration.founding.batch.snapshot->last &&
                        opened->durable.entries.size() == 1;
   if (is_same) return base::Ok();
-  return base::fail(fmt::format("{} does not hold what the backup holds: check the disk, delete "
-                                "the directory, and try again",
+  return base::fail(fmt::format("the data restored to {} differs from the backup. Check the disk, "
+                                "delete the directory, and try again",
                                 spec.data_dir.string()));
 }
 
@@ -94,7 +94,7 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
   const state::Position& position = checked.loaded.position;
   auto members = raft::decode_configuration(position.configuration);
   if (position.index == 0 || !members)
-    return base::fail(fmt::format("{}: is of a node on which nothing was done yet: there is "
+    return base::fail(fmt::format("{}: comes from a node that never stored any data, so there is "
                                   "nothing to restore",
                                   draft.string()));
   raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},

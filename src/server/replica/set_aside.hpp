@@ -1,6 +1,6 @@
-// Data that is of no more use to the node, as others have gone on from an earlier copy of it, and
-// that only its operator may delete: the files move into the folder set-aside-N of the data
-// directory, and the node starts without data, as one whose disk was lost.
+// Moves diverged data into the folder set-aside-N of the data directory. This is needed when the
+// other nodes have continued from an earlier copy of this node's data. The node then starts without
+// data, as if its disk had been replaced. Only the operator deletes the moved files.
 #pragma once
 
 #include <filesystem>

@@ -12,10 +12,11 @@ std::string path_of(const NodeSpec& spec, std::string_view name) {
 std::string refill_advice(const NodeSpec& spec) {
   // Without its data, the only initial member would bootstrap a new cluster.
   if (spec.initial_members.size() == 1 && spec.initial_members.contains(spec.node_id))
-    return fmt::format("If the other nodes form a majority, run `ipam cluster remove-node {}` and "
-                       "add a new node with an empty data directory.", spec.node_id);
-  return "If the other nodes form a majority, stop this node, move its raft.* and state.db* files "
-         "away and start it again. It then gets all data from the leader.";
+    return fmt::format("If the other nodes are running and form a majority, run `ipam cluster "
+                       "remove-node {}` and add a new node with an empty data directory.",
+                       spec.node_id);
+  return "If the other nodes are running and form a majority, stop this node, move its raft.* and "
+         "state.db* files away and start it again. It then gets all data from the leader.";
 }
 
 std::string rescue_command(const NodeSpec& spec) {
@@ -28,8 +29,9 @@ std::string advice_for_lost_log(const NodeSpec& spec) {
   if (spec.cluster_mode)
     return fmt::format("{} If no other node has the data, recover it with {}.", refill_advice(spec),
                        rescue_command(spec));
-  return fmt::format("To recover the data that is left, run {} and start the server on NEW. The "
-                     "latest writes may be missing there, so check which addresses are in use.",
+  return fmt::format("To recover the data that is left, run {} and start the server on that new "
+                     "directory. The latest writes may be missing there, so check which addresses "
+                     "are in use.",
                      rescue_command(spec));
 }
 
@@ -40,10 +42,11 @@ std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains) 
   if (!spec.cluster_mode && remains.has_state_wal)
     return "If the directory was copied while the server was running, move state.db-wal away and "
            "start the server again, because raft.db may hold the same writes. Otherwise restore a "
-           "backup with `ipam restore BACKUP --data-dir NEW`, and start the server on NEW.";
+           "backup with `ipam restore BACKUP --data-dir NEW`, and start the server on that new "
+           "directory.";
   if (!spec.cluster_mode)
     return "Restore a backup with `ipam restore BACKUP --data-dir NEW`, and start the server on "
-           "NEW.";
+           "that new directory.";
   return fmt::format("{} If no other node has the data, restore a backup with `ipam restore BACKUP "
                      "--data-dir NEW`.", refill_advice(spec));
 }
@@ -66,8 +69,9 @@ std::string explain_missing_entries(const NodeSpec& spec, raft::Index found, raf
       "the directory was copied while the server was running.",
       path_of(spec, "raft.db"), missing);
   if (!spec.cluster_mode) return fmt::format("{} {}", cause, advice_for_lost_log(spec));
-  return fmt::format("{} This node cannot lead until another node has sent them, so start the "
-                     "other nodes. If no other node has them, recover the remaining data with {}.",
+  return fmt::format("{} This node cannot become the leader until another node has sent them, so "
+                     "start the other nodes. If no other node has them, recover the remaining data "
+                     "with {}.",
                      cause, rescue_command(spec));
 }
 
@@ -83,7 +87,9 @@ std::string explain_state_damage(const NodeSpec& spec, std::string_view what) {
   return fmt::format("{} is damaged ({}). Requests that need the damaged record fail{}. Check the "
                      "disk. {}",
                      path_of(spec, "state.db"), what,
-                     spec.cluster_mode ? ", and this node leads only if no other node can" : "",
+                     spec.cluster_mode
+                         ? ", and this node becomes the leader only if no other node can"
+                         : "",
                      spec.cluster_mode
                          ? refill_advice(spec)
                          : "Save the current data with `ipam export`, and restore an intact "
@@ -95,7 +101,8 @@ std::string explain_log_damage(const NodeSpec& spec, std::string_view what) {
                      path_of(spec, "raft.db"), what,
                      spec.cluster_mode
                          ? refill_advice(spec)
-                         : fmt::format("Stop the server, run {} and start the server on NEW.",
+                         : fmt::format("Stop the server, run {} and start the server on that new "
+                                       "directory.",
                                        rescue_command(spec)));
 }
 

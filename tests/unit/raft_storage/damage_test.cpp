@@ -37,10 +37,10 @@ TEST_CASE("a raft.db that is missing, empty, foreign or no database is refused w
   check_refusal(directory.path(), "has been overwritten", "move the data directory away");
   fs::remove(file);
   sqlite::Connection(file, sqlite::OpenMode::create).execute("CREATE TABLE t(x)");
-  check_refusal(directory.path(), "no Raft log of ipam", "Move it away");
+  check_refusal(directory.path(), "not an ipam Raft log", "move the file out of it");
   fs::remove(file);
   fs::create_directory(file);
-  check_refusal(directory.path(), "is not a regular file", "Move it away");
+  check_refusal(directory.path(), "is not a regular file", "Move it out of the data directory");
 }
 
 TEST_CASE("another version is refused with both versions named") {
@@ -91,14 +91,15 @@ TEST_CASE("content that no node can have written is refused") {
     check_refusal(directory.path(), what, "move the data directory away");
   };
   refused("DELETE FROM log WHERE last=700",
-          "log entries 701 to 710: the one before them is 690");
+          "log entries 701 to 710: they do not follow the previous entry, 690");
   refused("UPDATE log SET first=62 WHERE last=70", "log entries 62 to 70: wrong checksum");
   refused("UPDATE log SET last=71 WHERE last=70", "log entries 61 to 71: wrong checksum");
   refused("UPDATE log SET commit_index=9 WHERE last=70", "log entries 61 to 70: wrong checksum");
   refused("UPDATE log SET entries=x'00' WHERE last=80", "log entries 71 to 80: wrong checksum");
   refused("UPDATE meta SET vote=1", "checksum of its meta row");
   refused("DELETE FROM meta", "meta row is missing");
-  refused("DELETE FROM log WHERE last > 1000", "the log ends at 1000, but 1500 is committed");
+  refused("DELETE FROM log WHERE last > 1000",
+          "the log ends at entry 1000, but entry 1500 is committed");
   refused("DROP TABLE log", "no such table");
 }
 
@@ -119,7 +120,7 @@ TEST_CASE("a raft.db in use is refused, by this process and by another") {
   TemporaryDirectory directory;
   make(directory.path());
   Opened opened = open(directory.path());
-  check_refusal(directory.path(), "is in use by another process", "Stop that one");
+  check_refusal(directory.path(), "is in use by another process", "Stop that process");
   const pid_t child = ::fork();
   if (child == 0) {
     const auto store = LogStore::open(files, directory.path());

@@ -32,7 +32,7 @@ TEST_CASE("create never takes the place of what is there") {
   // Also where only the side file is left.
   fs::remove(directory.path() / "raft.db");
   CHECK_FALSE(LogStore::create(files, directory.path(), identity).ok());
-  CHECK(contains(refusal(directory.path()), "is missing, but was there once"));
+  CHECK(contains(refusal(directory.path()), "is missing, but other files"));
 }
 
 TEST_CASE("create leaves no draft behind and replaces one that a crash left") {

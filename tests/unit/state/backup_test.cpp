@@ -210,7 +210,7 @@ TEST_CASE("a backup is checked whole, and left as it is") {
     return found ? std::string() : found.error();
   };
   CHECK(contains(refused(""), "is empty"));
-  CHECK(contains(refused("no database"), "is no SQLite database"));
+  CHECK(contains(refused("no database"), "is not a SQLite database"));
   CHECK(contains(refused(bytes.substr(0, bytes.size() / 2)), "Use another backup"));
   base::Bytes changed = bytes;
   const std::size_t word = changed.find("net-1");  // of an audit entry

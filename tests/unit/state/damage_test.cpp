@@ -57,7 +57,7 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   check_refusal(directory.path(), "has been overwritten", move_away);
   fs::remove(file);
   sqlite::Connection(file, sqlite::OpenMode::create).execute("CREATE TABLE t(x)");
-  check_refusal(directory.path(), "no state database of ipam", "Move it away");
+  check_refusal(directory.path(), "not an ipam state database", "move the file out of it");
   fs::remove(file);
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
@@ -66,13 +66,13 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   sql(directory.path(), "PRAGMA user_version=8");
   Loop loop;
   auto store = open(directory.path(), loop);
-  check_refusal(directory.path(), "is in use by another process", "Stop that one");
+  check_refusal(directory.path(), "is in use by another process", "Stop that process");
 }
 
 TEST_CASE("a write-ahead log without its state.db is not taken for a new directory") {
   TemporaryDirectory directory;
   write_file(directory.path() / "state.db-wal", "frames");
-  check_refusal(directory.path(), "is missing, but its write-ahead log is there", move_away);
+  check_refusal(directory.path(), "is missing, although its write-ahead log exists", move_away);
 }
 
 TEST_CASE("a truncated or overwritten state.db is refused, wherever the damage is") {
@@ -162,21 +162,23 @@ TEST_CASE("content that no node can have written is refused") {
   refused("UPDATE meta SET applied_index=7", "checksum of its meta row");
   refused("UPDATE meta SET now=7", "checksum of its meta row");
   refused("DELETE FROM meta", "meta row is missing");
-  refused("UPDATE networks SET cidr='10.0.0.1/8'", "of table networks: its cidr cannot be read");
-  refused("UPDATE networks SET tags='[oops]'", "of table networks: its tags cannot be read");
-  refused("UPDATE allocations SET ip='1.2.3' WHERE status=1", "its ip cannot be read");
-  refused("UPDATE allocations SET end_ip='x' WHERE status=1", "its end_ip cannot be read");
+  refused("UPDATE networks SET cidr='10.0.0.1/8'",
+          "of table networks: its cidr column cannot be read");
+  refused("UPDATE networks SET tags='[oops]'", "of table networks: its tags column cannot be read");
+  refused("UPDATE allocations SET ip='1.2.3' WHERE status=1", "its ip column cannot be read");
+  refused("UPDATE allocations SET end_ip='x' WHERE status=1", "its end_ip column cannot be read");
   refused("UPDATE allocations SET ip='192.0.2.1', end_ip=NULL WHERE status=1",
           "is damaged (alloc-");
   refused("DELETE FROM networks", "its network does not exist");
-  refused("INSERT INTO audit VALUES(100000,0,'','','','',0,x'',0,0)", "beyond its counter");
+  refused("INSERT INTO audit VALUES(100000,0,'','','','',0,x'',0,0)", "was never assigned");
   refused("UPDATE networks SET id=100000 WHERE id=(SELECT max(id) FROM networks)",
-          "beyond its counter");
-  refused("UPDATE reservations SET ip='1.2.3'", "of table reservations: its ip cannot be read");
-  refused("UPDATE reservations SET metadata='[]'", "its metadata cannot be read");
+          "was never assigned");
+  refused("UPDATE reservations SET ip='1.2.3'",
+          "of table reservations: its ip column cannot be read");
+  refused("UPDATE reservations SET metadata='[]'", "its metadata column cannot be read");
   refused("UPDATE reservations SET ip='192.0.2.1', end_ip=NULL", "no range of its network");
   refused("UPDATE reservations SET id=100000 WHERE id=(SELECT max(id) FROM reservations)",
-          "beyond its counter");
+          "was never assigned");
   refused("DROP TABLE audit", "no such table");
 }
 

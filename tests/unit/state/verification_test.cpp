@@ -137,7 +137,7 @@ TEST_CASE("an audit entry whose checksum was made to fit still breaks the chain"
                    row.text(4), std::string_view("somebody else"), row.integer(6),
                    sqlite::Blob{row.blob(7)}, row.integer(8));
   }
-  CHECK(damage_of(directory.path()) == "audit-9 does not have the hash of what it says");
+  CHECK(damage_of(directory.path()) == "the hash of audit-9 does not match its contents");
 }
 
 TEST_CASE("an audit entry that could not be found by its allocation is found out") {
@@ -154,7 +154,7 @@ TEST_CASE("an audit entry that could not be found by its allocation is found out
                    row.text(4), row.text(5), row.integer(6), sqlite::Blob{row.blob(7)},
                    row.integer(8) - 1);
   }
-  CHECK(damage_of(directory.path()).find("has the wrong newest allocation") !=
+  CHECK(damage_of(directory.path()).find("in its newest_allocation column") !=
         std::string::npos);
 }
 
