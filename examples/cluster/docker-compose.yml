@@ -1,8 +1,8 @@
-# Three nodes of ipam and nginx in front of them.
+# Three ipam nodes behind nginx. Token authentication is off; see IPAM_AUTH below.
 #   cd examples/cluster && docker-compose up -d
-#   curl http://localhost:8080/api/v1/health          # through nginx; the page is at /
-#   curl http://localhost:8081/api/v1/cluster/status  # a node directly: 8081, 8082, 8083
-#   docker-compose down            # stops it; with -v the data goes too
+#   curl http://localhost:8080/api/v1/health          # through nginx; the web UI is at /
+#   curl http://localhost:8081/api/v1/cluster/status  # directly to a node: 8081, 8082 or 8083
+#   docker-compose down                               # add -v to delete the data too
 
 x-node: &node
   image: ipam
@@ -10,20 +10,21 @@ x-node: &node
     context: ../..
   restart: unless-stopped
   stop_grace_period: 20s
-  # One name for all nodes that there are, by which nginx finds them.
+  # All nodes share the DNS name `nodes`, which nginx uses to find them.
   networks: {default: {aliases: [nodes]}}
 
 x-environment: &environment
   IPAM_CLUSTER_ID: "100"
   IPAM_INITIAL_MEMBERS: "1:node1:5000,2:node2:5000,3:node3:5000"
-  # What the nodes prove to each other. A variable with a default, so that `docker-compose up -d`
-  # works as it stands; set your own before anybody else can reach the network of the nodes, in a file
-  # that each `docker-compose up` reads (the nodes refuse one another where it is not the same):
+  # The nodes authenticate each other with this secret, so it must be the same on all of them. The
+  # default is public and is only for experiments. Before anyone else can reach the nodes' network,
+  # write your own secret to the file .env, which `docker-compose up` reads:
   #   echo "IPAM_CLUSTER_SECRET=$(openssl rand -hex 32)" >> .env
   IPAM_CLUSTER_SECRET: "${IPAM_CLUSTER_SECRET:-this-one-is-for-trying-it-and-everybody-knows-it}"
   IPAM_PEER_AUTH: required
-  # Who reaches the ports below may change everything, and they are open on all addresses of this
-  # machine: ask for tokens ("required"; docs/security.md), or write "127.0.0.1:8081:8080".
+  # The ports below are open on all addresses of this machine, and anyone who reaches them can change
+  # all data. Set this to "required" to require tokens (docs/security.md), or publish the ports only
+  # on loopback, as in "127.0.0.1:8081:8080".
   IPAM_AUTH: "off"
 
 services:

@@ -21,7 +21,7 @@ if [ -z "${IPAM_NODE_ID:-}" ]; then
   exec ipam server --db "$data" "$@"
 fi
 
-: "${IPAM_RAFT_ADDR:?IPAM_RAFT_ADDR is missing: where the other nodes reach this one, host:port}"
+: "${IPAM_RAFT_ADDR:?set it to the host:port at which the other nodes reach this node}"
 if [ ! -e "$data/cluster.json" ]; then
   form=(--node-id "$IPAM_NODE_ID" --cluster-id "${IPAM_CLUSTER_ID:-1}"
     --raft-addr "$IPAM_RAFT_ADDR" --data-dir "$data")

@@ -1,35 +1,37 @@
-# A three-node ipam cluster on Kubernetes. First the secret that the nodes prove to each other:
+# A three-node ipam cluster on Kubernetes. Build the image with the repository's Dockerfile and push
+# it to your registry. Then create the secret with which the nodes authenticate each other, and apply
+# this file:
 #   kubectl create secret generic ipam-cluster --from-literal=secret=$(openssl rand -hex 32)
 #   kubectl apply -f statefulset.yaml
-# Build the image with the repository's Dockerfile, and push it where the cluster finds it.
 #
-# Pod ipam-0 is node 1, ipam-1 is node 2, … A pod beyond the founding three waits until it is added:
+# Pod ipam-0 is node 1, pod ipam-1 is node 2, and so on. A pod beyond the first three waits until you
+# add it to the cluster:
 #   kubectl scale statefulset ipam --replicas 4
 #   kubectl exec ipam-0 -- ipam cluster add-node 4 ipam-3.ipam-raft:5000 --db /data
-# To scale down, remove the node first, then its pod, then its volume. With that left, the node would come
-# back as one that was removed, and end at each start until it is added again:
+# To scale down, remove the node, then its pod, and then its volume. If you keep the volume, a later
+# pod starts as the removed node and keeps exiting until you add it again.
 #   kubectl exec ipam-0 -- ipam cluster remove-node 4 --db /data
 #   kubectl scale statefulset ipam --replicas 3
 #   kubectl delete pvc data-ipam-3
-# Kubernetes shall not delete volumes by itself (`whenScaled: Delete`): scaling to 0 stops the cluster, and
-# would then delete all that it has.
-# After the volumes of more than one pod were lost (docs/operations.md): IPAM_INITIAL_MEMBERS names those
-# that have data alone before the emptied pods start.
+# Do not let Kubernetes delete volumes automatically with `whenScaled: Delete`, because scaling to 0
+# would then delete all data.
+# If more than one pod has lost its volume, see docs/recovery.md. Before the empty pods start, change
+# IPAM_INITIAL_MEMBERS to list only the nodes that still have data.
 #
-# As it stands, who reaches the service may change everything: keep it within the cluster, with a
-# NetworkPolicy that lets only the pods of ipam to port 5000. To ask for tokens (docs/security.md), set
-# IPAM_AUTH below to "required", then make the first one:
+# Token authentication is off, so anyone who can reach the service can change all data. Do not expose
+# the service, and add a NetworkPolicy that lets only ipam's pods reach port 5000. To require tokens
+# (docs/security.md), set IPAM_AUTH below to "required" and create the first token:
 #   kubectl exec ipam-0 -- ipam token create root --role admin --cluster --db /data
-# Clients from outside come over an Ingress that ends TLS, or to ipam itself with a certificate from a
-# Secret (IPAM_TLS_CERT, IPAM_TLS_KEY; docs/security.md). The probes below then need
-# `scheme: HTTPS`, and with IPAM_TLS_CLIENT_CA a tcpSocket in place of httpGet.
+# For external clients, either terminate TLS at an Ingress, or mount a certificate from a Secret and
+# set IPAM_TLS_CERT and IPAM_TLS_KEY. If ipam serves TLS, add `scheme: HTTPS` to the probes below. If
+# you also set IPAM_TLS_CLIENT_CA, replace their httpGet with tcpSocket.
 apiVersion: v1
 kind: Service
 metadata:
   name: ipam-raft
   labels: {app: ipam}
 spec:
-  # Headless: it gives each pod its name. The nodes must find each other before they are ready.
+  # This headless service gives each pod a DNS name. Nodes need those names before they are ready.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {app: ipam}
@@ -51,7 +53,7 @@ kind: PodDisruptionBudget
 metadata:
   name: ipam
 spec:
-  # Two of three are a quorum: a drain takes one node at a time.
+  # A quorum is two of the three nodes, so a drain may evict only one at a time.
   maxUnavailable: 1
   selector:
     matchLabels: {app: ipam}
@@ -63,7 +65,7 @@ metadata:
 spec:
   serviceName: ipam-raft
   replicas: 3
-  # All at once: a first pod alone has no quorum and would never become ready.
+  # Start all pods together, because a single pod has no quorum and would never become ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: ipam}
@@ -71,7 +73,7 @@ spec:
     metadata:
       labels: {app: ipam}
     spec:
-      # 5 s of pause (preStop), up to 10 s for requests under way, and some to spare.
+      # This allows 5 seconds for preStop, up to 10 seconds for requests in flight, and a margin.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -109,12 +111,13 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: raft, containerPort: 5000}
-          # The node goes on serving until no endpoint sends it requests any more.
+          # The node keeps serving until Kubernetes has stopped sending requests to it.
           lifecycle:
             preStop:
               exec: {command: [sleep, "5"]}
-          # Alive: answers; a node without a leader is no reason to kill it. It answers once it has read
-          # its data, for which it gets ten minutes. Ready: has a leader and serves.
+          # A node is live if it responds, even without a leader, because a restart would not help then.
+          # It has ten minutes to load its data and start responding. A node is ready if it has a leader
+          # and can serve requests.
           startupProbe:
             httpGet: {path: /api/v1/health/live, port: http}
             periodSeconds: 2

@@ -1,4 +1,4 @@
-# promtool test rules ipam-alerts-test.yml
+# Tests of the alert rules. Run them with `promtool test rules ipam-alerts-test.yml`.
 rule_files: [ipam-alerts.yml]
 evaluation_interval: 15s
 tests:
@@ -18,7 +18,7 @@ tests:
       - {series: 'ipam_network_threshold_reached{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '1x24'}
       - {series: 'ipam_raft_connections_refused_total{job="ipam",instance="a",reason="twin"}', values: '0x8 1 2 3x20'}
       - {series: 'ipam_warnings{job="ipam",instance="b"}', values: '1x24'}
-      # Time begins at 1970 here: one day left, and 20 days.
+      # The test starts at Unix time 0, so these certificates expire in one day and in 20 days.
       - {series: 'ipam_tls_certificate_expiry_seconds{job="ipam",instance="a",port="http"}', values: '86400x24'}
       - {series: 'ipam_tls_certificate_expiry_seconds{job="ipam",instance="b",port="http"}', values: '1728000x24'}
     alert_rule_test:
@@ -29,15 +29,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: b}
             exp_annotations:
-              summary: "b says that somebody should see to something"
-              description: "GET /api/v1/health and `ipam cluster status` say what; docs/operations.md says what to do."
+              summary: "b reports a warning"
+              description: "Run `ipam cluster status` against the node to read the warning, and look it up in docs/troubleshooting.md."
       - eval_time: 3m
         alertname: IpamCertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a, port: http}
             exp_annotations:
-              summary: "The certificate of a (port http) ends in 23h 57m 0s"
-              description: "Replace the files and send SIGHUP: docs/security.md."
+              summary: "The certificate of a (port http) expires in 23h 57m 0s"
+              description: "Replace the certificate and key, and reload or restart the node. See docs/security.md."
       - eval_time: 1m
         alertname: IpamNoLeader
       - eval_time: 3m
@@ -45,22 +45,22 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: ipam}
             exp_annotations:
-              summary: "No node knows a leader: nothing can be written"
-              description: "A majority of the voters must run and reach one another. Lost for good: ipam cluster recover."
+              summary: "The cluster has no leader and cannot accept writes"
+              description: "Start the missing nodes or repair the network. If a majority of the nodes is permanently lost, see docs/recovery.md."
       - eval_time: 3m
         alertname: IpamNodeNotReady
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a}
             exp_annotations:
-              summary: "a runs but does not serve"
-              description: "GET /api/v1/health of the node says why."
+              summary: "a is running but cannot serve requests"
+              description: "Request /api/v1/health from the node to see the cause."
       - eval_time: 3m
         alertname: IpamLeaderFlapping
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a}
             exp_annotations:
-              summary: "The leader changed more than five times in ten minutes, as a saw it"
-              description: "Slow disks (ipam_raft_log_write_duration_seconds) and lossy networks do this."
+              summary: "The leader changed more than five times in ten minutes, according to a"
+              description: "Check for slow disks (ipam_raft_log_write_duration_seconds) and for packet loss between the nodes."
       - eval_time: 1m
         alertname: IpamClockOff
       - eval_time: 3m
@@ -68,20 +68,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, member: "2"}
             exp_annotations:
-              summary: "The clock of member 2 is 7200 s off"
-              description: "Leases and dates follow a majority of the clocks. Set it right, best by NTP (timedatectl)."
+              summary: "The clock of member 2 is 7200 seconds off"
+              description: "Synchronize this clock with NTP. The cluster's time stays correct as long as a majority of the clocks is correct."
       - eval_time: 5m
         alertname: IpamMemberLags
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a, member: "3"}
-            exp_annotations: {summary: "Member 3 is 20000 entries behind"}
+            exp_annotations: {summary: "Member 3 is 20000 log entries behind the leader"}
       - eval_time: 5m
         alertname: IpamDiskNearlyFull
         exp_alerts:
           - exp_labels: {severity: critical, job: ipam, instance: b}
             exp_annotations:
-              summary: "476.8MiB free for the data of b"
-              description: "Below a twentieth of the disk, at most 256 MiB, the node hands leadership over; on a full disk it stops."
+              summary: "476.8MiB of disk space is left on b"
+              description: "Free some disk space. The node gives up leadership when less than 5% of the disk (at most 256 MiB) is free, and it stops when the disk is full."
       - eval_time: 1m
         alertname: IpamNodeTwice
       - eval_time: 3m
@@ -89,8 +89,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a, reason: twin}
             exp_annotations:
-              summary: "a refuses a node that is there twice"
-              description: "One runs on a copy of the other's disk: GET /api/v1/health names both. Stop the copy."
+              summary: "a has found two processes that claim to be the same node"
+              description: "One of them runs on a copy of the other's disk. Request /api/v1/health to see both addresses, and stop the copy."
       - eval_time: 1m
         alertname: IpamTwoHistories
       - eval_time: 3m
@@ -98,8 +98,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
-              summary: "b has another history than 2 other nodes"
-              description: "Disks were set back to older copies. Empty none of them before you have read docs/operations.md, Disks that were set back."
+              summary: "The history of b has diverged from that of 2 of the other nodes"
+              description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/recovery.md."
       - eval_time: 3m
         alertname: IpamNetworkNearlyFull
         exp_alerts:

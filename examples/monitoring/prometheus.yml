@@ -1,5 +1,5 @@
-# Prometheus for a cluster of three. Where `ipam server` runs with `--auth required`, add the token of
-# a viewer:  authorization: {credentials_file: /etc/prometheus/ipam.token}
+# A Prometheus configuration for a cluster of three nodes. If the nodes require tokens or use TLS, add
+# the settings from docs/monitoring.md to the scrape job.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
