@@ -3,7 +3,7 @@ machine has its own hosts file."""
 import os
 import re
 
-from drills import DRILLS, drill_nodes, run_lines
+from drills import MEMBERSHIP, drill_nodes, run_lines
 from guide import commands_of, start_server
 from guide_hosts import address, ask, make_machines
 from harness import Client, Cluster, check, check_equal, test, wait_until
@@ -185,7 +185,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
         told = env.ipam('cluster', 'status', '--server',
                         f'http://localhost:{node.http_port}').stdout
         check('Warning: node 3 is unreachable' in told and 'Last log index: 0\n' in told, told)
-    run_lines(env, commands_of('A founder that never comes', DRILLS))
+    run_lines(env, commands_of('An initial member never starts', MEMBERSHIP))
     for node in (first, second):
         wait_until(f'node {node.id} serves', lambda node=node: ask_port(
             '127.0.0.1', node.http_port, '/health').status == 200)
@@ -218,7 +218,7 @@ def a_cluster_on_localhost_grows_to_three_machines(env):
               '--data-dir node1-data --single-node')
     server = on(first, 'ipam server --cluster --config node1-data/cluster.json --port 8081')
     wait_until('it serves', serves)
-    lines = commands_of('From localhost to several machines', DRILLS)
+    lines = commands_of('From localhost to several machines', MEMBERSHIP)
     joins = [at for at, line in enumerate(lines) if 'cluster join' in line][0]
     moving, joining = lines[:joins], lines[joins:]
     on(machines[1], joining[0])

@@ -50,7 +50,7 @@ def cluster_script_detached(env):
           'a second start does not say that it runs')
     for port in (8081, 8082, 8083):
         run_curl_commands(env, port, first=port == 8081)
-    for command in commands_of('Option 1: Docker Compose (Recommended)'):
+    for command in commands_of('Docker Compose'):
         if command.startswith('curl') and ':8080' not in command:
             status, body = curl(env, command)
             check_equal(status, expected_status(command), f'{command}\n{body}')

@@ -1,16 +1,18 @@
-"""The drills of docs/operations.md, with its commands word for word: backup, restore, recovery."""
+"""Runs the commands of the task guides that docs/operations.md lists, exactly as written."""
 import json
 import os
 import shutil
 
 from cluster import make_networks
-from guide import commands_of, start_server
+from guide import blocks_of, commands_of, need_ports, start_server
 from harness import (ROOT, Client, Cluster, Load, Node, Skip, check, check_equal, port_is_free,
                      private_network, same_on_all, test, verify_nothing_lost, wait_until)
 from membership import audited
 from retrying import RetryingLoad, verify_exactly_once
 
-DRILLS = os.path.join(ROOT, 'docs/operations.md')
+BACKUP, MEMBERSHIP, MONITORING, RECOVERY, TROUBLESHOOTING, UPGRADE = (
+    os.path.join(ROOT, 'docs', f'{page}.md')
+    for page in ('backup', 'membership', 'monitoring', 'recovery', 'troubleshooting', 'upgrade'))
 
 
 def as_in_the_drills(node):
@@ -81,7 +83,7 @@ def run_lines(env, commands):
 def joined(env, cluster, number, before=()):
     """The node that the commands of "Add a node" add, after those that its drill has before."""
     node = as_in_the_drills(Node(env, number, cluster))
-    commands = [*before, *commands_of('Add a node', DRILLS)]
+    commands = [*before, *commands_of('Add a node', MEMBERSHIP)]
     _, node.process = run_lines(env, [meant_of(command, number) for command in commands])
     node.wait_healthy()
     return node
@@ -112,7 +114,7 @@ def backup_under_load_is_restored_on_an_empty_machine(env):
     check_equal(answer.status, 201, repr(answer))
     load = Load(cluster.nodes, ids, clients=8, seed=env.seed).start()
     load.wait_for(500)
-    backup, _ = run_lines(env, commands_of('Backup', DRILLS))
+    backup, _ = run_lines(env, commands_of('Make a backup', BACKUP))
     acknowledged_during = load.count()
     load.wait_for(acknowledged_during + 200)
     load.stop()
@@ -136,7 +138,7 @@ def backup_under_load_is_restored_on_an_empty_machine(env):
     for node in (first, second):
         shutil.move(node.directory, node.directory + '.lost')
 
-    restored, first.process = run_lines(env, commands_of('Restore', DRILLS))
+    restored, first.process = run_lines(env, commands_of('Restore a cluster', BACKUP))
     first.wait_healthy()
     check_equal(field(restored, 'ipam restore', 'digest'), digest, 'digest of what was restored')
     check(f'as of revision {revision},' in next(iter(restored.values())), restored)
@@ -168,7 +170,7 @@ def cluster_of_five_recovers_from_the_loss_of_three(env):
     same_on_all(cluster.nodes, '/audit?limit=1000')
     for node in cluster.nodes:
         node.kill()
-    *recovering, emptying = commands_of('Loss of a quorum', DRILLS)
+    *recovering, emptying = commands_of('Lost quorum', RECOVERY)
     check(emptying.startswith('rm -rf'), emptying)
     plans, survivor.process = run_lines(env, recovering)
     plan, done = plans.values()
@@ -202,13 +204,13 @@ def dead_node_is_replaced(env):
     load.wait_for_more(200)
     third.kill()
     load.nodes = [first, second]
-    fourth = joined(env, cluster, 4, commands_of('Replace a dead node', DRILLS))
+    fourth = joined(env, cluster, 4, commands_of('Replace a dead node', MEMBERSHIP))
     load.nodes = nodes = [first, second, fourth]
     wait_until('node 4 votes', lambda: audited(first, 'node_promoted', 'node-4'))
     load.wait_for_more(200)
     load.stop()
     verify_exactly_once(nodes, [load])
-    cut, _ = run_lines(env, commands_of('Snapshot', DRILLS))
+    cut, _ = run_lines(env, commands_of('Copy a data directory', BACKUP))
     check(int(field(cut, 'ipam cluster snapshot', 'Durable index')) > 0, cut)
     check(first.status()['snapshot_index'] > 0, 'the log was not cut')
     after = RetryingLoad(nodes, ids, clients=4, name='after').start()
@@ -230,7 +232,7 @@ def cluster_grows_to_five_and_shrinks_again(env):
     ids = make_networks(first, [f'10.{number}.0.0/16' for number in range(10)])
     load = RetryingLoad([first], ids).start()
     load.wait_for_more(200)
-    shrinking = commands_of('Remove a node', DRILLS)
+    shrinking = commands_of('Remove a node', MEMBERSHIP)
     nodes = [first]
     for number in range(2, 6):
         nodes.append(joined(env, cluster, number))
@@ -268,7 +270,7 @@ def node_moves_to_another_address(env):
     ids = make_networks(first, ['10.0.0.0/16'])
     load = RetryingLoad(cluster.nodes, ids).start()
     load.wait_for_more(200)
-    _, third.process = run_lines(env, commands_of("Change a node's address", DRILLS))
+    _, third.process = run_lines(env, commands_of("Change a node's address", MEMBERSHIP))
     third.wait_healthy()
     third.address = 'localhost:5013'
     for node in cluster.nodes:
@@ -305,7 +307,7 @@ def nodes_are_restarted_one_after_the_other(env):
     os.symlink(env.binary, env.path('ipam'))
     for node in sorted(cluster.nodes, key=lambda node: node is cluster.leader()):
         commands = [command.replace('node1', f'node{node.id}').replace('8081', str(node.http_port))
-                    for command in commands_of('Restart one node after the other', DRILLS)]
+                    for command in commands_of('Rolling restart', UPGRADE)]
         _, node.process = run_lines(env, commands)
         load.wait_for_more(100)
     load.stop()
@@ -318,6 +320,36 @@ def nodes_are_restarted_one_after_the_other(env):
 @test()
 def commands_that_look_at_disks_work(env):
     cluster = drill_cluster(env, 1)
-    looked, _ = run_lines(env, commands_of('Disks', DRILLS))
+    looked, _ = run_lines(env, commands_of('Full or failing disks', RECOVERY))
     check('"status":"healthy"' in ''.join(looked.values()), looked)
     check_equal(cluster.nodes[0].process.stop(), 0, 'exit code')
+
+
+@test()
+def monitoring_and_troubleshooting_commands_work(env):
+    drill_cluster(env, 1)
+    for section, page, expected in (('Health checks', MONITORING, '"status":"healthy"'),
+                                    ('Cluster status', MONITORING, 'leader'),
+                                    ('Prometheus metrics', MONITORING, '\nipam_ready 1'),
+                                    ('Troubleshooting', TROUBLESHOOTING, 'leader')):
+        outputs, _ = run_lines(env, commands_of(section, page))
+        check(expected in ''.join(outputs.values()), f'{section}: {outputs}')
+
+
+@test()
+def standalone_server_is_restored_and_rescued_as_documented(env):
+    need_ports(8080)
+    cluster = drill_cluster(env, 2)
+    make_networks(cluster.nodes[0], ['10.7.0.0/16'])
+    run_lines(env, commands_of('Make a backup', BACKUP))
+    piped, = blocks_of('Compress, encrypt or send a backup', BACKUP)
+    env.run(['bash', '-ec', piped])  # This creates ipam-data, which the rescue needs.
+    with open(env.path('ipam-data/raft.db'), 'wb') as file:
+        file.write(b'damaged' * 1000)
+    for section, page in (('Restore a standalone server', BACKUP),
+                          ('Rescue the data from state.db', RECOVERY)):
+        _, server = run_lines(env, commands_of(section, page))
+        wait_for_api(8080)
+        listed = env.ipam('network', 'list', '--server', 'http://localhost:8080').stdout
+        check('10.7.0.0/16' in listed, f'{section}: {listed}')
+        check_equal(server.stop(), 0, 'exit code on SIGTERM')

@@ -1,28 +1,33 @@
-"""The deployment guide, word for word: its commands are read from its text and run as they stand."""
+"""Runs the commands of compatible_commands.md verbatim, and reads commands from documents."""
 import itertools
 import os
 import re
 import shlex
 
-from harness import (ROOT, SHARED, Client, Skip, check, check_equal, port_is_free, test, wait_until)
+from harness import (ROOT, Client, Skip, check, check_equal, port_is_free, test, wait_until)
 
-GUIDE = os.path.join(ROOT, 'docs/deployment-guide.md')
+COMPATIBLE_COMMANDS = os.path.join(ROOT, 'tests/e2e/compatible_commands.md')
 
 
-def commands_of(section, document=GUIDE):
-    """The shell commands of the section with this heading, verbatim, in order."""
+def blocks_of(section, document, language='bash'):
+    """The code blocks in this language of the section with this heading, in order."""
     with open(document, encoding='utf-8') as file:
         text = file.read()
     match = re.search(rf'^#+ {re.escape(section)}\n(.*?)(?=^#+ |\Z)',
                       hide_code_comments(text), re.M | re.S)
     check(match, f'{document} has no section {section!r}')
+    return re.findall(rf'```{language}\n(.*?)```', match.group(1), re.S)
+
+
+def commands_of(section, document=COMPATIBLE_COMMANDS):
+    """The shell commands of the section with this heading, verbatim, in order."""
     commands = []
-    for block in re.findall(r'```bash\n(.*?)```', match.group(1), re.S):
+    for block in blocks_of(section, document):
         for line in re.sub(r'\\\n', '\\\\\x00', block).split('\n'):
             line = line.replace('\x00', '\n').strip()
             if line and not line.startswith(COMMENT):
                 commands.append(line)
-    check(commands, f'section {section!r} of the guide has no commands')
+    check(commands, f'section {section!r} of {document} has no commands')
     return commands
 
 
@@ -73,7 +78,7 @@ def expected_status(command, first=True):
 
 
 def run_curl_commands(env, port, first=True):
-    for section in ('Dynamic Node Management', 'Cluster Status', 'API Usage', 'Debugging Commands'):
+    for section in ('Membership', 'Status', 'Requests', 'Diagnosis'):
         for command in commands_of(section):
             if not command.startswith('curl'):
                 continue
@@ -100,18 +105,9 @@ def wait_healthy(port, server, host='127.0.0.1'):
 
 
 @test()
-def guide_is_the_users_guide(env):
-    original = os.path.join(SHARED, 'guide/ipam-cluster-deployment-guide.md')
-    if not os.path.exists(original):
-        raise Skip('the original is not here')
-    with open(original, 'rb') as one, open(GUIDE, 'rb') as other:
-        check(one.read() == other.read(), 'docs/deployment-guide.md differs from the users\' guide')
-
-
-@test()
 def guide_single_node(env):
     need_ports(8080, 5001)
-    server, = run_commands(env, commands_of('Single-Node Cluster (Development)'))
+    server, = run_commands(env, commands_of('One node'))
     wait_healthy(8080, server)
     run_curl_commands(env, 8080)
     done = env.ipam('cluster', 'status', '--config', 'ipam-cluster-data/cluster.json')
@@ -120,7 +116,7 @@ def guide_single_node(env):
 
 
 def split_single_machine():
-    commands = commands_of('Testing on Single Machine')
+    commands = commands_of('Three nodes on one machine')
     servers = [command for command in commands if ' server ' in command]
     forming = [command for command in commands if ' server ' not in command]
     check_equal((len(forming), len(servers)), (3, 3), 'commands of the section')
@@ -140,7 +136,7 @@ def guide_single_machine_in_any_order(env):
         if order == (0, 1, 2):
             for port in (8081, 8082, 8083):
                 run_curl_commands(env, port, first=port == 8081)
-            for command in commands_of('Debugging Commands'):
+            for command in commands_of('Diagnosis'):
                 if command.startswith('./ipam'):
                     done = env.run(['bash', '-c', command])
                     check('leader' in done.stdout, f'{command} does not name the leader')

@@ -63,9 +63,9 @@ def make_machines(env, count=3):
 
 def start_guide_cluster(env):
     machines = make_machines(env)
-    run_commands(env, commands_of('Multi-Node Cluster (Production)')[:3])
+    run_commands(env, commands_of('Three machines')[:3])
     servers = [start_server(env, command, machine.inside()) for machine, command in
-               zip(machines, commands_of('Multi-Node Cluster (Production)')[3:])]
+               zip(machines, commands_of('Three machines')[3:])]
     for machine, server in zip(machines, servers):
         wait_healthy(8080, server, host=address(machine.node))
     return machines, servers

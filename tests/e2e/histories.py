@@ -5,7 +5,7 @@ import os
 import shutil
 
 from clocks import HOUR, set_clock
-from drills import DRILLS, drill_cluster, run_lines
+from drills import RECOVERY, drill_cluster, run_lines
 from guide import commands_of
 from harness import Cluster, Node, check, check_equal, test, wait_until
 
@@ -165,7 +165,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
                    lambda node=node: 'diverged' in str(health(node).json()))
     third.start()
     # The operator keeps what node 3 has.
-    backup, *comparing = commands_of('Disks that were set back', DRILLS)
+    backup, *comparing = commands_of('Choose a history', RECOVERY)
     env.run(['bash', '-c', backup])
     stop_all(cluster.nodes)
     env.ipam('cluster', 'recover', '--config', third.config, '--yes')

@@ -27,12 +27,13 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
-           'boot_clock', 'diagnosis', 'damage', 'backups')
+           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
     # The guide and the documents, word for word.
     'guide_single_node', 'guide_three_machines', 'guide_single_machine_in_any_order',
+    'deployment_guide_secures_a_cluster_and_restores_it',
     'cluster_script_detached', 'readme_on_one_machine', 'readme_tour', 'configuration_document',
     'security_document', 'reference_is_what_the_binary_says', 'docker_entrypoint_forms_a_node',
     'tutorial_prints_what_it_shows',

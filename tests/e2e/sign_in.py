@@ -132,7 +132,7 @@ def people_sign_in_at_a_proxy(env):
 def sign_in_as_documented(env):
     with_ipam_in_the_path(env)
     need_ports(8080)
-    *before, serve = commands_in('docs/security.md', 'People whom a proxy signs in')
+    *before, serve = commands_in('docs/security.md', 'Single sign-on through a proxy')
     for command in before:
         env.run(['bash', '-c', command])
     wait_healthy(8080, start_server(env, serve))

@@ -92,7 +92,8 @@ def settings():
 def limits():
     """The rows of all tables: the line, its match, and the file of the constant."""
     for section in read(DOCUMENT).split('\n## ')[1:]:
-        file = re.search(r'^Constants of `([^`]+)`\.', section, re.M)
+        file = re.search(r'^Constants without a file name are defined in `([^`]+)`\.', section,
+                         re.M)
         for line in [line for line in section.split('\n') if line.startswith('|')][2:]:
             row = ROW.match(line)
             yield line, row, row and (row['file'] or (file and file[1]))

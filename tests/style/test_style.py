@@ -197,7 +197,7 @@ def check_text(path, text):
     for number, line in enumerate(text.split('\n'), 1):
         if MACHINE_PATH.search(line):
             yield number, f'a path of one machine: {line.strip()[:80]}'
-        if LEFT_OVER.search(line) and not path.endswith('deployment-guide.md'):
+        if LEFT_OVER.search(line):
             yield number, f'left over: {line.strip()[:80]}'
 
 
