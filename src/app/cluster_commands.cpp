@@ -178,8 +178,8 @@ void print_secret(const ClusterConfig& config, bool has_secret, cli::Io& io) {
       (std::filesystem::path(config.data_dir) / cluster_secret_name).string();
   if (!has_secret) {
     io.out << fmt::format(
-        "Cluster secret: none. A copy of cluster.secret of the node that ran `ipam cluster init`\n"
-        "  belongs at {}, so that --peer-auth required can keep strangers out\n",
+        "Cluster secret: none. To use --peer-auth required, copy cluster.secret from the node\n"
+        "  that ran `ipam cluster init` to {}\n",
         file);
     return;
   }

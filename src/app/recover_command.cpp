@@ -67,16 +67,16 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
   io.out << fmt::format(
       "Node {} of cluster {} {} its only member, in epoch {} (now {}).\n"
       "Kept:  everything in its log, up to entry {} of term {} ({} were known to be committed).\n"
-      "       On its disk is the state as of entry {}, digest {}.\n"
-      "Lost:  what the others acknowledged and this node never received. If another node\n"
-      "       survived whose log goes further (a greater term, or the same term and a greater\n"
-      "       entry), recover that one instead.\n",
+      "       Its disk holds the state as of entry {}, digest {}.\n"
+      "Lost:  writes that the other nodes acknowledged and this node never received. If another\n"
+      "       surviving node has a longer log (a higher term, or the same term and a higher\n"
+      "       entry), recover that node instead.\n",
       node.config.node_id, node.config.cluster_id, done ? "is now" : "would become",
       plan.after.epoch, plan.before.epoch, plan.log_end.index.value(), plan.log_end.term.value(),
       plan.known_committed.value(), node.applied.value(), node.digest);
   io.out << describe_gap(gap);
-  io.out << "Given up members (refused if they come back; keep what only they have, and add them\n"
-            "anew with empty directories):\n";
+  io.out << "Removed members (they are refused if they return; save any data that only they have,\n"
+            "then add them again with empty data directories):\n";
   for (const raft::NodeId id : plan.dropped)
     io.out << fmt::format("  {}  {}\n", id.value(), plan.before.members.at(id).address);
   if (plan.dropped.empty()) io.out << "  none\n";

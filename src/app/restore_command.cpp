@@ -101,9 +101,9 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
   if (gap > 0) io.out << "       If you restore this backup again later, use a larger gap.\n";
   if (cluster)
     io.out << fmt::format(
-        "Node {} of cluster {} is its only member, in epoch {}. Nodes of the cluster that the\n"
-        "backup is of are refused. Those that still run have what came after the backup: keep\n"
-        "it, and add them anew with empty directories.\n",
+        "Node {} of cluster {} is its only member, in epoch {}. It refuses the nodes of the\n"
+        "original cluster. If those still run, they have the writes made after the backup. Save\n"
+        "that data, then add them again with empty data directories.\n",
         cluster->node_id, cluster->cluster_id, done.founding.after.epoch);
   io.out << fmt::format("\nStart it with:\n  {}\n", start_command(cluster, directory));
   if (cluster)

@@ -27,7 +27,7 @@ struct Kind {
 };
 constexpr std::array<Kind, 4> kinds = {{{"█", "32", "allocated"},
                                         {"▒", "34", "in networks within"},
-                                        {"x", "33", "kept back"},
+                                        {"x", "33", "reserved"},
                                         {"·", "2", "free"}}};
 
 double used_of(const Use& use) { return use.allocated + use.delegated + use.kept_back; }
@@ -106,7 +106,7 @@ struct State {
 };
 constexpr State states[] = {
     {'a', "32", "allocated"},   {'d', "34", "in a network within"}, {'g', "33", "gateway"},
-    {'r', "33", "reserved"},    {'q', "33", "in quarantine"},       {'-', "2", "never handed out"},
+    {'r', "33", "reserved"},    {'q', "33", "in quarantine"},       {'-', "2", "not usable"},
     {'.', "2", "free"},
 };
 

@@ -273,7 +273,7 @@ CommandResult network_carve(Context& context) {
 
 // What happens, or would happen.
 std::string_view done(const Context& context, std::string_view message) {
-  return context.arguments.has("dry-run") ? "Nothing was changed; it would give:" : message;
+  return context.arguments.has("dry-run") ? "Nothing was changed; the result would be:" : message;
 }
 
 CommandResult check_split(const Arguments& arguments) {

@@ -220,7 +220,7 @@ TEST_CASE("network split, merge and edit --cidr") {
          "ID: net-1\nCIDR: 192.168.1.0/24\nDescription: Office, main\nTags: production,x\n"});
   check({{"network", "merge", "net-3", "net-4", "--dry-run"}, {{200, network}},
          {R"(POST /api/v1/networks/merge {"ids":["net-3","net-4"],"dry_run":true})"},
-         "Nothing was changed; it would give:\n"
+         "Nothing was changed; the result would be:\n"
          "ID: net-1\nCIDR: 192.168.1.0/24\nDescription: Office, main\nTags: production,x\n"});
   check({{"network", "edit", "net-1", "--cidr", "192.168.0.0/23", "--output", "json"},
          {{200, network}}, {R"(PATCH /api/v1/networks/net-1 {"cidr":"192.168.0.0/23"})"},

@@ -41,7 +41,7 @@ TEST_CASE("a tree has a bar for each network, and lines to what it lies in") {
         "└─ 10.128.0.0/9    free\n"
         "2001:db8::/64      █xxxxx··············  25%\n"
         "\n"
-        "█ allocated  ▒ in networks within  x kept back  · free\n");
+        "█ allocated  ▒ in networks within  x reserved  · free\n");
 }
 
 TEST_CASE("no line of a tree is wider than the terminal, where its names leave room") {
@@ -70,7 +70,7 @@ TEST_CASE("a map of single addresses has a letter for each, and says what they m
         "192.168.1.64  -gaa............................\n"
         "192.168.1.96  ........rq.....................-\n"
         "a allocated (2)  g gateway (1)  r reserved (1)  q in quarantine (1)  "
-        "- never handed out (2)  . free (57)\n");
+        "- not usable (2)  . free (57)\n");
   CHECK(cli::draw_map({prefix("10.0.0.1/32"), "a"}, {}) ==
         "10.0.0.1/32: each character is an address\n10.0.0.1 a\na allocated (1)\n");
 }

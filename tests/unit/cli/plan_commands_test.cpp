@@ -17,7 +17,7 @@ const std::string plan = "[" + planned("net-1", "10.0.0.0/16") + "," +
                          "]";
 
 const std::string half = "██████████··········  50%\n";
-const std::string legend = "\n█ allocated  ▒ in networks within  x kept back  · free\n";
+const std::string legend = "\n█ allocated  ▒ in networks within  x reserved  · free\n";
 
 }  // namespace
 
@@ -95,7 +95,7 @@ TEST_CASE("ipam map asks for as many cells as fit, and draws them") {
   CHECK(world.run({"map", "10.0.0.0/30"}, 40) == 0);
   CHECK(world.requests.back() == "GET /api/v1/networks/net-1/map?cells=256");
   CHECK(world.out == "10.0.0.0/30: each character is an address\n10.0.0.0 -a.-\n"
-                     "a allocated (1)  - never handed out (2)  . free (1)\n");
+                     "a allocated (1)  - not usable (2)  . free (1)\n");
 
   const std::string parts = R"({"allocated":[0,500],"delegated":[0,500],"reserved":[1,0]})";
   answer_network("10.0.0.0/8");
