@@ -19,7 +19,7 @@ Configuration latest_configuration(const DurableState& durable) {
 }
 
 std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
-                                      std::uint64_t epochs) {
+                                      std::uint64_t epochs, const std::string& address) {
   ASSERT(epochs > 0);
   Recovery recovery;
   recovery.before = latest_configuration(durable);
@@ -27,6 +27,7 @@ std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
   if (own == recovery.before.members.end()) return std::nullopt;
 
   Member alone = own->second;
+  if (!address.empty()) alone.address = address;
   alone.voter = true;
   alone.outgoing = alone.promote = false;
   alone.command_version = recovery.before.command_version();

@@ -26,9 +26,9 @@ Configuration latest_configuration(const DurableState& durable);
 
 // nullopt: `self` is no member, so that it has nothing to go on with. `epochs` (at least 1) go by
 // at once: random, so that two members of which each was recovered by somebody are not of one
-// epoch.
+// epoch. `address` replaces the recorded address of this node, unless it is empty.
 std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
-                                      std::uint64_t epochs);
+                                      std::uint64_t epochs, const std::string& address = {});
 
 // Replaces `recovery.batch` for a host that has applied the whole log and then moved its state
 // ahead to `index`, in the term of that batch. The log then begins after `index`.

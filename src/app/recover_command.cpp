@@ -115,7 +115,7 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
   auto node = open(*file, files);
   if (!node) return base::fail(node.error());
   const auto plan = raft::plan_recovery(node->files.durable, raft::NodeId(node->config.node_id),
-                                        random_epochs());
+                                        random_epochs(), node->config.raft_addr);
   if (!plan)
     return base::fail(failed(fmt::format("node {} is not a member of the cluster according to its "
                                          "own log; run this command on a node that is a "

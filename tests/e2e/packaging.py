@@ -146,7 +146,7 @@ def systemd_units_are_valid_and_confined(env):
 
 @test()
 def dockerfile_copies_what_is_there(env):
-    """Building it takes half an hour: scripts/check-image.sh."""
+    """Building it takes ten minutes: scripts/check-image.sh."""
     with open(os.path.join(ROOT, 'Dockerfile'), encoding='utf-8') as file:
         lines = file.read().replace('\\\n', ' ').split('\n')
     copied = [line.split()[1:-1] for line in lines
