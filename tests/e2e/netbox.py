@@ -132,7 +132,7 @@ def addresses_keep_their_rules(own, box):
         box(404, method, ADDRESSES + '2/')  # the block
     has(own.get('/allocations/alloc-1').json(), status='released')
     check_equal(box.all(ADDRESSES), [], 'addresses')
-    box.refuses('address', 'POST', ADDRESSES, {'address': '10.0.0.5/24'}, 'waits')
+    box.refuses('address', 'POST', ADDRESSES, {'address': '10.0.0.5/24'}, 'in quarantine')
     own.post('/networks/net-1/reservations', {'start': '10.0.0.250', 'end': '10.0.0.254',
                                               'reason': 'DHCP'})
     two = box.post(ADDRESSES, [{'address': '10.0.0.250/24'}, {'address': '10.0.0.255/24'}])

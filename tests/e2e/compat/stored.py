@@ -15,7 +15,7 @@ from leases import FAKETIME
 from restarts import Made, paths_of_data
 
 from compat.differences import Difference, differences, text_differences, value_of
-from compat.replay import Conversation
+from compat.replay import PROBLEM_TEXTS, Conversation
 from compat.script import ask
 
 Answers = Dict[str, List[Any]]  # path -> status and body
@@ -103,7 +103,10 @@ def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference
         except ValueError:
             yield from text_differences(text, text_now, place)
             continue
-        yield from differences(before, json.loads(text_now), place)
+        now = json.loads(text_now)
+        if status >= 400:  # as in a conversation, the words of a problem are for people
+            before.update({name: now[name] for name in PROBLEM_TEXTS if name in now})
+        yield from differences(before, now, place)
 
 
 def state_of(node: Any) -> Dict[str, Any]:
