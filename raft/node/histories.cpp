@@ -26,8 +26,9 @@ std::string Fork::describe() const {
       "Records that only this node has: {}. Records that only node {} has: {}.",
       range(own_first, own_last), other.value(), range(other_first, other_last));
   if (is_undecided)
-    return fmt::format("the histories of this node and node {} have diverged, and nothing shows "
-                       "which of them was rolled back to an old disk snapshot. {}",
+    return fmt::format("the histories of this node and node {} have diverged. One of the two nodes "
+                       "was rolled back to an old disk snapshot, but ipam cannot tell "
+                       "which one. {}",
                        other.value(), both);
   const std::string peer = fmt::format("node {}", other.value());
   return fmt::format("{} was rolled back to an old disk snapshot and continued from there, so its "

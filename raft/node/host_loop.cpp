@@ -107,7 +107,8 @@ void HostLoop::follow_wall_clock(const ClockReading& now) {
   if (!command) return;
   if (!driver_.step_time({{origin_, next_sequence_++}, std::move(command)}, step->by_ms, now))
     return;
-  logger_.info("raft", "the clock of this machine was set {} by {:.1f} s; new records use it",
+  logger_.info("raft", "the clock of this machine was set {} by {:.1f} s; new records use the new "
+                       "time",
                step->by_ms > 0 ? "forward" : "back",
                static_cast<double>(std::abs(step->by_ms)) / 1000);
 }
@@ -151,9 +152,10 @@ void HostLoop::perform(Output output) {
   if (output.removed) host_.on_removed();
   if (output.diverged)
     fail(fmt::format("the state of this node differs from that of a majority at log entry {}. "
-                     "Either its memory, disk or binary is faulty, or the other nodes were rolled "
-                     "back to old disk snapshots. Rename the data directory and keep it until you "
-                     "know the cause. Then add this node to the cluster again with a new node id",
+                     "Either the memory, disk or binary of this node is faulty, or the other nodes "
+                     "were rolled back to old disk snapshots. Rename the data directory and keep "
+                     "it until you know the cause. Then add this node to the cluster again with a "
+                     "new node id",
                      output.diverged->value()));
   if (const Index index = driver_.core().contradiction(); index != Index())
     fail(fmt::format("log entry {} is committed on this node, but the leader has a different entry "

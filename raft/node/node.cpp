@@ -192,8 +192,9 @@ void Node::watch_disk_space() {
     if (low)
       logger_.warning("raft",
                       "only {} of {} MiB are free on the disk that holds raft.db, and at least {} "
-                      "MiB should be. This node becomes leader only if no other node can. Free "
-                      "some disk space, because the node stops when the disk is full",
+                      "MiB should be free. While space is low, this node leaves leadership to "
+                      "other nodes whenever possible. Free some disk space, because the node stops "
+                      "when the disk is full",
                       space->free_bytes >> 20, space->total_bytes >> 20,
                       sqlite::reserve_bytes(*space) >> 20);
     else

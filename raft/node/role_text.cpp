@@ -68,7 +68,7 @@ std::string_view describe(HandOverCause cause) {
     case HandOverCause::operator_asked: return "an operator requested it";
     case HandOverCause::stopping: return "this process is stopping";
     case HandOverCause::disk_low: return "the disk of this node is nearly full";
-    case HandOverCause::damaged: return "the stored data of this node is damaged";
+    case HandOverCause::damaged: return "this node has found damage in its database files";
     case HandOverCause::disk_stalled:
       return "a disk write on this node is taking longer than an election timeout";
   }

@@ -152,8 +152,8 @@ base::Result<base::Ok, std::string> LogStore::create(sqlite::FileSystem& files,
   const fs::path path = path_in(directory);
   if (exists(files, directory))
     return base::fail(fmt::format("{}: the data directory already contains the Raft log of a node, "
-                                  "or part of one. A log is never overwritten. Use another data "
-                                  "directory, or move this one away.", path.string()));
+                                  "or part of one. ipam never overwrites a Raft log. Use another "
+                                  "data directory, or move this directory away.", path.string()));
   try {
     if (!sqlite::create_database(files, path, format,
                                  schema + insert_meta(Meta{identity, {}, {}, {}})))
@@ -183,7 +183,8 @@ base::Result<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::File
   try {
     if (!files.exists(path) && exists(files, directory))
       return base::fail(sqlite::describe_damage(
-          path, format, "is missing, but other files show that it existed"));
+          path, format, "is missing, but other files in the data directory show that this Raft log "
+                        "existed"));
     const fs::path wal = sqlite::with_suffix(path, "-wal");
     const bool has_only_main_file = !files.exists(SideFile::path_in(directory)) &&
                                     (!files.exists(wal) || files.file_size(wal) == 0);
@@ -235,13 +236,15 @@ std::string LogStore::Implementation::read_meta() {
   sqlite::Statement row = connection.prepare(
       "SELECT cluster_id, node_id, incarnation, term, vote, commit_index, "
       "compacted_index, compacted_term, clock_offset_ms, crc FROM meta WHERE id=1");
-  if (!row.step()) return damaged("is damaged (its meta row is missing)");
+  if (!row.step())
+    return damaged("is damaged (the record that holds the node id and the Raft term is missing)");
   meta.identity = {row.number(0), NodeId(row.number(1)), row.number(2)};
   meta.hard_state = {Term(row.number(3)), NodeId(row.number(4)), Index(row.number(5))};
   meta.compacted = {Index(row.number(6)), Term(row.number(7))};
   if (!row.is_null(8)) meta.clock_offset_ms = static_cast<std::int64_t>(row.number(8));
   if (row.number(9) != meta.crc())
-    return damaged("is damaged (the checksum of its meta row is wrong)");
+    return damaged("is damaged (the record that holds the node id and the Raft term has a wrong "
+                   "checksum)");
   return {};
 }
 
@@ -312,11 +315,11 @@ std::string LogStore::Implementation::append_row(const LogRow& row, std::uint64_
   if (row.crc(meta.identity.cluster_id) != crc && !NODE_MUTANT(entry_checksum_unchecked))
     return "wrong checksum";
   auto decoded = decode(row);
-  if (!decoded) return "they cannot be decoded";
+  if (!decoded) return "the entries cannot be decoded";
   // A compaction may have ended within the first row; otherwise none has what another one has.
   const bool begins_log = entries.empty() && row.first <= last.index;
   if (!begins_log && row.first != last.index + 1)
-    return fmt::format("they do not follow the previous entry, {}", last.index.value());
+    return fmt::format("the entries do not follow the previous log entry, {}", last.index.value());
   for (Entry& entry : *decoded) {
     if (entry.index <= meta.compacted.index) continue;
     if (entry.term < last.term)
@@ -514,7 +517,7 @@ void LogStore::Implementation::cut_from(Index index) {
   const bool keeps_part = row.first < index;
   if (is_intact && keeps_part) row_bytes = row.entries.substr(0, bytes_before(row, index));
   select_from.reset();
-  if (!is_intact) throw DamagedRow("is damaged (a row of the log has a wrong checksum)");
+  if (!is_intact) throw DamagedRow("is damaged (a stored log entry has a wrong checksum)");
   delete_from.run(index.value());
   if (keeps_part) insert_row(row.first, index - 1, row_bytes);
 }

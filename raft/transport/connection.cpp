@@ -97,7 +97,8 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::secure(std::string host)
   if (timed_out_)
     co_return PeerRefusal{RefusalReason::timed_out, "no TLS handshake received: timed out"};
   if (outcome == net::Handshake::plain_http)
-    co_return PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
+    co_return PeerRefusal{RefusalReason::not_a_node,
+                          "the other side does not use the Raft peer protocol"};
   if (outcome == net::Handshake::failed)
     co_return PeerRefusal{RefusalReason::broke_off,
                           "no TLS handshake received: " + stream_.failure()};
@@ -159,7 +160,8 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& 
       continue;
     }
     if (decoder.failed())
-      co_return PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
+      co_return PeerRefusal{RefusalReason::not_a_node,
+                            "the other side does not use the Raft peer protocol"};
     asio::error_code error;
     const std::size_t size = co_await read_some(asio::buffer(chunk), error);
     if (error) co_return ended(reason(error));

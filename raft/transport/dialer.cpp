@@ -186,7 +186,7 @@ asio::awaitable<Dialer::Dialled> Dialer::dial() {
   const bool is_name = known_.front().address().to_string() != target_.host;
   dialled.failure = fmt::format("cannot connect to {}: {}{}", address_,
                                 race->failure(known_, is_name),
-                                unresolved ? "; its name can no longer be resolved: " + why
+                                unresolved ? "; the host name can no longer be resolved: " + why
                                            : hint());
   co_return dialled;
 }

@@ -27,10 +27,10 @@ std::optional<PeerRefusal> check_founding(const Handshake& self, const Handshake
     return std::nullopt;
   return PeerRefusal{
       RefusalReason::other_cluster,
-      fmt::format("node {} has data of another cluster, created {}. The cluster of this node "
-                  "(node {}) was created {}. A node can join only with an empty data directory. "
-                  "Run `ipam export` on the joining node before you empty it, and import the file "
-                  "after it has joined",
+      fmt::format("node {} has data of another cluster, created {}. The cluster of this node (node "
+                  "{}) was created {}. A node can join only with an empty data directory. Save the "
+                  "data of the joining node with `ipam export`, empty its data directory, and "
+                  "import the file after the node has joined",
                   other.node_id.value(), time_text(its.time_ms), self.node_id.value(),
                   time_text(own.time_ms))};
 }
@@ -47,9 +47,9 @@ std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake
   if (known < other.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
-        fmt::format("its cluster uses command version {}, but the binary of this node (node {}) "
-                    "supports only versions up to {}. Upgrade this node to the version that the "
-                    "other nodes run",
+        fmt::format("the other node's cluster uses command version {}, but the binary of this node "
+                    "(node {}) supports only versions up to {}. Upgrade this node to the version "
+                    "that the other nodes run",
                     other.command_version_in_force, self.node_id.value(), known)};
   return std::nullopt;
 }
@@ -128,35 +128,39 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
   };
   if (other.protocol_min > self.protocol_max || other.protocol_max < self.protocol_min)
     return refusal(other_protocol,
-                   fmt::format("it supports peer protocol versions {} to {}, but this node "
-                               "supports {} to {}. Upgrade the older node",
+                   fmt::format("the other node supports peer protocol versions {} to {}, but this "
+                               "node supports {} to {}. Upgrade the older node",
                                other.protocol_min, other.protocol_max, self.protocol_min,
                                self.protocol_max));
   if (other.cluster_id != self.cluster_id)
     return refusal(other_cluster,
-                   fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
+                   fmt::format("the other node belongs to cluster {}, but this node belongs to "
+                               "cluster {}",
                                other.cluster_id, self.cluster_id));
   if (auto foreign = check_founding(self, other)) return foreign;
   if (other.cluster_epoch != self.cluster_epoch && other.cluster_epoch != 0 &&
       self.cluster_epoch != 0)
     return refusal(
         other_cluster,
-        fmt::format("it has cluster epoch {}, but this node has epoch {}. One of the two was "
-                    "recovered or restored without the other, so each may have data that the other "
-                    "lacks. Choose the side to keep, run `ipam export` on the other side, and add "
-                    "its nodes again with empty data directories (see docs/recovery.md)",
+        fmt::format("the other node has cluster epoch {}, but this node has epoch {}. The epoch "
+                    "changes when a cluster is recovered or restored, so each side may have data "
+                    "that the other side lacks. Choose the side to keep. Run `ipam export` on the "
+                    "other side, and then add its nodes again with empty data directories (see "
+                    "docs/recovery.md)",
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)
     return refusal(wrong_node,
-                   fmt::format("it has the same node id as this node ({})", self.node_id.value()));
+                   fmt::format("the other node has the same node id as this node ({})",
+                               self.node_id.value()));
   if (!other.twin.empty())
     return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
   if (self.proof == Proof::required && other.proof == Proof::none)
-    return refusal(no_proof, "it has no cluster secret, or its version is too old to use one, and "
-                             "this node requires it. Copy cluster.secret to that node");
+    return refusal(no_proof, "this node requires the cluster secret, but the other node has no "
+                             "cluster secret or is too old to use one. Copy cluster.secret to that "
+                             "node");
   if (other.proof == Proof::required && self.proof == Proof::none)
-    return refusal(no_proof, "it requires proof of the cluster secret, and this node has none. "
-                             "Copy cluster.secret from another node to this node");
+    return refusal(no_proof, "the other node requires proof of the cluster secret, and this node "
+                             "has none. Copy cluster.secret from another node to this node");
   return check_programs(self, other);
 }
 
@@ -168,8 +172,8 @@ std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run
 
 std::string describe_twins(NodeId node, std::string_view places) {
   return fmt::format("node {} is running twice: {}. One process runs on a copy of the other's "
-                     "disk. Stop the copy. To use it as another node, add it with an empty data "
-                     "directory and a new node id",
+                     "disk. Stop the process that runs on the copied disk. To use that machine as "
+                     "another node, add it with an empty data directory and a new node id",
                      node.value(), places);
 }
 

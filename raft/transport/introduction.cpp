@@ -42,7 +42,8 @@ base::Bytes Introduction::receive(base::BytesView payload) {
 base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   std::optional<Handshake> other = decode_handshake(payload);
   if (!other) {
-    refusal_ = PeerRefusal{RefusalReason::not_a_node, "it does not use the Raft peer protocol"};
+    refusal_ = PeerRefusal{RefusalReason::not_a_node,
+                           "the other side does not use the Raft peer protocol"};
     return {};
   }
   other_ = std::move(*other);
@@ -50,7 +51,7 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   refusal_ = check(self_, other_);
   if (role_ == Role::dialer && !refusal_ && other_.node_id != expected_)
     refusal_ = PeerRefusal{RefusalReason::wrong_node,
-                       fmt::format("it is node {}", other_.node_id.value())};
+                       fmt::format("the node at that address is node {}", other_.node_id.value())};
   if (!refusal_ && twin_of_) refuse_twin();
   const bool proves = !refusal_ && is_proved(self_, other_);
   if (!refusal_) state_ = proves ? State::proof : State::done;
@@ -74,7 +75,8 @@ base::Bytes Introduction::receive_proof(base::BytesView payload) {
   const bool has_length = payload.size() == given.size();
   if (has_length) std::copy(payload.begin(), payload.end(), given.begin());
   if (!has_length || !base::equal_in_constant_time(given, right)) {
-    refusal_ = PeerRefusal{RefusalReason::wrong_secret, "it has a different cluster secret"};
+    refusal_ = PeerRefusal{RefusalReason::wrong_secret,
+                           "the other node has a different cluster secret"};
     return {};
   }
   state_ = State::done;
@@ -94,8 +96,8 @@ base::Sha256 Introduction::proof(Role prover) const {
 std::string_view Introduction::missing() const {
   if (state_ == State::handshake) return "no handshake received";
   if (role_ == Role::acceptor) return "no proof of the cluster secret received";
-  return "it did not accept this node's proof of the cluster secret; check that both nodes "
-         "have the same cluster.secret";
+  return "the other node did not accept this node's proof of the cluster secret; check that both "
+         "nodes have the same cluster.secret";
 }
 
 }  // namespace raft

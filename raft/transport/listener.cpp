@@ -204,7 +204,7 @@ asio::awaitable<void> Listener::serve(std::shared_ptr<Listener> self,
     }
   } catch (...) {
     escaped = std::current_exception();
-    reason = "its message could not be handled";
+    reason = "a message from the other node could not be handled";
   }
   if (inbound->established)
     self->end(inbound, reason);
@@ -306,13 +306,14 @@ std::string Listener::deliver(const Inbound& inbound, FrameDecoder& decoder) {
   // A callback may close this connection, or all of them.
   while (!closed_ && !inbound.connection->closed()) {
     const std::optional<base::BytesView> payload = decoder.next();
-    if (decoder.failed()) return "it sent a damaged frame";
+    if (decoder.failed()) return "the other node sent a damaged frame";
     if (!payload) break;
     if (payload->empty()) continue;  // a sign of life
     std::optional<Message> message = decode(*payload);
-    if (!message) return "it sent a malformed message";
+    if (!message) return "the other node sent a malformed message";
     if (message->from != inbound.other.node_id || message->to != self_->node_id)
-      return fmt::format("it sent a message from node {} to node {}", message->from.value(),
+      return fmt::format("the other node sent a message with the wrong sender or recipient (from "
+                         "node {} to node {})", message->from.value(),
                          message->to.value());
     message->sender = inbound.other.process;
     events_.on_message(std::move(*message));

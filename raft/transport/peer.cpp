@@ -130,7 +130,8 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
                          dialled.failure.empty()
                              ? ""
-                             : ", its source address, because its configured address failed: " +
+                             : ", the address from which that node connects, because its "
+                               "configured address failed: " +
                                    dialled.failure);
       self->last_failure_.clear();
       self->delay_ = self->limits_.reconnect_delay_min;
@@ -183,7 +184,7 @@ asio::awaitable<std::string> Peer::watch(Connection& connection) {
   std::array<char, 1> byte;
   asio::error_code error;
   co_await connection.read_some(asio::buffer(byte), error);
-  if (!error) co_return "it sent unexpected data";
+  if (!error) co_return "the other node sent unexpected data";
   co_return "connection lost: " + connection.reason(error);
 }
 

@@ -185,8 +185,8 @@ void print_secret(const ClusterConfig& config, bool has_secret, cli::Io& io) {
   }
   io.out << fmt::format("Cluster secret: {}\n", file);
   if (config.join) return;
-  io.out << "  Each further node needs a copy: ipam cluster join … --secret-file FILE\n"
-            "  Once all have it: ipam server … --peer-auth required\n";
+  io.out << "  Copy this file to every other node and use `ipam cluster join --secret-file FILE`.\n"
+            "  When every node has the secret, start each server with --peer-auth required.\n";
 }
 
 void print_written(const ClusterConfig& config, const std::string& file, bool has_secret,
@@ -201,7 +201,8 @@ void print_written(const ClusterConfig& config, const std::string& file, bool ha
   io.out << fmt::format("\nStart it with:\n  ipam server --cluster --config {}\n", file);
   if (!founder) {
     io.out << fmt::format(
-        "Node {} is not among the members: it waits until the cluster adds it. On a member run:\n"
+        "Node {} is not among the members, so it waits until the cluster adds it. On a member, "
+        "run:\n"
         "  ipam cluster add-node {} {} --config FILE\n",
         config.node_id, config.node_id, config.raft_addr);
   }

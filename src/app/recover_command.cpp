@@ -66,8 +66,9 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
                  std::uint64_t gap, bool done, cli::Io& io) {
   io.out << fmt::format(
       "Node {} of cluster {} {} its only member, in epoch {} (now {}).\n"
-      "Kept:  everything in its log, up to entry {} of term {} ({} were known to be committed).\n"
-      "       Its disk holds the state as of entry {}, digest {}.\n"
+      "Kept:  this node's complete log, up to entry {} of term {}. The entries up to {} were\n"
+      "       known to be committed.\n"
+      "       state.db holds the data as of entry {}, with the digest (checksum) {}.\n"
       "Lost:  writes that the other nodes acknowledged and this node never received. If another\n"
       "       surviving node has a longer log (a higher term, or the same term and a higher\n"
       "       entry), recover that node instead.\n",
@@ -75,15 +76,16 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
       plan.after.epoch, plan.before.epoch, plan.log_end.index.value(), plan.log_end.term.value(),
       plan.known_committed.value(), node.applied.value(), node.digest);
   io.out << describe_gap(gap);
-  io.out << "Removed members (they are refused if they return; save any data that only they have,\n"
-            "then add them again with empty data directories):\n";
+  io.out << "The cluster refuses connections from removed members. Save any data that only those\n"
+            "nodes have, and then add them again with empty data directories.\n"
+            "Removed members:\n";
   for (const raft::NodeId id : plan.dropped)
     io.out << fmt::format("  {}  {}\n", id.value(), plan.before.members.at(id).address);
   if (plan.dropped.empty()) io.out << "  none\n";
   if (done)
     io.out << fmt::format("\nStart it with:\n  ipam server --cluster --config {}\n", file);
   else
-    io.out << "\nNothing was changed. To do it, run the command again with --yes.\n";
+    io.out << "\nNothing was changed. To perform the recovery, run the command again with --yes.\n";
 }
 
 void print_json(const Opened& node, const raft::Recovery& plan, std::uint64_t gap, bool done,

@@ -228,7 +228,8 @@ cli::CommandSpec restore_spec() {
   return {"restore",
           "Create a data directory from a backup, for a standalone server or, with --raft-addr, "
           "for the first node of a new cluster.",
-          {{"FILE", "a backup, a pipe, - for standard input, or the state.db of a stopped node"}},
+          {{"FILE", "backup to restore: a file, a pipe, - for standard input, or the state.db of a "
+                    "stopped node"}},
           {{"data-dir", 0, "DIR",
             "data directory to create (default ipam-data, or ipam-cluster-data with --raft-addr)"},
            {"raft-addr", 0, "ADDR",

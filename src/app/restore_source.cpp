@@ -35,8 +35,8 @@ base::Result<base::Ok, std::string> copy_bytes(sqlite::FileSystem& files, const 
     return has_room;
   });
   if (has_room) return read;
-  return base::fail(fmt::format("{}: too little free disk space for the backup. Make room, or "
-                                "choose another --data-dir",
+  return base::fail(fmt::format("{}: too little free disk space for the backup. Free some disk "
+                                "space, or choose another --data-dir",
                                 to.parent_path().string()));
 }
 

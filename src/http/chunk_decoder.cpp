@@ -58,9 +58,10 @@ ChunkDecoder::Step ChunkDecoder::take_size(InputBuffer& in, std::size_t decoded_
   const InputBuffer::Line line = in.take_line(chunk_line_bytes_max);
   if (line.status == InputBuffer::LineStatus::need_more) return Step::need_more;
   if (line.status == InputBuffer::LineStatus::too_long)
-    return fail(400, "the line with a chunk's size is too long");
+    return fail(400, "the chunk size line in the chunked body is too long");
   if (line.status != InputBuffer::LineStatus::line)
-    return fail(400, "a line ends without a carriage return");
+    return fail(400, "a line in the chunked body ends without a carriage return (CRLF "
+                     "is required)");
   std::uint64_t size = 0;
   const std::size_t digits = parse_hex(line.text, size);
   if (digits == 0) return fail(400, "a chunk's size is not a hexadecimal number");
@@ -94,7 +95,7 @@ ChunkDecoder::Step ChunkDecoder::take_data_end(InputBuffer& in) {
   const InputBuffer::Line line = in.take_line(0);
   if (line.status == InputBuffer::LineStatus::need_more) return Step::need_more;
   if (line.status != InputBuffer::LineStatus::line)
-    return fail(400, "a chunk is longer than its declared size");
+    return fail(400, "a chunk of the body is longer than its declared size");
   state_ = State::size;
   return Step::done;
 }
@@ -103,11 +104,13 @@ ChunkDecoder::Step ChunkDecoder::take_trailer(InputBuffer& in) {
   const InputBuffer::Line line = in.take_line(limits_.header_bytes_max - trailer_bytes_);
   if (line.status == InputBuffer::LineStatus::need_more) return Step::need_more;
   if (line.status == InputBuffer::LineStatus::too_long)
-    return fail(431, "the trailers are too large");
+    return fail(431, "the trailer fields after the chunked body are too large");
   if (line.status != InputBuffer::LineStatus::line)
-    return fail(400, "a line ends without a carriage return");
+    return fail(400, "a line in the chunked body ends without a carriage return (CRLF "
+                     "is required)");
   if (line.text.empty()) return Step::done;
-  if (++trailers_ > limits_.headers_max) return fail(431, "there are too many trailers");
+  if (++trailers_ > limits_.headers_max)
+    return fail(431, "there are too many trailer fields after the chunked body");
   trailer_bytes_ += line.text.size();
   FieldLine field;
   if (const char* reason = parse_field_line(line.text, field)) return fail(400, reason);

@@ -64,7 +64,7 @@ std::string_view trim_whitespace(std::string_view text) {
 
 const char* parse_field_line(std::string_view line, FieldLine& field) {
   if (!line.empty() && (line.front() == ' ' || line.front() == '\t'))
-    return "a header field is folded over two lines";
+    return "a header field is folded over two lines; send each header on one line";
   const std::size_t colon = line.find(':');
   if (colon == std::string_view::npos) return "a header line has no colon";
   field.name = line.substr(0, colon);

@@ -79,7 +79,8 @@ constexpr std::string_view memory_text =
     "the server has no more memory for large requests from this client, so nothing was changed. "
     "Retry with fewer requests at a time";
 constexpr std::string_view connections_text =
-    "this client has too many open connections, so nothing was changed. Reuse an open connection";
+    "the request was rejected because this client has too many open connections, so nothing was "
+    "changed. Send the request again on a connection that is already open";
 
 }  // namespace
 

@@ -35,7 +35,8 @@ base::Result<std::string, std::string> read_file(const std::string& file) {
   }
   if (in.bad() || (!in && !in.eof()))
     return base::fail(fmt::format("cannot read {}: {}", file,
-                                  errno != 0 ? std::strerror(errno) : "it is not a file"));
+                                  errno != 0 ? std::strerror(errno)
+                                             : "the path is not a regular file"));
   if (text.size() > pem_bytes_max)
     return base::fail(fmt::format("{} is too large to be a PEM file", file));
   return text;
@@ -86,7 +87,8 @@ base::Result<Key, std::string> read_key(const std::string& file) {
   if (key) return key;
   if (encrypted)
     return base::fail(fmt::format("the private key in {} is encrypted, and ipam cannot ask for a "
-                                  "password. Store it decrypted and readable only by its owner",
+                                  "password. Decrypt the key file, and make it readable only by "
+                                  "its owner",
                                   file));
   return base::fail(fmt::format("{} contains no private key in PEM format", file));
 }

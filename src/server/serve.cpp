@@ -168,8 +168,9 @@ class Process {
       remove_local_token(options_.data_dir);  // of an earlier server
       if (!net::is_loopback(options_.host))
         logger_.warning("server",
-                        "whoever can reach {} may read and change everything: start with --auth "
-                        "required (docs/security.md), or listen only on 127.0.0.1",
+                        "authentication is off, so whoever can reach {} can read and change all "
+                        "data. Start the server with --auth required (docs/security.md), or listen "
+                        "only on 127.0.0.1",
                         cli::to_string(cli::Endpoint{options_.host, http_->port()}));
     }
     warn_of_strangers();
@@ -192,8 +193,9 @@ class Process {
       if (!folder.empty())
         logger_.warning("server",
                         "the previous data of this node was moved to {}. Changes that exist only "
-                        "there are not part of the cluster. To read them, run `ipam restore "
-                        "{}/state.db --data-dir NEW`",
+                        "there are not part of the cluster. To read those changes, restore them "
+                        "into a new directory with `ipam restore {}/state.db --data-dir "
+                        "NEW_DIRECTORY`",
                         folder.string(), folder.string());
       return base::Ok();
     } catch (const std::system_error& error) {
@@ -208,8 +210,8 @@ class Process {
       sqlite::PosixFileSystem files;
       write(files, options_.data_dir);
     } catch (const std::system_error& error) {
-      stop(fmt::format("the history of this node has diverged from that of another node, and this "
-                       "cannot be recorded in the data directory: {}",
+      stop(fmt::format("the history of this node has diverged from that of another node, and the "
+                       "divergence cannot be recorded in the data directory: {}",
                        error.what()),
            true);
     }
@@ -223,7 +225,8 @@ class Process {
       starts_anew_ = true;
       stop(reason, false);
     } catch (const std::system_error& error) {
-      stop(fmt::format("{}; but that failed: {}", reason, error.what()), true);
+      stop(fmt::format("{}; however, the diverged data could not be moved aside: {}",
+                       reason, error.what()), true);
     }
   }
 
@@ -236,8 +239,8 @@ class Process {
     if (!endpoint.ok() || net::is_loopback(endpoint->host)) return;
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",
-                    "whoever can reach {} can act as a node of the cluster and change "
-                    "everything: {}start all nodes with --peer-auth required (docs/security.md)",
+                    "whoever can reach {} can act as a node of the cluster and change all data. To "
+                    "prevent that, {}start all nodes with --peer-auth required (docs/security.md)",
                     address,
                     has_secret ? "" : "give each node the same cluster.secret file, and then ");
   }

@@ -20,7 +20,8 @@ std::string look_at_file(FileSystem& files, const fs::path& path, const Format& 
   try {
     const FileKind kind = files.kind(path);
     if (kind == FileKind::missing && files.exists(with_suffix(path, "-wal")))
-      return describe_damage(path, format, "is missing, although its write-ahead log exists");
+      return describe_damage(path, format,
+          "is missing, although its write-ahead log (the file that ends in -wal) exists");
     if (kind == FileKind::missing)
       return fmt::format("{}: does not exist. Check the data directory.", path.string());
     if (kind != FileKind::regular)
@@ -84,7 +85,8 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
                                   "out of it.");
   if (!text.empty()) return text;
   if (connection.text("PRAGMA journal_mode=WAL") != "wal")
-    return fmt::format("{}: the file system does not support a write-ahead log. Use a local disk.",
+    return fmt::format("{}: the file system does not support SQLite's write-ahead log. Put the "
+                       "data directory on a local disk.",
                        path.string());
   // SQLite makes the log at the next read, and lets pass that its directory could not be synced. So
   // it is made now, before make_durable().

@@ -19,10 +19,11 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
       if (head != "SQLite")
         return base::fail(fmt::format(
             "{}: {}", file.string(),
-            head.empty() ? "is empty. Check the command that produced it, or use another backup."
-                         : "is not a SQLite database. If it is compressed or encrypted, pipe it "
-                           "through gunzip or gpg, and pass - as the file name to read standard "
-                           "input."));
+            head.empty() ? "is empty. Check the command that produced the backup, or use another "
+                           "backup."
+                         : "is not a SQLite database. If the backup is compressed or encrypted, "
+                           "pipe it through gunzip or gpg. Pass - as the file name to read "
+                           "standard input."));
     }
     auto database = Database::open_copy(files, file, migrations);
     if (!database) return base::fail(database.error());

@@ -180,13 +180,14 @@ void Database::read_meta() {
       "SELECT applied_index, applied_term, configuration, next_network, next_allocation, "
       "next_audit, next_vrf, next_reservation, next_token, now, digest, audit_hash, oldest_known, "
       "crc FROM meta WHERE id=1");
-  if (!row.step()) throw Damage("its meta row is missing");
+  if (!row.step())
+    throw Damage("the record that holds the revision and the id counters is missing");
   position_ = {row.number(0), row.number(1), base::Bytes(row.blob(2))};
   counters_ = {row.number(3), row.number(4),  row.number(5),  row.number(6),    row.number(7),
                row.number(8), row.integer(9), row.number(10), read_hash(row, 11)};
   oldest_known_ = ipam::Revision(row.number(12));
   if (row.number(13) != crc_of(position_, counters_, oldest_known_))
-    throw Damage("the checksum of its meta row is wrong");
+    throw Damage("the record that holds the revision and the id counters has a wrong checksum");
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }
@@ -431,7 +432,7 @@ void Database::checkpoint_if_large() {
 void Database::seal() {
   ASSERT(!in_transaction_);
   if (connection_.text("PRAGMA journal_mode=DELETE") != "delete")
-    throw Damage("its write-ahead log cannot be closed");
+    throw Damage("SQLite could not merge the write-ahead log into the database file");
 }
 
 }  // namespace state

@@ -54,16 +54,17 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
     const auto found = std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
     if (!found.intact)
       return refuse(fmt::format(
-          "it is damaged ({}). The data of this node is unchanged. Run `ipam audit verify` on the "
-          "leader. If it finds damage, move leadership with `ipam cluster transfer-leader`; "
-          "otherwise check the disk of this node. Then start this node again",
+          "the snapshot is damaged ({}). The data of this node is unchanged. Run `ipam audit "
+          "verify` on the leader. If that command finds damage, choose another leader with `ipam "
+          "cluster transfer-leader`. If the leader's data is intact, check the disk of this node. "
+          "Then start this node again",
           found.problem));
     const Position& position = database.value()->position();
     if (position.index != expected.index || position.term != expected.term ||
         (!expected.configuration.empty() && position.configuration != expected.configuration))
-      return refuse(fmt::format("its position or its members differ from what the leader announced "
-                                "(it ends at log entry {} of term {}, and entry {} of term {} was "
-                                "announced)",
+      return refuse(fmt::format("the snapshot's last log entry or member list differs from what "
+                                "the leader announced. The snapshot ends at log entry {} of term "
+                                "{}, and the leader announced entry {} of term {}",
                                 position.index, position.term, expected.index, expected.term));
     database.value()->migrate(expected.command_version);
     database.value()->commit();

@@ -62,7 +62,8 @@ void RowWriter::flush() {
     }
   }
   if (connection_->last_key() != last_key_)
-    throw Damage(fmt::format("a table has a row with a higher id than its newest row, {}",
+    throw Damage(fmt::format("the newest row of a table has id {}, but the table already contains "
+                             "a higher id",
                              last_key_));
 }
 

@@ -47,7 +47,9 @@ std::uint64_t SnapshotCopy::finish() {
     copy.execute("PRAGMA locking_mode=EXCLUSIVE");
     const std::string mode = copy.text("PRAGMA journal_mode=DELETE");
     if (mode != "delete")
-      throw sqlite::Error(SQLITE_ERROR, "the copy cannot leave journal mode " + mode);
+      throw sqlite::Error(SQLITE_ERROR,
+          "SQLite could not turn the copy of state.db into a single file without a write-ahead "
+          "log. Check the disk and try again. PRAGMA journal_mode returned " + mode);
   }
   sqlite::sync_file(files_, path_);
   files_.sync_directory(path_.parent_path());

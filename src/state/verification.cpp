@@ -15,7 +15,7 @@ void verify_all(sqlite::Connection& connection, const Schema& expected,
   const std::string structure = connection.text("PRAGMA integrity_check(1)");
   if (structure != "ok") throw Damage(structure);
   if (schema_text(connection) != expected.text)
-    throw Damage("its tables or indexes differ from those that ipam creates");
+    throw Damage("the tables or indexes of the database differ from those that ipam creates");
   scan.step(connection, std::numeric_limits<std::size_t>::max());
   check_audit_end(scan, counters);
 }
@@ -41,8 +41,9 @@ ipam::Verification verify(sqlite::Connection& connection, const Schema& expected
 
 void check_audit_end(const RowScan& scan, const ipam::Counters& counters) {
   if (scan.audit_entries() + 1 != counters.next_audit || scan.audit_head() != counters.audit_hash)
-    throw Damage(fmt::format("the audit log ends with audit-{}, and does not match the recorded "
-                             "last entry, audit-{}",
+    throw Damage(fmt::format("the audit log is incomplete or was altered. The audit log ends with "
+                             "audit-{}, whose id or hash differs from that of the last entry that "
+                             "ipam wrote (audit-{})",
                              scan.audit_entries(), counters.next_audit - 1));
 }
 

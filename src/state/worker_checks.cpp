@@ -29,8 +29,9 @@ base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::History
     if (dynamic_cast<const sqlite::Error*>(&error) != nullptr) repeat_transaction();
     set_damage(error.what());
     return base::fail(fmt::format(
-        "the request needs a damaged record in state.db on this node ({}). Send it to another node "
-        "if there is one. /health explains how to repair this node",
+        "the request failed because it needs a damaged record in state.db on this node ({}). Send "
+        "the request to another node if there is one. GET /api/v1/health explains how to repair "
+        "this node",
         error.what()));
   }
 }

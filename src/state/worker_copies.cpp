@@ -137,7 +137,7 @@ void Worker::fail_unchecked_snapshot(std::string_view reason) {
 
 base::Result<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offset,
                                                              std::size_t size) {
-  if (!snapshot_) return base::fail(std::string("there is no snapshot"));
+  if (!snapshot_) return base::fail(std::string("this node has no snapshot to send"));
   try {
     return snapshot_->read_at(offset, size);
   } catch (const std::system_error& error) {
@@ -148,10 +148,10 @@ base::Result<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offse
 void Worker::delete_snapshot() {
   for (std::size_t at = 0; at < copies_.size(); ++at)
     if (copies_[at].number == 0) {
-      fail_copy(at, {Reason::failed, "it was canceled"});
+      fail_copy(at, {Reason::failed, "the snapshot was canceled"});
       break;
     }
-  fail_unchecked_snapshot("it was canceled");
+  fail_unchecked_snapshot("the snapshot was canceled");
   snapshot_.reset();
   sqlite::remove_database(files_, directory_ / "snapshot.db");
 }

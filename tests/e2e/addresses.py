@@ -245,7 +245,7 @@ def a_variable_that_does_not_count_any_more_is_named(env):
         check_equal(node.process.stop(), 0, 'exit code')
         node.variables = {**env.variables, name: value}
         node.start().wait_healthy()
-        said = f'{name} is {value}, but it applies only on the first start'
+        said = f'{name} is {value}, but this variable applies only on the first start'
         check(said in node.process.log(), node.process.log())
         check(said in node.get('/health').json()['warning'], 'no warning')
         page = node.get('/metrics').body.decode()

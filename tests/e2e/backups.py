@@ -97,7 +97,8 @@ def backup_and_restore_work_through_pipes(env):
 
     complains(shell(env, './ipam backup - | head -c 1 > first', None), 1, 'could not be written')
     for line, text in (('head -c 8192 copy.db | ./ipam restore -', 'standard input: is damaged'),
-                       ('./ipam restore b.gz', 'b.gz: is not a SQLite database. If it is compressed')):
+                       ('./ipam restore b.gz',
+                        'b.gz: is not a SQLite database. If the backup is compressed')):
         complains(shell(env, line + ' --data-dir three', None), 1, text)
         check(not os.path.exists(env.path('three')), f'{line} left a directory')
     check_equal(os.listdir(env.path('scratch')), [], 'temporary files')

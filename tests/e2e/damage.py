@@ -36,7 +36,7 @@ def refusal(env, directory):
 
 def rescue(env, error):
     """Runs the command that the error names, and returns the recovered hostnames."""
-    command = re.search(r'`ipam (restore \S+/state\.db --data-dir) NEW`', error)
+    command = re.search(r'`ipam (restore \S+/state\.db --data-dir) NEW_DIRECTORY`', error)
     check(command, f'the error names no command: {error}')
     env.ipam(*command.group(1).split(), 'rescued')
     server, client = start_server(env, '--db', 'rescued')

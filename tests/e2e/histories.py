@@ -172,7 +172,8 @@ def majority_that_was_set_back_waits_for_its_operator(env):
     third.start().wait_healthy()
     check_equal(set(hosts(third)), {'old', 'new-1', 'new-2'}, 'hosts that were kept')
     first.start()
-    wait_until('node 1 is refused', lambda: 'it has cluster epoch' in third.process.log())
+    wait_until('node 1 is refused',
+               lambda: 'the other node has cluster epoch' in third.process.log())
     run_lines(env, comparing)
     with open(env.path('only-there.json'), encoding='utf-8') as file:
         check_equal([json.loads(line)['hostname'] for line in file], ['other'], 'only there')

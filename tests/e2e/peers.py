@@ -89,15 +89,17 @@ def peers_prove_the_secret(env):
     with open(secret_file(other), 'w', encoding='ascii') as file:
         file.write('s' * 40 + '\n')
     start_stranger(env, other, 'other')
-    expect_in_log(other.process, "it did not accept this node's proof of the cluster secret; check "
+    expect_in_log(other.process, "the other node did not accept this node's proof of the "
+                                 "cluster secret; check "
                                  'that both nodes have the same cluster.secret')
-    expect_in_some_log(cluster, 'it has a different cluster secret')
+    expect_in_some_log(cluster, 'the other node has a different cluster secret')
     check(refusals_of_all(cluster, 'wrong_secret') > 0, 'no refusal was counted as wrong_secret')
     other.process.kill()
 
     none = start_stranger(env, stranger(env, cluster, 5, 'none'), 'none')
-    expect_in_log(none.process, 'it requires proof of the cluster secret, and this node has none')
-    expect_in_some_log(cluster, 'it has no cluster secret')
+    expect_in_log(none.process,
+                  'the other node requires proof of the cluster secret, and this node has none')
+    expect_in_some_log(cluster, 'the other node has no cluster secret')
     check(refusals_of_all(cluster, 'no_proof') > 0, 'no refusal was counted as no_proof')
     none.process.kill()
 
@@ -105,8 +107,9 @@ def peers_prove_the_secret(env):
     shutil.copy(secret_file(cluster.nodes[0]), secret_file(foreign))
     start_stranger(env, foreign, 'foreign')
     expect_in_log(foreign.process,
-                  'it belongs to cluster 100, but this node belongs to cluster 101')
-    expect_in_some_log(cluster, 'it belongs to cluster 101, but this node belongs to cluster 100')
+                  'the other node belongs to cluster 100, but this node belongs to cluster 101')
+    expect_in_some_log(cluster, 'the other node belongs to cluster 101, '
+                                'but this node belongs to cluster 100')
     foreign.process.kill()
 
     # A member whose secret was changed is no member any more, whatever it was.
@@ -114,7 +117,7 @@ def peers_prove_the_secret(env):
     two.process.stop()
     two.variables = {**two.variables, 'IPAM_CLUSTER_SECRET': 't' * 40}
     two.start()
-    expect_in_log(two.process, "it did not accept this node's proof")
+    expect_in_log(two.process, "the other node did not accept this node's proof")
     check(two.get('/cluster/status').json()['leader_id'] == 0, 'it has a leader without proof')
     two.process.stop()
     two.variables = {**env.variables, **REQUIRED}
@@ -330,8 +333,8 @@ def peers_speak_tls(env):
     for number, (name, cluster_id, variables, own, others) in enumerate((
             ('plain', None, {}, 'no handshake received', 'TLS: '),
             ('alien', None, peer_tls(env, 'foreign', 'otherca'), 'TLS: ', 'TLS: '),
-            ('elsewhere', 101, peer_tls(env, 'node4'), 'it belongs to cluster 100',
-             'it belongs to cluster 101'))):
+            ('elsewhere', 101, peer_tls(env, 'node4'), 'the other node belongs to cluster 100',
+             'the other node belongs to cluster 101'))):
         shares[name] = stranger(env, cluster, 4 + number, name, cluster_id)
         shutil.copy(secret_file(one), secret_file(shares[name]))
         shares[name].variables = {**env.variables, **variables}

@@ -229,7 +229,7 @@ base::Result<ClusterConfig, std::string> parse_cluster_config(std::string_view t
   };
   const auto value = api::parse_json(text);
   if (!value) return fail(explain_json_error(value.error()));
-  if (!value->is_object()) return fail("not a JSON object");
+  if (!value->is_object()) return fail("the file must contain a JSON object");
   auto config = read_fields(value->as_object());
   if (!config) return fail(config.error());
   if (const auto checked = check_cluster_config(*config); !checked) return fail(checked.error());
@@ -249,9 +249,10 @@ base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& 
   std::string text(file_bytes_max + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!in.is_open() || in.bad())
-    return base::fail(fmt::format("{}: cannot read it: {}", file, std::strerror(errno)));
+    return base::fail(fmt::format("{}: cannot read the file: {}", file, std::strerror(errno)));
   text.resize(static_cast<std::size_t>(in.gcount()));
-  if (text.size() > file_bytes_max) return base::fail(fmt::format("{}: too large", file));
+  if (text.size() > file_bytes_max)
+    return base::fail(fmt::format("{}: the file is too large to be a cluster.json", file));
   return parse_cluster_config(text, file);
 }
 

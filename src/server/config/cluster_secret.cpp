@@ -76,8 +76,8 @@ base::Result<base::Ok, std::string> keep_cluster_secret(const std::string& direc
   const std::string file = (std::filesystem::path(directory) / cluster_secret_name).string();
   if (!*kept) return write_new_file(file, secret + "\n", 0600);
   if (**kept == secret) return base::Ok{};
-  return base::fail(fmt::format("{} already exists and contains a different secret; remove it "
-                                "first", file));
+  return base::fail(fmt::format("{} already exists and contains a different secret; remove that "
+                                "file first", file));
 }
 
 }  // namespace server

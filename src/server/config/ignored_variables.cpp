@@ -25,8 +25,8 @@ std::vector<std::string> ignored_variables(const ClusterConfig& config, const st
     const auto given = environment.get(variable);
     if (!given || given->empty() || is_equal(*given)) return;
     ignored.push_back(
-        fmt::format("{} is {}, but it applies only on the first start, so this node stays {} ({}); "
-                    "{}",
+        fmt::format("{} is {}, but this variable applies only on the first start, so this node "
+                    "stays {} ({}); {}",
                     variable, cli::printable(*given), kept, file, way_out));
   };
   const auto equals = [](std::uint64_t number) {

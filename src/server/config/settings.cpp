@@ -183,8 +183,9 @@ std::vector<Setting> make_settings() {
                "gives every client full access"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
-       .help = "give users who are authenticated by a reverse proxy the permissions of a token, by "
-               "group; the first matching group applies, and * matches every user"},
+       .help = "map groups of users who are authenticated by a reverse proxy to tokens; a user "
+               "gets the permissions of the token of the first matching group, and * matches every "
+               "user"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
        .help = "addresses of trusted proxies; their X-Forwarded-For and user headers are accepted"},
@@ -211,8 +212,9 @@ std::vector<Setting> make_settings() {
        .file_key = "raft_listen",
        .kind = SpecialKind{read_raft_listen, [](const ServerOptions& o) { return o.raft_listen; },
                            ""},
-       .help = "IP:PORT on which to listen for other nodes, if it differs from raft_addr; by "
-               "default, a node whose raft_addr is a host name listens on all addresses"},
+       .help = "IP:PORT on which to listen for other nodes, if different from raft_addr in "
+               "cluster.json; by default, a node whose raft_addr is a host name listens on all "
+               "addresses"},
       {.option = "peer-auth", .value_name = "MODE", .variable = "IPAM_PEER_AUTH",
        .file_key = "peer_auth", .kind = peer_auth_kind(),
        .help = "authentication between nodes: 'required' rejects nodes without the cluster secret; "
@@ -297,8 +299,8 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "milliseconds that a client has to send the request headers; also the interval at "
-               "which the minimum transfer rate of a request body is checked"},
+       .help = "milliseconds that a client has to send the request headers; the minimum transfer "
+               "rate of a request body is checked at the same interval"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
        .help = "interval, in milliseconds, at which the minimum transfer rate of a response is "

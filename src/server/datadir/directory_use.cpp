@@ -45,8 +45,8 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
   const std::filesystem::path& directory = spec.data_dir;
   try {
     if (files.exists(directory / recovery_marker_name))
-      return base::fail(fmt::format("`ipam cluster recover` was interrupted in {}. Run it again "
-                                    "with --yes before you start the node",
+      return base::fail(fmt::format("`ipam cluster recover` was interrupted in {}. Run that "
+                                    "command again with --yes before you start the node",
                                     directory.string()));
     const bool is_of_cluster = is_cluster_directory(files, directory);
     const bool is_suspect = is_of_cluster && !spec.cluster_mode;
@@ -55,7 +55,7 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
     if (is_suspect && !has_files) return base::fail(refuse_standalone(files, directory));
     auto opened = open_node_files(files, spec, incarnation, std::move(post), std::move(on_failure));
     if (!opened && is_suspect)
-      return base::fail(fmt::format("{}. Opening it failed: {}",
+      return base::fail(fmt::format("{}. Opening the data directory failed: {}",
                                     refuse_standalone(files, directory), opened.error()));
     if (!opened) return opened;
     if (!spec.cluster_mode && !can_run_standalone(spec, *opened, is_of_cluster))

@@ -87,8 +87,8 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
         advice_for_lost_state(spec),
         applied.last.index == raft::Index()
             ? std::string()
-            : fmt::format(" Without a backup, `ipam restore {}/state.db --data-dir NEW` recovers "
-                          "the data up to entry {}.",
+            : fmt::format(" If you have no backup, `ipam restore {}/state.db --data-dir "
+                          "NEW_DIRECTORY` recovers the data up to log entry {}.",
                           spec.data_dir.string(), applied.last.index.value())));
   // Entries that the snapshot has overtaken were never committed, though they may be of a later
   // term than its last one (Raft figure 8). One that was cannot be another than the state has.
@@ -132,9 +132,9 @@ std::string explain_missing_log(const NodeSpec& spec, const raft::LoadedLog& log
 
 std::string check_program(const NodeSpec& spec, const raft::Configuration& members) {
   if (members.command_version() <= spec.command_version) return {};
-  return fmt::format("the ipam binary of node {} is too old. It supports command versions up to "
-                     "{}, but the cluster uses version {}. Install the version of ipam that the "
-                     "other nodes run, or the one that ran here before",
+  return fmt::format("the ipam binary of node {} is too old. The binary supports command versions "
+                     "up to {}, but the cluster uses version {}. Install the version of ipam that "
+                     "the other nodes run, or the version that this node ran before",
                      spec.node_id, spec.command_version, members.command_version());
 }
 

@@ -39,8 +39,10 @@ base::Result<base::Ok, std::string> make_log(sqlite::FileSystem& files, const fs
   }
   store.value().reset();  // which folds its write-ahead log in
   if (files.exists(folder / "raft.db-wal"))
-    return base::fail(fmt::format("{}: its write-ahead log cannot be closed",
-                                  (folder / "raft.db").string()));
+    return base::fail(fmt::format(
+        "{}: the restore failed because SQLite could not merge raft.db-wal into this file. Check "
+        "the disk, and run the restore again",
+        (folder / "raft.db").string()));
   sqlite::sync_file(files, folder / "raft.db");
   return base::Ok();
 }
@@ -94,8 +96,8 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
   const state::Position& position = checked.loaded.position;
   auto members = raft::decode_configuration(position.configuration);
   if (position.index == 0 || !members)
-    return base::fail(fmt::format("{}: comes from a node that never stored any data, so there is "
-                                  "nothing to restore",
+    return base::fail(fmt::format("{}: this file comes from a node that never stored any data, so "
+                                  "there is nothing to restore",
                                   draft.string()));
   raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},
                           std::move(*members)};

@@ -16,39 +16,40 @@ std::string refill_advice(const NodeSpec& spec) {
                        "remove-node {}` and add a new node with an empty data directory.",
                        spec.node_id);
   return "If the other nodes are running and form a majority, stop this node, move its raft.* and "
-         "state.db* files away and start it again. It then gets all data from the leader.";
+         "state.db* files away and start it again. This node then gets all data from the leader.";
 }
 
 std::string rescue_command(const NodeSpec& spec) {
-  return fmt::format("`ipam restore {} --data-dir NEW`", path_of(spec, "state.db"));
+  return fmt::format("`ipam restore {} --data-dir NEW_DIRECTORY`", path_of(spec, "state.db"));
 }
 
 }  // namespace
 
 std::string advice_for_lost_log(const NodeSpec& spec) {
   if (spec.cluster_mode)
-    return fmt::format("{} If no other node has the data, recover it with {}.", refill_advice(spec),
+    return fmt::format("{} If no other node has the data, recover the data of this node into a new "
+                       "directory with {}.", refill_advice(spec),
                        rescue_command(spec));
-  return fmt::format("To recover the data that is left, run {} and start the server on that new "
-                     "directory. The latest writes may be missing there, so check which addresses "
-                     "are in use.",
+  return fmt::format("To recover the data that is left into a new directory, run {}. Then start "
+                     "the server on that new directory. The latest writes may be missing there, so "
+                     "check which addresses are in use.",
                      rescue_command(spec));
 }
 
 std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains) {
   if (remains.is_log_complete)
     return "Move state.db and state.db-wal out of the data directory and start the server again. "
-           "It rebuilds them from raft.db, which still holds every write.";
+           "The server rebuilds both files from raft.db, which still holds every write.";
   if (!spec.cluster_mode && remains.has_state_wal)
     return "If the directory was copied while the server was running, move state.db-wal away and "
            "start the server again, because raft.db may hold the same writes. Otherwise restore a "
-           "backup with `ipam restore BACKUP --data-dir NEW`, and start the server on that new "
-           "directory.";
+           "backup into a new directory with `ipam restore BACKUP_FILE --data-dir NEW_DIRECTORY`, "
+           "and start the server on that new directory.";
   if (!spec.cluster_mode)
-    return "Restore a backup with `ipam restore BACKUP --data-dir NEW`, and start the server on "
-           "that new directory.";
-  return fmt::format("{} If no other node has the data, restore a backup with `ipam restore BACKUP "
-                     "--data-dir NEW`.", refill_advice(spec));
+    return "Restore a backup into a new directory with `ipam restore BACKUP_FILE --data-dir "
+           "NEW_DIRECTORY`, and start the server on that new directory.";
+  return fmt::format("{} If no other node has the data, restore a backup into a new directory with "
+                     "`ipam restore BACKUP_FILE --data-dir NEW_DIRECTORY`.", refill_advice(spec));
 }
 
 std::string with_advice(const NodeSpec& spec, std::string error, const Remains& remains) {
@@ -69,31 +70,32 @@ std::string explain_missing_entries(const NodeSpec& spec, raft::Index found, raf
       "the directory was copied while the server was running.",
       path_of(spec, "raft.db"), missing);
   if (!spec.cluster_mode) return fmt::format("{} {}", cause, advice_for_lost_log(spec));
-  return fmt::format("{} This node cannot become the leader until another node has sent them, so "
-                     "start the other nodes. If no other node has them, recover the remaining data "
-                     "with {}.",
+  return fmt::format("{} This node cannot become the leader until it has received the missing log "
+                     "entries, so start the other nodes. If no other node has those entries, "
+                     "recover the remaining data into a new directory with {}.",
                      cause, rescue_command(spec));
 }
 
 std::string explain_unknown_end(const NodeSpec& spec, raft::Index found) {
   return fmt::format(
-      "{}: comes from a server that was running or had crashed, but raft.db-wal and raft.last are "
-      "missing. Any writes after entry {} were in raft.db-wal. If you still have the complete data "
-      "directory, use all of its files. {}",
+      "{}: this file comes from a server that was running or had crashed, but raft.db-wal and "
+      "raft.last are missing. Any writes after entry {} were in raft.db-wal. If you still have the "
+      "complete data directory, use all of its files. {}",
       path_of(spec, "raft.db"), found.value(), advice_for_lost_log(spec));
 }
 
 std::string explain_state_damage(const NodeSpec& spec, std::string_view what) {
-  return fmt::format("{} is damaged ({}). Requests that need the damaged record fail{}. Check the "
+  return fmt::format("{} is damaged ({}). Requests that need the damaged record fail.{} Check the "
                      "disk. {}",
                      path_of(spec, "state.db"), what,
                      spec.cluster_mode
-                         ? ", and this node becomes the leader only if no other node can"
+                         ? " This node leaves leadership to other nodes whenever possible."
                          : "",
                      spec.cluster_mode
                          ? refill_advice(spec)
-                         : "Save the current data with `ipam export`, and restore an intact "
-                           "backup with `ipam restore BACKUP --data-dir NEW`.");
+                         : "Save the current data with `ipam export`. Then restore an intact "
+                           "backup into a new directory with `ipam restore BACKUP_FILE --data-dir "
+                           "NEW_DIRECTORY`.");
 }
 
 std::string explain_log_damage(const NodeSpec& spec, std::string_view what) {
@@ -101,8 +103,8 @@ std::string explain_log_damage(const NodeSpec& spec, std::string_view what) {
                      path_of(spec, "raft.db"), what,
                      spec.cluster_mode
                          ? refill_advice(spec)
-                         : fmt::format("Stop the server, run {} and start the server on that new "
-                                       "directory.",
+                         : fmt::format("Stop the server and recover its data into a new directory "
+                                       "with {}. Then start the server on that new directory.",
                                        rescue_command(spec)));
 }
 

@@ -246,7 +246,7 @@ void write_disk(TextWriter& page, const NodeReadings& readings) {
   for (const char* file : {"raft.db", "raft.db-wal", "state.db", "state.db-wal"})
     page.sample(std::uint64_t{size_of(readings.data_dir / file)}, {{"file", file}});
   page.single("ipam_disk_low", Type::gauge,
-              "1 if the disk is nearly full; this node then leads only if no other node can",
+              "1 if the disk is nearly full; this node then avoids becoming the leader",
               std::uint64_t{readings.status.disk_low});
   std::error_code unknown;
   const auto space = std::filesystem::space(readings.data_dir, unknown);

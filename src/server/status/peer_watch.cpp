@@ -23,7 +23,7 @@ bool is_loopback(const std::string& address) {
 
 // How to get out of an address that others cannot use.
 constexpr const char* change_it =
-    "give it an address that they can reach (see docs/membership.md)";
+    "give the node an address that other machines can reach (see docs/membership.md)";
 
 // Empty where both connections stand.
 std::string warning_of(const PeerView& peer, const Surroundings& now) {
@@ -34,7 +34,8 @@ std::string warning_of(const PeerView& peer, const Surroundings& now) {
     const std::string why = peer.failure.empty() ? "no response yet" : peer.failure;
     if (peer.reaches_us)
       return fmt::format("node {} connects to this node, but this node cannot connect to it: {}. "
-                         "Correct its address with `ipam cluster set-address`, or fix its DNS name",
+                         "Correct that node's address with `ipam cluster set-address`, or fix its "
+                         "DNS name",
                          peer.node_id, why);
     return fmt::format("node {} is unreachable: {}", peer.node_id, why);
   }
@@ -62,7 +63,8 @@ std::string voters_with_new_directory(const Surroundings& now) {
 
 std::string why_not_founded(const std::string& missing) {
   const std::string rule = "the first leader is elected once all initial members are running";
-  if (missing.empty()) return rule + "; they all are, so try again in a moment";
+  if (missing.empty())
+    return rule + "; all initial members are running now, so try again in a moment";
   return fmt::format("{}, and {}. Start the missing nodes, or see docs/membership.md", rule,
                      missing);
 }
@@ -85,8 +87,8 @@ std::string cause_of_no_leader(const Surroundings& now) {
   if (now.lacks_entries)
     return fmt::format(
         "this node lacks log entries that the cluster has committed, so it waits for a leader that "
-        "has them. Start the other nodes. If a majority lost its data, stop all nodes and run "
-        "{}.{}",
+        "has those entries. Start the other nodes. If a majority of the nodes lost their data, "
+        "stop all nodes and run {}.{}",
         recover_advice, besides);
   if (now.is_founding) return why_not_founded(missing);
   if (!missing.empty())
@@ -96,7 +98,7 @@ std::string cause_of_no_leader(const Surroundings& now) {
   if (!now.is_voter)
     return "this node does not vote yet, and the voters have not elected a leader. Run `ipam "
            "cluster status` against a voter to see why";
-  return "all voters are reachable, and an election is in progress. If it does not end within "
+  return "all voters are reachable, and an election is in progress. If no leader is elected within "
          "seconds, check each node's /health and disk, or raise --election-timeout-ms";
 }
 

@@ -74,13 +74,14 @@ std::string StatusReporter::two_histories() const {
   for (const raft::NodeId id : node_.undecided_forks())
     if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
       text += fmt::format("an earlier run found that the histories of this node and node {} have "
-                          "diverged, and nothing showed which was rolled back. ",
+                          "diverged, and could not tell which node was rolled back to an old disk "
+                          "snapshot. ",
                           id.value());
   if (text.empty() && node_.is_set_back())
     text = "an earlier run found that this node was rolled back to an old disk snapshot. ";
   if (text.empty()) return {};
-  return text + "No writes are accepted until a quorum has one history. To choose the history "
-                "to keep, see docs/recovery.md";
+  return text + "No writes are accepted until a majority of the nodes share one history. To choose "
+                "the history to keep, see docs/recovery.md";
 }
 
 Surroundings StatusReporter::surroundings() const {
@@ -133,8 +134,9 @@ std::string StatusReporter::not_ready_reason() const {
   if (const raft::Index wanted = node_.awaited(); wanted > replica_.applied())
     return fmt::format("this node is catching up: it has applied entry {} of {}",
                        replica_.applied().value(), wanted.value());
-  return fmt::format("node {} is the leader, but has not responded to this node yet. If this "
-                     "lasts, check the leader's /health and the network to it",
+  return fmt::format("node {} is the leader, but has not responded to this node yet. If the "
+                     "problem persists, check the leader's /health and the network connection to "
+                     "the leader",
                      core.leader().value());
 }
 
@@ -144,8 +146,8 @@ std::vector<std::string> StatusReporter::warnings() const {
   if (std::string twins = node_.twins(); !twins.empty()) warnings.push_back(std::move(twins));
   for (std::string& warning : replica_.storage_warnings()) warnings.push_back(std::move(warning));
   if (node_.is_disk_low())
-    warnings.emplace_back("the disk is nearly full: free some space. Until then, this node becomes "
-                          "the leader only if no other node can");
+    warnings.emplace_back("the disk is nearly full: free some space. Until then, this node leaves "
+                          "leadership to other nodes whenever possible");
   return warnings;
 }
 

@@ -357,8 +357,10 @@ TEST_CASE("verification checks the schema and the tables of the file's own forma
   CHECK(problem_after("UPDATE old_notes SET until=10") ==
         "row 1 of table old_notes: its checksum is wrong");
   REQUIRE(problem_after("DELETE FROM old_notes").empty());
-  CHECK(problem_after("PRAGMA user_version=8").starts_with("its tables or indexes differ"));
-  CHECK(problem_after("PRAGMA user_version=10").starts_with("its tables or indexes differ"));
+  CHECK(problem_after("PRAGMA user_version=8")
+            .starts_with("the tables or indexes of the database differ"));
+  CHECK(problem_after("PRAGMA user_version=10")
+            .starts_with("the tables or indexes of the database differ"));
 }
 
 TEST_CASE("the background verification continues across a migration and reads the new tables") {

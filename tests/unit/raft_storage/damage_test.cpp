@@ -91,13 +91,13 @@ TEST_CASE("content that no node can have written is refused") {
     check_refusal(directory.path(), what, "move the data directory away");
   };
   refused("DELETE FROM log WHERE last=700",
-          "log entries 701 to 710: they do not follow the previous entry, 690");
+          "log entries 701 to 710: the entries do not follow the previous log entry, 690");
   refused("UPDATE log SET first=62 WHERE last=70", "log entries 62 to 70: wrong checksum");
   refused("UPDATE log SET last=71 WHERE last=70", "log entries 61 to 71: wrong checksum");
   refused("UPDATE log SET commit_index=9 WHERE last=70", "log entries 61 to 70: wrong checksum");
   refused("UPDATE log SET entries=x'00' WHERE last=80", "log entries 71 to 80: wrong checksum");
-  refused("UPDATE meta SET vote=1", "checksum of its meta row");
-  refused("DELETE FROM meta", "meta row is missing");
+  refused("UPDATE meta SET vote=1", "the Raft term has a wrong checksum");
+  refused("DELETE FROM meta", "the Raft term is missing");
   refused("DELETE FROM log WHERE last > 1000",
           "the log ends at entry 1000, but entry 1500 is committed");
   refused("DROP TABLE log", "no such table");

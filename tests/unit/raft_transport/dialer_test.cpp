@@ -114,7 +114,7 @@ TEST_CASE("the last addresses serve while a name server is away") {
   CHECK(dial(at.io, dialer) == found);
   at.acceptors.clear();
   CHECK(dial(at.io, dialer) ==
-        "cannot connect to node:1: connection refused (127.0.0.1); its name can no longer be "
+        "cannot connect to node:1: connection refused (127.0.0.1); the host name can no longer be "
         "resolved: no name server responds");
 }
 

@@ -79,8 +79,8 @@ TEST_CASE_FIXTURE(GarbageFixture, "a node of another cluster is refused, and bot
   TestNode other(io, logger, 2, 0, fast_limits(), 9);
   introduce({&one, &other});
   REQUIRE(run_until(io, [&] {
-    return log.has("it belongs to cluster 9, but this node belongs to cluster 1") &&
-           log.has("it belongs to cluster 1, but this node belongs to cluster 9");
+    return log.has("the other node belongs to cluster 9, but this node belongs to cluster 1") &&
+           log.has("the other node belongs to cluster 1, but this node belongs to cluster 9");
   }));
   CHECK_FALSE(one.send(2, 0));
   CHECK(one.lost.empty());
@@ -96,19 +96,21 @@ TEST_CASE_FIXTURE(GarbageFixture, "an equal refusal is logged once") {
     CHECK_FALSE(raw.answer.empty());  // it learns who refused it
   }
   const std::string text = log.text();
-  const std::size_t first = text.find("it belongs to cluster 9");
+  const std::size_t first = text.find("the other node belongs to cluster 9");
   CHECK(first != std::string::npos);
-  CHECK(text.find("it belongs to cluster 9", first + 1) == std::string::npos);
+  CHECK(text.find("the other node belongs to cluster 9", first + 1) == std::string::npos);
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a node at the address of another is not taken for it") {
   TestNode one(io, logger, 1), three(io, logger, 3);
   one.transport->set_peers({{NodeId{2}, three.address}});
-  REQUIRE(run_until(io, [&] { return log.has("it is node 3"); }));
+  REQUIRE(run_until(io, [&] { return log.has("the node at that address is node 3"); }));
   CHECK_FALSE(one.send(2, 0));
   // and a node that dials itself finds out
   one.transport->set_peers({{NodeId{2}, one.address}});
-  REQUIRE(run_until(io, [&] { return log.has("it has the same node id as this node (1)"); }));
+  REQUIRE(run_until(io, [&] {
+    return log.has("the other node has the same node id as this node (1)");
+  }));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "garbage on the port is refused and does no harm") {
@@ -130,7 +132,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "garbage on the port is refused and does no ha
   CHECK(one.lost.empty());
   CHECK(two.send(1, 1));
   REQUIRE(run_until(io, [&] { return one.received.size() == 1; }));
-  CHECK(log.has("it does not use the Raft peer protocol"));
+  CHECK(log.has("the other side does not use the Raft peer protocol"));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a half-open handshake times out") {
@@ -159,29 +161,29 @@ TEST_CASE_FIXTURE(GarbageFixture, "a peer that says something wrong is hung up o
     std::string bytes = framed(good);
     bytes.back() ^= 1;
     raw.write(bytes);
-    expected = "it sent a damaged frame";
+    expected = "the other node sent a damaged frame";
   }
   SUBCASE("a length beyond the limit") {
     raw.write(std::string("\xff\xff\xff\x7f\0\0\0\0", 8));
-    expected = "it sent a damaged frame";
+    expected = "the other node sent a damaged frame";
   }
   SUBCASE("no message") {
     base::Bytes bytes;
     append_frame(bytes, "nonsense");
     raw.write(bytes);
-    expected = "it sent a malformed message";
+    expected = "the other node sent a malformed message";
   }
   SUBCASE("in another's name") {
     Message message = good;
     message.from = NodeId{3};
     raw.write(framed(message));
-    expected = "it sent a message from node 3 to node 1";
+    expected = "wrong sender or recipient (from node 3 to node 1)";
   }
   SUBCASE("to another") {
     Message message = good;
     message.to = NodeId{4};
     raw.write(framed(message));
-    expected = "it sent a message from node 2 to node 4";
+    expected = "wrong sender or recipient (from node 2 to node 4)";
   }
   CHECK(raw.ends());
   CHECK(log.has(expected));
@@ -298,14 +300,15 @@ TEST_CASE_FIXTURE(GarbageFixture,
   Credentials credentials;
   RefusalReason reason{};
   SUBCASE("without a secret") {
-    expected = "it has no cluster secret";
-    expected_of_the_other = "it requires proof of the cluster secret, and this node has none";
+    expected = "the other node has no cluster secret";
+    expected_of_the_other =
+        "the other node requires proof of the cluster secret, and this node has none";
     reason = RefusalReason::no_proof;
   }
   SUBCASE("with another one") {
     credentials = {std::string(32, 't'), false};
-    expected = "it has a different cluster secret";
-    expected_of_the_other = "it did not accept this node's proof of the cluster secret";
+    expected = "the other node has a different cluster secret";
+    expected_of_the_other = "the other node did not accept this node's proof of the cluster secret";
     reason = RefusalReason::wrong_secret;
   }
   TestNode three(io, logger, 3, 0, fast_limits(), 1, credentials);

@@ -106,7 +106,8 @@ TEST_CASE("check names what keeps two nodes apart") {
   CHECK_FALSE(check(self, node(2)).has_value());
   Handshake other = node(2);
   other.cluster_id = 8;
-  CHECK(check(self, other)->text == "it belongs to cluster 8, but this node belongs to cluster 7");
+  CHECK(check(self, other)->text ==
+        "the other node belongs to cluster 8, but this node belongs to cluster 7");
   CHECK(check(self, other)->reason == other_cluster);
   other = node(2);
   other.cluster_epoch = 3;
@@ -115,10 +116,11 @@ TEST_CASE("check names what keeps two nodes apart") {
   CHECK_FALSE(check(self, other).has_value());
   other = node(2);
   other.protocol_min = other.protocol_max = 5;
-  CHECK(check(self, other)->text == "it supports peer protocol versions 5 to 5, but this node "
-                                    "supports 1 to 4. Upgrade the older node");
+  CHECK(check(self, other)->text ==
+        "the other node supports peer protocol versions 5 to 5, but this node "
+        "supports 1 to 4. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
-  CHECK(check(self, node(1))->text == "it has the same node id as this node (1)");
+  CHECK(check(self, node(1))->text == "the other node has the same node id as this node (1)");
   CHECK(check(self, node(1))->reason == wrong_node);
   other = node(2);
   other.protocol_max = 5;  // the ranges overlap
@@ -156,7 +158,8 @@ TEST_CASE("a node whose program does not know the commands in force is refused b
                  "uses version 2. Upgrade that node to the version that the other nodes run");
   CHECK(check(member, old)->reason == RefusalReason::old_program);
   const std::string here = check(old, member)->text;
-  CHECK(here == "its cluster uses command version 2, but the binary of this node (node 4) supports "
+  CHECK(here == "the other node's cluster uses command version 2, "
+                "but the binary of this node (node 4) supports "
                 "only versions up to 1. Upgrade this node to the version that the other nodes run");
 }
 

@@ -196,7 +196,7 @@ TEST_CASE("a dialer proves nothing to a node that it did not mean") {
   Introduction two = acceptor(both);
   CHECK(talk(one, two).size() == 2);
   CHECK(refused(one, RefusalReason::wrong_node));
-  CHECK(one.refusal()->text == "it is node 2");
+  CHECK(one.refusal()->text == "the node at that address is node 2");
 }
 
 TEST_CASE("an acceptor answers no garbage") {

@@ -130,8 +130,8 @@ TEST_CASE_FIXTURE(TlsFixture,
   for (TestNode* node : {&one, &foreign, &other}) node->transport->use_tls(good());
   introduce({&one, &foreign, &other});
   REQUIRE(run_until(io, [&] {
-    return log.has("it belongs to cluster 9, but this node belongs to cluster 1") &&
-           log.has("it has a different cluster secret");
+    return log.has("the other node belongs to cluster 9, but this node belongs to cluster 1") &&
+           log.has("the other node has a different cluster secret");
   }));
   CHECK(one.received.empty());
 }

@@ -38,8 +38,9 @@ TEST_CASE("init writes a founder's configuration and says how to go on") {
   CHECK(outcome.out == "Initialized node 1 of cluster 100\nConfig: " + data +
                            "/cluster.json\nRaft address: n1:5001\nMembers:\n  1  n1:5001\n"
                            "  2  n2:5002\n  3  n3:5003\nCluster secret: " + data +
-                           "/cluster.secret\n  Each further node needs a copy: ipam cluster join "
-                           "… --secret-file FILE\n  Once all have it: ipam server … --peer-auth "
+                           "/cluster.secret\n  Copy this file to every other node and use "
+                           "`ipam cluster join --secret-file FILE`.\n  When every node has the "
+                           "secret, start each server with --peer-auth "
                            "required\n\nStart it with:\n"
                            "  ipam server --cluster --config " + data + "/cluster.json\n");
   const auto config = server::read_cluster_config(data + "/cluster.json");

@@ -187,7 +187,7 @@ TEST_CASE("every broken file gives one line that names file and key") {
     CAPTURE(value);
     CHECK(error_of(file_with(key, value)) == "d/cluster.json: " + reason);
   }
-  CHECK(error_of("[]") == "d/cluster.json: not a JSON object");
+  CHECK(error_of("[]") == "d/cluster.json: the file must contain a JSON object");
   for (const char* text : {"", "{", "{} x", "nonsense"})
     CHECK(error_of(text).starts_with("d/cluster.json: not valid JSON: "));
 }
@@ -218,7 +218,8 @@ TEST_CASE("reading a file names what is wrong with it") {
   write_file(file, file_with("", ""));
   CHECK(server::read_cluster_config(file)->node_id == 1);
   write_file(file, std::string((1u << 20) + 1, ' '));
-  CHECK(server::read_cluster_config(file).error() == file + ": too large");
+  CHECK(server::read_cluster_config(file).error() ==
+        file + ": the file is too large to be a cluster.json");
 }
 
 TEST_CASE("the data directory is where the file lies unless it is absolute") {

@@ -34,7 +34,8 @@ TEST_CASE("a variable that was changed after the first start is named") {
   const auto told = ignored(
       {{"IPAM_NODE_ID", "7"}, {"IPAM_CLUSTER_ID", "x"}, {"IPAM_RAFT_ADDR", "new:5000\n"}});
   REQUIRE(told.size() == 3);
-  CHECK(told[0].starts_with("IPAM_NODE_ID is 7, but it applies only on the first start, so this "
+  CHECK(told[0].starts_with("IPAM_NODE_ID is 7, but this variable applies only on the "
+                            "first start, so this "
                             "node stays node 1 (/data/cluster.json); "));
   CHECK(told[1].starts_with("IPAM_CLUSTER_ID is x, "));
   CHECK(told[2].starts_with("IPAM_RAFT_ADDR is new:5000"));

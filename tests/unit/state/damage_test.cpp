@@ -72,7 +72,9 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
 TEST_CASE("a write-ahead log without its state.db is not taken for a new directory") {
   TemporaryDirectory directory;
   write_file(directory.path() / "state.db-wal", "frames");
-  check_refusal(directory.path(), "is missing, although its write-ahead log exists", move_away);
+  check_refusal(directory.path(),
+                "is missing, although its write-ahead log (the file that ends in -wal) exists",
+                move_away);
 }
 
 TEST_CASE("a truncated or overwritten state.db is refused, wherever the damage is") {
@@ -159,9 +161,9 @@ TEST_CASE("content that no node can have written is refused") {
       reseal(directory.path(), table);
     check_refusal(directory.path(), what, move_away);
   };
-  refused("UPDATE meta SET applied_index=7", "checksum of its meta row");
-  refused("UPDATE meta SET now=7", "checksum of its meta row");
-  refused("DELETE FROM meta", "meta row is missing");
+  refused("UPDATE meta SET applied_index=7", "id counters has a wrong checksum");
+  refused("UPDATE meta SET now=7", "id counters has a wrong checksum");
+  refused("DELETE FROM meta", "id counters is missing");
   refused("UPDATE networks SET cidr='10.0.0.1/8'",
           "of table networks: its cidr column cannot be read");
   refused("UPDATE networks SET tags='[oops]'", "of table networks: its tags column cannot be read");
