@@ -94,6 +94,7 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
   const cli::BackupFacts facts = facts_of(done.backup);
   io.out << fmt::format(
       "Restored {} as of revision {}, digest {}\n"
+      "The digest is a checksum of the data; `ipam backup verify` prints it for the backup.\n"
       "Holds: {} VRFs, {} networks, {} active allocations, {} audit entries\n",
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
       facts.audit_entries);
@@ -101,13 +102,14 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
   if (gap > 0) io.out << "       If you restore this backup again later, use a larger gap.\n";
   if (cluster)
     io.out << fmt::format(
-        "Node {} of cluster {} is its only member, in epoch {}. It refuses the nodes of the\n"
-        "original cluster. If those still run, they have the writes made after the backup. Save\n"
-        "that data, then add them again with empty data directories.\n",
+        "Node {} of cluster {} is its only member, in epoch {}. This node refuses connections\n"
+        "from the nodes of the original cluster. If those nodes still run, they have the writes\n"
+        "made after the backup. Save that data, and then add those nodes again with empty data\n"
+        "directories.\n",
         cluster->node_id, cluster->cluster_id, done.founding.after.epoch);
   io.out << fmt::format("\nStart it with:\n  {}\n", start_command(cluster, directory));
   if (cluster)
-    io.out << "Then let further nodes join (ipam cluster join, ipam cluster add-node).\n";
+    io.out << "Then add more nodes with `ipam cluster join` and `ipam cluster add-node`.\n";
 }
 
 void print_json(const Restoration& done, const std::optional<ClusterConfig>& cluster,
