@@ -64,8 +64,8 @@ def settings_table(options, settings):
                     (name, code(row['variable']), code(row['file_key']), code(row['default']),
                      values_of(row), row['help']))
     check(not known, f'ipam server has no option for {list(known)}')
-    return ('If a setting is given in several places, [configuration](configuration.md) explains '
-            'which value takes precedence.\n\n' +
+    return ('The [configuration page](configuration.md) explains which value takes precedence if '
+            'you give a setting in several places.\n\n' +
             table(('option', 'variable', '`cluster.json`', 'default', 'values', 'description'),
                   rows))
 
@@ -101,23 +101,28 @@ and output formats are described [at the end of this page](#what-all-commands-sh
     text += table(('option', 'description'),
                   [option_row(option) for option in data['global_options']])
     text += """
-**Server selection.** A command uses the first of these that is set: `--server`, `--config` (for
-cluster commands), `--db`, `IPAM_SERVER`, `IPAM_CONFIG_FILE` (in cluster mode), `IPAM_DB_PATH`, and
-finally the default data directory. If a running server uses the selected directory, the command
-connects to that server. Otherwise it opens the database directly. If the default directory has no
-database and systemd runs an ipam server on this machine, the command connects to that server.
+**Server selection.** A command chooses its server or data directory from the first of these
+settings that is present: `--server`, `--config`, `--db`, `IPAM_SERVER`, `IPAM_CONFIG_FILE` and
+`IPAM_DB_PATH`. The `--config` option applies only to cluster commands, and `IPAM_CONFIG_FILE`
+applies only in cluster mode. If none of the settings is present, the command uses the default data
+directory.
 
-**New databases.** The first command that changes data creates the database and prints its location
-on standard error. A read-only command does not create any files.
+If a running server uses the selected data directory, the command connects to that server.
+Otherwise, the command opens the database directly. If the default data directory has no database
+and systemd runs an ipam server on this machine, the command connects to that server.
 
-**Exit codes.** 0 means success and 1 means failure. 2 means a usage error that was detected before
-any request was sent. 3 means that the command could not connect to the server. If a write was sent
-but no response arrived, the command exits with 1 and reports that the write may have been applied.
+**New databases.** The first command that changes data creates the database and prints the location
+of the database on standard error. A read-only command does not create any files.
 
-**Output.** `--output json` prints the API response unchanged. `--output csv` prints a header row
-and the columns of the table without truncating them. On a terminal, tables are truncated to fit
-its width, and diagrams use color unless `NO_COLOR` is set or `TERM` is `dumb`. Output to a file or
-a pipe is neither truncated nor colored.
+**Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
+command line was invalid and no request was sent. Exit code 3 means that the command could not
+connect to the server. If a write was sent but no response arrived, the command exits with code 1
+and reports that the write may have been applied.
+
+**Output.** `--output json` prints the API response unchanged. `--output csv` prints the table as
+CSV with a header row and never truncates values. On a terminal, tables are truncated to fit the
+width of the terminal. Diagrams on a terminal use color, unless `NO_COLOR` is set or `TERM` is
+`dumb`. Output to a file or a pipe is neither truncated nor colored.
 """
     return text
 
@@ -251,7 +256,7 @@ def operation_text(method, path, operation, by_hand):
     heading = f'{method.upper()} {path}'
     text = f'\n## {heading}\n\n{operation["summary"]}. '
     role = role_of(operation)
-    text += (f'With `--auth required`, this endpoint requires the {role} role.' if role else
+    text += (f'If authentication is enabled, this endpoint requires the {role} role.' if role else
              'This endpoint never requires a token.')
     text += f'\n\n{by_hand.pop(heading, "")}'.rstrip('\n') + '\n'
     if heading == 'GET /metrics':
