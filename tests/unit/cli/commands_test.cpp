@@ -761,7 +761,7 @@ TEST_CASE("cluster add-node, remove-node and transfer-leader") {
          {R"(POST /api/v1/cluster/transfer-leader {"node_id":2})", "GET /api/v1/cluster/status"},
          "Node 2 leads now\n"});
   check_failure({{"cluster", "transfer-leader", "--server", "h:1"},
-                 {{409, R"({"error":"the leader hears of no other"})"}},
+                 {{409, R"({"error":"cannot reach another voting"})"}},
                  {"POST /api/v1/cluster/transfer-leader"}, "cannot reach another voting"}, 1);
   check_failure({{"cluster", "transfer-leader", "--node-id", "x"}, {}, {},
                  "--node-id must be a whole number from 1 to 9223372036854775807, not 'x'"}, 2);

@@ -135,7 +135,7 @@ TEST_CASE("options and variables say whom to trust; a directory's server is know
   world.environment["IPAM_CLIENT_CERT"] = pki.client_file;
   world.environment["IPAM_CLIENT_KEY"] = pki.ca_file;
   CHECK(world.run({"list", "--server", "https://h:1"}) == 1);
-  CHECK(world.err == "Error: " + pki.ca_file + " holds no private key in PEM form\n");
+  CHECK(world.err == "Error: " + pki.ca_file + " contains no private key in PEM format\n");
   // Nothing of this counts without https.
   world.run({"list", "--server", "http://h:1"});
   CHECK(world.opened.back() == "server http://h:1");
