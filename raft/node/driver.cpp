@@ -176,8 +176,7 @@ void Driver::tell_history() {
   const Index commit = core_.commit();
   for (auto& [to, news] : histories_.take_news()) {
     news.committed = {commit, core_.log().term_at(commit).value_or(Term())};
-    news.takes_back =
-        histories_.verdict_on(to) == Verdict::rolled_back_there && core_.can_do_without(to);
+    news.takes_back = histories_.may_take_back(to) && core_.can_do_without(to);
     output_.messages.push_back({core_.id(), to, Term(), news});
     if (const auto evidence = histories_.evidence_for(to))
       output_.messages.push_back({core_.id(), to, Term(), *evidence});

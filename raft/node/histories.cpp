@@ -261,6 +261,14 @@ bool Histories::stands_aside() const {
          (!undecided_.empty() && !NODE_MUTANT(undecided_goes_on));
 }
 
+// The other node may only lag behind a node of its own side that has client writes. That node needs
+// time to be found, and would make the fork undecided.
+bool Histories::may_take_back(NodeId id) const {
+  constexpr std::uint64_t patience_intervals = 3;
+  return verdict_on(id) == Verdict::rolled_back_there &&
+         ticks_ >= *others_.at(id).fork_found_tick + patience_intervals * interval_;
+}
+
 bool Histories::has_diverged() const {
   return std::ranges::any_of(
       others_, [](const auto& other) { return other.second.fork_found_tick.has_value(); });

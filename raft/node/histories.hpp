@@ -91,6 +91,8 @@ class Histories {
   // A fork was found, with or without a verdict.
   bool has_diverged() const;
   Verdict verdict_on(NodeId other) const;
+  // The other node counts as rolled back, and no contrary evidence has arrived for a while.
+  bool may_take_back(NodeId other) const;
   std::vector<Fork> forks() const;  // those with a verdict
 
  private:

@@ -152,7 +152,9 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   if (!is_only_member()) return std::nullopt;
   const std::int64_t by_ms = now.wall_ms - clock_.lead(now);
   if (std::abs(by_ms) <= ReplicatedClock::off_ms_max) return std::nullopt;
-  return TimeStep{by_ms, is_at_start};
+  // As after a restart, the time lands slightly behind the clock and is then slewed. Otherwise the
+  // step would take that difference from the deadlines that it does not move.
+  return TimeStep{by_ms - ReplicatedClock::saved_offset_slack_ms, is_at_start};
 }
 
 void Timekeeping::step(std::int64_t by_ms, Index index) {

@@ -327,6 +327,8 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
   cluster.start_from(1, copy);
   cluster.propose(1, "early");  // it needs nobody, and has heard of nobody
   cluster.tick(20);
+  CHECK_FALSE(cluster.nodes.at(1).taken_back_by);  // another node may still contradict the verdict
+  cluster.tick(80);
   CHECK(cluster.nodes.at(1).driver->histories().is_set_back());
   CHECK(cluster.nodes.at(1).taken_back_by);
   CHECK_FALSE(cluster.nodes.at(1).driver->core().is_leader());

@@ -81,8 +81,9 @@ TEST_CASE("after a start of all nodes as much time has passed as a majority says
 }
 
 TEST_CASE("the only member steps its time in both directions, ahead of waiting proposals") {
-  for (const std::int64_t by_ms : {-7'200'000, 7'200'000}) {
-    CAPTURE(by_ms);
+  for (const std::int64_t set_by_ms : {-7'200'000, 7'200'000}) {
+    CAPTURE(set_by_ms);
+    const std::int64_t by_ms = set_by_ms - ReplicatedClock::saved_offset_slack_ms;
     TestCluster cluster({1});
     cluster.elect(1);
     TestNode& node = cluster.nodes[1];
@@ -91,7 +92,7 @@ TEST_CASE("the only member steps its time in both directions, ahead of waiting p
     cluster.propose(1, "before");
     cluster.run();
     cluster.propose(1, "waiting");
-    node.wall_offset_ms = by_ms;
+    node.wall_offset_ms = set_by_ms;
     const auto step = node.driver->wanted_time_step(cluster.clocks(1));
     REQUIRE(step);
     CHECK(step->by_ms == by_ms);
