@@ -125,8 +125,13 @@ void Oracle::follow_keys(const std::vector<ipam::Change>& changes) {
   }
 }
 
-bool Oracle::has_client_write_after(std::size_t records) const {
-  return std::any_of(audit_.begin() + static_cast<std::ptrdiff_t>(records), audit_.end(),
+std::size_t Oracle::common_records(const Oracle& other) const {
+  return static_cast<std::size_t>(std::ranges::mismatch(audit_, other.audit_).in1 - audit_.begin());
+}
+
+bool Oracle::has_own_client_write(const Oracle& other) const {
+  const auto fork = audit_.begin() + static_cast<std::ptrdiff_t>(common_records(other));
+  return std::any_of(fork, audit_.end(),
                      [](const ipam::AuditEntry& entry) { return entry.user == "client"; });
 }
 

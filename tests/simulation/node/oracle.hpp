@@ -70,8 +70,9 @@ class Oracle {
   const raft::Configuration& configuration() const { return configuration_; }
   // The number of entries in the audit log.
   std::size_t records() const { return audit_.size(); }
-  // Whether a client has written since the audit log had `records` entries.
-  bool has_client_write_after(std::size_t records) const;
+  // Whether the audit log has an entry that the other one lacks, or such an entry of a client.
+  bool has_own_record(const Oracle& other) const { return common_records(other) < records(); }
+  bool has_own_client_write(const Oracle& other) const;
   ipam::CommandVersion version_in_force() const;  // of commands
 
   // ---- checks; they throw Violation ----
@@ -110,6 +111,7 @@ class Oracle {
   void hold(const ipam::Allocation& allocation);
   void check_held_once(ipam::VrfId vrf, const ipam::Allocation& allocation) const;
   void follow_quarantine(const ipam::Quarantine& quarantine);
+  std::size_t common_records(const Oracle& other) const;
   bool has_new_end(const ipam::Allocation& allocation) const;
   void follow_lease(const ipam::Allocation& allocation);
   void check_waits(const ipam::Allocation& allocation);

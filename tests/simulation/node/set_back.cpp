@@ -105,12 +105,11 @@ bool SetBack::begin() {
   });
   if (!any_left && !nodes_.empty()) nodes_.erase(nodes_.begin());
   if (nodes_.empty()) return false;
-  const bool has_lost_writes = world_.oracle.has_client_write_after(other_->oracle.records());
+  const bool has_lost_writes = world_.oracle.has_own_client_write(other_->oracle);
   const bool apart = has_lost_writes && may_go_on(nodes_) && (grows_ || random_.chance(75));
   // Who was alone goes on before it can hear of anybody.
   if (!apart && other_->oracle.configuration().voter_count() == 1) return false;
   others_go_on_ = !apart || raft::has_quorum(members, is_left);
-  records_before_ = other_->oracle.records();
   for (const NodeId id : nodes_) {
     SimulatedNode& node = cluster_.node(id);
     if (node.running()) node.stop(Stop::killed);
@@ -154,12 +153,12 @@ void SetBack::check_answers() {
 
 // With clients, the sides meet only after one has written, so that the outcome is known.
 bool SetBack::has_gone_on() const {
-  return has_clients_ ? other_->oracle.has_client_write_after(records_before_)
-                      : other_->oracle.records() > records_before_;
+  return has_clients_ ? other_->oracle.has_own_client_write(world_.oracle)
+                      : other_->oracle.has_own_record(world_.oracle);
 }
 
 void SetBack::meet() {
-  is_undecided_ = others_forget_ && other_->oracle.has_client_write_after(records_before_);
+  is_undecided_ = others_forget_ && other_->oracle.has_own_client_write(world_.oracle);
   others_go_on_ = others_go_on_ && !is_undecided_;
   world_.others_are_quorum = others_go_on_;
   world_.network.heal();

@@ -53,7 +53,6 @@ class SetBack {
   std::vector<raft::NodeId> nodes_;  // that were set back
   bool grows_ = false;               // members are added after the copies were made
   raft::NodeId newcomer_;
-  std::size_t records_before_ = 0;
   bool others_go_on_ = false;
   bool others_forget_ = false;  // they restart, and no longer know which records they have seen
   bool has_clients_ = false;    // clients write while the two sides are apart
