@@ -1,7 +1,7 @@
 api_sources = files(
   'auth/cross_origin.cpp', 'auth/failed_attempts.cpp', 'auth/proxy_sign_in.cpp',
   'auth/request_rate.cpp', 'auth/sign_in.cpp', 'core/caller.cpp', 'core/conditions.cpp',
-  'core/error_wording.cpp',
+  'core/error_wording.cpp', 'core/field_parsers.cpp',
   'query/first_outcome.cpp', 'core/forwarded.cpp', 'core/json.cpp', 'core/json_writer.cpp',
   'core/problems.cpp', 'core/query.cpp', 'core/render.cpp', 'core/text.cpp', 'openapi.cpp',
   'openapi_text.cpp', 'query/allocation_filter.cpp', 'query/allocation_list.cpp',

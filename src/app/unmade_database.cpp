@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "api/core/action.hpp"
+#include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 
 namespace server {

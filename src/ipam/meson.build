@@ -4,6 +4,7 @@ ipam_sources = files(
   'index/packed_allocation.cpp', 'index/superseded.cpp', 'index/token_table.cpp',
   'index/withheld.cpp', 'model/address.cpp', 'model/audit_chain.cpp', 'model/change.cpp',
   'model/command.cpp', 'model/gap.cpp', 'model/model.cpp', 'model/outcome_codec.cpp',
+  'model/timestamp.cpp',
   'pinned_view.cpp', 'rules/allocation_decisions.cpp', 'rules/clock_decisions.cpp',
   'rules/holdings.cpp', 'rules/import_decisions.cpp', 'rules/lease_decisions.cpp',
   'rules/limits.cpp', 'rules/network_decisions.cpp', 'rules/placement.cpp',

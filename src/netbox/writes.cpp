@@ -3,9 +3,10 @@
 // state machine chooses free addresses and checks that the objects have not changed since.
 #include <fmt/format.h>
 
+#include "api/core/field_parsers.hpp"
+#include "api/core/problems.hpp"
 #include "api/query/first_outcome.hpp"
 #include "api/core/error_wording.hpp"
-#include "api/core/json.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "netbox/form.hpp"

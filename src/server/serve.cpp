@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "api/core/action.hpp"
+#include "api/core/problems.hpp"
 #include "cli/common/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"

@@ -16,6 +16,7 @@
 
 #include "api/core/caller.hpp"
 #include "api/core/list_reader.hpp"
+#include "api/core/node_status.hpp"
 #include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/model/change.hpp"
@@ -26,62 +27,6 @@
 namespace api {
 
 enum class Consistency : std::uint8_t { linearizable, stale };
-
-// What the node says of itself; filled by server/.
-struct MemberStatus {
-  std::uint64_t node_id = 0;
-  std::string address;
-  std::string role;          // leader, follower, learner
-  bool voter = false;
-  std::uint64_t match_index = 0;       // known on the leader only, like the two below
-  std::uint64_t lag = 0;               // entries behind the leader's last
-  std::int64_t last_heard_ms = -1;     // -1: never, or not known here
-  std::int64_t silent_ms = 0;  // since it was last heard, or since the leader leads
-  std::uint32_t command_version = 0;  // the latest that its program knows; 0: it has not said
-  std::optional<std::int64_t> clock_offset_ms = {};  // ahead of replicated time; none: not known
-  std::string connection_error = {};  // why this node has no connection to it; empty: it has one
-};
-struct NodeStatus {
-  bool cluster_mode = false;
-  bool disk_low = false;  // nearly full: the node leads only where nobody else can
-  std::uint64_t node_id = 0;
-  std::uint64_t cluster_id = 0;
-  std::string role;         // leader, follower, candidate, learner
-  std::string raft_state;   // StateLeader, StateFollower, StateCandidate, StatePreCandidate
-  std::uint64_t leader_id = 0;  // 0: none known
-  std::uint64_t term = 0;
-  std::uint64_t commit_index = 0;
-  std::uint64_t applied_index = 0;
-  std::uint64_t digest = 0;  // ipam::Counters::digest as of applied_index
-  std::uint64_t last_log_index = 0;
-  std::uint64_t snapshot_index = 0;
-  std::uint32_t command_version = 0;  // that the cluster uses: all members know it
-  std::vector<MemberStatus> members;
-  // What somebody should see to, though the node may serve: a sentence each, without a full stop.
-  std::vector<std::string> warnings;
-  // Empty: ready to serve. Otherwise why not, as a sentence: "no leader", "shutting down", …
-  std::string not_ready_reason;
-  std::int64_t uptime_seconds = 0;
-};
-
-enum class MemberChangeResult : std::uint8_t {
-  done,
-  no_leader,             // definitely not appended
-  outcome_unknown,
-  already_member,        // same id, other address; or address taken
-  not_a_member,
-  would_lose_quorum,
-  change_in_progress,    // another one is not finished yet
-  too_many_members,
-  no_successor,          // nobody else can lead
-  not_a_cluster,         // standalone mode
-};
-enum class MemberAction : std::uint8_t {
-  add,
-  remove,
-  move,  // it listens at another address now
-  lead,  // the leader hands over to it; node 0: to whichever has most of the log
-};
 
 // A copy of state.db.
 struct Backup {
@@ -204,18 +149,5 @@ http::Response rendered(const std::function<http::Response(const ipam::Outcome&)
 // bad input: that gives an Answer with a problem.
 // By default whoever asks may do everything, as where nobody needs a token.
 Action route(const http::Request& request, const Identity& identity = Caller());
-
-// The problems that the shell itself answers with.
-// 503 NO_LEADER with Retry-After: not appended. `missing`: who would have to be there, if anybody.
-http::Response problem_no_leader(std::string_view missing = {});
-http::Response problem_outcome_unknown();    // 504 OUTCOME_UNKNOWN: says how to retry safely
-http::Response problem_read_timeout();       // 503: a read that found no leader in time
-// 503 READ_TIMEOUT: X-Ipam-Min-Revision named a revision that did not come in time.
-http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied);
-http::Response problem_overloaded();         // 503 OVERLOADED: not appended
-http::Response problem_write_too_large(std::size_t bytes_max);  // 413 BODY_TOO_LARGE
-http::Response problem_too_new();            // 503 NOT_READY, while a cluster is being updated
-http::Response problem_shutting_down();      // 503
-http::Response problem_for_status(int status, std::string_view detail);  // http::ErrorRenderer
 
 }  // namespace api

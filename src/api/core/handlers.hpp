@@ -12,8 +12,6 @@
 
 namespace api {
 
-class Fields;
-
 // Lives during one call of route(): a renderer that outlives it copies what it needs.
 struct Call {
   const http::Request& request;
@@ -126,20 +124,5 @@ http::Response render_created_network(const ipam::Outcome& outcome);
 http::Response render_created_networks(const ipam::Outcome& outcome);
 
 inline constexpr std::uint64_t prefix_length_max = 128;
-
-// The seconds of "ttl" or "ttl_hours"; create_allocation.cpp.
-std::optional<std::uint64_t> read_ttl(Fields& fields);
-
-// A time of RFC 3339; create_allocation.cpp.
-std::optional<ipam::TimeMs> read_expires_at(Fields& fields);
-
-// An address, or how one is chosen; create_allocation.cpp.
-std::optional<ipam::Address> read_address(Fields& fields, std::string_view name);
-std::optional<ipam::Strategy> read_strategy(Fields& fields);
-
-// A VRF that a client named, by its id or by its name.
-ipam::VrfReference parse_vrf(std::string_view text);
-// A CIDR that a client sent; the error is the sentence of ipam::parse_prefix.
-base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text);
 
 }  // namespace api

@@ -63,7 +63,7 @@ class Fields {
   std::string text(std::string_view name, std::size_t bytes_max);
   std::string hostname(std::string_view name);
   std::vector<std::string> tags(std::string_view name);
-  // An object of strings, within the limits of ipam/model/model.hpp.
+  // An object of strings, within the limits of ipam/model/plan_limits.hpp.
   ipam::Metadata metadata(std::string_view name);
   // The same in a merge patch: an entry that is null goes, null as a whole clears it.
   ipam::MetadataPatch metadata_patch(std::string_view name);

@@ -135,4 +135,17 @@ http::Response problem(const ipam::Error& error);
 http::Response member_change_response(MemberChangeResult result, std::uint64_t node_id,
                                       const std::vector<std::uint64_t>& silent = {});
 
+// The problems that the shell itself answers with.
+// 503 NO_LEADER with Retry-After: not appended. `missing`: who would have to be there, if anybody.
+http::Response problem_no_leader(std::string_view missing = {});
+http::Response problem_outcome_unknown();    // 504 OUTCOME_UNKNOWN: says how to retry safely
+http::Response problem_read_timeout();       // 503: a read that found no leader in time
+// 503 READ_TIMEOUT: X-Ipam-Min-Revision named a revision that did not come in time.
+http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied);
+http::Response problem_overloaded();         // 503 OVERLOADED: not appended
+http::Response problem_write_too_large(std::size_t bytes_max);  // 413 BODY_TOO_LARGE
+http::Response problem_too_new();            // 503 NOT_READY, while a cluster is being updated
+http::Response problem_shutting_down();      // 503
+http::Response problem_for_status(int status, std::string_view detail);  // http::ErrorRenderer
+
 }  // namespace api

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 
 namespace api {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"

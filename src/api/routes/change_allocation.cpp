@@ -1,7 +1,7 @@
 // PATCH /allocations/{id}, its renewal and its release, alone or with all others of its network:
 // the request into one command.
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 

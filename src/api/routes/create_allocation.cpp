@@ -3,8 +3,8 @@
 
 #include <limits>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 
@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::uint64_t count_max = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t align_max = 1ull << 63;
-constexpr std::uint64_t seconds_per_hour = 3600;
 
 http::Response render_created_allocation(const ipam::Outcome& outcome) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
@@ -109,51 +108,6 @@ ipam::AllocateOptions read_options(Fields& fields) {
 }
 
 }  // namespace
-
-std::optional<ipam::Address> read_address(Fields& fields, std::string_view name) {
-  const auto text = fields.unchecked_text(name);
-  if (!text) return std::nullopt;
-  const auto address = ipam::parse_address(*text);
-  if (!address)
-    fields.complain(Problem::invalid_field,
-                    fmt::format("\"{}\" must be an IPv4 or IPv6 address, not {}", name,
-                                quoted(*text)));
-  return address;
-}
-
-std::optional<ipam::Strategy> read_strategy(Fields& fields) {
-  const auto text = fields.unchecked_text("strategy");
-  if (!text) return std::nullopt;
-  const auto strategy = ipam::parse_strategy(*text);
-  if (!strategy)
-    fields.complain(Problem::invalid_field,
-                    fmt::format("\"strategy\" must be first, last, random, sparse or sticky, not "
-                                "{}",
-                                quoted(*text)));
-  return strategy;
-}
-
-std::optional<std::uint64_t> read_ttl(Fields& fields) {
-  if (fields.has("ttl") && fields.has("ttl_hours")) {
-    fields.complain(Problem::invalid_field, "give either ttl (seconds) or ttl_hours, not both");
-    return std::nullopt;
-  }
-  const auto hours = fields.whole_number("ttl_hours", ipam::ttl_seconds_max / seconds_per_hour);
-  if (hours) return *hours * seconds_per_hour;
-  return fields.whole_number("ttl", ipam::ttl_seconds_max);
-}
-
-std::optional<ipam::TimeMs> read_expires_at(Fields& fields) {
-  const auto text = fields.unchecked_text("expires_at");
-  if (!text) return std::nullopt;
-  const auto time = ipam::parse_rfc3339(*text);
-  if (!time)
-    fields.complain(Problem::invalid_field,
-                    fmt::format("\"expires_at\" must be an RFC 3339 time such as "
-                                "2030-01-31T12:00:00Z, not {}",
-                                quoted(*text)));
-  return time;
-}
 
 Body create_allocation(const Call& call) {
   auto fields = Fields::read(

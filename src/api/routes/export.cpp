@@ -7,6 +7,7 @@
 #include <tuple>
 #include <variant>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "ipam/pinned_view.hpp"

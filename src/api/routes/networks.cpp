@@ -4,8 +4,8 @@
 #include <memory>
 
 #include "api/core/conditions.hpp"
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/level_list.hpp"
@@ -131,12 +131,6 @@ http::Response network_not_found(std::string_view id) {
 
 http::Response invalid_cidr(std::string_view detail) {
   return problem(Problem::invalid_cidr, detail);
-}
-
-base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text) {
-  if (text.size() > quoted_bytes_max)
-    return base::fail("invalid CIDR: " + quoted(text) + " is too long");
-  return ipam::parse_prefix(text);
 }
 
 namespace {

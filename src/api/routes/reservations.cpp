@@ -4,8 +4,8 @@
 
 #include <memory>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/pages.hpp"

@@ -2,8 +2,8 @@
 // secret, and none its hash. And who it is that asks.
 #include <fmt/format.h>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "ipam/rules/limits.hpp"

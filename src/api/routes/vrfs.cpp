@@ -1,8 +1,8 @@
 // VRFs: requests into commands and queries. {id} is the id or the name.
 #include <memory>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/plan_list.hpp"
@@ -59,11 +59,6 @@ http::Response vrf_not_found(const ipam::VrfReference& vrf) {
                  "VRF not found: " +
                      (id ? ipam::to_string(*id)
                          : std::get<std::string>(vrf).substr(0, quoted_bytes_max)));
-}
-
-ipam::VrfReference parse_vrf(std::string_view text) {
-  if (const auto id = ipam::parse_vrf_id(text)) return *id;
-  return std::string(text);
 }
 
 Body list_vrfs(const Call& call) {

@@ -14,6 +14,8 @@
 #include "base/sha256.hpp"
 #include "base/strong.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/plan_limits.hpp"
+#include "ipam/model/timestamp.hpp"
 
 namespace ipam {
 
@@ -25,12 +27,6 @@ using ReservationId = base::Strong<struct ReservationIdTag>;  // shown as res-N
 using TokenId = base::Strong<struct TokenIdTag>;            // shown as token-N
 // The index of the log entry that made a change: one number orders everything.
 using Revision = base::Strong<struct RevisionTag>;
-
-// Milliseconds since 1970-01-01T00:00:00Z, by the replicated clock.
-using TimeMs = std::int64_t;
-// 9999-12-31T23:59:59.999Z, the last moment of RFC 3339: a leader's broken clock counts as this, so
-// that no sum of a time and a time to live overflows.
-inline constexpr TimeMs time_ms_max = 253'402'300'799'999;
 
 // The one that is always there, and where networks are that name none.
 inline constexpr VrfId vrf_default{1};
@@ -387,67 +383,9 @@ std::optional<AuditId> parse_audit_id(std::string_view text);
 std::optional<ReservationId> parse_reservation_id(std::string_view text);
 std::optional<TokenId> parse_token_id(std::string_view text);
 
-std::string to_rfc3339(TimeMs time);  // 2024-01-15T10:30:00Z; with .123 where not a whole second
-inline constexpr std::size_t rfc3339_bytes_max = 32;  // 24, and more for a year beyond 9999
-char* write_rfc3339(char* at, TimeMs time);           // as write() of an id
-// Any offset; digits beyond milliseconds are cut off. nullopt for anything but a date and time of
-// RFC 3339 from 1970 to 9999.
-std::optional<TimeMs> parse_rfc3339(std::string_view text);
-
 // What the texts of an object take, and what comes with each of them; the same on every node.
 std::size_t text_bytes(const Network& network);
 std::size_t text_bytes(const Allocation& allocation);
 std::size_t text_bytes(const Reservation& reservation);
-
-// Limits on what a client may send; each bounds memory and the size of one log entry.
-inline constexpr std::size_t description_bytes_max = 1024;
-inline constexpr std::size_t comments_bytes_max = 16 * 1024;
-inline constexpr std::size_t name_bytes_max = 255;
-inline constexpr std::size_t hostname_bytes_max = 253;  // RFC 1035 §2.3.4 as text
-inline constexpr std::size_t tags_max = 64;
-inline constexpr std::size_t tag_bytes_max = 128;
-inline constexpr std::uint64_t subnets_max = 1000;  // that one command makes, or merges
-// Allocations and quarantines that one command moves into another network or ends, and the networks
-// that it makes for them: as many records as a transaction makes, and for the same reason.
-inline constexpr std::size_t moves_max = 20'000;
-inline constexpr std::size_t releases_max = 10'000;  // each with its audit entry
-// Of the operations of a transaction and the rows of an import together, looked at between two of
-// them: what they may write, and go over of what is there. Some 0.2 seconds of the io thread each.
-inline constexpr std::size_t change_bytes_max = 32u << 20;
-inline constexpr std::uint64_t change_steps_max = 1'000'000;
-inline constexpr std::size_t vrf_name_bytes_max = 128;
-inline constexpr std::size_t token_name_bytes_max = 128;
-inline constexpr std::size_t token_vrfs_max = 64;
-// A question about an address, and one about all networks, look at all of them.
-inline constexpr std::size_t vrfs_max = 10'000;
-// One answer lists them all, and one command notes the use of all of them.
-inline constexpr std::size_t tokens_max = 1000;
-// The last use of a token is noted once in so long: one write a minute for all of them together.
-inline constexpr TimeMs token_use_interval_ms = 60'000;
-inline constexpr std::size_t owner_bytes_max = 253;
-inline constexpr std::size_t metadata_entries_max = 32;
-inline constexpr std::size_t metadata_key_bytes_max = 64;
-inline constexpr std::size_t metadata_value_bytes_max = 256;
-inline constexpr std::size_t exclude_max = 256;      // addresses or ranges
-inline constexpr std::uint64_t scattered_max = 1000;  // records that one command makes
-inline constexpr std::size_t operations_max = 10'000;   // of a transaction
-inline constexpr std::size_t references_max = 8;        // of one operation: it has fewer fields
-inline constexpr std::size_t resets_max = 1000;         // of one row of an import
-// Records that one transaction makes: scattered allocations make many each.
-inline constexpr std::uint64_t transaction_records_max = 20'000;
-inline constexpr std::size_t actor_bytes_max = 253;
-inline constexpr std::size_t idempotency_key_bytes_max = 255;
-inline constexpr std::size_t precondition_revisions_max = 64;
-inline constexpr std::uint32_t idempotency_seconds_max = 30 * 86400;
-inline constexpr std::uint32_t idempotency_seconds_default = 86400;
-// Beyond either, the keys that would be forgotten next are forgotten early.
-inline constexpr std::size_t idempotency_keys_max = 100'000;
-inline constexpr std::size_t idempotency_bytes_max = 64 << 20;  // of keys and outcomes
-// Beyond it the addresses that were given back longest ago are forgotten: some 200 MB.
-inline constexpr std::size_t last_held_max = 1'000'000;
-// Of one network: deleting it deletes them, and each is told, in one entry of the log.
-inline constexpr std::size_t reservations_max = 10'000;
-inline constexpr std::uint32_t quarantine_seconds_max = 365 * 86400;
-inline constexpr std::uint64_t ttl_seconds_max = 10ull * 365 * 86400;  // ten years
 
 }  // namespace ipam

@@ -1,5 +1,5 @@
-// The limits of model.hpp and the form of what a command carries, checked once more where it is
-// applied: commands come from the log, and an older or a broken API may have written them. Pure.
+// The limits of model/plan_limits.hpp and the form of a command, checked again when it is applied,
+// because an older or faulty API may have written the log entry. Pure.
 #pragma once
 
 #include <optional>

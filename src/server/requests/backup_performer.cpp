@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/core/problems.hpp"
+
 namespace server {
 
 namespace {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "api/core/action.hpp"
+#include "api/core/problems.hpp"
 #include "server/requests/burdens.hpp"
 
 namespace server {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "api/core/action.hpp"
+#include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "tests/unit/history_model.hpp"

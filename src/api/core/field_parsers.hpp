@@ -1,0 +1,20 @@
+// Parsers for the values that several routes accept. Each read_ function returns nothing if the
+// field is absent, and records a complaint in `fields` if it is invalid. Pure.
+#pragma once
+
+#include "api/core/json.hpp"
+
+namespace api {
+
+// Returns "ttl" or "ttl_hours" in seconds.
+std::optional<std::uint64_t> read_ttl(Fields& fields);
+std::optional<ipam::TimeMs> read_expires_at(Fields& fields);
+std::optional<ipam::Address> read_address(Fields& fields, std::string_view name);
+std::optional<ipam::Strategy> read_strategy(Fields& fields);
+
+// Accepts the id or the name of a VRF.
+ipam::VrfReference parse_vrf(std::string_view text);
+// The error is a sentence for the client.
+base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text);
+
+}  // namespace api

@@ -1,0 +1,67 @@
+// The status of a node and its cluster, and changes of membership. server/ fills in these values,
+// and the API renders them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace api {
+
+struct MemberStatus {
+  std::uint64_t node_id = 0;
+  std::string address;
+  std::string role;          // leader, follower, learner
+  bool voter = false;
+  std::uint64_t match_index = 0;       // this and the next two are known only to the leader
+  std::uint64_t lag = 0;               // entries behind the leader's last entry
+  std::int64_t last_heard_ms = -1;     // -1: never, or not known here
+  std::int64_t silent_ms = 0;  // since the last message, or since the leader was elected
+  std::uint32_t command_version = 0;  // the latest that its binary supports; 0: not reported
+  std::optional<std::int64_t> clock_offset_ms = {};  // ahead of replicated time; none: not known
+  std::string connection_error = {};  // why this node cannot connect to it; empty if connected
+};
+struct NodeStatus {
+  bool cluster_mode = false;
+  bool disk_low = false;  // if true, the node leads only if no other node can
+  std::uint64_t node_id = 0;
+  std::uint64_t cluster_id = 0;
+  std::string role;         // leader, follower, candidate, learner
+  std::string raft_state;   // StateLeader, StateFollower, StateCandidate, StatePreCandidate
+  std::uint64_t leader_id = 0;  // 0: none known
+  std::uint64_t term = 0;
+  std::uint64_t commit_index = 0;
+  std::uint64_t applied_index = 0;
+  std::uint64_t digest = 0;  // ipam::Counters::digest as of applied_index
+  std::uint64_t last_log_index = 0;
+  std::uint64_t snapshot_index = 0;
+  std::uint32_t command_version = 0;  // the active version, which all members support
+  std::vector<MemberStatus> members;
+  // Problems that do not prevent serving requests. Each is a sentence without a full stop.
+  std::vector<std::string> warnings;
+  // Why the node cannot serve requests, such as "no leader". It is empty if the node is ready.
+  std::string not_ready_reason;
+  std::int64_t uptime_seconds = 0;
+};
+
+enum class MemberChangeResult : std::uint8_t {
+  done,
+  no_leader,             // definitely not appended
+  outcome_unknown,
+  already_member,        // same id, other address; or address taken
+  not_a_member,
+  would_lose_quorum,
+  change_in_progress,    // another one is not finished yet
+  too_many_members,
+  no_successor,          // no other node can lead
+  not_a_cluster,         // standalone mode
+};
+enum class MemberAction : std::uint8_t {
+  add,
+  remove,
+  move,  // the node has a new address
+  lead,  // transfers leadership; node 0 selects the member with the longest log
+};
+
+}  // namespace api

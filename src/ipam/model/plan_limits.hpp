@@ -1,0 +1,59 @@
+// The limits on what a client may send. Each one bounds memory and the size of a log entry.
+// docs/limits.md lists them, and rules/limits.cpp enforces them.
+#pragma once
+
+#include "ipam/model/timestamp.hpp"
+
+namespace ipam {
+
+inline constexpr std::size_t description_bytes_max = 1024;
+inline constexpr std::size_t comments_bytes_max = 16 * 1024;
+inline constexpr std::size_t name_bytes_max = 255;
+inline constexpr std::size_t hostname_bytes_max = 253;  // RFC 1035 §2.3.4 as text
+inline constexpr std::size_t tags_max = 64;
+inline constexpr std::size_t tag_bytes_max = 128;
+inline constexpr std::uint64_t subnets_max = 1000;  // networks that one command creates or merges
+// The allocations and quarantines that one command moves or ends, plus the networks that it creates
+// for them. This equals the number of records that a transaction may create.
+inline constexpr std::size_t moves_max = 20'000;
+inline constexpr std::size_t releases_max = 10'000;  // each with its audit entry
+// The bytes that one transaction or import may write, and the objects that it may visit. Both are
+// checked between operations, and each corresponds to about 0.2 seconds on the io thread.
+inline constexpr std::size_t change_bytes_max = 32u << 20;
+inline constexpr std::uint64_t change_steps_max = 1'000'000;
+inline constexpr std::size_t vrf_name_bytes_max = 128;
+inline constexpr std::size_t token_name_bytes_max = 128;
+inline constexpr std::size_t token_vrfs_max = 64;
+// An address lookup and a list of all networks visit every VRF.
+inline constexpr std::size_t vrfs_max = 10'000;
+// One response lists all tokens, and one command records the use of all of them.
+inline constexpr std::size_t tokens_max = 1000;
+// The last use of all tokens is recorded with one write per interval.
+inline constexpr TimeMs token_use_interval_ms = 60'000;
+inline constexpr std::size_t owner_bytes_max = 253;
+inline constexpr std::size_t metadata_entries_max = 32;
+inline constexpr std::size_t metadata_key_bytes_max = 64;
+inline constexpr std::size_t metadata_value_bytes_max = 256;
+inline constexpr std::size_t exclude_max = 256;      // addresses or ranges
+inline constexpr std::uint64_t scattered_max = 1000;  // records that one command creates
+inline constexpr std::size_t operations_max = 10'000;   // per transaction
+inline constexpr std::size_t references_max = 8;        // per operation
+inline constexpr std::size_t resets_max = 1000;         // per imported row
+// The records that one transaction creates. A scattered allocation creates many.
+inline constexpr std::uint64_t transaction_records_max = 20'000;
+inline constexpr std::size_t actor_bytes_max = 253;
+inline constexpr std::size_t idempotency_key_bytes_max = 255;
+inline constexpr std::size_t precondition_revisions_max = 64;
+inline constexpr std::uint32_t idempotency_seconds_max = 30 * 86400;
+inline constexpr std::uint32_t idempotency_seconds_default = 86400;
+// Above either limit, the keys that expire next are removed early.
+inline constexpr std::size_t idempotency_keys_max = 100'000;
+inline constexpr std::size_t idempotency_bytes_max = 64 << 20;  // for keys and outcomes
+// Above this limit (about 200 MB), the addresses that were released longest ago are forgotten.
+inline constexpr std::size_t last_held_max = 1'000'000;
+// The limit is per network, because deleting a network deletes its reservations in one log entry.
+inline constexpr std::size_t reservations_max = 10'000;
+inline constexpr std::uint32_t quarantine_seconds_max = 365 * 86400;
+inline constexpr std::uint64_t ttl_seconds_max = 10ull * 365 * 86400;  // ten years
+
+}  // namespace ipam
