@@ -223,13 +223,24 @@ export const patchOf = (values, object) => Object.fromEntries(Object.entries(val
 const hostOf = (text) =>
   (/^[A-Za-z0-9._-]*$/.test(text) ? {hostname: text} : {hostname: '', name: text});
 
+/**
+ * The attributes of an allocation (src/ipam/model/attributes.hpp), for the forms and the address
+ * panel. `name` is not listed, because it shares a control with the hostname.
+ * @type {Field[]}
+ */
+export const attributes = [
+  {name: 'owner', label: 'Owner'},
+  {name: 'comments', label: 'Comments', type: 'lines'},
+].map((field) => ({...field, of: (/** @type {any} */ one) => one[field.name] ?? ''}));
+
 /** @type {Field[]} */
 const newFields = [
   {name: 'hostname', label: 'Name', hint: 'web-01.example.com'},
-  {name: 'owner', label: 'Owner'},
+  attributes[0],
   {name: 'ttl', label: 'Lease duration', hint: 'Never expires, or 8 h, 7 d'},
   {name: 'tags', label: 'Tags', hint: 'web, production'},
   {name: 'description', label: 'Description'},
+  ...attributes.slice(1),
 ];
 
 /** @type {(networkId: string, values: Record<string, string>, once: Once) => Promise<any>} */
@@ -314,6 +325,7 @@ export const editNetwork = (version) =>
       of: (network) => (network.quarantine_seconds ? duration(network.quarantine_seconds) : '')},
     {name: 'threshold_percent', label: 'Warn at utilization (%)', type: 'number',
       of: (network) => String(network.threshold_percent ?? '')},
+    {name: 'comments', label: 'Comments', type: 'lines', of: (network) => network.comments ?? ''},
     {name: 'metadata', label: 'Metadata', type: 'lines', hint: 'site=Berlin', of: metadataOf},
   ], async (values, once) => (await write('PATCH', `networks/${version.data.id}`,
       patchOf(values, version.data), once)).data,
@@ -335,7 +347,7 @@ export const deleteNetwork = (network) =>
 const allocationFields = [
   {name: 'hostname', label: 'Name', of: hostName},
   {name: 'description', label: 'Description', of: (one) => one.description},
-  {name: 'owner', label: 'Owner', of: (one) => one.owner ?? ''},
+  ...attributes,
   {name: 'tags', label: 'Tags', of: (one) => one.tags.join(' ')},
   {name: 'metadata', label: 'Metadata', type: 'lines', hint: 'rack=12', of: metadataOf},
 ];

@@ -68,8 +68,8 @@ export class Sheet {
     return make('div', {}, make('dl', {}, ...[
       fact('hostname', allocation.hostname && allocation.name && allocation.hostname),
       fact('name', allocation.name || allocation.hostname),
-      fact('description', allocation.description), fact('comments', allocation.comments),
-      fact('owner', allocation.owner),
+      fact('description', allocation.description),
+      ...dialogs.attributes.map(({name, label}) => fact(label.toLowerCase(), allocation[name])),
       fact('block', allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`),
       fact('allocated on', day(allocation.allocated_at)),
       fact('lease', allocation.expires_at &&

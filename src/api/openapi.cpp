@@ -191,6 +191,15 @@ void write_schema(JsonWriter& json, const FieldText& text) {
   json.end_object();
 }
 
+void write_schema(JsonWriter& json, const ipam::Attribute& attribute) {
+  const std::string schema = fmt::format(
+      R"({{"title":"{}","type":["string","null"],"maxLength":{}}})", attribute.label,
+      attribute.bytes_max);
+  std::string help(attribute.help);
+  if (help[0] >= 'a' && help[0] <= 'z') help[0] = static_cast<char>(help[0] - 'a' + 'A');
+  write_schema(json, FieldText{attribute.name, schema, help, {}});
+}
+
 void write_request_body(JsonWriter& json, const std::vector<BodyField>& fields) {
   json.key("requestBody");
   json.begin_object();
@@ -209,7 +218,9 @@ void write_request_body(JsonWriter& json, const std::vector<BodyField>& fields) 
   for (const BodyField& field : fields) {
     json.key(field.name);
     const FieldText* text = find(field_texts(), field.name);
+    const auto attribute = std::ranges::find(ipam::attributes, field.name, &ipam::Attribute::name);
     if (text) write_schema(json, *text);
+    else if (attribute != ipam::attributes.end()) write_schema(json, *attribute);
     else json.raw("true");
   }
   json.end_object();

@@ -1,12 +1,28 @@
 #include "api/openapi_text.hpp"
 
+#include "ipam/model/attributes.hpp"
+
 namespace api {
 
 namespace {
 
 using http::Method;
 
-constexpr OperationText operations[] = {
+// Appends the name of each attribute to `text`, between `before` and `after`.
+std::string with_attributes(std::string text, std::string_view before = " ",
+                            std::string_view after = "") {
+  for (const ipam::Attribute& one : ipam::attributes)
+    text.append(before).append(one.name).append(after);
+  return text;
+}
+
+const std::string allocate_fields = with_attributes(
+    "network_id+ cidr count hostname description tags ttl ttl_hours ip force range_start "
+    "range_end exclude align contiguous strategy unique_hostname metadata vrf expires_at dry_run");
+const std::string allocation_patch_fields =
+    with_attributes("hostname+ description tags metadata expires_at unique_hostname fence");
+
+const OperationText operations[] = {
     {Method::get, "", "List the routes of this server", "", 200, "Index", ""},
     {Method::get, "/openapi.json", "Get the OpenAPI document", "", 200, "OpenApi", ""},
     {Method::get, "/vrfs", "List VRFs, sorted by ID", "", 200, "[]Vrf",
@@ -91,9 +107,7 @@ constexpr OperationText operations[] = {
     {Method::get, "/allocations", "List active allocations, optionally including ended ones", "",
      200, "[]Allocation", "NETWORK_NOT_FOUND INVALID_CIDR INVALID_PARAMETER REVISION_COMPACTED"},
     {Method::post, "/allocations", "Allocate an address or a block of addresses",
-     "network_id+ cidr count hostname description tags ttl ttl_hours ip force range_start "
-     "range_end exclude align contiguous strategy unique_hostname owner metadata vrf name "
-     "comments expires_at dry_run", 201, "Allocations",
+     allocate_fields, 201, "Allocations",
      "INVALID_FIELD NETWORK_NOT_FOUND VRF_NOT_FOUND NETWORK_NOT_ACTIVE NETWORK_FULL "
      "ADDRESS_IN_USE "
      "ADDRESS_NOT_USABLE ADDRESS_IN_QUARANTINE ADDRESS_RESERVED HOSTNAME_IN_USE "
@@ -101,8 +115,7 @@ constexpr OperationText operations[] = {
     {Method::get, "/allocations/{id}", "Get an active or ended allocation", "", 200, "Allocation",
      "ALLOCATION_NOT_FOUND PRECONDITION_FAILED INVALID_PARAMETER REVISION_COMPACTED"},
     {Method::patch, "/allocations/{id}", "Update an allocation (JSON merge patch)",
-     "hostname+ description tags owner metadata name comments expires_at unique_hostname fence",
-     200, "Allocation",
+     allocation_patch_fields, 200, "Allocation",
      "INVALID_FIELD ALLOCATION_NOT_FOUND ALREADY_RELEASED HOSTNAME_IN_USE STALE_FENCE "
      "PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
     {Method::post, "/allocations/{id}/renew", "Renew a lease for a duration that starts now",
@@ -203,8 +216,6 @@ constexpr FieldText fields[] = {
      R"("additionalProperties":{"type":["string","null"],"maxLength":256}})",
      "Custom key-value pairs with string values. In a PATCH, null removes a key",
      R"({"rack":"7"})"},
-    {"owner", R"({"type":["string","null"],"maxLength":253})",
-     "The person, team or system that owns the allocation", R"("team-web")"},
     {"quarantine_seconds", R"({"type":["integer","null"],"minimum":1,"maximum":31536000})",
      "The number of seconds before a released or expired address can be allocated again", "3600"},
     {"range_end", address_schema, "The highest address that may be allocated",
@@ -227,9 +238,6 @@ constexpr FieldText fields[] = {
      R"({"op":"allocation.create","network_id":"$0.id"}])"},
     {"addr", R"({"type":"string"})", "The Raft address of the node, as host:port or [IPv6]:port",
      R"("node4.example.com:5004")"},
-    {"comments", R"({"type":["string","null"],"maxLength":16384})",
-     "Free-form notes that can be longer than the description",
-     R"("Moved here from the old office.")"},
     {"pool", flag_schema,
      "If true, every address can be allocated, including the network and broadcast addresses",
      "false"},
@@ -409,8 +417,23 @@ constexpr FieldText parameters[] = {
      "Wait until the node has applied this revision before responding", ""},
 };
 
+const std::string allocation_schema = with_attributes(
+    R"({"type":"object","required":["id","network_id","ip","end_ip","hostname",
+"description","tags","status","allocated_at","expires_at","released_at","fence","revision"],
+"properties":{"revision":{"type":"integer","minimum":0},
+"id":{"type":"string","pattern":"^alloc-[1-9][0-9]*$"},"network_id":{"type":"string"},
+"ip":{"type":"string"},"end_ip":{"type":["string","null"]},"hostname":{"type":"string"},
+"description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
+"status":{"type":"string","enum":["allocated","released","expired"]},
+"allocated_at":{"$ref":"#/components/schemas/Time"},
+"expires_at":{"$ref":"#/components/schemas/TimeOrNull"},
+"released_at":{"$ref":"#/components/schemas/TimeOrNull"},
+"fence":{"$ref":"#/components/schemas/Count"},
+"metadata":{"type":"object","additionalProperties":{"type":"string"}})",
+    ",\"", R"(":{"type":"string"})") + "}}";
+
 // An object whose named properties are always there.
-constexpr SchemaText schemas[] = {
+const SchemaText schemas[] = {
     {"Index", R"({"type":"object","required":["service","version","routes"],"properties":{
 "service":{"type":"string"},"version":{"type":"string"},
 "routes":{"type":"array","items":{"type":"string"}}}})"},
@@ -471,19 +494,7 @@ constexpr SchemaText schemas[] = {
 "utilization_percent":{"type":"number","minimum":0,"maximum":100},
 "threshold_percent":{"type":"integer"},"threshold_reached":{"type":"boolean"},
 "first_available":{"type":["string","null"]},"last_allocated":{"type":["string","null"]}}})"},
-    {"Allocation", R"({"type":"object","required":["id","network_id","ip","end_ip","hostname",
-"description","tags","status","allocated_at","expires_at","released_at","fence","revision"],
-"properties":{"revision":{"type":"integer","minimum":0},
-"id":{"type":"string","pattern":"^alloc-[1-9][0-9]*$"},"network_id":{"type":"string"},
-"ip":{"type":"string"},"end_ip":{"type":["string","null"]},"hostname":{"type":"string"},
-"description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
-"status":{"type":"string","enum":["allocated","released","expired"]},
-"allocated_at":{"$ref":"#/components/schemas/Time"},
-"expires_at":{"$ref":"#/components/schemas/TimeOrNull"},
-"released_at":{"$ref":"#/components/schemas/TimeOrNull"},
-"fence":{"$ref":"#/components/schemas/Count"},"owner":{"type":"string"},
-"name":{"type":"string"},"comments":{"type":"string"},
-"metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
+    {"Allocation", allocation_schema},
     {"Reservation", R"({"type":"object",
 "required":["id","network_id","start","end","reason","tags","created_at","revision"],
 "properties":{"revision":{"type":"integer","minimum":0},

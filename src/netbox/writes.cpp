@@ -167,7 +167,8 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
     fields.hostname = base::lower_case(api::without_root(*name));
   }
   fields.description = form.text("description");
-  fields.comments = form.text("comments", ipam::comments_bytes_max);
+  fields.attributes[&ipam::AllocationExtras::comments] =
+      form.text("comments", ipam::comments_bytes_max);
   fields.tags = form.tags(item.tags);
   fields.metadata = form.custom_fields();
   const AddressFields had(before);
@@ -196,7 +197,7 @@ void allocate(Item& item, const ipam::Network& network, std::optional<int> lengt
   command.hostname = fields.hostname.value_or("");
   command.description = fields.description.value_or("");
   if (fields.tags) command.tags = *fields.tags;
-  options.comments = fields.comments.value_or("");
+  options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
   options.metadata = ipam::patched({}, *fields.metadata);
   command.options = std::move(options);
   item.add(std::move(command));

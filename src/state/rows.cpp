@@ -35,12 +35,8 @@ Extended read_extended(std::string_view table, const Row& row, int column) {
 }
 
 // NULL where there is nothing.
-std::optional<std::string> extended_text(
-    const ipam::Metadata& metadata,
-    std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
-  Extended extended{metadata, {}};
-  for (const auto& [name, text] : fields)
-    if (!text.empty()) extended.fields.emplace(name, text);
+std::optional<std::string> extended_text(Extended extended) {
+  std::erase_if(extended.fields, [](const auto& field) { return field.second.empty(); });
   if (extended.empty()) return std::nullopt;
   return extended_to_json(extended);
 }
@@ -52,8 +48,8 @@ base::Boxed<ipam::AllocationExtras> read_extras(const Row& row) {
   if (row.is_null(13)) return extras;
   Extended extended = read_extended("allocations", row, 13);
   extras.metadata = std::move(extended.metadata);
-  extras.name = std::move(extended.fields["name"]);
-  extras.comments = std::move(extended.fields["comments"]);
+  for (const ipam::Attribute& one : ipam::attributes_after_owner)
+    extras.*one.member = std::move(extended.fields[std::string(one.name)]);
   return extras;
 }
 
@@ -105,7 +101,7 @@ void put_network(Target& target, const ipam::Network& network) {
   if (extras.gateway) gateway = ipam::to_string(*extras.gateway);
   if (extras.threshold_percent > 0) threshold = extras.threshold_percent;
   const std::optional<std::string> metadata = extended_text(
-      extras.metadata, {{"comments", extras.comments}, {"pool", extras.is_pool ? "true" : ""}});
+      {extras.metadata, {{"comments", extras.comments}, {"pool", extras.is_pool ? "true" : ""}}});
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,
           network.revision.value(), std::int64_t{network.quarantine_seconds},
@@ -121,8 +117,10 @@ void put_allocation(Target& target, const ipam::Allocation& allocation) {
   if (allocation.extras) {
     const ipam::AllocationExtras& extras = *allocation.extras;
     if (!extras.owner.empty()) owner = extras.owner;
-    metadata = extended_text(
-        extras.metadata, {{"comments", extras.comments}, {"name", extras.name}});
+    Extended extended{extras.metadata, {}};
+    for (const ipam::Attribute& one : ipam::attributes_after_owner)
+      extended.fields.emplace(one.name, extras.*one.member);
+    metadata = extended_text(std::move(extended));
   }
   put_row(target, "allocations", allocation.id.value(), allocation.network_id.value(),
           ipam::to_string(allocation.first), end, allocation.hostname,

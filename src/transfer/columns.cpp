@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/ascii.hpp"
+#include "ipam/model/attributes.hpp"
 #include "transfer/values.hpp"
 
 namespace transfer {
@@ -16,7 +17,6 @@ namespace {
 // what they have beyond these is kept as metadata.
 constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"type", "type objecttype rowtype"},
-    {"name", "name"},
     {"vrf", "vrf vrfname networkview"},
     {"cidr", "cidr network subnet prefix networkcidr subnetcidr networkaddress subnetaddress "
              "networkprefix ipnetwork ipsubnet ipprefix netblock aggregate prefixflat"},
@@ -36,10 +36,8 @@ constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"hostname", "hostname host dnsname fqdn computername servername hostnamefqdn rechnername "
                  "nomdns nombredns nomedns"},
     {"description", "description desc comment remark remarks"},
-    {"comments", "comments"},
     {"tags", "tags tag taglist labels"},
     {"status", "status state ipstate"},
-    {"owner", "owner"},
     {"reason", "reason"},
     {"strategy", "strategy"},
     {"gateway", "gateway defaultgateway gw defaultgw router defaultrouter gatewayip"},
@@ -70,8 +68,9 @@ std::string squeezed(std::string_view column) {
   return name;
 }
 
-std::unordered_map<std::string_view, std::string_view> by_name() {
-  std::unordered_map<std::string_view, std::string_view> fields;
+std::unordered_map<std::string, std::string_view> by_name() {
+  std::unordered_map<std::string, std::string_view> fields;
+  for (const ipam::Attribute& one : ipam::attributes) fields.emplace(squeezed(one.name), one.name);
   for (const auto& [field, all] : column_names) {
     std::string_view rest = all;
     while (!rest.empty()) {
@@ -87,7 +86,7 @@ std::unordered_map<std::string_view, std::string_view> by_name() {
 
 std::string_view field_of(std::string_view column) {
   static const auto fields = by_name();
-  auto it = fields.find(column);  // as `export` writes them
+  auto it = fields.find(std::string(column));  // as `export` writes them
   if (it == fields.end()) it = fields.find(squeezed(column));
   return it == fields.end() ? std::string_view() : it->second;
 }

@@ -318,10 +318,14 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
   take_name(record, row, reading.ignored);
   row.description = record.take_text("description");
   row.tags = split_tags(record.take_text("tags"));
-  row.owner = record.take_text("owner");
-  row.comments = record.take_text("comments");
   row.expires_at = record.take_time("expires_at");
-  record.clear({"hostname", "name", "description", "tags", "owner", "comments", "expires_at"});
+  record.clear({"hostname", "name", "description", "tags"});
+  for (const ipam::Attribute& one : ipam::attributes) {
+    if (one.name == "name") continue;  // take_name() has read it.
+    row.*one.member = record.take_text(one.name);
+    record.clear({one.name});
+  }
+  record.clear({"expires_at"});
   row.metadata.merge(record.take_metadata());
   return row;
 }

@@ -16,11 +16,15 @@ std::size_t string_bytes(const std::vector<std::string>& strings) {
 template <class AnyRow>
 std::size_t string_bytes(const AnyRow& row) {
   std::size_t bytes = 0;
-  if constexpr (requires { row.name; }) bytes += row.name.size();
   if constexpr (requires { row.description; }) bytes += row.description.size();
-  if constexpr (requires { row.comments; }) bytes += row.comments.size();
   if constexpr (requires { row.reason; }) bytes += row.reason.size();
-  if constexpr (requires { row.hostname; }) bytes += row.hostname.size() + row.owner.size();
+  if constexpr (requires { row.hostname; }) {
+    bytes += row.hostname.size();
+    for (const ipam::Attribute& one : ipam::attributes) bytes += (row.*one.member).size();
+  } else {
+    if constexpr (requires { row.name; }) bytes += row.name.size();
+    if constexpr (requires { row.comments; }) bytes += row.comments.size();
+  }
   if constexpr (requires { row.vrf; }) {
     bytes += row.vrf.size() + string_bytes(row.tags);
     for (const auto& [key, value] : row.metadata) bytes += key.size() + value.size();

@@ -40,7 +40,7 @@ struct NetworkRow {
 };
 
 // An allocation: one address, or a block of them.
-struct AllocationRow {
+struct AllocationRow : ipam::AllocationExtras {
   std::string vrf;
   ipam::Address first;
   ipam::Address last;
@@ -50,10 +50,6 @@ struct AllocationRow {
   std::string hostname;
   std::string description;
   std::vector<std::string> tags;
-  std::string owner;
-  ipam::Metadata metadata;
-  std::string name = {};  // of a host, as people write it
-  std::string comments = {};
   std::optional<ipam::TimeMs> expires_at = {};
 
   friend bool operator==(const AllocationRow&, const AllocationRow&) = default;

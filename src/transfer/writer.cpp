@@ -44,14 +44,10 @@ std::string metadata_json(const ipam::Metadata& metadata) {
 }
 
 // What a reader calls the fields of a row (fields.hpp).
-struct Texts {
-  std::string type;
-  std::string name = {}, vrf = {}, cidr = {}, ip = {}, end_ip = {}, start = {}, end = {};
-  std::string hostname = {}, description = {}, status = {}, owner = {}, reason = {};
-  std::string strategy = {}, gateway = {}, quarantine_seconds = {}, threshold_percent = {};
-  std::string pool = {}, expires_at = {}, comments = {};
-  std::vector<std::string> tags = {};
-  ipam::Metadata metadata = {};
+struct Texts : ipam::AllocationExtras {
+  std::string type, vrf, cidr, ip, end_ip, start, end, hostname, description, status, reason;
+  std::string strategy, gateway, quarantine_seconds, threshold_percent, pool, expires_at;
+  std::vector<std::string> tags;
   bool is_implied = false;  // of rows on their way in: what is there is not
 };
 
@@ -70,58 +66,60 @@ constexpr Column columns[] = {
     {"gateway", &Texts::gateway},   {"quarantine_seconds", &Texts::quarantine_seconds},
     {"threshold_percent", &Texts::threshold_percent},
 };
-constexpr Column later_columns[] = {
-    {"pool", &Texts::pool},
-    {"expires_at", &Texts::expires_at},
-    {"comments", &Texts::comments},
-};
+// Each attribute that has no column above is appended.
+const std::vector<Column> later_columns = [] {
+  std::vector<Column> later = {{"pool", &Texts::pool}, {"expires_at", &Texts::expires_at}};
+  for (const ipam::Attribute& one : ipam::attributes)
+    if (std::ranges::find(columns, one.name, &Column::first) == std::end(columns))
+      later.emplace_back(one.name, one.member);
+  return later;
+}();
 
 // Nothing of 0, which is what is read where a field is missing.
 std::string text_of(std::uint32_t number) { return number > 0 ? std::to_string(number) : ""; }
 
+void fill_texts(Texts& texts, const VrfRow& row) {
+  texts.type = "vrf";
+  texts.name = row.name;
+}
+void fill_texts(Texts& texts, const NetworkRow& row) {
+  texts.type = "network";
+  texts.cidr = ipam::to_string(row.prefix);
+  texts.status = row.status;
+  texts.strategy = row.strategy;
+  if (row.gateway) texts.gateway = ipam::to_string(*row.gateway);
+  texts.quarantine_seconds = text_of(row.quarantine_seconds);
+  texts.threshold_percent = text_of(row.threshold_percent);
+  if (row.is_pool) texts.pool = "true";
+  texts.comments = row.comments;
+  texts.metadata = row.metadata;
+  texts.is_implied = row.is_implied;
+}
+void fill_texts(Texts& texts, const AllocationRow& row) {
+  static_cast<ipam::AllocationExtras&>(texts) = row;
+  texts.type = "allocation";
+  if (row.has_network) texts.cidr = ipam::to_string(row.network);
+  texts.ip = ipam::to_string(row.first);
+  if (row.last != row.first) texts.end_ip = ipam::to_string(row.last);
+  texts.hostname = row.hostname;
+  if (row.expires_at) texts.expires_at = ipam::to_rfc3339(*row.expires_at);
+}
+void fill_texts(Texts& texts, const ReservationRow& row) {
+  texts.type = "reservation";
+  texts.start = ipam::to_string(row.first);
+  texts.end = ipam::to_string(row.last);
+  texts.reason = row.reason;
+  texts.metadata = row.metadata;
+}
+
 struct ToTexts {
-  Texts operator()(const VrfRow& row) const {
-    return {.type = "vrf", .name = row.name, .description = row.description};
-  }
-  Texts operator()(const NetworkRow& row) const {
-    return {.type = "network",
-            .vrf = row.vrf,
-            .cidr = ipam::to_string(row.prefix),
-            .description = row.description,
-            .status = row.status,
-            .strategy = row.strategy,
-            .gateway = row.gateway ? ipam::to_string(*row.gateway) : "",
-            .quarantine_seconds = text_of(row.quarantine_seconds),
-            .threshold_percent = text_of(row.threshold_percent),
-            .pool = row.is_pool ? "true" : "",
-            .comments = row.comments,
-            .tags = row.tags,
-            .metadata = row.metadata,
-            .is_implied = row.is_implied};
-  }
-  Texts operator()(const AllocationRow& row) const {
-    return {.type = "allocation",
-            .name = row.name,
-            .vrf = row.vrf,
-            .cidr = row.has_network ? ipam::to_string(row.network) : "",
-            .ip = ipam::to_string(row.first),
-            .end_ip = row.last != row.first ? ipam::to_string(row.last) : "",
-            .hostname = row.hostname,
-            .description = row.description,
-            .owner = row.owner,
-            .expires_at = row.expires_at ? ipam::to_rfc3339(*row.expires_at) : "",
-            .comments = row.comments,
-            .tags = row.tags,
-            .metadata = row.metadata};
-  }
-  Texts operator()(const ReservationRow& row) const {
-    return {.type = "reservation",
-            .vrf = row.vrf,
-            .start = ipam::to_string(row.first),
-            .end = ipam::to_string(row.last),
-            .reason = row.reason,
-            .tags = row.tags,
-            .metadata = row.metadata};
+  Texts operator()(const auto& row) const {
+    Texts texts;
+    fill_texts(texts, row);
+    if constexpr (requires { row.description; }) texts.description = row.description;
+    if constexpr (requires { row.vrf; }) texts.vrf = row.vrf;
+    if constexpr (requires { row.tags; }) texts.tags = row.tags;
+    return texts;
   }
 };
 

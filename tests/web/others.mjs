@@ -41,6 +41,23 @@ await flow('who edits what another has changed sees both', async (page) => {
   check(now.hostname === 'mine' && now.owner === 'them', `it has ${JSON.stringify(now)}`);
 }, {hash: `${hash}?sel=10.5.0.1`});
 
+await flow('each attribute that the server knows can be edited and is shown', async (page) => {
+  const {properties} = (await api('openapi.json')).paths['/allocations/{id}'].patch.requestBody
+      .content['application/json'].schema;
+  const attributes = Object.entries(properties).filter(([, schema]) => schema.title);
+  check(attributes.length >= 2, 'the OpenAPI document has no attributes');
+  const sheet = page.getByRole('complementary');
+  await sheet.getByRole('button', {name: 'Edit'}).click();
+  const valueOf = (name) => (name === 'comments' ? 'two\nlines' : `value of ${name}`);
+  for (const [name, {title}] of attributes) await sheet.getByLabel(title).fill(valueOf(name));
+  await sheet.getByRole('button', {name: 'Save'}).click();
+  for (const [name] of attributes)
+    await sheet.getByRole('definition').filter({hasText: valueOf(name)}).waitFor();
+  const {allocation} = await api('addresses/10.5.0.2');
+  for (const [name] of attributes)
+    check(allocation[name] === valueOf(name), `${name} is ${JSON.stringify(allocation[name])}`);
+}, {hash: `${hash}?sel=10.5.0.2`});
+
 await flow('who has an address that is wanted is named, with a link', async (page) => {
   await heading(page, '10.5.0.0/24');
   await page.keyboard.press('a');

@@ -170,9 +170,11 @@ std::optional<http::Response> check_content_type(const http::Request& request) {
                              quoted(type)));
 }
 
-std::string joined(std::initializer_list<std::string_view> names) {
-  if (names.size() == 0) return "none";
-  return fmt::format("{}", fmt::join(names.begin(), names.end(), ", "));
+std::string joined(std::initializer_list<std::string_view> names,
+                   std::span<const ipam::Attribute> more) {
+  std::string text = fmt::format("{}", fmt::join(names.begin(), names.end(), ", "));
+  for (const ipam::Attribute& one : more) text += fmt::format(", {}", one.name);
+  return text.empty() ? "none" : text;
 }
 
 bool is_blank(std::string_view body) {
@@ -202,6 +204,7 @@ http::Response body_too_large(std::size_t bytes_max, std::size_t bytes) {
 
 base::Result<json::object, http::Response> parse_body(
     const http::Request& request, std::initializer_list<std::string_view> known,
+    std::span<const ipam::Attribute> more,
     std::size_t bytes_max, const json::storage_ptr& storage) {
   const bool blank = request.body.size() <= bytes_max && is_blank(request.body);
   if (blank && known.size() == 0) return json::object();
@@ -209,7 +212,7 @@ base::Result<json::object, http::Response> parse_body(
     return base::fail(problem(
         Problem::invalid_json,
         fmt::format("the body is empty; it must be a JSON object with the fields: {}",
-                    joined(known))));
+                    joined(known, more))));
   auto parsed = read_json_body(request, bytes_max, storage);
   if (!parsed) return base::fail(std::move(parsed.error()));
   json::object* object = parsed->if_object();
@@ -329,19 +332,21 @@ base::Result<json::value, http::Response> read_json_body(const http::Request& re
 
 base::Result<Fields, http::Response> Fields::read(const Call& call,
                                                   std::initializer_list<std::string_view> known,
-                                                  std::size_t bytes_max) {
+                                                  std::size_t bytes_max,
+                                                  std::span<const ipam::Attribute> more) {
   std::unique_ptr<Memory> memory;
   if (!call.object) memory = std::make_unique_for_overwrite<Memory>();
   auto object = call.object
                     ? parsed_before(*call.object, bytes_max)
-                    : parse_body(call.request, known, bytes_max, &memory->resource);
+                    : parse_body(call.request, known, more, bytes_max, &memory->resource);
   if (!object) return base::fail(std::move(object.error()));
   for (const auto& member : *object) {
     const std::string_view name(member.key().data(), member.key().size());
-    if (std::find(known.begin(), known.end(), name) == known.end())
+    if (std::find(known.begin(), known.end(), name) == known.end() &&
+        std::ranges::find(more, name, &ipam::Attribute::name) == more.end())
       return base::fail(api::problem(
           Problem::unknown_field,
-          fmt::format("unknown field {}; known fields: {}", quoted(name), joined(known))));
+          fmt::format("unknown field {}; known fields: {}", quoted(name), joined(known, more))));
   }
   return Fields(std::move(memory), std::move(*object));
 }

@@ -8,6 +8,7 @@
 #include <initializer_list>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,9 +48,11 @@ class Fields {
 
   // The body as a JSON object that has no field but the known ones. The error is the answer:
   // 400, 413 or 415. An object that has been parsed already (Call::object) is taken as the body.
+  // The attributes in `more` are known fields, too.
   static base::Result<Fields, http::Response> read(const Call& call,
                                                    std::initializer_list<std::string_view> known,
-                                                   std::size_t bytes_max = json_body_bytes_max);
+                                                   std::size_t bytes_max = json_body_bytes_max,
+                                                   std::span<const ipam::Attribute> more = {});
 
   // The same for a route whose fields are all optional: no body at all is an empty object.
   static base::Result<Fields, http::Response> read_or_empty(

@@ -96,9 +96,10 @@ void write_metadata(JsonWriter& json, const ipam::Metadata& metadata) {
 }
 
 void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
-  if (!extras.name.empty()) json.text("name", extras.name);
-  if (!extras.owner.empty()) json.text("owner", extras.owner);
-  if (!extras.comments.empty()) json.text("comments", extras.comments);
+  if (!extras.name.empty()) json.text("name", extras.name);  // It has always come first.
+  for (const ipam::Attribute& one : ipam::attributes)
+    if (one.name != "name" && !(extras.*one.member).empty())
+      json.text(one.name, extras.*one.member);
   write_metadata(json, extras.metadata);
 }
 

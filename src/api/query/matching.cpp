@@ -82,8 +82,8 @@ bool TextMatch::in(const ipam::Allocation& allocation) const {
   for (const std::string& tag : allocation.tags)
     if (in(tag)) return true;
   if (allocation.extras) {
-    const ipam::AllocationExtras& extras = *allocation.extras;
-    if (in(extras.owner) || in(extras.name) || in(extras.comments)) return true;
+    for (const ipam::Attribute& one : ipam::attributes)
+      if (in((*allocation.extras).*one.member)) return true;
     for (const auto& [key, value] : allocation.extras->metadata)
       if (in(value)) return true;
   }

@@ -36,19 +36,19 @@ http::Response render_released(const ipam::Outcome& outcome) {
 Body update_allocation(const Call& call) {
   const auto id = ipam::parse_allocation_id(call.id);
   if (!id) return Answer{allocation_not_found(call.id)};
-  auto fields = Fields::read(call, {"hostname", "description", "tags", "owner", "metadata",
-                                    "name", "comments", "expires_at", "unique_hostname", "fence"});
+  auto fields = Fields::read(call, {"hostname", "description", "tags", "metadata", "expires_at",
+                                    "unique_hostname", "fence"},
+                             json_body_bytes_max, ipam::attributes);
   if (!fields) return Answer{std::move(fields.error())};
   ipam::UpdateAllocation command{.id = *id};
   if (fields->given("hostname")) command.hostname = fields->hostname("hostname");
   if (fields->given("description"))
     command.description = fields->text("description", ipam::description_bytes_max);
   if (fields->given("tags")) command.tags = fields->tags("tags");
-  if (fields->given("owner")) command.owner = fields->text("owner", ipam::owner_bytes_max);
   if (fields->given("metadata")) command.metadata = fields->metadata_patch("metadata");
-  if (fields->given("name")) command.name = fields->text("name", ipam::name_bytes_max);
-  if (fields->given("comments"))
-    command.comments = fields->text("comments", ipam::comments_bytes_max);
+  for (const ipam::Attribute& one : ipam::attributes)
+    if (fields->given(one.name))
+      command.attributes[one.member] = fields->text(one.name, one.bytes_max);
   if (fields->given("expires_at")) command.expires_at = read_expires_at(*fields);
   command.unique_hostname = fields->boolean("unique_hostname").value_or(false);
   command.fence = fields->whole_number("fence", UINT64_MAX);

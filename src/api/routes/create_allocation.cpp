@@ -99,10 +99,9 @@ ipam::AllocateOptions read_options(Fields& fields) {
   options.scattered = !fields.boolean("contiguous").value_or(true);
   options.strategy = read_strategy(fields);
   options.unique_hostname = fields.boolean("unique_hostname").value_or(false);
-  options.owner = fields.text("owner", ipam::owner_bytes_max);
   options.metadata = fields.metadata("metadata");
-  options.name = fields.text("name", ipam::name_bytes_max);
-  options.comments = fields.text("comments", ipam::comments_bytes_max);
+  for (const ipam::Attribute& one : ipam::attributes)
+    options.*one.member = fields.text(one.name, one.bytes_max);
   options.expires_at = read_expires_at(fields);
   return options;
 }
@@ -113,8 +112,8 @@ Body create_allocation(const Call& call) {
   auto fields = Fields::read(
       call, {"network_id", "cidr", "count", "hostname", "description", "tags", "ttl",
              "ttl_hours", "ip", "force", "range_start", "range_end", "exclude", "align",
-             "contiguous", "strategy", "unique_hostname", "owner", "metadata", "vrf",
-             "name", "comments", "expires_at", "dry_run"});
+             "contiguous", "strategy", "unique_hostname", "metadata", "vrf", "expires_at",
+             "dry_run"}, json_body_bytes_max, ipam::attributes);
   if (!fields) return Answer{std::move(fields.error())};
   ipam::Allocate command;
   command.count = fields->whole_number("count", count_max).value_or(1);

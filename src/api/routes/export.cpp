@@ -181,11 +181,7 @@ class ExportSource final : public http::BodySource {
     row.description = allocation.description;
     row.tags = allocation.tags;
     row.expires_at = allocation.expires_at;
-    if (!allocation.extras) return row;
-    row.name = allocation.extras->name;
-    row.comments = allocation.extras->comments;
-    row.owner = allocation.extras->owner;
-    row.metadata = allocation.extras->metadata;
+    if (allocation.extras) static_cast<ipam::AllocationExtras&>(row) = *allocation.extras;
     return row;
   }
 

@@ -122,9 +122,8 @@ struct Describe {
     compare.text("hostname", held->hostname, row.hostname);
     compare.text("description", held->description, row.description);
     compare.tags(held->tags, row.tags);
-    compare.text("owner", extras.owner, row.owner);
-    compare.text("name", extras.name, row.name);
-    compare.text("comments", extras.comments, row.comments);
+    for (const ipam::Attribute& one : ipam::attributes)
+      compare.text(one.name, extras.*one.member, row.*one.member);
     const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
     compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
     compare.metadata(extras.metadata, row.metadata);

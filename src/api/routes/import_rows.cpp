@@ -50,9 +50,8 @@ class Complaints {
   void operator()(const transfer::AllocationRow& row) {
     add(check_hostname("hostname", row.hostname));
     text("description", row.description);
-    add(check_text("owner", row.owner, ipam::owner_bytes_max));
-    add(check_text("name", row.name, ipam::name_bytes_max));
-    add(check_text("comments", row.comments, ipam::comments_bytes_max));
+    for (const ipam::Attribute& one : ipam::attributes)
+      add(check_text(one.name, row.*one.member, one.bytes_max));
     tags(row.tags);
     metadata(row.metadata);
     if (row.last.value - row.first.value >= UINT64_MAX) add("the block is too large");
@@ -99,11 +98,8 @@ struct CommandOf {
     command.description = row.description;
     command.tags = row.tags;
     ipam::AllocateOptions options;
+    static_cast<ipam::AllocationExtras&>(options) = row;
     options.ip = row.first;
-    options.owner = row.owner;
-    options.metadata = row.metadata;
-    options.name = row.name;
-    options.comments = row.comments;
     options.expires_at = row.expires_at;
     command.options.set(std::move(options));
     return command;

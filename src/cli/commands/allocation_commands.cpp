@@ -46,9 +46,10 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
     body["network_id"] = *id;
   }
   if (const auto host = arguments.get("hostname")) put_host(*host, body);
-  for (const char* option : {"description", "ip", "strategy", "owner", "name", "comments"}) {
+  for (const char* option : {"description", "ip", "strategy"}) {
     if (const auto text = arguments.get(option)) body[option] = *text;
   }
+  put_attributes(arguments, body);
   if (const auto first = arguments.get("range-start")) body["range_start"] = *first;
   if (const auto last = arguments.get("range-end")) body["range_end"] = *last;
   if (arguments.has("scattered")) body["contiguous"] = false;
@@ -147,15 +148,14 @@ std::vector<Command> allocation_commands() {
       {{"allocate",
         "Allocate the next free address in a network, or a block of consecutive addresses.",
         {},
-        {{"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
+        with_attribute_options({
+         {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF", "VRF in which to look up --cidr (default: the VRF named 'default')"},
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},
          {"description", 'd', "TEXT", "description of the allocation"},
          {"hostname", 'H', "NAME", "hostname to record for the address"},
-         {"name", 0, "TEXT", "display name, such as 'Printer 2nd floor'"},
-         {"comments", 0, "TEXT", "free-form comments"},
          {"tags", 't', "A,B", "tags, separated by commas"},
          {"ttl", 'T', "SECONDS", "release the allocation automatically after this many seconds"},
          {"ip", 0, "IP", "allocate this specific address, or a block that starts at it"},
@@ -171,9 +171,8 @@ std::vector<Command> allocation_commands() {
          {"strategy", 0, "NAME",
           "how to choose a free address: first, last, random, sparse or sticky",
           {"first", "last", "random", "sparse", "sticky"}},
-         {"owner", 0, "NAME", "owner of the allocation, such as a team or service"},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
-         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}},
+         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}}),
         {"ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
          "ipam allocate -n net-1 --ip 192.168.1.20 --owner team-web --metadata rack=7"}},

@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "api/core/text.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/attributes.hpp"
 
 namespace cli {
 
@@ -18,6 +21,12 @@ bool holds(const boost::json::object& allocation, const ipam::Address& address) 
   const auto last = end.empty() ? first : ipam::parse_address(end);
   return first && last && first->family == address.family && *first <= address &&
          address <= *last;
+}
+
+std::string option_name_of(const ipam::Attribute& attribute) {
+  std::string name(attribute.name);
+  std::replace(name.begin(), name.end(), '_', '-');
+  return name;
 }
 
 }  // namespace
@@ -37,6 +46,20 @@ void put_host(const std::string& text, boost::json::object& body) {
   const bool is_hostname = !api::check_hostname("hostname", text);
   body["hostname"] = is_hostname ? text : "";
   if (!is_hostname) body["name"] = text;
+}
+
+std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
+                                               std::string_view prefix) {
+  for (const ipam::Attribute& one : ipam::attributes)
+    options.push_back({option_name_of(one), 0, "TEXT", fmt::format("{}{}", prefix, one.help)});
+  return options;
+}
+
+bool put_attributes(const Arguments& arguments, boost::json::object& body) {
+  const std::size_t size_before = body.size();
+  for (const ipam::Attribute& one : ipam::attributes)
+    if (const auto text = arguments.get(option_name_of(one))) body[std::string(one.name)] = *text;
+  return body.size() > size_before;
 }
 
 std::vector<Column> allocation_columns() {
@@ -78,6 +101,9 @@ CommandResult print_allocation(Context& context, const std::string& answer) {
         {"Metadata", "metadata"}, {"Status", "status"}, {"Allocated", "allocated_at"},
         {"Expires", "expires_at"}, {"Released", "released_at"}, {"Fence", "fence"}})
     print_field(context.io, title, text_of(*allocation, key));
+  for (const ipam::Attribute& one : ipam::attributes)  // The list above has the older ones.
+    if (one.since > 2)
+      print_field(context.io, std::string(one.label), text_of(*allocation, one.name));
   return base::Ok{};
 }
 

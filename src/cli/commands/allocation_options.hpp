@@ -19,6 +19,11 @@ std::string host_text(const boost::json::object& allocation);
 std::vector<Column> allocation_columns();
 // -H: what is no name for DNS, such as "Printer 2nd floor", goes to `name`.
 void put_host(const std::string& text, boost::json::object& body);
+// Appends an option for each attribute, whose help text starts with `prefix`.
+std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
+                                               std::string_view prefix = "");
+// Copies these options into the body. Returns true if that adds a field.
+bool put_attributes(const Arguments& arguments, boost::json::object& body);
 // Prints one allocation in the format that was asked for, as a table field by field.
 CommandResult print_allocation(Context& context, const std::string& answer);
 

@@ -118,16 +118,13 @@ CommandResult show(Context& context) {
   return print_allocation(context, *answer);
 }
 
-constexpr const char* edited_texts[] = {"description", "owner", "name", "comments"};
-
 CommandResult check_allocation_edit(const Arguments& arguments) {
   if (auto checked = check_release(arguments); !checked) return checked;
-  bool is_change =
-      arguments.has("hostname") || arguments.has("tags") || arguments.has("metadata");
-  for (const char* option : edited_texts) is_change = is_change || arguments.has(option);
-  if (!is_change)
-    return base::fail(usage("'ipam allocation edit' needs something to change: --hostname, "
-                            "--name, --description, --comments, --tags, --owner or --metadata"));
+  boost::json::object attributes;
+  if (!put_attributes(arguments, attributes) && !arguments.has("hostname") &&
+      !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata"))
+    return base::fail(usage("'ipam allocation edit' needs something to change, such as "
+                            "--hostname, --description or --tags"));
   if (const auto pairs = arguments.get("metadata"))
     if (auto read = read_metadata(*pairs, true); !read) return base::fail(read.error());
   return base::Ok{};
@@ -137,9 +134,8 @@ CommandResult edit(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body = fence_body(arguments);
   if (const auto host = arguments.get("hostname")) put_host(*host, body);
-  for (const char* option : edited_texts) {
-    if (const auto text = arguments.get(option)) body[option] = *text;
-  }
+  if (const auto text = arguments.get("description")) body["description"] = *text;
+  put_attributes(arguments, body);
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
   if (const auto pairs = arguments.get("metadata")) {
     auto metadata = read_metadata(*pairs, true);
@@ -204,16 +200,14 @@ std::vector<Command> lease_commands() {
       {{"allocation edit",
         "Edit an allocation. An empty value clears a field.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
-        {{"hostname", 'H', "NAME", "new hostname"},
-         {"name", 0, "TEXT", "new display name"},
-         {"comments", 0, "TEXT", "new free-form comments"},
+        with_attribute_options({
+         {"hostname", 'H', "NAME", "new hostname"},
          {"description", 'd', "TEXT", "new description"},
          {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
-         {"owner", 0, "NAME", "new owner"},
          {"metadata", 0, "K=V,K", "key-value pairs to set; a key without = is removed"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
-         fence},
+         fence}, "new "),
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,

@@ -198,7 +198,7 @@ struct AddressRange {
 };
 
 // What most requests for an address leave out.
-struct AllocateOptions {
+struct AllocateOptions : AllocationExtras {
   std::optional<Address> ip;  // this one, or the start of the block
   bool force = false;         // with ip: also one that next-free would not hand out
   std::optional<Address> range_start;
@@ -208,16 +208,13 @@ struct AllocateOptions {
   bool scattered = false;   // `count` records of one address each
   std::optional<Strategy> strategy;
   bool unique_hostname = false;
-  std::string owner;
-  Metadata metadata;
-  std::string name = {};
-  std::string comments = {};
   std::optional<TimeMs> expires_at = {};  // in place of a time to live
 
   static void fields(auto& it, auto visit) {
     visit(it.ip, it.force, it.range_start, it.range_end, it.exclude, it.align, it.scattered,
-          it.strategy, it.unique_hostname, it.owner, it.metadata);
-    visit(base::since(2, it.name), base::since(2, it.comments), base::since(2, it.expires_at));
+          it.strategy, it.unique_hostname);
+    AllocationExtras::fields(it, visit);
+    visit(base::since(2, it.expires_at));
   }
   friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
 };
@@ -301,16 +298,16 @@ struct UpdateAllocation {
   bool unique_hostname = false;  // with hostname: 409 where another of the network has it
   std::optional<std::string> description = {};
   std::optional<std::vector<std::string>> tags = {};
-  std::optional<std::string> owner = {};
   std::optional<MetadataPatch> metadata = {};
-  std::optional<std::string> name = {};
-  std::optional<std::string> comments = {};
+  AttributePatch attributes = {};
   std::optional<std::optional<TimeMs>> expires_at = {};  // none within: it stays for ever
 
   static void fields(auto& it, auto visit) {
-    visit(it.id, it.fence, it.hostname, it.unique_hostname, it.description, it.tags, it.owner,
-          it.metadata);
-    visit(base::since(2, it.name), base::since(2, it.comments), base::since(2, it.expires_at));
+    visit(it.id, it.fence, it.hostname, it.unique_hostname, it.description, it.tags,
+          it.attributes[&AllocationExtras::owner], it.metadata);
+    for (const Attribute& one : attributes_after_owner)
+      visit(base::since(one.since, it.attributes[one.member]));
+    visit(base::since(2, it.expires_at));
   }
   friend bool operator==(const UpdateAllocation&, const UpdateAllocation&) = default;
 };

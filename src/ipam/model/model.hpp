@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +13,7 @@
 #include "base/sha256.hpp"
 #include "base/strong.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/attributes.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -90,9 +90,6 @@ struct Token {
   }
   friend bool operator==(const Token&, const Token&) = default;
 };
-
-// What a client keeps with an object; the keys are in order.
-using Metadata = std::map<std::string, std::string>;
 
 // How the free address is chosen among many. Values are written to the log: never reuse one.
 enum class Strategy : std::uint8_t {
@@ -191,19 +188,6 @@ struct NetworkView : Network {
     visit(it.context, base::since(2, it.moved_allocations));
   }
   friend bool operator==(const NetworkView&, const NetworkView&) = default;
-};
-
-// What few allocations have: it takes no memory in the others.
-struct AllocationExtras {
-  std::string owner;
-  Metadata metadata;
-  std::string name;  // as people call the host; `hostname` is what DNS calls it
-  std::string comments;
-
-  static void fields(auto& it, auto visit) {
-    visit(it.owner, it.metadata, base::since(2, it.name), base::since(2, it.comments));
-  }
-  friend bool operator==(const AllocationExtras&, const AllocationExtras&) = default;
 };
 
 // Values are written to disk: never reuse one.

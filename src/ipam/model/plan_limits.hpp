@@ -7,8 +7,6 @@
 namespace ipam {
 
 inline constexpr std::size_t description_bytes_max = 1024;
-inline constexpr std::size_t comments_bytes_max = 16 * 1024;
-inline constexpr std::size_t name_bytes_max = 255;
 inline constexpr std::size_t hostname_bytes_max = 253;  // RFC 1035 §2.3.4 as text
 inline constexpr std::size_t tags_max = 64;
 inline constexpr std::size_t tag_bytes_max = 128;
@@ -30,7 +28,6 @@ inline constexpr std::size_t vrfs_max = 10'000;
 inline constexpr std::size_t tokens_max = 1000;
 // The last use of all tokens is recorded with one write per interval.
 inline constexpr TimeMs token_use_interval_ms = 60'000;
-inline constexpr std::size_t owner_bytes_max = 253;
 inline constexpr std::size_t metadata_entries_max = 32;
 inline constexpr std::size_t metadata_key_bytes_max = 64;
 inline constexpr std::size_t metadata_value_bytes_max = 256;

@@ -33,7 +33,7 @@ Allocation hand_out(Decision& decision, const NetworkState& state, const Allocat
   allocation.revision = decision.revision;
   if (command.options) {
     const AllocateOptions& options = *command.options;
-    allocation.extras.set({options.owner, options.metadata, options.name, options.comments});
+    allocation.extras.set(options);
     if (options.expires_at) allocation.expires_at = options.expires_at;
   }
   const bool was_reached = state.is_threshold_reached();

@@ -158,10 +158,9 @@ struct UpdateOf {
     update.hostname = given.field("hostname", row.hostname);
     update.description = given.field("description", row.description);
     update.tags = given.field("tags", row.tags);
-    update.owner = given.field("owner", row.options->owner);
     update.metadata = given.metadata(row.options->metadata);
-    update.name = given.field("name", row.options->name);
-    update.comments = given.field("comments", row.options->comments);
+    for (const Attribute& one : attributes)
+      update.attributes[one.member] = given.field(one.name, (*row.options).*one.member);
     update.expires_at = given.field("expires_at", row.options->expires_at);
     return update;
   }

@@ -70,8 +70,8 @@ std::string changed_fields(const Allocation& before, const Allocation& after) {
   fields.add(before.tags != after.tags, "tags");
   fields.add(old.owner != now.owner, "owner");
   fields.add(old.metadata != now.metadata, "metadata");
-  fields.add(old.name != now.name, "name");
-  fields.add(old.comments != now.comments, "comments");
+  for (const Attribute& one : attributes_after_owner)
+    fields.add(old.*one.member != now.*one.member, one.name);
   fields.add(before.expires_at != after.expires_at, "expires_at");
   return fields.names();
 }
@@ -131,11 +131,10 @@ Outcome Decision::decide(const UpdateAllocation& command) {
   if (command.description) after.description = *command.description;
   if (command.tags) after.tags = *command.tags;
   AllocationExtras extras = before.extras.value_or_default();
-  if (command.owner) extras.owner = *command.owner;
   if (command.metadata)
     if (auto error = patch_metadata(extras.metadata, *command.metadata)) return *std::move(error);
-  if (command.name) extras.name = *command.name;
-  if (command.comments) extras.comments = *command.comments;
+  for (const Attribute& one : attributes)
+    if (const auto& value = command.attributes[one.member]) extras.*one.member = *value;
   after.extras.set(std::move(extras));
   if (command.expires_at) after.expires_at = *command.expires_at;
   const std::string fields = changed_fields(before, after);

@@ -85,13 +85,6 @@ std::optional<Error> check_expiry(const std::optional<TimeMs>& expires_at) {
   return invalid("expires_at must be a time from 1970 to 9999");
 }
 
-std::optional<Error> check_texts(std::string_view name, std::string_view comments,
-                                 const std::optional<TimeMs>& expires_at) {
-  if (auto error = check_text("name", name, name_bytes_max)) return error;
-  if (auto error = check_text("comments", comments, comments_bytes_max)) return error;
-  return check_expiry(expires_at);
-}
-
 // What goes together whatever the network is.
 std::optional<Error> check_options(const Allocate& command, const AllocateOptions& options) {
   if (options.align == 0 || !std::has_single_bit(options.align))
@@ -125,7 +118,9 @@ std::optional<Error> check_options(const Allocate& command, const AllocateOption
   if (auto error = check_text("owner", options.owner, owner_bytes_max)) return error;
   if (options.expires_at && command.ttl_seconds)
     return invalid("an allocation has a ttl or an expires_at, not both");
-  if (auto error = check_texts(options.name, options.comments, options.expires_at)) return error;
+  for (const Attribute& one : attributes_after_owner)
+    if (auto error = check_text(one.name, options.*one.member, one.bytes_max)) return error;
+  if (auto error = check_expiry(options.expires_at)) return error;
   return check_metadata(options.metadata);
 }
 
@@ -288,10 +283,10 @@ struct BodyCheck {
     if (auto error = check_text("hostname", of(command.hostname), hostname_bytes_max)) return error;
     if (auto error = check_text("description", of(command.description), description_bytes_max))
       return error;
-    if (auto error = check_text("owner", of(command.owner), owner_bytes_max)) return error;
-    if (auto error = check_texts(of(command.name), of(command.comments),
-                                 command.expires_at.value_or(std::nullopt)))
-      return error;
+    for (const Attribute& one : attributes)
+      if (auto error = check_text(one.name, of(command.attributes[one.member]), one.bytes_max))
+        return error;
+    if (auto error = check_expiry(command.expires_at.value_or(std::nullopt))) return error;
     if (command.unique_hostname && of(command.hostname).empty())
       return invalid("unique_hostname needs a hostname");
     if (command.metadata)

@@ -1,4 +1,5 @@
-test('api', executable('test_api', 'allocation_options_test.cpp', 'backup_test.cpp',
+test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_test.cpp',
+  'backup_test.cpp',
   'change_allocation_test.cpp', 'conditions_test.cpp', 'export_test.cpp', 'idempotency_test.cpp',
   'import_test.cpp', 'limited_token_test.cpp', 'lists_test.cpp', 'network_attributes_test.cpp',
   'past_plan_test.cpp', 'people_subnets_test.cpp', 'openapi_test.cpp', 'problems_test.cpp', 'proxy_sign_in_test.cpp',

@@ -152,7 +152,8 @@ TEST_CASE("the fields of each body are those that the handler takes") {
     std::string described;
     for (std::string name : words(text_of(route)->fields)) {
       if (name.ends_with('!') || name.ends_with('+')) name.pop_back();
-      CHECK_MESSAGE(knows(api::field_texts(), name), name);
+      const bool is_attribute = std::ranges::count(ipam::attributes, name, &ipam::Attribute::name);
+      CHECK_MESSAGE((is_attribute || knows(api::field_texts(), name)), name);
       described += (described.empty() ? "" : ", ") + name;
     }
     World world;

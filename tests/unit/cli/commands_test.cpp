@@ -425,8 +425,8 @@ TEST_CASE("allocation show, edit and lease renew take an id or an address") {
   check_failure({{"lease", "renew", "alloc-7", "-T", "1", "--fence", "x"}, {}, {},
                  "--fence must be a whole number from 1 to 9007199254740992, not 'x'"}, 2);
   check_failure({{"allocation", "edit", "alloc-7"}, {}, {},
-                 "'ipam allocation edit' needs something to change: --hostname, --name, "
-                 "--description, --comments, --tags, --owner or --metadata"}, 2);
+                 "'ipam allocation edit' needs something to change, such as --hostname, "
+                 "--description or --tags"}, 2);
 }
 
 TEST_CASE("search and address show") {

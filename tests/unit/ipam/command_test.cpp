@@ -121,11 +121,11 @@ UpdateAllocation random_update(base::Random& random) {
   update.unique_hostname = random.chance(50);
   if (random.chance(50)) update.description = random_text(random);
   if (random.chance(50)) update.tags = random_tags(random);
-  if (random.chance(50)) update.owner = random_text(random);
+  if (random.chance(50)) update.attributes[&AllocationExtras::owner] = random_text(random);
   if (random.chance(50)) return update;
   update.metadata = random_patch(random);
-  if (random.chance(50)) update.name = random_text(random);
-  if (random.chance(50)) update.comments = random_text(random);
+  for (const Attribute& one : attributes_after_owner)
+    if (random.chance(50)) update.attributes[one.member] = random_text(random);
   if (random.chance(50)) update.expires_at.emplace();
   if (update.expires_at && random.chance(50))
     *update.expires_at = static_cast<TimeMs>(random.next());

@@ -64,17 +64,19 @@ NetworkExtras network_extras() {
 }
 
 AllocateOptions options() {
-  return {.ip = v4,
-          .force = true,
-          .range_start = v4,
-          .range_end = v6,
-          .exclude = {{v4, v4}, {v6, v6}},
-          .align = 256,
-          .scattered = true,
-          .strategy = Strategy::random,
-          .unique_hostname = true,
-          .owner = "o",
-          .metadata = metadata};
+  AllocateOptions options;
+  options.ip = v4;
+  options.force = true;
+  options.range_start = v4;
+  options.range_end = v6;
+  options.exclude = {{v4, v4}, {v6, v6}};
+  options.align = 256;
+  options.scattered = true;
+  options.strategy = Strategy::random;
+  options.unique_hostname = true;
+  options.owner = "o";
+  options.metadata = metadata;
+  return options;
 }
 
 NetworkView network() {
@@ -211,7 +213,9 @@ TEST_CASE("commands about allocations and reservations are these bytes") {
   check_body(Allocate{}, "010300000000010000000000");
   check_body(Release{AllocationId(300), 301}, "01040000ac0201ad02");
   check_body(Release{}, "010400000000");
-  check_body(UpdateAllocation{AllocationId(300), 301, "h", true, "d", tags, "o", patch},
+  AttributePatch owner;
+  owner[&AllocationExtras::owner] = "o";
+  check_body(UpdateAllocation{AllocationId(300), 301, "h", true, "d", tags, patch, owner},
              "01070000ac0201ad02010168010101640102017402757501016f0101020161010162016300");
   check_body(UpdateAllocation{}, "010700000000000000000000");
   check_body(RenewLease{AllocationId(300), 301, 302}, "01080000ac02ad0201ae02");
@@ -274,8 +278,8 @@ TEST_CASE("what came with version 2 is these bytes") {
   check_second(allocate,
                "0203000000000100000000010000000000010000000000016e0163017b68e5cf8b010000");
   UpdateAllocation update{.id = AllocationId(300)};
-  update.name = "n";
-  update.comments = "c";
+  update.attributes[&AllocationExtras::name] = "n";
+  update.attributes[&AllocationExtras::comments] = "c";
   update.expires_at = std::optional<TimeMs>();
   check_second(update, "02070000ac020000000000000001016e0101630100");
   const Operation row{Release{AllocationId(1)}, {}};
