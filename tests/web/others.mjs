@@ -61,7 +61,7 @@ await flow('each attribute that the server knows can be edited and is shown', as
 await flow('who has an address that is wanted is named, with a link', async (page) => {
   await heading(page, '10.5.0.0/24');
   await page.keyboard.press('a');
-  await page.getByLabel('Address', {exact: true}).fill('10.5.0.1');
+  await page.getByRole('textbox', {name: 'Address', exact: true}).fill('10.5.0.1');
   await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('(mine, them)').waitFor();
   await page.getByRole('alert').getByRole('link', {name: /^alloc-/}).click();
