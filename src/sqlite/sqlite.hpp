@@ -58,7 +58,7 @@ class Statement {
   template <class... Arguments>
   void start(const Arguments&... arguments) {
     reset();
-    int position = 0;
+    [[maybe_unused]] int position = 0;
     (bind(++position, arguments), ...);
   }
   bool step();  // false: no further row

@@ -27,7 +27,10 @@ class BareServer {
   asio::io_context io_{1};
   base::Logger logger_{base::LogLevel::error, base::LogFormat::text};
   http::Server server_{io_, logger_, http::Limits{},
-                       [this](const http::Request&) { return answer(); },
+                       [this](const http::Request& request) {
+                         return http::Admission{{std::string(request.client.name())},
+                                                [this] { return answer(); }};
+                       },
                        [](int status, std::string_view detail) {
                          http::Response response;
                          response.status = status;
