@@ -76,8 +76,8 @@ async function importText(text, changed) {
     {name: 'rows', label: 'Rows', type: 'lines', required: true, value: text,
       hint: '10.0.0.0/8\n10.1.0.0/16'},
     {name: 'format', label: 'Format', options: formats, value: 'auto'},
-    {name: 'on_conflict', label: 'If a record exists', options: ['stop', 'skip', 'update'],
-      value: 'skip'},
+    {name: 'on_conflict', label: 'If an imported record already exists',
+      options: ['stop', 'skip', 'update'], value: 'skip'},
     {name: 'clears', label: 'When updating, blank cells clear existing values', type: 'checkbox'},
   ], async (values) => ({values, report: await send(values, true, {key: ''})}));
   if (!checked) return;

@@ -186,7 +186,7 @@ async function showNetwork(wanted, changes) {
   if (network?.cidr !== cidr)
     return fill(element('network'), make('div', {class: 'welcome'},
         make('h1', {}, `Network ${cidr} does not exist`),
-        make('button', {class: 'do first', onclick: () => makeNetwork(cidr)}, 'Create it')));
+        make('button', {class: 'do first', onclick: () => makeNetwork(cidr)}, 'Create network')));
   const part = view === 'net' ? null : async (/** @type {Element} */ inside) => {
     // What somebody types stays, whatever others do.
     const isTyping = inside.contains(document.activeElement) &&
@@ -305,8 +305,9 @@ const letters = {
   a: ['Allocate the next free address', () => pane.allocate('')],
   c: ['Create subnets in this network', () => pane.carve()],
   r: ['Reserve addresses', () => pane.reserve(place().sel)],
-  e: ['Edit the open address or network', () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
-  Delete: ['Release the open address, or delete the open network',
+  e: ['Edit the address or network that is shown',
+    () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
+  Delete: ['Release the address or delete the network that is shown',
     () => (isSheetOpen() ? sheet?.release() : pane.remove())],
   y: ['Copy the address or CIDR', () => copy(place().sel || place().cidr)],
   n: ['Create a network', () => makeNetwork('')],

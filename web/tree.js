@@ -35,7 +35,7 @@ const valueOf = (/** @type {any} */ network, /** @type {string} */ column) =>
 
 /** What a row says that is no network. @param {Row} row */
 function textOf(row) {
-  if (row.kind !== 'others') return row.kind === 'earlier' ? 'Show earlier' : 'Loading …';
+  if (row.kind !== 'others') return row.kind === 'earlier' ? 'Show previous networks' : 'Loading …';
   const {others} = row.level;
   return others === Infinity ? 'Show all' : `Show ${others?.toLocaleString('en')} more`;
 }
@@ -301,7 +301,7 @@ export class Tree {
     const cell = (/** @type {string} */ name, /** @type {any[]} */ ...children) =>
       make('span', {class: name, role: 'gridcell'}, ...children);
     if (row.kind === 'free')
-      return [cell('quiet', row.isAll ? 'free' : 'largest free block in this gap')];
+      return [cell('quiet', row.isAll ? 'free' : 'largest free block in this unused range')];
     if (row.kind !== 'network') return [];
     const {network} = row;
     return [cell('name', network.description ||

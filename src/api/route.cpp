@@ -230,7 +230,8 @@ http::Response answer_without_route(const http::Request& request, std::string_vi
     response = no_content();
   else if (request.method == Method::other)
     response = problem(Problem::not_implemented,
-                       "this server does not know the method; it allows " + allowed + " here");
+                       "this server does not support the HTTP method; it "
+                       "allows " + allowed + " here");
   else
     response = problem(Problem::method_not_allowed,
                        fmt::format("{} is not allowed here; allowed: {}",
@@ -315,7 +316,7 @@ std::optional<http::Response> refusal(const Route& route, const Caller& caller) 
   const std::string who = caller.is_person ? caller.actor : "the token " + caller.actor;
   if (caller.role < *route.access.role)
     return problem(Problem::forbidden,
-                   fmt::format("this needs the role {}; {} has the role {}",
+                   fmt::format("this request needs the role {}; {} has the role {}",
                                ipam::to_string(*route.access.role), who,
                                ipam::to_string(caller.role)));
   if (caller.is_limited() && !route.access.for_limited)
@@ -334,8 +335,8 @@ std::optional<http::Response> refuse_compressed(const http::Request& request) {
       is_compressed = is_compressed || http::equal_ignoring_case(*coding, known);
   if (!is_compressed) return std::nullopt;
   http::Response response = problem(Problem::unsupported_media_type,
-                                    "the body is compressed (gzip or the like): send it unpacked, "
-                                    "and without Content-Encoding");
+                                    "the body is compressed (gzip or the like): send it "
+                                    "uncompressed and without a Content-Encoding header");
   response.headers.push_back({"Accept-Encoding", "identity"});
   return response;
 }

@@ -141,7 +141,7 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
 
 cli::CommandSpec recover_spec() {
   return {"cluster recover",
-          "Make this node the only member after a majority is permanently lost.",
+          "Make this node the only member after a majority of the nodes is permanently lost.",
           {},
           {{"config", 0, "FILE", "path of the node's cluster.json (required); stop the node first"},
            {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},

@@ -29,7 +29,7 @@ void print_rows(Context& context, const std::vector<Column>& columns,
 }
 
 OptionSpec at_option() {
-  return {"at", 0, "WHEN", "show the state at this past revision or time (RFC 3339)"};
+  return {"at", 0, "WHEN", "show the data as it was at this revision number or time (RFC 3339)"};
 }
 
 void add_at(const Arguments& arguments, Query& query) {
@@ -125,7 +125,8 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
       {"cluster init", "Write the configuration of a cluster's first node.", hooks.cluster_init},
       {"cluster join",
        "Write the configuration of an additional cluster node.", hooks.cluster_join},
-      {"cluster recover", "Make this node the only member after a majority is permanently lost.",
+      {"cluster recover", "Make this node the only member after a majority of the nodes is "
+                          "permanently lost.",
        hooks.cluster_recover},
       {"restore", "Create a data directory from a backup.", hooks.restore},
   };

@@ -110,7 +110,7 @@ std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api:
                                  : name ? state.vrf(text_of(*name))
                                         : nullptr;
   if (found != nullptr && caller.may_see(found->id)) return found->id;
-  complain("vrf", fmt::format("no VRF is {}: give null, an id, or an object with id or name",
+  complain("vrf", fmt::format("no VRF matches {}: give null, an id, or an object with id or name",
                               api::quoted(text_of(*value))));
   return std::nullopt;
 }
@@ -173,8 +173,8 @@ std::optional<FieldError> Form::error() {
              "_depth"});
   for (const auto& field : object_)
     if (!is_empty(field.value()))
-      complain(field.key(), "this server has no such field, and its value would be lost: leave it "
-                            "out, or put it into custom_fields");
+      complain(field.key(), "this server has no such field, and its value would be lost: omit the "
+                            "field, or put it into custom_fields");
   return error_;
 }
 

@@ -69,7 +69,7 @@ void CsvRecords::end_cell() {
   if (record_.cells.size() < columns_max)
     record_.cells.push_back(is_quoted ? cell_ : std::string(trimmed(cell_)));
   else
-    fail("more than 256 columns");
+    fail("the row has more than 256 columns");
   cell_.clear();
   state_ = State::value_start;
 }

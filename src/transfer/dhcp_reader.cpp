@@ -180,7 +180,7 @@ void DhcpdReader::statement(Findings& findings) {
     std::size_t first =
         words_.size() > 1 && words_[1].find_first_of(".:") == std::string::npos ? 2 : 1;
     if (first >= words_.size())
-      return findings.refuse(statement_line_, "a range without addresses");
+      return findings.refuse(statement_line_, "the range statement has no addresses");
     add_object(dhcp_range(words_[first], first + 1 < words_.size() ? last : ""), statement_line_,
                findings);
   } else if (name == "hardware" && in_host) {
@@ -250,7 +250,7 @@ void DhcpdReader::end_block(Findings& findings) {
 }
 
 void KeaReader::document(const json::value& document, Findings& findings) {
-  if (!document.is_object()) return findings.refuse(0, "this is not a Kea configuration");
+  if (!document.is_object()) return findings.refuse(0, "the file is not a Kea configuration");
   KeaLevels levels(findings);
   for (const std::string_view server : {"Dhcp4", "Dhcp6"}) {
     const json::value* level = find(document.get_object(), server);

@@ -154,7 +154,8 @@ void JsonReader::skip_between(Findings& findings) {
       const std::size_t end = text_.find('\n', begin_);
       if (end == std::string::npos) break;
       const bool is_comment = c == '#' || text_.compare(begin_, 2, "//") == 0;
-      if (!is_comment) findings.refuse(is_array_ ? object_ + 1 : line_, "not a JSON object");
+      if (!is_comment) findings.refuse(is_array_ ? object_ + 1 : line_,
+          "the row is not a JSON object");
       begin_ = end - 1;
     }
   }
@@ -183,7 +184,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   const auto value = parse_document(text);
   if (!value) return findings.refuse(position, value.error());
   const json::object* members = value->if_object();
-  if (members == nullptr) return findings.refuse(position, "not a JSON object");
+  if (members == nullptr) return findings.refuse(position, "the row is not a JSON object");
   std::vector<Field> fields;
   fields.reserve(members->size());
   for (const auto& member : *members)

@@ -93,9 +93,9 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     const std::string& value = record.cells[i];
     if (value.empty() || word_of(value) == "false") continue;  // settings that are off
     if (i >= columns->second.size())
-      return findings.refuse(record.line, fmt::format("{} values, but the header has only {}",
-                                                      record.cells.size(),
-                                                      columns->second.size()));
+      return findings.refuse(record.line,
+                             fmt::format("the row has {} values, but the header has only {}",
+                                         record.cells.size(), columns->second.size()));
     std::string column = columns->second[i];
     findings.count_column_name(record.line, column.size());
     if (is_administration(column)) {

@@ -220,8 +220,8 @@ void TableReader::take_row(const CsvRecord& record, Findings& findings) {
     if (value.empty() && (!findings.clears_empty() || i >= header_.columns.size())) continue;
     if (i >= header_.columns.size())
       return findings.refuse(record.line,
-                             fmt::format("{} values, but the header has only {}: a value that "
-                                         "holds the separator must be in quotes",
+                             fmt::format("the row has {} values, but the header has only {}: a "
+                                         "value that contains the separator must be in quotes",
                                          record.cells.size(), header_.columns.size()));
     if (header_.fields[i] == "metadata" && !value.empty()) {
       const auto metadata = parse_document(value);

@@ -49,7 +49,8 @@ std::string not_utf8(std::string_view line) {
   for (const PageReading& reading : readings)
     text += fmt::format("{} \"{}\" by {}", &reading == readings.data() ? ", but" : " or",
                         reading.text, reading.page);
-  return text + ": save the file as UTF-8 (in Excel: CSV UTF-8), or name its encoding";
+  return text + ": save the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
+                "(--encoding in the CLI, encoding in the API)";
 }
 
 }  // namespace
@@ -115,7 +116,7 @@ void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings&
     }
     if (high_surrogate_ != 0 || is_low_half) {
       high_surrogate_ = 0;
-      return findings.stop(line_, "this is not valid UTF-16");
+      return findings.stop(line_, "the file is not valid UTF-16");
     }
     if (unit >= 0xd800 && unit < 0xdc00)
       high_surrogate_ = unit;
@@ -181,8 +182,8 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
   }
   if (base::is_utf8(piece)) {
     if (page_line_ != 0)
-      findings.refuse(line_, fmt::format("this is UTF-8, but line {} is not: the file mixes two "
-                                         "encodings; save all of it as UTF-8",
+      findings.refuse(line_, fmt::format("this line is UTF-8, but line {} is not: the file mixes "
+                                         "two encodings; save all of it as UTF-8",
                                          page_line_));
     utf8_line_ = line_;
     text += piece;

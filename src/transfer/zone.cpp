@@ -133,8 +133,8 @@ base::Result<std::string, std::string> parse_zone_name(std::string_view text) {
                                   "8.b.d.0.1.0.0.2.ip6.arpa, or names a part of a /24, such as "
                                   "64/26.2.0.192.in-addr.arpa"));
   if (!is_reverse && !is_domain_name(name))
-    return base::fail(fmt::format("a zone is a domain name of 1 to {} bytes, and each label of it "
-                                  "has 1 to {}",
+    return base::fail(fmt::format("the zone name must be a domain name of 1 to {} bytes, and each "
+                                  "label must have 1 to {} bytes",
                                   name_bytes_max, label_bytes_max));
   return name;
 }
@@ -209,7 +209,7 @@ void ZoneWriter::write(std::string& out, const Object& object) {
   const std::string_view name = std::string_view(host).substr(
       !reverse_ && host.starts_with("*.") ? 2 : 0);
   if (!reverse_ && !relative && is_domain_name(name)) return;  // of another zone
-  if (!is_host_name(name)) return leave_out(out, *row, "is no host name");
+  if (!is_host_name(name)) return leave_out(out, *row, "is not a valid host name");
   if (reverse_) {
     out += fmt::format("{}. IN PTR {}.\n", owner_of(row->first), host);
     return;
@@ -225,9 +225,10 @@ void ZoneWriter::end(std::string& out) const {
   if (!is_server_named_)
     out += fmt::format("@ IN NS {}.\n", has_server_address_ ? server : no_name_server);
   if (left_out_ > 0)
-    out += fmt::format("; {} left out: each has a comment where it would stand\n", left_out_);
+    out += fmt::format("; {} left out: see the \"left out\" comments in the zone file\n",
+                       left_out_);
   if (!is_server_named_ && !has_server_address_)
-    out += "; no name server was named: put yours in the place of localhost\n";
+    out += "; no name server was specified: replace localhost with your name server\n";
   const bool is_inside = !reverse_ && without_suffix(server, options_.name);
   if (is_server_named_ && is_inside && !has_server_address_)
     out += fmt::format("; BIND refuses this zone until a host has the name {}\n", server);

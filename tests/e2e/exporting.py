@@ -34,7 +34,7 @@ def zone_files_load_in_bind(env):
             with open(env.path('zone'), 'w', encoding='utf-8') as file:
                 file.write(done.stdout)
             load(env, zone, 'zone')
-            check('--name-server' in more or 'no name server was named' in done.stderr,
+            check('--name-server' in more or 'no name server was specified' in done.stderr,
                   f'{zone}: {done.stderr}')
     # With a name server of its own.
     env.ipam('allocate', '-c', '192.0.2.0/24', '-H', 'ns')

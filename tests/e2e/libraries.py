@@ -49,7 +49,7 @@ def libraries_are_understood_or_told_why_not(env):
     for path, body, headers in (('/networks', b'x', {'Content-Encoding': 'br'}),
                                 ('/import', gzip.compress(NETWORK), {})):
         answer = client.request('POST', path, body, headers)
-        says(answer, 415, 'unpacked')
+        says(answer, 415, 'uncompressed')
         check_equal(answer.headers['accept-encoding'], 'identity', 'what is taken')
     says(client.request('POST', '/vrfs', {'name': 'a'}, {'Content-Encoding': 'UTF-8'}), 201, '"a"')
     for kind, body in (('csv', b'cidr,description10.1.0.0/24,a'), ('prefixes', b'# a10.1.0.0/24'),

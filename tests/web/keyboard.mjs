@@ -49,7 +49,7 @@ await flow('c 26 Enter carves the next free /26, and the map says it', async (pa
   await page.keyboard.type('26');
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/26');
-  await row(page, '10.0.0.128/25').getByText('largest free block in this gap').waitFor();
+  await row(page, '10.0.0.128/25').getByText('largest free block in this unused range').waitFor();
   check((await api('networks')).length === 2, 'no network was carved');
   await page.getByRole('treegrid').focus();
   await page.keyboard.press('ArrowLeft'); // to the network around

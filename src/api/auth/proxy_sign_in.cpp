@@ -59,16 +59,17 @@ std::optional<std::string> check_person(const std::string& name) {
 std::string why_no_token(const ProxyRules& rules, const std::string& name, std::string_view groups,
                          const GroupToken* without_token) {
   if (without_token != nullptr)
-    return fmt::format("{} is authenticated, but the token {} that grants the group {} its "
-                       "permissions does not exist or has expired. Ask an administrator to create "
-                       "the token again",
+    return fmt::format("{} is authenticated, but the token {} does not exist or has expired. The "
+                       "group {} gets its permissions from that token. Ask an administrator to "
+                       "create the token again",
                        quoted(name), quoted(without_token->token), quoted(without_token->group));
   if (groups.empty())
     return fmt::format("{} is authenticated, but the proxy sent no group in {}. Permissions are "
-                       "granted to groups (--proxy-groups), so configure the proxy to send them",
+                       "granted to groups (--proxy-groups), so configure the proxy to send the "
+                       "user's groups",
                        quoted(name), rules.groups_header);
   return fmt::format("{} is authenticated, but none of their groups ({}) has permissions on this "
-                     "server. Ask an administrator to add one to --proxy-groups",
+                     "server. Ask an administrator to add one of the groups to --proxy-groups",
                      quoted(name), quoted(groups));
 }
 

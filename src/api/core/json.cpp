@@ -185,11 +185,11 @@ bool is_blank(std::string_view body) {
 std::string_view likely_cause(std::string_view body) {
   if (body.starts_with("\xff\xfe") || body.starts_with("\xfe\xff") ||
       body.substr(0, 2).find('\0') != std::string_view::npos)
-    return "; it looks like UTF-16: send UTF-8 (in PowerShell, Out-File -Encoding utf8)";
-  if (!base::is_utf8(body)) return "; it is not UTF-8: convert it to UTF-8";
+    return "; the body looks like UTF-16: send UTF-8 (in PowerShell, Out-File -Encoding utf8)";
+  if (!base::is_utf8(body)) return "; the body is not UTF-8: convert it to UTF-8";
   if (body.starts_with('\''))
-    return "; it begins with a single quote, which cmd.exe passes on: put double quotes around it "
-           "and \\\" within, or send a file (curl --json @FILE)";
+    return "; the body begins with a single quote, which cmd.exe does not remove: put double "
+           "quotes around the body and write \\\" inside it, or send a file (curl --json @FILE)";
   if (body.starts_with('{') && body.find(':') != std::string_view::npos &&
       body.find('"') == std::string_view::npos)
     return "; names and strings need double quotes: if your shell removes them, write \\\" or send "
@@ -401,7 +401,7 @@ std::string Fields::text(std::string_view name, std::size_t bytes_max) {
 std::string Fields::hostname(std::string_view name) {
   std::string value = unchecked_text(name).value_or("");
   if (auto complaint = check_hostname(name, value))
-    complain(*complaint + "; \"name\" takes any text");
+    complain(*complaint + "; use the field \"name\" for free-form text");
   return std::string(without_root(value));
 }
 

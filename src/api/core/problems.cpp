@@ -50,11 +50,12 @@ constexpr std::array table{
     ProblemRow{P::too_many_reservations, 409, "TOO_MANY_RESERVATIONS",
                "Network has too many reservations"},
     ProblemRow{P::allocation_in_the_way, 409, "ALLOCATION_IN_THE_WAY",
-               "Allocation is in the way"},
-    ProblemRow{P::network_in_the_way, 409, "NETWORK_IN_THE_WAY", "Network is in the way"},
+               "An allocation conflicts with the change"},
+    ProblemRow{P::network_in_the_way, 409, "NETWORK_IN_THE_WAY",
+               "Another network conflicts with the change"},
     ProblemRow{P::networks_not_mergeable, 409, "NETWORKS_NOT_MERGEABLE",
                "Networks cannot be merged"},
-    ProblemRow{P::too_much_to_move, 409, "TOO_MUCH_TO_MOVE", "Too much to move"},
+    ProblemRow{P::too_much_to_move, 409, "TOO_MUCH_TO_MOVE", "Change affects too many objects"},
     ProblemRow{P::token_not_found, 404, "TOKEN_NOT_FOUND", "Token not found"},
     ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token already exists"},
     ProblemRow{P::too_many_tokens, 409, "TOO_MANY_TOKENS", "Too many tokens"},
@@ -78,7 +79,7 @@ constexpr std::array table{
                "Another membership change is in progress"},
     ProblemRow{P::not_a_cluster, 404, "NOT_A_CLUSTER", "Not a cluster"},
 
-    ProblemRow{P::revision_compacted, 410, "REVISION_COMPACTED", "Revision is compacted"},
+    ProblemRow{P::revision_compacted, 410, "REVISION_COMPACTED", "Revision is no longer kept"},
 
     ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
@@ -269,8 +270,9 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
     case MemberChangeResult::outcome_unknown:
       return problem(P::outcome_unknown,
                      "the membership change was sent to the cluster, but its result is not known "
-                     "yet: it may or may not happen; check GET /api/v1/cluster/status, and send "
-                     "the change again if it is missing (sending it twice is safe)");
+                     "yet: it may or may not happen. To find out, check GET "
+                     "/api/v1/cluster/status. If the change is missing, send it again. Sending a "
+                     "membership change twice is safe");
     case MemberChangeResult::already_member:
       return problem(P::already_member,
                      fmt::format("node {} is already a member, or another member uses its "
@@ -311,9 +313,10 @@ http::Response problem_no_leader(std::string_view missing) {
 http::Response problem_outcome_unknown() {
   return problem(P::outcome_unknown,
                  "the change was sent to the cluster, but its result is not known yet: it may or "
-                 "may not happen; to retry: if it had an Idempotency-Key, send it again with the "
-                 "same key, to any node, and it is applied only once; without a key, check the "
-                 "current state first, because repeating an allocation allocates a second address");
+                 "may not happen; to retry a request that had an Idempotency-Key, send it again "
+                 "with the same key to any node. The change is applied only once. If the request "
+                 "had no key, check the current state first, because repeating an allocation "
+                 "allocates a second address");
 }
 
 http::Response problem_read_timeout() {
@@ -324,10 +327,10 @@ http::Response problem_read_timeout() {
 
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied) {
   return problem(P::read_timeout,
-                 fmt::format("this node has not reached revision {} of X-Ipam-Min-Revision in "
-                             "time, it is at {}: nothing was done; try again or use another node, "
-                             "and check that the revision comes from the X-Ipam-Revision header of "
-                             "a response from this cluster",
+                 fmt::format("this node has not reached revision {} of X-Ipam-Min-Revision in time "
+                             "and is still at revision {}, so nothing was done. Try again or use "
+                             "another node. Also check that the revision comes from the "
+                             "X-Ipam-Revision header of a response from this cluster",
                              wanted, applied));
 }
 

@@ -51,7 +51,7 @@ Complaint check_text(std::string_view field, std::string_view text, std::size_t 
     return is_control(static_cast<unsigned char>(c)) && c != '\t' && c != '\n';
   };
   if (std::any_of(text.begin(), text.end(), refused))
-    return fmt::format("{} must not hold control characters other than tab and newline", field);
+    return fmt::format("{} must not contain control characters other than tab and newline", field);
   return std::nullopt;
 }
 
@@ -59,7 +59,7 @@ Complaint check_hostname(std::string_view field, std::string_view text) {
   if (auto complaint = check_utf8_and_size(field, text, ipam::hostname_bytes_max))
     return complaint;
   if (!std::all_of(text.begin(), text.end(), is_hostname_character))
-    return fmt::format("{} may hold letters, digits, '-', '.' and '_' only: {}", field,
+    return fmt::format("{} may contain only letters, digits, '-', '.' and '_': {}", field,
                        quoted(text));
   return std::nullopt;
 }
@@ -74,7 +74,7 @@ Complaint check_tag(std::string_view field, std::string_view text) {
   if (auto complaint = check_utf8_and_size(field, text, ipam::tag_bytes_max)) return complaint;
   const auto refused = [](char c) { return is_control(static_cast<unsigned char>(c)); };
   if (std::any_of(text.begin(), text.end(), refused))
-    return fmt::format("{} must not hold control characters", field);
+    return fmt::format("{} must not contain control characters", field);
   return std::nullopt;
 }
 

@@ -30,8 +30,8 @@ Body list_level(const Call& call, Level level) {
   const auto has_free = call.query.boolean("free");
   if (!has_free) return Answer{has_free.error()};
   if (*has_free && call.query.find("at"))
-    return Answer{invalid_parameter("free space is available only for the current state: leave out "
-                                    "free or at")};
+    return Answer{invalid_parameter("free space is available only for the current state: omit "
+                                    "either the free or the at parameter")};
   level.has_free = *has_free;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
@@ -110,7 +110,7 @@ std::optional<http::Response> LevelList::begin(const ipam::StateMachine& plan) {
     vrf_ = vrf->id;
   }
   if (whole && level_.from && level_.from->family != whole->base.family)
-    return invalid_parameter("from must be an address of the network's family");
+    return invalid_parameter("from must be an address of the same IP version as the network");
   if (level_.from) from_ = std::max(from_, *level_.from);
   free_from_ = from_.value;
   if (!body_.page().cursor) return std::nullopt;

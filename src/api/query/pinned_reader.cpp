@@ -11,7 +11,7 @@ ListReader::Step PinnedReader::next(const View& view) {
   }
   if (!plan_->is_valid())
     return problem(Problem::overloaded,
-                   "too much changed while the list was being read; send the request again");
+                   "too much data changed while the list was being read; send the request again");
   Step next = step(*plan_);
   // A slow client must not keep old versions in memory after the last step.
   const auto* const piece = std::get_if<Piece>(&next);

@@ -23,8 +23,8 @@ std::optional<Moment> moment_of(const PageRequest& page, std::optional<Moment> m
 base::Result<bool, http::Response> read_has_stats(const Query& query) {
   auto has_stats = query.boolean("stats");
   if (has_stats && *has_stats && query.find("at"))
-    return base::fail(invalid_parameter("stats are available only for the current state: leave out "
-                                        "stats or at"));
+    return base::fail(invalid_parameter("stats are available only for the current state: omit "
+                                        "either the stats or the at parameter"));
   return has_stats;
 }
 

@@ -25,8 +25,8 @@ Body list_allocations(const Call& call) {
   if (!read) return Answer{read.error()};
   if (call.caller.is_limited() && read->network_ids.empty())
     return Answer{problem(Problem::forbidden,
-                          fmt::format("the token {} is limited to VRFs: list the allocations of "
-                                      "one network, by network_id",
+                          fmt::format("the token {} is limited to VRFs: add the network_id "
+                                      "parameter to list the allocations of one network",
                                       call.caller.actor))};
   bool has_ended = *all;
   for (const ipam::AllocationStatus status : read->statuses)

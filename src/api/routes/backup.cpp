@@ -13,10 +13,11 @@ namespace {
 http::Response refusal(const BackupFailure& failure) {
   switch (failure.reason) {
     case BackupFailure::Reason::too_many:
-      return problem(Problem::overloaded, failure.detail + "; try again once one has ended");
+      return problem(Problem::overloaded, failure.detail +
+          "; try again when a running backup has finished");
     case BackupFailure::Reason::no_room:
-      return problem(Problem::insufficient_storage, failure.detail + "; make room, or use another "
-                                                                     "node");
+      return problem(Problem::insufficient_storage, failure.detail +
+          "; free some disk space, or use another node");
     case BackupFailure::Reason::failed: break;
   }
   return problem(Problem::internal_error, failure.detail);

@@ -141,8 +141,8 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   add_missing_vrfs(piece.plan, state, caller);
   if (piece.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
-                   fmt::format("the file and the missing VRFs that it needs add up to more than {} "
-                               "rows",
+                   fmt::format("the import has more than {} rows, counting one row for each VRF "
+                               "that must be created; split the file",
                                ipam::operations_max));
   std::vector<ipam::RowTerms> terms;
   if (version >= rows_have_terms) terms = terms_of(piece.plan);
@@ -234,8 +234,8 @@ Body import_rows(const Call& call) {
     return Answer{problem(Problem::invalid_parameter, "clear_empty needs on_conflict=update")};
   if (call.request.body.size() > import_body_bytes_max)
     return Answer{problem(Problem::body_too_large,
-                          fmt::format("the body must be at most {} bytes long: send the file in "
-                                      "pieces, as ipam import does",
+                          fmt::format("the body must be at most {} bytes long: split the file, or "
+                                      "use `ipam import`, which sends it in pieces",
                                       import_body_bytes_max))};
   transfer::Reader reader(*format, ipam::operations_max + 1, *page, *clears_empty);
   reader.limit_rows_to(import_rows_bytes_max);
@@ -244,14 +244,14 @@ Body import_rows(const Call& call) {
   if (reader.findings().has_too_many_bytes())
     return Answer{problem(Problem::body_too_large,
                           fmt::format("nothing was imported because the rows, with their column "
-                                      "names, take more than {} bytes: send the file in pieces, "
-                                      "as ipam import does",
+                                      "names, take more than {} bytes: split the file, or use "
+                                      "`ipam import`, which sends it in pieces",
                                       import_rows_bytes_max))};
   std::vector<transfer::Row> rows = reader.take_rows();
   if (rows.size() > ipam::operations_max)
     return Answer{problem(Problem::body_too_large,
-                          fmt::format("the body has more than {} rows: send the file in pieces, "
-                                      "as ipam import does",
+                          fmt::format("the body has more than {} rows: split the file, or use "
+                                      "`ipam import`, which sends it in pieces",
                                       ipam::operations_max))};
   std::vector<Misfit> errors;
   for (const transfer::ReadError& error : reader.findings().errors())

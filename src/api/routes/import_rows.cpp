@@ -54,7 +54,7 @@ class Complaints {
       add(check_text(one.name, row.*one.member, one.bytes_max));
     tags(row.tags);
     metadata(row.metadata);
-    if (row.last.value - row.first.value >= UINT64_MAX) add("the block is too large");
+    if (row.last.value - row.first.value >= UINT64_MAX) add("the block of addresses is too large");
   }
   void operator()(const transfer::ReservationRow& row) {
     text("reason", row.reason);

@@ -49,7 +49,7 @@ http::Response render_map(const ipam::StateMachine& state, const Caller& caller,
   const ipam::Address last = wanted.last.value_or(whole.last());
   if (!whole.contains(first) || !whole.contains(last) || last < first)
     return invalid_parameter("first and last must be addresses of " + ipam::to_string(whole) +
-                             ", the lower one first");
+                             ", and first must not be greater than last");
   const ipam::U128 size_less_one = (last.value - first.value) / wanted.cells;
   const bool is_all_of_ipv6 = size_less_one == ~ipam::U128{0};
   const ipam::U128 size = is_all_of_ipv6 ? half_of_ipv6 : size_less_one + 1;

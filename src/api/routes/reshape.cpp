@@ -25,7 +25,8 @@ Body merge_networks(const Call& call) {
   auto fields = Fields::read(call, {"ids", "dry_run"});
   if (!fields) return Answer{std::move(fields.error())};
   const auto texts = fields->texts("ids", ipam::subnets_max);
-  if (texts.empty()) fields->complain(Problem::invalid_field, "ids is required");
+  if (texts.empty())
+    fields->complain(Problem::invalid_field, "ids is required: list the networks to merge");
   const bool dry_run = fields->boolean("dry_run").value_or(false);
   if (fields->problem()) return Answer{*fields->problem()};
   ipam::MergeNetworks command;

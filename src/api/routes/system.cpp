@@ -33,7 +33,8 @@ ChangeMembers change_members(MemberAction action, std::uint64_t node_id, std::st
 std::optional<std::string> node_address(Fields& fields) {
   const auto address = fields.unchecked_text("addr");
   if (!address) {
-    fields.complain(Problem::invalid_field, "addr is required");
+    fields.complain(Problem::invalid_field, "addr is required: give the node's Raft address as "
+                                            "host:port");
     return std::nullopt;
   }
   if (const auto complaint = check_host_and_port("addr", *address))

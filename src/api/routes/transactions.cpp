@@ -95,8 +95,9 @@ base::Result<ipam::Reference, std::string> parse_reference(std::string_view text
   const auto field = std::find_if(std::begin(result_fields), std::end(result_fields),
                                   [&](const auto& known) { return known.first == name; });
   if (dot == std::string_view::npos || !number || field == std::end(result_fields))
-    return base::fail(fmt::format("{} is not a valid reference: write it like $0.id, with id, "
-                                  "network_id, cidr, ip or end_ip",
+    return base::fail(fmt::format("{} is not a valid reference: write an operation number and a "
+                                  "field, such as $0.id. The field must be id, network_id, cidr, "
+                                  "ip or end_ip",
                                   quoted(text)));
   if (*number >= index)
     return base::fail(fmt::format("{} must refer to an earlier operation", quoted(text)));

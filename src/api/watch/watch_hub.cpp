@@ -19,9 +19,9 @@ namespace {
 http::Response compacted(ipam::Revision since, ipam::Revision oldest) {
   return problem(Problem::revision_compacted,
                  fmt::format("the events after revision {} are no longer kept on this node, or "
-                             "were lost in a restore or a forced recovery. The earliest watch "
-                             "starts from revision {}. Read the lists again, then watch from the "
-                             "X-Ipam-Revision of that response",
+                             "were lost in a restore or a forced recovery. The oldest revision "
+                             "that you can watch from is {}. Read the lists again, then watch from "
+                             "the X-Ipam-Revision of that response",
                              since.value(), oldest.value()));
 }
 

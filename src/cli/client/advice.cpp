@@ -23,6 +23,7 @@ constexpr std::array advice_phrases{
     Translation{"Set dry_run: true", "Use --dry-run"},
     Translation{"dry_run: true", "--dry-run"},
     Translation{"named by ip", "named by --ip"},
+    Translation{"send it as Authorization: Bearer TOKEN", "use --token or set IPAM_TOKEN"},
     Translation{"GET /api/v1/cluster/status", "`ipam cluster status`"},
     Translation{" or POST /api/v1/cluster/nodes", ""},
 };
@@ -73,7 +74,7 @@ std::string with_advice(std::string detail, std::string_view advice) {
 
 std::string in_cli_terms(std::string_view reason, std::string detail) {
   if (reason == "STALE_FENCE")
-    return with_advice(std::move(detail), "check it with `ipam allocation show` first");
+    return with_advice(std::move(detail), "check the allocation with `ipam allocation show` first");
   if (reason == "READ_TIMEOUT" && detail.find("consistency=stale") != std::string::npos)
     return with_advice(std::move(detail), "try again, or check `ipam cluster status`");
   if (reason == "OUTCOME_UNKNOWN" && detail.find("Idempotency-Key") != std::string::npos) {

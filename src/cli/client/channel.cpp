@@ -133,7 +133,8 @@ std::string Channel::advice() {
   switch (tls_->distrust()) {
     case Distrust::unknown_issuer:
       return fmt::format(
-          "the certificate of {} is not trusted ({}); pass its CA with --ca-cert FILE",
+          "the certificate of {} is not trusted ({}); pass the certificate of its CA with "
+          "--ca-cert FILE",
           endpoint_.host, tls_->distrust_text());
     case Distrust::other_host:
       return fmt::format(

@@ -199,7 +199,7 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
     if (error.kind == ConnectionError::Kind::not_reachable) {
       return base::fail(CommandError{
           ExitCode::not_reachable,
-          error.message + " (is `ipam server` running there, and is --server right?)"});
+          error.message + " (is `ipam server` running at that address, and is --server correct?)"});
     }
     return base::fail(failed(fmt::format("{}{}", error.message, doubt)));
   }
@@ -234,8 +234,8 @@ CommandError Client::refused(const http::Response& response) const {
 
 CommandError Client::not_ipam() const {
   return failed(
-      fmt::format("the response from {} does not look like an ipam response; is --server "
-                  "right?", server_));
+      fmt::format("the response from {} does not look like an ipam response; check the URL in "
+                  "--server", server_));
 }
 
 base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {

@@ -70,7 +70,8 @@ CommandResult check_backup(const Arguments& arguments) {
   const std::string& file = arguments.positional(0);
   std::error_code ec;
   if (file != "-" && std::filesystem::is_directory(file, ec))
-    return base::fail(failed(fmt::format("{} is a directory. Name a file in it", file)));
+    return base::fail(failed(fmt::format("{} is a directory. Give the path of a file "
+                                         "instead", file)));
   // Writing to a disk destroys its contents, just like replacing a file.
   const bool holds_data = is_stream(file) ? file != "-" && std::filesystem::is_block_file(file, ec)
                                           : is_there(file);
@@ -93,8 +94,9 @@ CommandResult check_received(Context& context, const DraftFile& draft,
   if (revision == nullptr || digest == nullptr ||
       *revision != fmt::format_int(facts.revision).str() || *digest != facts.digest)
     return base::fail(failed(fmt::format(
-        "the backup has revision {} and digest {}, but the server reported revision {} and digest "
-        "{}",
+        "the downloaded backup does not match what the server sent: the backup has revision {} and "
+        "digest (data checksum) {}, but the server reported revision {} and digest {}. Run `ipam "
+        "backup` again",
         facts.revision, facts.digest, revision ? printable(*revision) : "none",
         digest ? printable(*digest) : "none")));
   return base::Ok{};
@@ -191,7 +193,8 @@ std::vector<Command> backup_commands() {
   return {
       {{"backup",
         "Write a backup of all data to a file and verify it.",
-        {{"FILE", "the file to create, a pipe or device, or - for standard output"}},
+        {{"FILE", "where to write the backup: a new file, a pipe, a device, or - for standard "
+                  "output"}},
         {{"force", 0, "", "overwrite the file if it exists"},
          {"stale", 0, "",
           "back up the node's local data without contacting the leader, for example during an "
@@ -201,7 +204,7 @@ std::vector<Command> backup_commands() {
        check_backup,
        make_backup},
       {{"backup verify",
-        "Verify a backup's structure, row checksums and audit log hash chain.",
+        "Verify a backup's structure, its row checksums and the hash chain of its audit log.",
         {{"FILE", "a backup file, a pipe, or - for standard input"}},
         {},
         {"ipam backup verify ipam.db", "ipam backup verify ipam.db --output json",

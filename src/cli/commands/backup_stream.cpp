@@ -59,7 +59,7 @@ base::Result<base::Ok, std::string> read_pieces(
     const std::string& name, Io& io, const std::function<bool(std::string_view)>& take) {
   if (name == "-" && io.has_user)
     return base::fail(std::string("standard input is a terminal. Pipe the backup into the command, "
-                                  "or name its file"));
+                                  "or give the path of the backup file"));
   std::ifstream file;
   if (name != "-") file.open(name, std::ios::binary);
   std::istream& source = name == "-" ? *io.in : file;
@@ -99,8 +99,8 @@ base::Result<std::unique_ptr<OutputStream>, std::string> OutputStream::open(cons
   std::unique_ptr<OutputStream> stream(
       new OutputStream(is_standard ? "standard output" : name, io, descriptor));
   if (is_standard ? io.width > 0 : ::isatty(descriptor) != 0)
-    return base::fail(fmt::format("{} is a terminal, and a backup is binary data. Redirect it to a "
-                                  "file or pipe it into another command",
+    return base::fail(fmt::format("{} is a terminal, and a backup is binary data. Redirect the "
+                                  "output to a file or pipe it into another command",
                                   stream->name_));
   return stream;
 }

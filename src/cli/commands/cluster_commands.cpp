@@ -11,7 +11,7 @@ namespace cli {
 namespace {
 
 const OptionSpec config_option = {"config", 0, "FILE",
-                                  "path of the cluster.json of the node to connect to"};
+                                  "connect to the node that this cluster.json file describes"};
 
 std::string or_dash(const boost::json::object& object, std::string_view key) {
   const std::string text = text_of(object, key);
@@ -36,7 +36,8 @@ std::string clock_text(const boost::json::object& member) {
   if (value == nullptr || !value->is_int64()) return {};
   const std::int64_t offset_ms = value->as_int64();
   if (std::abs(offset_ms) <= off_ms_max) return {};
-  return fmt::format("its clock is {:.1f} s {} the time that leases end and records are dated by",
+  return fmt::format("its clock is {:.1f} s {} the cluster time, which is used for lease expiry "
+                     "and timestamps",
                      static_cast<double>(std::abs(offset_ms)) / 1000,
                      offset_ms > 0 ? "ahead of" : "behind");
 }
@@ -253,7 +254,7 @@ std::vector<Command> cluster_commands() {
        cluster_status,
        true},
       {{"cluster add-node",
-        "Add a node to the cluster. It votes once it has caught up.",
+        "Add a node to the cluster. The node votes once it has copied the cluster's data.",
         {{"ID", "the new node's id"}, {"ADDR", "the new node's Raft address, as host:port"}},
         {config_option},
         {"ipam cluster add-node 4 node4.example.com:5004 --server http://localhost:8081"}},

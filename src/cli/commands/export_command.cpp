@@ -77,8 +77,8 @@ std::vector<Command> export_commands() {
         "Export networks and allocations to standard output.",
         {},
         {{"format", 'f', "FORMAT",
-          "output format: json (default) or csv, which ipam import can read; hosts for a hosts "
-          "file; or zone for a DNS zone file",
+          "output format: json (default), csv, hosts (a hosts file) or zone (a DNS zone file). "
+          "ipam import can read the json and csv formats",
           {"json", "csv", "hosts", "zone"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
@@ -87,13 +87,14 @@ std::vector<Command> export_commands() {
           "with --format zone: the zone name, such as example.com, 2.0.192.in-addr.arpa or "
           "64/26.2.0.192.in-addr.arpa"},
          {"name-server", 0, "NAME",
-          "with --format zone: the zone's name server (default: ns.ZONE, if a host has that name)"},
+          "with --format zone: the zone's name server (default: the host named ns in the zone, if "
+          "there is one)"},
          {"domain", 0, "NAME",
-          "with --format zone: the domain to append to unqualified hostnames (default: the forward "
-          "zone)"},
+          "with --format zone: the domain to append to hostnames that contain no dot. For a "
+          "forward zone, the default is the value of --zone"},
          {"raw", 0, "",
-          "with --format csv: do not add the ' that stops spreadsheets from treating a value as a "
-          "formula"}},
+          "with --format csv: do not add an apostrophe before values that a spreadsheet would "
+          "treat as formulas"}},
         {"ipam export --format csv > ipam.csv",
          "ipam export --format zone --zone example.com > example.com.zone",
          "ipam export --format zone --zone 2.0.192.in-addr.arpa --domain example.com "

@@ -40,6 +40,16 @@ struct Totals {
   boost::json::array changes;  // of a dry run
 };
 
+// `ipam import` has no --force, so advice to use it must name the command that has the option.
+std::string with_import_advice(std::string_view detail) {
+  for (const std::string_view advice : {"set force: true", "use --force"}) {
+    if (!detail.ends_with(advice)) continue;
+    detail.remove_suffix(advice.size());
+    return printable(detail) + "run `ipam allocate --cidr NETWORK --ip ADDRESS --force`";
+  }
+  return printable(detail);
+}
+
 class Importer {
  public:
   Importer(Context& context, transfer::Format format, const transfer::CodePage* page)
@@ -104,8 +114,8 @@ class Importer {
   }
 
   void print_error(std::uint64_t position, std::string_view text) {
-    context_.io.err << (position == 0 ? printable(text) + "\n"
-                                      : fmt::format("at {}: {}\n", position, printable(text)));
+    if (position != 0) context_.io.err << fmt::format("row {}: ", position);
+    context_.io.err << with_import_advice(text) << "\n";
   }
   static CommandError nothing_imported(std::uint64_t count) {
     return failed(fmt::format("nothing was imported: the file has {} {}", count,
@@ -153,7 +163,8 @@ class Importer {
       totals_.rows = rows;
     }
     if (spool_.is_broken())
-      return base::fail(failed("a temporary file could not be read or written" + so_far()));
+      return base::fail(failed("the import stopped because its temporary file could not be read or "
+                               "written" + so_far()));
     return base::Ok{};
   }
 
@@ -187,7 +198,8 @@ class Importer {
     const boost::json::value value = boost::json::parse(answer->body, error);
     const boost::json::object* report = error ? nullptr : value.if_object();
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
-    if (!report) return base::fail(failed("the server sent an unexpected response" + so_far()));
+    if (!report) return base::fail(failed("the import stopped because the server sent an "
+                                          "unexpected response" + so_far()));
     totals_.created += number_of(*report, "created");
     totals_.updated += number_of(*report, "updated");
     totals_.unchanged += number_of(*report, "unchanged");
@@ -253,13 +265,17 @@ class Importer {
       return error;
     }
     std::uint64_t count = 0;
+    bool has_existing_object = false;
     const auto print = [&](std::uint64_t position, std::string_view text) {
+      if (text.find(" already exists") != std::string_view::npos) has_existing_object = true;
       if (++count <= transfer::Findings::errors_max) print_error(position, text);
     };
     if (!print_all_refused(body, print))
       print(position_of(*problem), without_position(error.message));
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
+    if (has_existing_object && on_conflict_ == "fail")
+      error.message += ". To skip or update existing objects, use --on-conflict skip or update";
     return error;
   }
 
@@ -386,11 +402,12 @@ void print_totals(Context& context, const Totals& totals) {
                                         : fmt::format("{} skipped", totals.skipped),
                                 totals.refused.size());
   for (const boost::json::value& row : totals.refused)
-    context.io.out << fmt::format("at {}: {}\n", text_of(row.as_object(), "position"),
-                                  printable(text_of(row.as_object(), "detail")));
+    context.io.out << fmt::format("row {}: {}\n", text_of(row.as_object(), "position"),
+                                  with_import_advice(text_of(row.as_object(), "detail")));
   for (const boost::json::value& kind : totals.ignored)
-    context.io.out << fmt::format("ignored: {} of {}\n", text_of(kind.as_object(), "count"),
-                                  printable(text_of(kind.as_object(), "kind")));
+    context.io.out << fmt::format("ignored: {} (count: {})\n",
+                                  printable(text_of(kind.as_object(), "kind")),
+                                  text_of(kind.as_object(), "count"));
 }
 
 CommandResult import_file(Context& context) {

@@ -4,6 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/model.hpp"
 
 namespace cli {
 
@@ -81,10 +82,12 @@ std::vector<OptionSpec> attribute_options() {
        "network status: active, container, reserved or deprecated", statuses()},
       {"gateway", 0, "IP", "gateway address, which is excluded from automatic allocation"},
       {"strategy", 0, "STRATEGY",
-       "how free addresses are chosen: first, last, random, sparse or sticky",
+       "how free addresses are chosen: first, last, random, sparse (middle of the longest free "
+       "range) or sticky (the address that the same owner last released)",
        {"first", "last", "random", "sparse", "sticky"}},
       {"quarantine", 0, "SECONDS", "seconds before a released address can be allocated again"},
-      {"threshold", 0, "PERCENT", "report when utilization reaches this percentage"},
+      {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
+                                  "percentage"},
       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
       {"pool", 0, "", "make every address allocatable, including the first and the last"},
       {"comments", 0, "TEXT", "free-form comments"},
@@ -98,8 +101,11 @@ CommandResult check_attributes(const Arguments& arguments, bool edits) {
   for (const auto& [option, name] : number_attributes) {
     const auto text = arguments.get(option);
     if (!text) continue;
+    const std::uint64_t minimum = edits ? 0 : 1;
     const auto number =
-        parse_number(fmt::format("--{}", option), *text, edits ? 0 : 1, number_max);
+        std::string_view(option) == "quarantine"
+            ? parse_number("--quarantine (seconds)", *text, minimum, ipam::quarantine_seconds_max)
+            : parse_number("--threshold (percent)", *text, minimum, 100);
     if (!number) return base::fail(usage(number.error()));
   }
   const auto metadata = read_metadata(arguments.get("metadata").value_or(""), edits);
@@ -432,7 +438,8 @@ std::vector<Command> network_commands() {
         {{"prefix-length", 'p', "N", "prefix length of the new subnets"},
          {"count", 'k', "N", "number of subnets to create (default 1)"},
          {"strategy", 0, "first|best",
-          "'first' uses the lowest free blocks; 'best' uses the smallest free blocks that fit",
+          "where to place the subnets: 'first' uses the lowest free blocks, and 'best' uses the "
+          "smallest free blocks that fit",
           {"first", "best"}},
          {"description", 'd', "TEXT", "description of the new subnets"},
          {"tags", 't', "A,B", "tags, separated by commas"}},
@@ -449,8 +456,11 @@ std::vector<Command> network_commands() {
        network_split},
       {{"network merge",
         "Merge adjacent networks that form one CIDR block, keeping their allocations.",
-        {{"ID", "id or CIDR of the network whose attributes the merged network keeps"},
-         {.name = "ID", .help = "ids or CIDRs of the other networks to merge", .repeats = true}},
+        {{"ID", "id or CIDR of the first network to merge; the merged network keeps this network's "
+                "attributes"},
+         {.name = "ID",
+          .help = "ids or CIDRs of the networks to merge with the first network",
+          .repeats = true}},
         {{"dry-run", 0, "", "show the result without changing anything"}},
         {"ipam network merge 10.0.0.0/25 10.0.0.128/25", "ipam network merge net-3 net-4 net-5"}},
        nullptr,

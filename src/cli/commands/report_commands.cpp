@@ -154,7 +154,7 @@ std::vector<Command> report_commands() {
        check_audit,
        audit},
       {{"audit verify",
-        "Verify that the audit log and state.db have not been damaged or altered.",
+        "Verify that the audit log and the database (state.db) have not been damaged or altered.",
         {},
         {},
         {"ipam audit verify"}},

@@ -38,7 +38,7 @@ std::vector<Column> token_columns() {
 
 CommandResult check_token_create(const Arguments& arguments) {
   if (!arguments.has("role"))
-    return base::fail(usage("--role viewer, editor or admin is required"));
+    return base::fail(usage("--role is required and must be viewer, editor or admin"));
   if (arguments.has("ttl") && arguments.has("expires"))
     return base::fail(usage("give --ttl or --expires, not both"));
   // Without any it would be of all VRFs.
@@ -46,7 +46,7 @@ CommandResult check_token_create(const Arguments& arguments) {
     return base::fail(usage("--vrf must name a VRF; omit it to give the token access to all VRFs"));
   const auto ttl = arguments.get("ttl");
   if (!ttl) return base::Ok{};
-  const auto seconds = parse_number("--ttl", *ttl, 1, ipam::ttl_seconds_max);
+  const auto seconds = parse_number("--ttl (seconds)", *ttl, 1, ipam::ttl_seconds_max);
   if (!seconds) return base::fail(usage(seconds.error()));
   return base::Ok{};
 }

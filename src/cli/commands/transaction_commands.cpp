@@ -47,8 +47,8 @@ base::Result<boost::json::object, CommandError> read_transaction(Context& contex
   if (error) return base::fail(failed(fmt::format("{} is not JSON: {}", name, error.message())));
   if (value.is_object()) return std::move(value.as_object());
   if (!value.is_array())
-    return base::fail(failed(fmt::format("{} is neither an array of operations nor an object with "
-                                         "\"operations\"",
+    return base::fail(failed(fmt::format("{} must contain a JSON array of operations, or an object "
+                                         "with the field \"operations\"",
                                          name)));
   boost::json::object body;
   body["operations"] = std::move(value);

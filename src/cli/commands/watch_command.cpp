@@ -144,7 +144,8 @@ std::vector<Command> watch_commands() {
       {{"watch",
         "Show every change as it happens.",
         {},
-        {{"since", 0, "REVISION", "show changes after this revision (default: only new changes)"},
+        {{"since", 0, "REVISION", "show changes after this revision number (default: only new "
+                                  "changes)"},
          {"count", 0, "N", "exit after this many revisions that contain changes"}},
         {"ipam watch", "ipam watch --since 1042 --output json"}},
        check_watch,

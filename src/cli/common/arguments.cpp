@@ -19,7 +19,8 @@ const std::vector<OptionSpec>& global_options() {
       {"cluster", 0, "",
        "connect to the cluster node on this machine", {}, "", "IPAM_CLUSTER_MODE"},
       {"server", 0, "URL", "URL of the server to connect to", {}, "", "IPAM_SERVER"},
-      {"ca-cert", 0, "FILE", "trust the CA in this file instead of the system's CAs", {}, "",
+      {"ca-cert", 0, "FILE", "verify the server's certificate with the CA certificate in this file "
+                             "instead of the system's CAs", {}, "",
        "IPAM_CA_CERT"},
       {"client-cert", 0, "FILE",
        "client certificate to present to the server", {}, "", "IPAM_CLIENT_CERT"},

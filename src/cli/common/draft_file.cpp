@@ -29,7 +29,8 @@ bool DraftFile::is_replaceable(const std::string& file) {
   const int error = errno;
   std::error_code ec;
   if (std::filesystem::is_other(file, ec))
-    error_ = fmt::format("{} is a pipe or a device and is not replaced. Name another file", file);
+    error_ = fmt::format("{} is a pipe or a device and cannot be replaced. Choose another "
+                         "file", file);
   errno = error;
   return error_.empty();
 }
@@ -45,7 +46,8 @@ bool DraftFile::lock() {
   const bool is_named = ::fstat(descriptor_, &opened) == 0 &&
                         ::lstat(draft_.c_str(), &named) == 0 && opened.st_ino == named.st_ino &&
                         opened.st_dev == named.st_dev;
-  if (!is_named) error_ = fmt::format("{} was just finished by another process", draft_);
+  if (!is_named) error_ = fmt::format("{} was just written by another process. Choose another "
+                                      "file", draft_);
   is_mine_ = is_named;
   return is_named;
 }

@@ -147,7 +147,7 @@ TEST_CASE("the shell's answers say what is known and when to retry") {
   const http::Response not_reached = problem_revision_not_reached(8, 5);
   CHECK(text_at(not_reached, "reason") == "READ_TIMEOUT");
   CHECK(text_at(not_reached, "detail").find("revision 8") != std::string::npos);
-  CHECK(text_at(not_reached, "detail").find("it is at 5: nothing was done") != std::string::npos);
+  CHECK(text_at(not_reached, "detail").find("at revision 5, so nothing was") != std::string::npos);
   CHECK(text_at(problem_overloaded(), "reason") == "OVERLOADED");
   CHECK(text_at(problem_shutting_down(), "reason") == "SHUTTING_DOWN");
   CHECK(text_at(problem_too_new(), "reason") == "NOT_READY");

@@ -147,7 +147,7 @@ TEST_CASE("a page of another site changes nothing in the name of who is signed i
                                           {"Origin", origin}}));
   };
   CHECK(has(why(del("networks/net-1"), "https://evil.example"), "evil.example"));
-  CHECK(has(why(post("allocations"), "http://ipam.example.com"), "Host with its port"));
+  CHECK(has(why(post("allocations"), "http://ipam.example.com"), "forward the Host header"));
   CHECK(has(why(post("allocations"), "null"), "null"));
   CHECK(why(post("allocations"), "http://ipam.example.com:8080").empty());
   CHECK(why(get("networks"), "https://evil.example").empty());
@@ -191,7 +191,7 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   const http::Request write = of(post("networks", R"({"cidr":"10.0.1.0/24"})"),
                                  {{"X-Forwarded-User", "alice"}, {"X-Forwarded-Groups", "staff"}});
   CHECK(text_at(perform(write), "detail") ==
-        "this needs the role editor; alice has the role viewer");
+        "this request needs the role editor; alice has the role viewer");
 }
 
 TEST_CASE("a client is a token's name, or else an address as a trusted proxy names it") {

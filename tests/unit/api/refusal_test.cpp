@@ -94,7 +94,8 @@ TEST_CASE("methods that a path does not have are refused") {
       {post("stats"), 405, "METHOD_NOT_ALLOWED", "GET, HEAD, OPTIONS"},
       {get("allocations/alloc-1/release"), 405, "METHOD_NOT_ALLOWED", "POST, OPTIONS"},
       {request(Method::head, "cluster/nodes"), 405, "METHOD_NOT_ALLOWED", "HEAD is not allowed"},
-      {request(Method::other, "networks"), 501, "NOT_IMPLEMENTED", "does not know the method"},
+      {request(Method::other, "networks"), 501, "NOT_IMPLEMENTED",
+       "does not support the HTTP method"},
   });
 }
 
@@ -139,7 +140,7 @@ TEST_CASE("networks that cannot be made are refused") {
       {post("networks", R"({"cidr":"10.9.0.0/16","description":")" + long_text + "\"}"), 400,
        "INVALID_FIELD", "description must be at most 1024 bytes long, not 1025"},
       {post("networks", R"({"cidr":"10.9.0.0/16","description":"a\u0000b"})"), 400,
-       "INVALID_FIELD", "description must not hold control characters"},
+       "INVALID_FIELD", "description must not contain control characters"},
       {post("networks", R"({"cidr":"10.9.0.0/16","description":{}})"), 400, "INVALID_FIELD",
        "\"description\" must be a string, not an object"},
       {post("networks", R"({"cidr":"10.9.0.0/16","tags":"a,b"})"), 400, "INVALID_FIELD",
@@ -149,7 +150,7 @@ TEST_CASE("networks that cannot be made are refused") {
       {post("networks", R"({"cidr":"10.9.0.0/16","tags":[""]})"), 400, "INVALID_FIELD",
        "tags[0] must not be empty"},
       {post("networks", R"({"cidr":"10.9.0.0/16","tags":["a\nb"]})"), 400, "INVALID_FIELD",
-       "tags[0] must not hold control characters"},
+       "tags[0] must not contain control characters"},
       {post("networks", R"({"cidr":"10.9.0.0/16","tags":[")" + std::string(129, 't') + "\"]}"),
        400, "INVALID_FIELD", "tags[0] must be at most 128 bytes long, not 129"},
       {post("networks", R"({"cidr":"10.9.0.0/16","tags":)" + tags(65) + "}"), 400,
@@ -195,7 +196,7 @@ TEST_CASE("allocations that cannot be made are refused") {
       {post("allocations", field("count", "1000000000000")), 409, "NETWORK_FULL",
        "no available IP addresses in 10.0.0.0/24"},
       {post("allocations", field("hostname", "\"a b\"")), 400, "INVALID_FIELD",
-       "hostname may hold letters, digits, '-', '.' and '_' only: \"a b\""},
+       "hostname may contain only letters, digits, '-', '.' and '_': \"a b\""},
       {post("allocations", field("hostname", "\"" + std::string(254, 'h') + "\"")), 400,
        "INVALID_FIELD", "hostname must be at most 253 bytes long, not 254"},
       {post("allocations", field("hostname", "\"a\\tb\"")), 400, "INVALID_FIELD", "hostname"},

@@ -11,13 +11,15 @@ TEST_CASE("the CLI advises options instead of JSON fields") {
         "with --force it is allocated");
   CHECK(cli::in_cli_terms("INVALID_ARGUMENT", "range_end is before range_start") ==
         "--range-end is before --range-start");
+  CHECK(cli::in_cli_terms("UNAUTHENTICATED", "no token: send it as Authorization: Bearer TOKEN") ==
+        "no token: use --token or set IPAM_TOKEN");
   CHECK(cli::in_cli_terms("VRF_NOT_FOUND", "VRF not found: range_end") ==
         "VRF not found: range_end");
 }
 
 TEST_CASE("the CLI advises commands instead of routes") {
   CHECK(cli::in_cli_terms("STALE_FENCE", "the fence is 3, not 2; look with GET") ==
-        "the fence is 3, not 2; check it with `ipam allocation show` first");
+        "the fence is 3, not 2; check the allocation with `ipam allocation show` first");
   CHECK(cli::in_cli_terms("OUTCOME_UNKNOWN", "unknown; check GET /api/v1/cluster/status") ==
         "unknown; check `ipam cluster status`");
   CHECK(cli::in_cli_terms("OUTCOME_UNKNOWN", "unknown. Send the same Idempotency-Key")

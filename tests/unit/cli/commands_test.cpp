@@ -194,7 +194,9 @@ TEST_CASE("network show, edit, children, free and carve") {
   check_failure({{"network", "edit", "net-1"}, {}, {},
                  "'ipam network edit' needs a field to change, such as --description"}, 2);
   check_failure({{"network", "edit", "net-1", "--threshold", "many"}, {}, {},
-                 "--threshold must be a whole number from 0 to 9007199254740992, not 'many'"}, 2);
+                 "--threshold (percent) must be a whole number from 0 to 100, not 'many'"}, 2);
+  check_failure({{"network", "edit", "net-1", "--quarantine", "1d"}, {}, {},
+                 "--quarantine (seconds) must be a whole number from 0 to 31536000, not '1d'"}, 2);
 }
 
 TEST_CASE("network split, merge and edit --cidr") {
@@ -255,7 +257,8 @@ TEST_CASE("token commands") {
   check_failure({{"token", "create", "ci", "--role", "editor", "--vrf", " , "}, {}, {},
                  "--vrf must name a VRF; omit it to give the token access to all VRFs"},
                 2);
-  check_failure({{"token", "create", "ci"}, {}, {}, "--role viewer, editor or admin is required"},
+  check_failure({{"token", "create", "ci"}, {}, {},
+                 "--role is required and must be viewer, editor or admin"},
                 2);
   check_failure({{"token", "create", "ci", "--role", "viewer", "-T", "1", "--expires", "x"}, {}, {},
                  "give --ttl or --expires, not both"}, 2);

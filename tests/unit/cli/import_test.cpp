@@ -105,9 +105,9 @@ TEST_CASE("nothing is sent of a file with errors, which are all told") {
   world.in = "cidr,status\n10.0.0.0/8,activ\n10.0.0.0/33,\n11.0.0.0/8,\n";
   CHECK(world.run({"import", "-"}) == 1);
   CHECK(world.requests.empty());
-  CHECK(world.err == "at 2: the status of a network must be active, container, reserved or "
+  CHECK(world.err == "row 2: the status of a network must be active, container, reserved or "
                      "deprecated, not \"activ\"\n"
-                     "at 3: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n"
+                     "row 3: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n"
                      "Error: nothing was imported: the file has 2 errors\n");
 }
 
@@ -183,22 +183,26 @@ TEST_CASE("import says which line of the file was refused") {
       R"({"position":2,"reason":"CHILD_HOLDS_ALLOCATIONS","detail":"alloc-1 is in the way"})";
   world.answer(200, report(1, 0, refused));
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.out == "1 created, 0 skipped, 1 refused\nat 4: alloc-1 is in the way\n");
+  CHECK(world.out == "1 created, 0 skipped, 1 refused\nrow 4: alloc-1 is in the way\n");
   CHECK(world.err == "Error: 1 row was refused\n");
+  world.answer(200, report(1, 0, R"({"position":2,"detail":"to allocate it, set force: true"})"));
+  CHECK(world.run(import_prefixes) == 1);
+  CHECK(world.out.ends_with("it, run `ipam allocate --cidr NETWORK --ip ADDRESS --force`\n"));
   // The server tells the first row that is in the way: a dry run tells all.
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
   world.answer(200, R"({"created":0,"skipped":1,"refused":[],"ignored":[],"changes":[
       {"position":1,"object":"network 10.0.0.0/8","action":"create","fields":{}},
       {"position":2,"object":"network 11.0.0.0/8","action":"keep","fields":{}}]})");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err == "at 4: network 11.0.0.0/8 already exists\n"
-                     "Error: 1 row cannot be imported: nothing was imported\n");
+  CHECK(world.err == "row 4: network 11.0.0.0/8 already exists\n"
+                     "Error: 1 row cannot be imported: nothing was imported. To skip or update "
+                     "existing objects, use --on-conflict skip or update\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=skip&dry_run=true");
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
   world.answer_problem(503, "no leader");
   for (int i = 0; i < 40; ++i) world.answer_problem(503, "no leader");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err.starts_with("at 4: it exists\n"));
+  CHECK(world.err.starts_with("row 4: it exists\n"));
 }
 
 TEST_CASE("a dry run shows what would change, and looks at no more than one command") {
@@ -220,7 +224,7 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   world.answer(200, report(9'999, 0, refused));
   CHECK(world.run({"import", "-f", "csv", "--dry-run", "--on-conflict", "skip", "-"}) == 1);
   CHECK(world.requests.size() == 1);
-  CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nat 2: no\n");
+  CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nrow 2: no\n");
   CHECK(world.err.starts_with("Error: a dry run can check only the first 10000 rows"));
   CHECK(world.err.ends_with("(9999 rows before it would be created, 0 skipped, 1 refused)\n"));
 }

@@ -135,8 +135,8 @@ TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
       cli::ConnectionError::Kind::not_reachable, "cannot reach http://h:1: Connection refused"}));
   CHECK(world.run({"list", "--server", "http://h:1"}) == 3);
   CHECK(world.err ==
-        "Error: cannot reach http://h:1: Connection refused (is `ipam server` running there, and "
-            "is --server right?)\n");
+        "Error: cannot reach http://h:1: Connection refused (is `ipam server` running at that "
+            "address, and is --server correct?)\n");
   CHECK(world.out.empty());
 }
 
@@ -181,7 +181,7 @@ TEST_CASE("an answer that is not ipam's is an error") {
       CHECK(world.run({"network", "list", "--server", "h:1", "--output", format}) == 1);
       CHECK(world.err ==
             "Error: the response from http://h:1 does not look like an ipam response; "
-            "is --server right?\n");
+            "check the URL in --server\n");
     }
   }
 }

@@ -76,7 +76,7 @@ TEST_CASE("what TLS refuses says what to do, and was certainly not performed") {
     const auto error = failure(url_of(server), context);
     CHECK(error.kind == ConnectionError::Kind::not_reachable);
     CHECK(has(error, "the certificate of 127.0.0.1 is not trusted ("));
-    CHECK(has(error, "); pass its CA with --ca-cert FILE"));
+    CHECK(has(error, "); pass the certificate of its CA with --ca-cert FILE"));
   }
   // It names localhost and 127.0.0.1 alone, and loopback has more addresses.
   TestServer elsewhere({}, [&] {

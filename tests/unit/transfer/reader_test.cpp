@@ -85,7 +85,7 @@ TEST_CASE("what a json must not be") {
         "remove this row\n");
   CHECK(
       errors_of(Format::json, "{\"cidr\":\"10.0.0.0/8\"}\n{\n").starts_with("2: invalid JSON at"));
-  CHECK(errors_of(Format::json, "[1]") == "1: not a JSON object\n");
+  CHECK(errors_of(Format::json, "[1]") == "1: the row is not a JSON object\n");
   CHECK(
       errors_of(Format::json, "[{\"cidr\":\"10.0.0.0/8\"}").starts_with("0: the file ends inside"));
   CHECK(errors_of(Format::json, "{\"x\":" + std::string(100, '[')).starts_with("1: invalid JSON"));
@@ -188,7 +188,7 @@ TEST_CASE("a reader stops at its limit of rows, whatever the format") {
     reader.feed(text);
     reader.finish();
     REQUIRE(reader.findings().errors().size() == 1);
-    CHECK(reader.findings().errors()[0].text == "more than 2 rows");
+    CHECK(reader.findings().errors()[0].text == "the file has more than 2 rows");
     CHECK(reader.findings().rows().size() == 2);
     CHECK(read(format, text).errors.empty());
   }

@@ -53,7 +53,8 @@ TEST_CASE("a code page is read where only one text of words comes of it") {
   CHECK(german.only<NetworkRow>().description == "Büro Köln");
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,Gen\xe8ve\n") ==
         "2: this is not UTF-8, but \"Genève\" by windows-1252 or \"Genčve\" by windows-1250: save "
-        "the file as UTF-8 (in Excel: CSV UTF-8), or name its encoding\n");
+        "the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
+        "(--encoding in the CLI, encoding in the API)\n");
   // Polish, and Korean that no code page of ours gives words of.
   CHECK(read(Format::csv, "cidr,description\n10.0.0.0/8,\xa3\xf3" "d\x9f\n").only<NetworkRow>()
             .description == "Łódź");
@@ -73,7 +74,7 @@ TEST_CASE("a file of two encodings, or one that is cut off, is refused by its li
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,Büro\n11.0.0.0/8,B\xfcro\n")
             .starts_with("3: this is not UTF-8"));
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,B\xfcro\n11.0.0.0/8,Büro\n")
-            .starts_with("3: this is UTF-8, but line 2 is not"));
+            .starts_with("3: this line is UTF-8, but line 2 is not"));
   CHECK(errors_of(Format::prefixes, utf16("10.0.0.0/8", true, true) + "x")
             .starts_with("1: the file ends in the middle of a UTF-16 character"));
 }

@@ -45,14 +45,15 @@ TEST_CASE("what would keep a name server from loading the zone is left out, list
        host_of("10.0.0.5", "."), host_of("10.0.0.6", std::string(64, 'x')),
        host_of("10.0.0.7", "db_1.example.org")});
   CHECK(text.ends_with("@ IN NS ns.example.org.\n"
-                       "; left out: 10.0.0.1, as \"db_1.example.com\" is no host name\n"
-                       "; left out: 10.0.0.2, as \"web-\" is no host name\n"
-                       "; left out: 10.0.0.3, as \"b..example.com\" is no host name\n"
-                       "; left out: 10.0.0.4, as \"Printer 2.0\\nx IN A 1.1.1.1\" is no host name\n"
-                       "; left out: 10.0.0.5, as \".\" is no host name\n"
+                       "; left out: 10.0.0.1, as \"db_1.example.com\" is not a valid host name\n"
+                       "; left out: 10.0.0.2, as \"web-\" is not a valid host name\n"
+                       "; left out: 10.0.0.3, as \"b..example.com\" is not a valid host name\n"
+                       "; left out: 10.0.0.4, as \"Printer 2.0\\nx IN A 1.1.1.1\" "
+                       "is not a valid host name\n"
+                       "; left out: 10.0.0.5, as \".\" is not a valid host name\n"
                        "; left out: 10.0.0.6, as \"" + std::string(64, 'x') +
-                       "\" is no host name\n"
-                       "; 6 left out: each has a comment where it would stand\n"));
+                       "\" is not a valid host name\n"
+                       "; 6 left out: see the \"left out\" comments in the zone file\n"));
 }
 
 TEST_CASE("a zone has a name server that exists") {
@@ -64,11 +65,11 @@ TEST_CASE("a zone has a name server that exists") {
             "\nns IN A 10.0.0.1\n@ IN NS ns.example.com.\n");
   ends_with(zone_of({"example.com", ""}, {host_of("10.0.0.1", "web")}),
             "\n@ IN NS localhost.\n"
-            "; no name server was named: put yours in the place of localhost\n");
+            "; no name server was specified: replace localhost with your name server\n");
   ends_with(zone_of({"2.0.192.in-addr.arpa", ""}, {}),
             "\n@ IN SOA localhost. hostmaster.localhost. 1 7200 900 1209600 300\n"
             "@ IN NS localhost.\n"
-            "; no name server was named: put yours in the place of localhost\n");
+            "; no name server was specified: replace localhost with your name server\n");
   ends_with(zone_of({"example.com", "ns1.example.com"}, {host_of("10.0.0.1", "ns1")}),
             "\n@ IN NS ns1.example.com.\nns1 IN A 10.0.0.1\n");
   ends_with(zone_of({"example.com", "ns1.example.com"}, {}),
@@ -77,7 +78,7 @@ TEST_CASE("a zone has a name server that exists") {
   ends_with(zone_of({"_tcp.example.com", ""}, {}),
             "\n@ IN SOA localhost. hostmaster.localhost. 1 7200 900 1209600 300\n"
             "@ IN NS localhost.\n"
-            "; no name server was named: put yours in the place of localhost\n");
+            "; no name server was specified: replace localhost with your name server\n");
 }
 
 TEST_CASE("a reverse zone has its own addresses alone, and names with their domain") {
@@ -88,13 +89,13 @@ TEST_CASE("a reverse zone has its own addresses alone, and names with their doma
                             "@ IN SOA ns1.example.com. hostmaster.example.com. 1 7200 900 1209600 "
                             "300\n@ IN NS ns1.example.com.\n"
                             "5.3.0.10.in-addr.arpa. IN PTR web.example.com.\n";
-  const std::string address = "; left out: 10.0.3.7, as \"10.0.3.7\" is no host name\n";
+  const std::string address = "; left out: 10.0.3.7, as \"10.0.3.7\" is not a valid host name\n";
   CHECK(zone_of({"0.10.in-addr.arpa", "ns1.example.com", 1}, hosts) ==
         start + "; left out: 10.0.3.6, as \"short\" has no domain\n" + address +
-            "; 2 left out: each has a comment where it would stand\n");
+            "; 2 left out: see the \"left out\" comments in the zone file\n");
   CHECK(zone_of({"0.10.in-addr.arpa", "ns1.example.com", 1, "example.com"}, hosts) ==
         start + "6.3.0.10.in-addr.arpa. IN PTR short.example.com.\n" + address +
-            "; 1 left out: each has a comment where it would stand\n");
+            "; 1 left out: see the \"left out\" comments in the zone file\n");
   CHECK(zone_of({"8.b.d.0.1.0.0.2.ip6.arpa", "ns.example.com"},
                 {host_of("2001:db8::1", "six.example.com")})
             .ends_with("1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa. "
