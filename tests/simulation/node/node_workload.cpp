@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "violation.hpp"
 
 namespace simulation {
@@ -23,6 +25,9 @@ NodeWorkload::NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t
   base::Random random(seed ^ 0x776f726b);
   clients_ = 1 + random.below(6);
   think_max_ = (20 + random.below(600)) * millisecond;
+  // No network slows these clients down, and the checks take longer with every record.
+  if (cluster.settings().is_standalone)
+    think_max_ = std::max(think_max_, clients_ * 100 * millisecond);
   read_percent_ = 10 + random.below(50);
   text_bytes_max_ = random.chance(50) ? 40 : 900;
 }
