@@ -224,7 +224,10 @@ constexpr FieldText fields[] = {
      R"("192.168.1.100")"},
     {"strategy",
      R"({"type":["string","null"],"enum":["first","last","random","sparse","sticky","best",null]})",
-     "How a free address is chosen. When creating subnets, use first or best", R"("first")"},
+     "How a free address is chosen. sparse picks the middle of the longest free range. sticky "
+     "picks the address that the same owner last released. When creating subnets, use first or "
+     "best",
+     R"("first")"},
     {"unique_hostname", flag_schema,
      "Fail if another allocation in the network has this hostname, ignoring case", "false"},
     {"dry_run", flag_schema,

@@ -48,7 +48,8 @@ struct Item {
   void keep(ipam::MetadataPatch& patch, const std::string& key, const std::string& value) {
     std::optional<std::string>& entry = patch.entries[key];
     if (value.empty()) return;
-    if (entry) form.complain("custom_fields", key + " is kept under this name: choose another");
+    if (entry) form.complain("custom_fields", key +
+        " is reserved for the NetBox field of that name: choose another name");
     entry = value;
   }
 };
@@ -177,7 +178,8 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
     const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
                            !fields.metadata->entries.contains(key);
     if (!is_theirs) item.keep(*fields.metadata, key, value);
-    else if (!value.empty()) form.complain(key, "a custom field has this name: set that to null");
+    else if (!value.empty()) form.complain(key, "a custom field has this name: set the custom "
+                                                "field to null first");
   };
   if (const auto status = form.choice("status", address_statuses))
     keep("status", *status == "active" ? "" : *status, had.status != nullptr);

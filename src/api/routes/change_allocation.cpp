@@ -63,7 +63,9 @@ Body renew_allocation(const Call& call) {
   if (!fields) return Answer{std::move(fields.error())};
   const auto ttl = read_ttl(*fields);
   const auto fence = fields->whole_number("fence", UINT64_MAX);
-  if (!ttl) fields->complain(Problem::invalid_field, "either ttl or ttl_hours is required");
+  if (!ttl) fields->complain(Problem::invalid_field,
+      "either ttl or ttl_hours is required: give the new lease duration in seconds (ttl) or in "
+      "hours (ttl_hours)");
   if (fields->problem()) return Answer{*fields->problem()};
   return Write{{.body = ipam::RenewLease{*id, *ttl, fence}}, render_changed};
 }

@@ -40,7 +40,8 @@ void read_network(Fields& fields, ipam::Allocate& command) {
   if (!id_text.empty() && !cidr.empty())
     return fields.complain(Problem::invalid_field, "give either network_id or cidr, not both");
   if (id_text.empty() && cidr.empty())
-    return fields.complain(Problem::invalid_field, "either network_id or cidr is required");
+    return fields.complain(Problem::invalid_field,
+        "either network_id or cidr is required to select the network to allocate from");
   if (!cidr.empty()) {
     const auto prefix = parse_cidr(cidr);
     if (!prefix) return fields.complain(Problem::invalid_cidr, prefix.error());

@@ -258,7 +258,8 @@ base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query
   if (!is_zone && (name || server || domain))
     return base::fail(invalid_parameter("zone, name_server and domain require format=zone"));
   if (!is_zone) return zone;
-  if (!name) return base::fail(invalid_parameter("format=zone needs zone, such as example.com"));
+  if (!name) return base::fail(invalid_parameter(
+      "format=zone needs the zone parameter, such as zone=example.com"));
   auto parsed = transfer::parse_zone_name(*name);
   if (!parsed) return base::fail(invalid_parameter("zone: " + parsed.error()));
   zone.name = *std::move(parsed);

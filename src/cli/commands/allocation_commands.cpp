@@ -158,7 +158,8 @@ std::vector<Command> allocation_commands() {
          {"hostname", 'H', "NAME", "hostname to record for the address"},
          {"tags", 't', "A,B", "tags, separated by commas"},
          {"ttl", 'T', "SECONDS", "release the allocation automatically after this many seconds"},
-         {"ip", 0, "IP", "allocate this specific address, or a block that starts at it"},
+         {"ip", 0, "IP", "allocate this specific address; with --count, the block starts at this "
+                         "address"},
          {"force", 0, "",
           "with --ip: allocate the address even if it is reserved, quarantined or otherwise "
           "excluded from automatic allocation"},
@@ -169,7 +170,8 @@ std::vector<Command> allocation_commands() {
           "start at an address that is a multiple of N, which must be a power of two"},
          {"scattered", 0, "", "allocate --count separate addresses, which need not be consecutive"},
          {"strategy", 0, "NAME",
-          "how to choose a free address: first, last, random, sparse or sticky",
+          "how to choose a free address: first, last, random, sparse (middle of the longest free "
+          "range) or sticky (the address that the same --owner last released)",
           {"first", "last", "random", "sparse", "sticky"}},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}}),

@@ -7,6 +7,7 @@
 #include "api/core/text.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/attributes.hpp"
+#include "ipam/model/plan_limits.hpp"
 
 namespace cli {
 
@@ -118,7 +119,9 @@ CommandResult check_numbers(const Arguments& arguments,
   for (const char* option : options) {
     const auto text = arguments.get(option);
     if (!text) continue;
-    const auto number = parse_number(fmt::format("--{}", option), *text, 1, number_max);
+    const auto number = std::string_view(option) == "ttl"
+                            ? parse_number("--ttl (seconds)", *text, 1, ipam::ttl_seconds_max)
+                            : parse_number(fmt::format("--{}", option), *text, 1, number_max);
     if (!number) return base::fail(usage(number.error()));
   }
   return base::Ok{};

@@ -174,7 +174,8 @@ CommandResult renew(Context& context) {
 std::vector<Command> lease_commands() {
   const OptionSpec network = {"network-id", 'n', "ID",
                               "id of the network, if the address is allocated in several networks"};
-  const OptionSpec fence = {"fence", 0, "N", "fail unless the allocation's fencing token is N"};
+  const OptionSpec fence = {"fence", 0, "N", "fail unless the allocation's fencing token (shown as "
+                                             "Fence) is N"};
   return {
       {{"release",
         "Release an address, or an entire block by its first address.",

@@ -4,7 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
 #include "ipam/model/address.hpp"
-#include "ipam/model/model.hpp"
+#include "ipam/model/plan_limits.hpp"
 
 namespace cli {
 

@@ -88,8 +88,7 @@ TEST_CASE("network add") {
   check_failure({{"network", "add", "x"},
                  {{400, R"({"error":"invalid CIDR: x"})"}},
                  {R"(POST /api/v1/networks {"cidr":"x"})"},
-                 "invalid CIDR: x"},
-                1);
+                 "invalid CIDR: x"}, 1);
 }
 
 TEST_CASE("network add and edit take attributes, and network list a status") {
@@ -258,8 +257,7 @@ TEST_CASE("token commands") {
                  "--vrf must name a VRF; omit it to give the token access to all VRFs"},
                 2);
   check_failure({{"token", "create", "ci"}, {}, {},
-                 "--role is required and must be viewer, editor or admin"},
-                2);
+                 "--role is required and must be viewer, editor or admin"}, 2);
   check_failure({{"token", "create", "ci", "--role", "viewer", "-T", "1", "--expires", "x"}, {}, {},
                  "give --ttl or --expires, not both"}, 2);
 }
@@ -493,7 +491,7 @@ TEST_CASE("wrong usage of allocate never reaches a server") {
       {{"-n", "net-1", "-k", ""},
        "--count must be a whole number from 1 to 9007199254740992, not ''"},
       {{"-n", "net-1", "-T", "0"},
-       "--ttl must be a whole number from 1 to 9007199254740992, not '0'"},
+       "--ttl (seconds) must be a whole number from 1 to 315360000, not '0'"},
       {{"-n", ""}, "--network-id must not be empty"},
       {{"-c", ""}, "--cidr must not be empty"},
       {{"-n", "net-1", "extra"},
