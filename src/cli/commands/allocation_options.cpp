@@ -120,7 +120,7 @@ CommandResult check_numbers(const Arguments& arguments,
     const auto text = arguments.get(option);
     if (!text) continue;
     const auto number = std::string_view(option) == "ttl"
-                            ? parse_number("--ttl (seconds)", *text, 1, ipam::ttl_seconds_max)
+                            ? parse_number("--ttl (seconds)", *text, 1, number_max)
                             : parse_number(fmt::format("--{}", option), *text, 1, number_max);
     if (!number) return base::fail(usage(number.error()));
   }

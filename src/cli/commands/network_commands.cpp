@@ -104,8 +104,8 @@ CommandResult check_attributes(const Arguments& arguments, bool edits) {
     const std::uint64_t minimum = edits ? 0 : 1;
     const auto number =
         std::string_view(option) == "quarantine"
-            ? parse_number("--quarantine (seconds)", *text, minimum, ipam::quarantine_seconds_max)
-            : parse_number("--threshold (percent)", *text, minimum, 100);
+            ? parse_number("--quarantine (seconds)", *text, minimum, number_max)
+            : parse_number("--threshold (percent)", *text, minimum, number_max);
     if (!number) return base::fail(usage(number.error()));
   }
   const auto metadata = read_metadata(arguments.get("metadata").value_or(""), edits);
