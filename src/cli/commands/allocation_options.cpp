@@ -7,7 +7,6 @@
 #include "api/core/text.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/attributes.hpp"
-#include "ipam/model/plan_limits.hpp"
 
 namespace cli {
 

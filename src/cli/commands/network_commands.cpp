@@ -4,7 +4,6 @@
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
 #include "ipam/model/address.hpp"
-#include "ipam/model/plan_limits.hpp"
 
 namespace cli {
 
