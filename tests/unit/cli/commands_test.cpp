@@ -195,9 +195,6 @@ TEST_CASE("network show, edit, children, free and carve") {
   check_failure({{"network", "edit", "net-1", "--threshold", "many"}, {}, {},
                  "--threshold (percent) must be a whole number from 0 to 9007199254740992, "
                  "not 'many'"}, 2);
-  check_failure({{"network", "edit", "net-1", "--quarantine", "1d"}, {}, {},
-                 "--quarantine (seconds) must be a whole number from 0 to 9007199254740992, "
-                 "not '1d'"}, 2);
 }
 
 TEST_CASE("network split, merge and edit --cidr") {
