@@ -66,7 +66,7 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
             wait_until(f'{sample} on node {node.id}', lambda node=node, hours=hours: abs(
                 value(scrape(node), sample) - hours * HOUR) < 1)
         status = env.ipam('cluster', 'status', '--server', f'http://127.0.0.1:{other.http_port}')
-        told = f'Node {leader.id}: its clock is {abs(hours) * HOUR}.0 s {word} the time'
+        told = f'Node {leader.id}: its clock is {abs(hours) * HOUR}.0 s {word} the cluster time'
         check(told in status.stdout, f'cluster status does not say so: {status.stdout}')
         late = allocate(other, network)
         check(abs(seconds_off(late)) < 5, f'a record is dated {seconds_off(late):.0f} s from now')
