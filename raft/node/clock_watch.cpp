@@ -18,7 +18,7 @@ std::string whose(NodeId self, NodeId member) {
 std::string describe_clock(NodeId self, NodeId member, std::int64_t offset_ms) {
   return fmt::format(
       "the clock of {} is {:.1f} s {} the time of the cluster. Leases and timestamps use the "
-      "cluster time, which follows the majority of the clocks. Synchronize the wrong "
+      "cluster time, which follows the clocks of a majority of the nodes. Synchronize that node's "
       "clock with NTP",
       whose(self, member), static_cast<double>(std::abs(offset_ms)) / 1000,
       offset_ms > 0 ? "ahead of" : "behind");

@@ -31,7 +31,7 @@ std::string Fork::describe() const {
                        "which one. {}",
                        other.value(), both);
   const std::string peer = fmt::format("node {}", other.value());
-  return fmt::format("{} was rolled back to an old disk snapshot and continued from there, so its "
+  return fmt::format("{} was rolled back to an old disk snapshot and then kept running, so its "
                      "history has diverged from that of {}. {}",
                      is_here ? "this node" : peer, is_here ? peer : "this node", both);
 }

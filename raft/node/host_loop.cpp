@@ -151,11 +151,11 @@ void HostLoop::perform(Output output) {
   compare_histories(output);
   if (output.removed) host_.on_removed();
   if (output.diverged)
-    fail(fmt::format("the state of this node differs from that of a majority at log entry {}. "
-                     "Either the memory, disk or binary of this node is faulty, or the other nodes "
-                     "were rolled back to old disk snapshots. Rename the data directory and keep "
-                     "it until you know the cause. Then add this node to the cluster again with a "
-                     "new node id",
+    fail(fmt::format("the state of this node differs from that of a majority of the nodes at log "
+                     "entry {}. This node may have faulty memory, a faulty disk or a faulty "
+                     "binary. Alternatively, the other nodes were rolled back to old disk "
+                     "snapshots. Rename the data directory and keep it until you know the cause. "
+                     "Then add this node to the cluster again with a new node id",
                      output.diverged->value()));
   if (const Index index = driver_.core().contradiction(); index != Index())
     fail(fmt::format("log entry {} is committed on this node, but the leader has a different entry "

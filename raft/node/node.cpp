@@ -192,13 +192,13 @@ void Node::watch_disk_space() {
     if (low)
       logger_.warning("raft",
                       "only {} of {} MiB are free on the disk that holds raft.db, and at least {} "
-                      "MiB should be free. While space is low, this node leaves leadership to "
-                      "other nodes whenever possible. Free some disk space, because the node stops "
-                      "when the disk is full",
+                      "MiB should be free. While space is low, this node avoids being the leader "
+                      "if another node can lead. Free some disk space, because the node stops when "
+                      "the disk is full",
                       space->free_bytes >> 20, space->total_bytes >> 20,
                       sqlite::reserve_bytes(*space) >> 20);
     else
-      logger_.info("raft", "there is enough room on the disk that holds raft.db again");
+      logger_.info("raft", "there is now enough room on the disk that holds raft.db");
     loop_.on_disk_low(low);
   });
 }

@@ -39,7 +39,8 @@ std::string describe_cause(const RoleChange& change, std::uint64_t tick_ms) {
     case RoleCause::asked_by_leader: return fmt::format("node {} hands over to it", peer);
     case RoleCause::handed_over:
       return fmt::format("it transferred leadership to node {}", peer);
-    case RoleCause::higher_term: return fmt::format("node {} is already in that term", peer);
+    case RoleCause::higher_term: return fmt::format("node {} has already moved to that newer term",
+                                                    peer);
     case RoleCause::no_quorum: return "no quorum responded within an election timeout";
     case RoleCause::removed: return "it is no longer a member";
     case RoleCause::set_back: return "its history has diverged from that of another node";
@@ -57,7 +58,8 @@ std::string describe(const RoleChange& change, NodeId self, std::uint64_t tick_m
     case RoleEvent::leads_no_more:
       return fmt::format("node {} is no longer the leader in term {}: {}", id, term, cause);
     case RoleEvent::hand_over_failed:
-      return fmt::format("node {} remains the leader in term {}: node {} did not take over in time",
+      return fmt::format("node {} remains the leader in term {}: node {} did not become the leader "
+                         "before the leadership transfer timed out",
                          id, term, change.peer.value());
   }
   UNREACHABLE();

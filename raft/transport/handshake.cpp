@@ -41,15 +41,17 @@ std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake
   if (known_there < self.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
-        fmt::format("the binary of node {} supports commands up to version {}, and this cluster "
-                    "uses version {}. Upgrade that node to the version that the other nodes run",
+        fmt::format("the binary of node {} supports the format of the replicated log (the command "
+                    "version) up to version {}, and this cluster uses version {}. Upgrade that "
+                    "node to the ipam release that the other nodes run",
                     other.node_id.value(), known_there, self.command_version_in_force)};
   if (known < other.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
-        fmt::format("the other node's cluster uses command version {}, but the binary of this node "
-                    "(node {}) supports only versions up to {}. Upgrade this node to the version "
-                    "that the other nodes run",
+        fmt::format("the other node's cluster uses version {} of the replicated log's format (the "
+                    "command version), but the binary of this node (node {}) supports only "
+                    "versions up to {}. Upgrade this node to the ipam release that the other nodes "
+                    "run",
                     other.command_version_in_force, self.node_id.value(), known)};
   return std::nullopt;
 }
@@ -143,10 +145,11 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
     return refusal(
         other_cluster,
         fmt::format("the other node has cluster epoch {}, but this node has epoch {}. The epoch "
-                    "changes when a cluster is recovered or restored, so each side may have data "
-                    "that the other side lacks. Choose the side to keep. Run `ipam export` on the "
-                    "other side, and then add its nodes again with empty data directories (see "
-                    "docs/recovery.md)",
+                    "changes when a cluster is recovered or restored, so the two nodes now belong "
+                    "to separate clusters. Each cluster may have data that the other lacks. Choose "
+                    "the cluster to keep, and save the data of the other cluster with `ipam "
+                    "export`. Then add the nodes of the other cluster again with empty data "
+                    "directories (see docs/recovery.md)",
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)
     return refusal(wrong_node,

@@ -204,7 +204,7 @@ asio::awaitable<void> Listener::serve(std::shared_ptr<Listener> self,
     }
   } catch (...) {
     escaped = std::current_exception();
-    reason = "a message from the other node could not be handled";
+    reason = "an internal error occurred while processing a message from the other node";
   }
   if (inbound->established)
     self->end(inbound, reason);
@@ -229,7 +229,8 @@ asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(anybody));
   if (!refusal) refusal = co_await connection.introduce(introduction, decoder);
   if (inbound.crowded_out)
-    co_return PeerRefusal{RefusalReason::crowded, "too many connections are in the handshake"};
+    co_return PeerRefusal{RefusalReason::crowded, "too many connections have not completed the "
+                                                  "handshake, so the oldest one was closed"};
   if (refusal) co_return refusal;
   inbound.other = introduction.other();
   if (!established_.contains(inbound.other.node_id) &&

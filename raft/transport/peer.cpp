@@ -130,8 +130,8 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
                          dialled.failure.empty()
                              ? ""
-                             : ", the address from which that node connects, because its "
-                               "configured address failed: " +
+                             : ", which is the source address of that node's own connection. "
+                               "Connecting to its configured address failed: " +
                                    dialled.failure);
       self->last_failure_.clear();
       self->delay_ = self->limits_.reconnect_delay_min;

@@ -211,8 +211,8 @@ class Process {
       sqlite::PosixFileSystem files;
       write(files, options_.data_dir);
     } catch (const std::system_error& error) {
-      stop(fmt::format("the history of this node has diverged from that of another node, and the "
-                       "divergence cannot be recorded in the data directory: {}",
+      stop(fmt::format("the history of this node has diverged from that of another node. Recording "
+                       "the divergence in the data directory failed: {}",
                        error.what()),
            true);
     }

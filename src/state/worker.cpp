@@ -158,8 +158,8 @@ base::Result<Loaded, std::string> Worker::install(const Position& expected) {
     return loaded;
   }
   delete_snapshot();  // a copy of what is about to go
-  fail_copies("this node replaced its database with a snapshot from the leader while the database "
-              "was being copied. Try again");
+  fail_copies("copying the database failed because this node replaced the database with a snapshot "
+              "from the leader during the copy. Try again");
   commit();
   database_->check_files();
   database_->seal();

@@ -213,12 +213,13 @@ base::Result<base::Ok, std::string> check_cluster_config(const ClusterConfig& co
                                   "list", config.node_id));
   }
   if (self->second != config.raft_addr) {
-    return base::fail(fmt::format("raft_addr: '{}' is not the address '{}' that initial_members "
-                                  "has for node {}",
+    return base::fail(fmt::format("raft_addr: '{}' must match '{}', which initial_members lists as "
+                                  "the address of node {}",
                                   config.raft_addr, self->second, config.node_id));
   }
   if (config.enable_single_node && config.initial_members.size() > 1)
-    return base::fail(std::string("enable_single_node: initial_members has more than one node"));
+    return base::fail(std::string("enable_single_node: cannot be true if initial_members has more "
+                                  "than one node"));
   return base::Ok{};
 }
 
@@ -252,7 +253,8 @@ base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& 
     return base::fail(fmt::format("{}: cannot read the file: {}", file, std::strerror(errno)));
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (text.size() > file_bytes_max)
-    return base::fail(fmt::format("{}: the file is too large to be a cluster.json", file));
+    return base::fail(fmt::format("{}: the file is too large to be a cluster.json (the limit is 1 "
+                                  "MiB)", file));
   return parse_cluster_config(text, file);
 }
 

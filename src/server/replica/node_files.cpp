@@ -132,9 +132,10 @@ std::string explain_missing_log(const NodeSpec& spec, const raft::LoadedLog& log
 
 std::string check_program(const NodeSpec& spec, const raft::Configuration& members) {
   if (members.command_version() <= spec.command_version) return {};
-  return fmt::format("the ipam binary of node {} is too old. The binary supports command versions "
-                     "up to {}, but the cluster uses version {}. Install the version of ipam that "
-                     "the other nodes run, or the version that this node ran before",
+  return fmt::format("the ipam binary of node {} is too old. The binary supports the format of the "
+                     "replicated log (the command version) up to version {}, but the cluster uses "
+                     "version {}. Install the version of ipam that the other nodes run, or the "
+                     "version that this node ran before",
                      spec.node_id, spec.command_version, members.command_version());
 }
 

@@ -30,9 +30,9 @@ std::string advice_for_lost_log(const NodeSpec& spec) {
     return fmt::format("{} If no other node has the data, recover the data of this node into a new "
                        "directory with {}.", refill_advice(spec),
                        rescue_command(spec));
-  return fmt::format("To recover the data that is left into a new directory, run {}. Then start "
-                     "the server on that new directory. The latest writes may be missing there, so "
-                     "check which addresses are in use.",
+  return fmt::format("Run {} to recover the remaining data into a new directory. Then start the "
+                     "server on that new directory. The recovered data may lack the latest writes, "
+                     "so check which addresses are in use.",
                      rescue_command(spec));
 }
 
@@ -41,10 +41,11 @@ std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains) 
     return "Move state.db and state.db-wal out of the data directory and start the server again. "
            "The server rebuilds both files from raft.db, which still holds every write.";
   if (!spec.cluster_mode && remains.has_state_wal)
-    return "If the directory was copied while the server was running, move state.db-wal away and "
-           "start the server again, because raft.db may hold the same writes. Otherwise restore a "
-           "backup into a new directory with `ipam restore BACKUP_FILE --data-dir NEW_DIRECTORY`, "
-           "and start the server on that new directory.";
+    return "If the directory was copied while the server was running, move state.db-wal out of the "
+           "data directory and start the server again. The server may be able to recover the "
+           "writes in that file from raft.db. If the directory is not such a copy, or if the start "
+           "still fails, restore a backup into a new directory with `ipam restore BACKUP_FILE "
+           "--data-dir NEW_DIRECTORY`. Then start the server on that new directory.";
   if (!spec.cluster_mode)
     return "Restore a backup into a new directory with `ipam restore BACKUP_FILE --data-dir "
            "NEW_DIRECTORY`, and start the server on that new directory.";
@@ -89,7 +90,7 @@ std::string explain_state_damage(const NodeSpec& spec, std::string_view what) {
                      "disk. {}",
                      path_of(spec, "state.db"), what,
                      spec.cluster_mode
-                         ? " This node leaves leadership to other nodes whenever possible."
+                         ? " This node avoids being the leader if another node can lead."
                          : "",
                      spec.cluster_mode
                          ? refill_advice(spec)

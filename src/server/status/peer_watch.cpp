@@ -75,14 +75,15 @@ std::string cause_of_no_leader(const Surroundings& now) {
   const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';
   if (!missing.empty() && !now.recorded_address.empty() && now.recorded_address != now.own_address)
     return fmt::format(
-        "the address of this node changed to {}, but the other nodes still connect to {}. Run "
-        "`ipam cluster set-address` against a node that has a leader. If a majority of the "
-        "addresses changed, stop all nodes and run {}.{}",
+        "the address of this node changed to {}, but the other nodes still connect to {}. If the "
+        "other nodes still have a leader, run `ipam cluster set-address` against one of those "
+        "nodes. If a majority of the nodes have new addresses, stop all nodes and run {}.{}",
         now.own_address, now.recorded_address, recover_advice, besides);
   if (const std::string wiped = voters_with_new_directory(now); !wiped.empty())
     return fmt::format(
-        "the data directory of {} is new or was emptied, and such a node cannot vote. If the "
-        "remaining voters are not a majority, stop all nodes and run {}.{}",
+        "the data directory of {} is new or was emptied. A node that has lost its data cannot vote "
+        "until it has caught up. If the remaining voters are not a majority, stop all nodes and "
+        "run {}.{}",
         wiped, recover_advice, besides);
   if (now.lacks_entries)
     return fmt::format(

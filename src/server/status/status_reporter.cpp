@@ -73,12 +73,13 @@ std::string StatusReporter::two_histories() const {
   for (const raft::Fork& fork : forks) text += fork.describe() + ' ';
   for (const raft::NodeId id : node_.undecided_forks())
     if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
-      text += fmt::format("an earlier run found that the histories of this node and node {} have "
-                          "diverged, and could not tell which node was rolled back to an old disk "
-                          "snapshot. ",
+      text += fmt::format("before its last restart, this node found that its history has diverged "
+                          "from that of node {}. One of the two nodes was rolled back to an old "
+                          "disk snapshot, but ipam cannot tell which one. ",
                           id.value());
   if (text.empty() && node_.is_set_back())
-    text = "an earlier run found that this node was rolled back to an old disk snapshot. ";
+    text = "before its last restart, this node found that it had been rolled back to an old disk "
+           "snapshot. ";
   if (text.empty()) return {};
   return text + "No writes are accepted until a majority of the nodes share one history. To choose "
                 "the history to keep, see docs/recovery.md";
@@ -146,8 +147,8 @@ std::vector<std::string> StatusReporter::warnings() const {
   if (std::string twins = node_.twins(); !twins.empty()) warnings.push_back(std::move(twins));
   for (std::string& warning : replica_.storage_warnings()) warnings.push_back(std::move(warning));
   if (node_.is_disk_low())
-    warnings.emplace_back("the disk is nearly full: free some space. Until then, this node leaves "
-                          "leadership to other nodes whenever possible");
+    warnings.emplace_back("the disk is nearly full: free some space. While space is low, this node "
+                          "avoids being the leader if another node can lead");
   return warnings;
 }
 

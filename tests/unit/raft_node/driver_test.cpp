@@ -447,9 +447,10 @@ TEST_CASE("changes of role are told in words") {
   CHECK(words(RoleEvent::leads, RoleCause::asked_by_leader) ==
         "node 1 leads in term 3: node 2 hands over to it");
   CHECK(words(RoleEvent::leads_no_more, RoleCause::higher_term) ==
-        "node 1 is no longer the leader in term 3: node 2 is already in that term");
+        "node 1 is no longer the leader in term 3: node 2 has already moved to that newer term");
   CHECK(words(RoleEvent::hand_over_failed, RoleCause::handed_over) ==
-        "node 1 remains the leader in term 3: node 2 did not take over in time");
+        "node 1 remains the leader in term 3: node 2 did not become the leader before the "
+        "leadership transfer timed out");
 }
 
 TEST_CASE("a change waits for one that is under way") {

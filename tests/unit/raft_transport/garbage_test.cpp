@@ -283,9 +283,9 @@ TEST_CASE_FIXTURE(GarbageFixture, "strangers crowd out each other, and keep no n
   three.transport->set_peers({{one.id, one.address}});
   REQUIRE(connect(io, three, one));
   const std::string text = log.text();
-  const std::size_t first = text.find("too many connections are in the handshake");
+  const std::size_t first = text.find("have not completed the handshake");
   CHECK(first != std::string::npos);
-  CHECK(text.find("too many connections are in the handshake", first + 1) == std::string::npos);
+  CHECK(text.find("have not completed the handshake", first + 1) == std::string::npos);
 }
 
 TEST_CASE_FIXTURE(GarbageFixture,

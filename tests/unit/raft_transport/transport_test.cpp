@@ -334,7 +334,8 @@ TEST_CASE_FIXTURE(Fixture, "a program that is too old is refused, also once it i
     return failure_of(node, other).find(reason) != std::string::npos;
   };
   REQUIRE(run_until(io, [&] {
-    return refuses(one, two, "the binary of node 2 supports commands up to version 0") &&
+    return refuses(one, two, "the binary of node 2 supports the format of the replicated log (the "
+                             "command version) up to version 0") &&
            refuses(two, one, "the binary of this node (node 2) supports only versions up to 0");
   }));
   CHECK_FALSE(one.send(2, 0));

@@ -141,13 +141,15 @@ TEST_CASE("every broken file gives one line that names file and key") {
        "raft_addr: 'a?b:x' has a character that is not valid in a host name: it must be host:port"},
       {"raft_addr", "\"n1:0\"", "raft_addr: 'n1:0' has a bad port '0': it must be host:port"},
       {"raft_addr", "\"n9:5001\"",
-       "raft_addr: 'n9:5001' is not the address 'n1:5001' that initial_members has for node 1"},
+       "raft_addr: 'n9:5001' must match 'n1:5001', which initial_members lists as the address of "
+       "node 1"},
       {"api_addr", "{}", "api_addr: must be a string"},
       {"api_addr", "\":8080\"", "api_addr: ':8080' has no host: it must be host:port"},
       {"data_dir", "true", "data_dir: must be a string"},
       {"join", "\"false\"", "join: must be true or false"},
       {"enable_single_node", "0", "enable_single_node: must be true or false"},
-      {"enable_single_node", "true", "enable_single_node: initial_members has more than one node"},
+      {"enable_single_node", "true", "enable_single_node: cannot be true if initial_members has "
+                                     "more than one node"},
       {"initial_members", "\"1:n1:5001\"",
        "initial_members: must be a map of node id to host:port, or a list of node_id and addr"},
       {"initial_members", "{}", "initial_members: node_id 1 is not in the list"},
@@ -219,7 +221,7 @@ TEST_CASE("reading a file names what is wrong with it") {
   CHECK(server::read_cluster_config(file)->node_id == 1);
   write_file(file, std::string((1u << 20) + 1, ' '));
   CHECK(server::read_cluster_config(file).error() ==
-        file + ": the file is too large to be a cluster.json");
+        file + ": the file is too large to be a cluster.json (the limit is 1 MiB)");
 }
 
 TEST_CASE("the data directory is where the file lies unless it is absolute") {

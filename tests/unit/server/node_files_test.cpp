@@ -93,9 +93,9 @@ TEST_CASE("a program that does not know the commands of its cluster does not ope
   const auto refused = open(spec);
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.error() ==
-        "the ipam binary of node 2 is too old. The binary supports command versions up to 2, "
-        "but the cluster uses version 3. Install the version of ipam that the other nodes run, "
-        "or the version that this node ran before");
+        "the ipam binary of node 2 is too old. The binary supports the format of the replicated "
+        "log (the command version) up to version 2, but the cluster uses version 3. Install the "
+        "version of ipam that the other nodes run, or the version that this node ran before");
 }
 
 TEST_CASE("a node that is not among the founders begins without members") {
