@@ -126,7 +126,8 @@ std::optional<std::vector<std::string>> Form::tags(TagNames& names) {
   for (const json::value& tag : value->get_array()) {
     std::string name = name_of_tag(tag, names);
     if (name.empty())
-      complain("tags", fmt::format(R"(no tag in use is {}: give it as {{"name": "web"}})",
+      complain("tags", fmt::format("no existing tag matches {}. To create a tag, give its name, "
+                                   R"(such as {{"name": "web"}})",
                                    api::quoted(text_of(tag))));
     complain("tags", api::check_tag("a tag", name));
     if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(std::move(name));

@@ -123,16 +123,16 @@ std::optional<std::string_view> match(std::string_view pattern, std::string_view
 http::Response without_route(const http::Request& request, const std::string& allowed) {
   if (allowed.empty())
     return api::problem(api::Problem::not_found,
-                        fmt::format("no such route: {}; the NetBox-compatible API has only "
-                                    "prefixes, IP addresses, VRFs and tags; GET /api/v1 lists the "
+                        fmt::format("no such route: {}. The NetBox-compatible API has only "
+                                    "prefixes, IP addresses, VRFs and tags. GET /api/v1 lists the "
                                     "native endpoints",
                                     api::quoted(request.path)));
   http::Response response = api::no_content();
   if (request.method != Method::options)
     response = api::problem(api::Problem::method_not_allowed,
-                            fmt::format("only {}OPTIONS are allowed here; VRFs are changed at "
-                                        "/api/v1/vrfs, and tags are created automatically when "
-                                        "they are used",
+                            fmt::format("only {}OPTIONS are allowed here. To change VRFs, use "
+                                        "/api/v1/vrfs. Tags are created automatically when they "
+                                        "are used",
                                         allowed));
   response.headers.push_back({"Allow", allowed + "OPTIONS"});
   return response;

@@ -117,8 +117,8 @@ std::optional<int> read_length(Item& item, const ipam::Prefix& network, int leas
   const int most = ipam::bits_of(network.base.family);
   if (*length >= static_cast<unsigned>(least) && *length <= static_cast<unsigned>(most))
     return static_cast<int>(*length);
-  item.form.complain("prefix_length", fmt::format("must be from {} to {} in {}", least, most,
-                                                  ipam::to_string(network)));
+  item.form.complain("prefix_length", fmt::format("must be from {} to {} for the prefix {}", least,
+                                                  most, ipam::to_string(network)));
   return std::nullopt;
 }
 
@@ -178,8 +178,9 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
     const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
                            !fields.metadata->entries.contains(key);
     if (!is_theirs) item.keep(*fields.metadata, key, value);
-    else if (!value.empty()) form.complain(key, "a custom field has this name: set the custom "
-                                                "field to null first");
+    else if (!value.empty()) form.complain(key, "cannot be set while the object has a custom field "
+                                                "of the same name: set the custom field to null "
+                                                "first");
   };
   if (const auto status = form.choice("status", address_statuses))
     keep("status", *status == "active" ? "" : *status, had.status != nullptr);
@@ -212,8 +213,8 @@ void create_address(Item& item) {
   const ipam::Address& ip = given->address;
   const ipam::Network* const network = item.state.network_of(ip, vrf);
   if (network == nullptr || !item.caller.may_see(vrf))
-    return item.form.complain("address", fmt::format("no prefix of its VRF contains {}: create one "
-                                                     "first", ipam::to_string(ip)));
+    return item.form.complain("address", fmt::format(
+        "no prefix in this VRF contains {}: create the prefix first", ipam::to_string(ip)));
   // Who names an address gets it, in a container and in a range too; but a quarantine holds.
   const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
   ipam::AllocateOptions options;
@@ -240,11 +241,12 @@ void update_address(Item& item) {
   const ipam::Network& network = *item.state.network(held->network_id);
   const auto given = read_address(item);
   if (given && given->address != held->first)
-    item.form.complain("address", fmt::format("only the mask of {} can change: delete it and "
-                                              "create the new address",
+    item.form.complain("address", fmt::format("only the mask of {} can change. To use a different "
+                                              "IP address, delete this address and create a new "
+                                              "one",
                                               ipam::to_string(held->first)));
   if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
-    item.form.complain("vrf", fmt::format("must match that of its prefix {}, or be left out",
+    item.form.complain("vrf", fmt::format("must be the VRF of the parent prefix {}, or be left out",
                                           ipam::to_string(network.prefix)));
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }

@@ -62,9 +62,9 @@ bool is_of_foreign_page(const http::Request& request) {
 // A proxy knows people by a cookie, which their browser adds to what any page sends.
 Identity person(const http::Request& request, Identity identity) {
   if (!std::holds_alternative<Caller>(identity) || !is_of_foreign_page(request)) return identity;
-  return Forbidden{fmt::format("a web page from {} may not make changes as the user {}. If that is "
-                               "this server's own URL, configure the proxy to forward the Host "
-                               "header, including the port",
+  return Forbidden{fmt::format("a web page from {} may not make changes as the user {}. If the "
+                               "page is this server's own web UI, configure the proxy to forward "
+                               "the Host header, including the port",
                                quoted(*request.header("Origin")),
                                quoted(std::get<Caller>(identity).actor))};
 }

@@ -33,8 +33,9 @@ http::Response denied(Denial denial) {
                      "too many requests: nothing was changed; try again in a second");
     case Denial::untrusted_proxy:
       return problem(Problem::unauthenticated,
-                     "a valid token is needed: the request has a user header, but does not come "
-                     "from a trusted proxy (--proxy-addresses, --proxy-secret-file)");
+                     "a valid token is needed: the header with the user name was ignored, because "
+                     "the request does not come from a trusted proxy (see --proxy-addresses, "
+                     "--proxy-secret-file)");
     case Denial::no_token:
     case Denial::unknown_token: break;
   }

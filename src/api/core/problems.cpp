@@ -281,10 +281,10 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
       return problem(P::not_a_member, fmt::format("node not found: {}", node_id));
     case MemberChangeResult::would_lose_quorum:
       return problem(P::would_lose_quorum,
-                     fmt::format("without node {} too few members would be reachable to form a "
-                                 "quorum{}; start the other nodes first, or remove a permanently "
-                                 "lost node instead. If a majority of the nodes is permanently "
-                                 "lost, run `ipam cluster recover` on a surviving node",
+                     fmt::format("without node {}, too few members would be reachable to form a "
+                                 "quorum{}. Start the unreachable nodes first, or remove a "
+                                 "permanently lost node instead. If a majority of the nodes is "
+                                 "permanently lost, run `ipam cluster recover` on a surviving node",
                                  node_id, describe_silent(silent)));
     case MemberChangeResult::change_in_progress:
       return problem(P::change_in_progress,
@@ -313,24 +313,24 @@ http::Response problem_no_leader(std::string_view missing) {
 http::Response problem_outcome_unknown() {
   return problem(P::outcome_unknown,
                  "the change was sent to the cluster, but its result is not known yet: it may or "
-                 "may not happen; to retry a request that had an Idempotency-Key, send it again "
-                 "with the same key to any node. The change is applied only once. If the request "
-                 "had no key, check the current state first, because repeating an allocation "
-                 "allocates a second address");
+                 "may not happen. If the request had an Idempotency-Key, retry it with the "
+                 "same key to any node. The change is applied only once. If the request had no "
+                 "key, check the current state first, because repeating an allocation allocates a "
+                 "second address");
 }
 
 http::Response problem_read_timeout() {
   return problem(P::read_timeout,
-                 "no leader confirmed in time that this node is up to date; try again, or add "
-                 "?consistency=stale to read this node's possibly outdated data");
+                 "the read timed out because no leader confirmed that this node is up to date. Try "
+                 "again, or add ?consistency=stale to read this node's possibly outdated data");
 }
 
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied) {
   return problem(P::read_timeout,
-                 fmt::format("this node has not reached revision {} of X-Ipam-Min-Revision in time "
-                             "and is still at revision {}, so nothing was done. Try again or use "
-                             "another node. Also check that the revision comes from the "
-                             "X-Ipam-Revision header of a response from this cluster",
+                 fmt::format("the request timed out waiting for revision {} (X-Ipam-Min-Revision). "
+                             "This node is still at revision {}, so nothing was done. Try again or "
+                             "use another node. Also check that the requested revision comes from "
+                             "the X-Ipam-Revision header of a response from this cluster",
                              wanted, applied));
 }
 
@@ -340,8 +340,8 @@ http::Response problem_overloaded() {
 
 http::Response problem_too_new() {
   return problem(P::not_ready,
-                 "not every node of this cluster runs a version that supports this request: "
-                 "nothing was changed; upgrade all nodes, then try again");
+                 "not every node of this cluster runs an ipam version that supports this request, "
+                 "so nothing was changed. Upgrade all nodes, then try again");
 }
 
 http::Response problem_write_too_large(std::size_t bytes_max) {

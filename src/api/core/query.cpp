@@ -21,7 +21,9 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
   auto pairs = http::parse_query(raw);
   if (!pairs)
     return base::fail(problem(Problem::bad_request,
-                              "the query string has a bad percent-encoding or too many parts"));
+                              "the query string cannot be parsed. Check that every % starts a "
+                              "valid percent-encoding, such as %20, and that there are at most 64 "
+                              "parameters"));
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
     const std::string& name = query.pairs_[i].first;

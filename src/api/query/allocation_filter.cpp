@@ -41,7 +41,8 @@ base::Result<AllocationFilter, http::Response> AllocationFilter::read(const Quer
     filter.from = ipam::parse_address(*text);
     if (!filter.from || !filter.network_id)
       return base::fail(invalid_parameter(
-          "from requires network_id and must be an address of that network, not " + quoted(*text)));
+          "the from parameter requires network_id and must be an address of that network, "
+          "not " + quoted(*text)));
   }
   for (const std::string& text : query.all("within")) {
     const auto prefix = parse_cidr(text);

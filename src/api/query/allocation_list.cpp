@@ -60,7 +60,8 @@ ListReader::Step AllocationList::go_on(const View& view) {
     gathered_ = true;
   }
   if (found_.size() > list_pending_max)
-    return problem(Problem::overloaded, "too much data changed while the list was being read");
+    return problem(Problem::overloaded, "too much data changed while the list was being read; send "
+                                        "the request again");
   if (question_) return Ask{*question_};
   gathered_ = false;
   const bool has_room = show_found();

@@ -22,7 +22,8 @@ Body list_level(const Call& call, Level level) {
   if (const std::string* text = call.query.find("from")) {
     level.from = ipam::parse_address(*text);
     if (!level.from)
-      return Answer{invalid_parameter("from must be an address, not " + quoted(*text))};
+      return Answer{invalid_parameter("the from parameter must be an address, "
+                                      "not " + quoted(*text))};
   }
   const auto has_stats = read_has_stats(call.query);
   if (!has_stats) return Answer{has_stats.error()};
@@ -110,7 +111,8 @@ std::optional<http::Response> LevelList::begin(const ipam::StateMachine& plan) {
     vrf_ = vrf->id;
   }
   if (whole && level_.from && level_.from->family != whole->base.family)
-    return invalid_parameter("from must be an address of the same IP version as the network");
+    return invalid_parameter("the from parameter must be an address of the same IP version as the "
+                             "network");
   if (level_.from) from_ = std::max(from_, *level_.from);
   free_from_ = from_.value;
   if (!body_.page().cursor) return std::nullopt;

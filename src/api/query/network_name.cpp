@@ -47,8 +47,9 @@ base::Result<const ipam::Network*, http::Response> NetworkName::find(
   if (found.empty())
     return base::fail(problem(Problem::network_not_found, "network not found: " + cidr));
   return base::fail(invalid_parameter(fmt::format(
-      "{} VRFs have the network {}, such as {} and {}: choose one with ?vrf=", found.size(), cidr,
-      quoted(plan.vrf(found[0]->vrf)->name), quoted(plan.vrf(found[1]->vrf)->name))));
+      "{} VRFs have the network {}. Two of these VRFs are {} and {}: choose one with ?vrf=",
+      found.size(), cidr, quoted(plan.vrf(found[0]->vrf)->name),
+      quoted(plan.vrf(found[1]->vrf)->name))));
 }
 
 }  // namespace api

@@ -19,7 +19,8 @@ base::Result<std::optional<Moment>, http::Response> read_moment(const Query& que
   if (const auto time = parse_query_time(*text)) return std::optional<Moment>(*time);
   return base::fail(
       problem(Problem::invalid_parameter,
-              fmt::format("at must be a revision or a time such as 2024-01-15T10:30:00Z, not {}",
+              fmt::format("the at parameter must be a revision or a time such as "
+                          "2024-01-15T10:30:00Z, not {}",
                           quoted(*text))));
 }
 
@@ -92,8 +93,8 @@ http::Response ReaderAt::compacted() const {
 
 http::Response ReaderAt::in_future(ipam::Revision wanted, ipam::Revision applied) const {
   return problem(Problem::invalid_parameter,
-                 fmt::format("at must not be in the future: revision {} does not exist yet; the "
-                             "latest revision is {}",
+                 fmt::format("the at parameter must not be in the future: revision {} does not "
+                             "exist yet; the latest revision is {}",
                              wanted.value(), applied.value()));
 }
 

@@ -25,7 +25,7 @@ Body list_allocations(const Call& call) {
   if (!read) return Answer{read.error()};
   if (call.caller.is_limited() && read->network_ids.empty())
     return Answer{problem(Problem::forbidden,
-                          fmt::format("the token {} is limited to VRFs: add the network_id "
+                          fmt::format("the token {} is limited to certain VRFs: add the network_id "
                                       "parameter to list the allocations of one network",
                                       call.caller.actor))};
   bool has_ended = *all;
@@ -38,8 +38,9 @@ Body list_allocations(const Call& call) {
   if (!page) return Answer{page.error()};
   if (page->sort == "ip" && (page->descending || !read->network_id || has_ended || *moment))
     return Answer{problem(Problem::invalid_parameter,
-                          "sort=ip requires network_id and sorts in ascending order only; it "
-                          "cannot be combined with all, at or a status other than allocated")};
+                          "sort=ip requires network_id and sorts in ascending order only. It "
+                          "cannot be combined with the parameters 'all' and 'at', or with a status "
+                          "other than 'allocated'")};
   return ReadList{call.consistency, make_paged<AllocationList>(*read, call.caller, has_ended,
                                                                *page, *moment)};
 }

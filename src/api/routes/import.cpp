@@ -141,8 +141,8 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   add_missing_vrfs(piece.plan, state, caller);
   if (piece.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
-                   fmt::format("the import has more than {} rows, counting one row for each VRF "
-                               "that must be created; split the file",
+                   fmt::format("the import has more than {} rows. Each VRF that the import must "
+                               "create counts as one additional row. Split the file",
                                ipam::operations_max));
   std::vector<ipam::RowTerms> terms;
   if (version >= rows_have_terms) terms = terms_of(piece.plan);

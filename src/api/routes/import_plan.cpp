@@ -225,7 +225,8 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     if (network != nullptr && network->prefix.length >= allocation->network.length) return false;
     plan.refused.push_back(
         {row.position, Problem::network_not_found,
-         fmt::format("network not found: {}, which the row of {} names: add it, or a row for it",
+         fmt::format("network not found: {}. The row for address {} refers to this network. Create "
+                     "the network first, or add a row for it to the file",
                      named, ipam::to_string(allocation->first))});
     return true;
   });

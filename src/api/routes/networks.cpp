@@ -138,14 +138,15 @@ namespace {
 // `parent=none`: those of one VRF that lie in no other network.
 Body list_outermost(const Call& call) {
   if (*call.query.find("parent") != "none")
-    return Answer{invalid_parameter("parent must be none; to list the children of a network, use "
+    return Answer{invalid_parameter("the parent parameter accepts only the value none, which lists "
+                                    "top-level networks. To list the children of a network, use "
                                     "/networks/{id}/children")};
   for (const std::string_view other : {"cidr", "within", "contains", "family", "tag", "status", "q",
                                        "sort"})
     if (call.query.find(other))
       return Answer{invalid_parameter(fmt::format("parent and {} cannot be used together", other))};
-  if (call.query.all("vrf").size() > 1) return Answer{invalid_parameter("parent can be used with "
-                                                                        "only one vrf")};
+  if (call.query.all("vrf").size() > 1) return Answer{invalid_parameter(
+      "the parent parameter can be used with only one vrf parameter")};
   const std::string* const vrf = call.query.find("vrf");
   return list_level(call, {{}, vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default)});
 }
@@ -155,8 +156,8 @@ Body list_outermost(const Call& call) {
 Body list_networks(const Call& call) {
   if (call.query.find("parent")) return list_outermost(call);
   if (call.query.find("from"))
-    return Answer{invalid_parameter("from requires parent, because other lists of networks are "
-                                    "ordered by id")};
+    return Answer{invalid_parameter("the from parameter requires parent=none. Without parent=none, "
+                                    "networks are ordered by id instead of by address")};
   const auto has_stats = read_has_stats(call.query);
   if (!has_stats) return Answer{has_stats.error()};
   auto filter = NetworkFilter::read(call.query);

@@ -115,7 +115,8 @@ Body create_reservation(const Call& call) {
   if (!fields) return Answer{std::move(fields.error())};
   const auto first = read_address(*fields, "start");
   const auto last = read_address(*fields, "end");
-  if (!first) fields->complain(Problem::invalid_field, "start is required, as an address");
+  if (!first) fields->complain(Problem::invalid_field,
+      "start is required: give the first IP address to reserve");
   ipam::CreateReservation command;
   command.network_id = *id;
   command.reason = fields->text("reason", ipam::description_bytes_max);

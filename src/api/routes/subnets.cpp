@@ -23,7 +23,8 @@ http::Response render_free_blocks(const ipam::StateMachine& state, const Caller&
   const int width = ipam::bits_of(whole.base.family);
   if (length && (*length <= whole.length || *length > width))
     return problem(Problem::invalid_parameter,
-                   fmt::format("prefix_length must be longer than that of {}, and at most {}",
+                   fmt::format("prefix_length must be greater than the prefix length of {}, and at "
+                               "most {}",
                                ipam::to_string(whole), width));
   std::string body;
   JsonWriter json(body);

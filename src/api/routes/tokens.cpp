@@ -68,8 +68,8 @@ std::string read_token_name(Fields& fields) {
     fields.complain(Problem::invalid_field, *complaint);
   else if (name.size() > ipam::token_name_bytes_max || !ipam::is_token_name(name))
     fields.complain(Problem::invalid_field,
-                    "name must have at most 128 bytes and no slash, must not be system or cli, and "
-                    "must not look like an id (token-7)");
+                    "name must have at most 128 bytes and no slash. It must not be 'system' or "
+                    "'cli', and must not look like an id (token-7)");
   return name;
 }
 

@@ -13,7 +13,7 @@ Body watch(const Call& call) {
   Watch wanted{call.consistency, std::nullopt, {}};
   const std::string* const view = call.query.find("view");
   if (view && *view != "touched" && *view != "all")
-    return Answer{invalid_parameter("view must be all or touched, not " + quoted(*view))};
+    return Answer{invalid_parameter("view must be 'all' or 'touched', not " + quoted(*view))};
   if (view && *view == "touched") {
     const auto interval = call.query.whole_number("interval_ms", touched_interval_ms_max,
                                                   touched_interval_ms_default);

@@ -299,12 +299,13 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "milliseconds that a client has to send the request headers; the minimum transfer "
-               "rate of a request body is checked at the same interval"},
+       .help = "milliseconds that a client has to send the request headers. A request also times "
+               "out if its body arrives more slowly than --pace-bytes-per-second-min for this many "
+               "milliseconds"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
-       .help = "interval, in milliseconds, at which the minimum transfer rate of a response is "
-               "checked"},
+       .help = "close the connection if a client reads a response more slowly than "
+               "--pace-bytes-per-second-min for this many milliseconds"},
       {.option = "pace-bytes-per-second-min", .value_name = "N",
        .variable = "IPAM_PACE_BYTES_PER_SECOND_MIN",
        .kind = http_limit(&http::Limits::pace_bytes_per_second_min, 1, pace_max),

@@ -86,8 +86,8 @@ TEST_CASE("who would lose the quorum is told who does not answer") {
     return text_at(member_change_response(MemberChangeResult::would_lose_quorum, 4, silent),
                    "detail");
   };
-  CHECK(detail({}).find("quorum; start") != std::string::npos);
-  CHECK(detail({2}).find("quorum: node 2 does not answer; start") != std::string::npos);
+  CHECK(detail({}).find("quorum. Start") != std::string::npos);
+  CHECK(detail({2}).find("quorum: node 2 does not answer. Start") != std::string::npos);
   CHECK(detail({1, 2, 3}).find("node 1, node 2 and node 3 do not answer") != std::string::npos);
 }
 
@@ -151,5 +151,5 @@ TEST_CASE("the shell's answers say what is known and when to retry") {
   CHECK(text_at(problem_overloaded(), "reason") == "OVERLOADED");
   CHECK(text_at(problem_shutting_down(), "reason") == "SHUTTING_DOWN");
   CHECK(text_at(problem_too_new(), "reason") == "NOT_READY");
-  CHECK(text_at(problem_too_new(), "detail").find("upgrade all nodes") != std::string::npos);
+  CHECK(text_at(problem_too_new(), "detail").find("Upgrade all nodes") != std::string::npos);
 }
