@@ -201,8 +201,8 @@ void print_written(const ClusterConfig& config, const std::string& file, bool ha
   io.out << fmt::format("\nStart it with:\n  ipam server --cluster --config {}\n", file);
   if (!founder) {
     io.out << fmt::format(
-        "Node {} is not among the members, so it waits until the cluster adds it. On a member, "
-        "run:\n"
+        "Node {} is not a member yet, so it waits until the cluster adds it. To add the node, run "
+        "this command on a member:\n"
         "  ipam cluster add-node {} {} --config FILE\n",
         config.node_id, config.node_id, config.raft_addr);
   }

@@ -141,8 +141,8 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> open_directory(
   if (!lock.ok()) return base::fail(lock.error());
   if (*lock) return EmbeddedConnection::open(data_dir, std::move(*lock));
   if (to_holder) return to_holder;
-  return base::fail(fmt::format("another ipam process has held {} for {} seconds; try again once "
-                                "that process has finished",
+  return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
+                                "seconds; try again once that process has finished",
                                 data_dir, lock_timeout.count()));
 }
 

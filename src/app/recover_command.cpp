@@ -65,7 +65,7 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
 void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file,
                  std::uint64_t gap, bool done, cli::Io& io) {
   io.out << fmt::format(
-      "Node {} of cluster {} {} its only member, in epoch {} (now {}).\n"
+      "Node {} of cluster {} {} its only member, in epoch {} (previous epoch: {}).\n"
       "Kept:  this node's complete log, up to entry {} of term {}. The entries up to {} were\n"
       "       known to be committed.\n"
       "       state.db holds the data as of entry {}, with the digest (checksum) {}.\n"

@@ -99,7 +99,7 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
       facts.audit_entries);
   io.out << describe_gap(gap);
-  if (gap > 0) io.out << "       If you restore this backup again later, use a larger gap.\n";
+  if (gap > 0) io.out << "       If you restore this backup again later, use a larger --gap.\n";
   if (cluster)
     io.out << fmt::format(
         "Node {} of cluster {} is its only member, in epoch {}. This node refuses connections\n"

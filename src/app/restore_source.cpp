@@ -60,12 +60,12 @@ base::Result<base::Ok, std::string> check_restore_source(const std::string& sour
   if (type == std::filesystem::file_type::not_found)
     return base::fail(fmt::format("{}: there is no such file", source));
   if (type == std::filesystem::file_type::directory)
-    return base::fail(fmt::format("{} is a directory. Name a backup file, or {} to rescue the data "
-                                  "of a stopped node",
+    return base::fail(fmt::format("{} is a directory. Give the path of a backup file. To restore "
+                                  "the data of a stopped node, give the path {}",
                                   source, (std::filesystem::path(source) / "state.db").string()));
   if (lies_within(source, directory))
-    return base::fail(fmt::format("{} is in the data directory that is to be created. Choose "
-                                  "another --data-dir, or move the file elsewhere",
+    return base::fail(fmt::format("{} is inside the data directory that the restore would create. "
+                                  "Choose another --data-dir, or move the file elsewhere",
                                   source));
   if (!is_node_database(source)) return base::Ok();
   if (const auto server = server_of(resolved(source).parent_path()))

@@ -51,8 +51,8 @@ TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls&
   if (config) return connect_to(hooks, tls, "api_addr", config->url);
   return base::fail(CommandError{
       ExitCode::not_reachable,
-      fmt::format("no cluster node runs on {}; start it with `ipam server --cluster`, or choose a "
-                  "server with --server URL",
+      fmt::format("no cluster node is running with the data directory {}; start the node with "
+                  "`ipam server --cluster`, or choose a server with --server URL",
                   data_dir)});
 }
 
@@ -80,8 +80,8 @@ std::optional<TargetResult> service_of_machine(const Hooks& hooks, const net::Cl
   });
   if (other != servers.end()) {
     return base::fail(usage(fmt::format(
-        "this machine runs servers with different databases, {} and {}; choose one with --server "
-        "URL",
+        "this machine runs servers with different databases, at {} and {}; choose a server with "
+        "--server URL",
         first.url, other->url)));
   }
   return client_of(hooks, tls, first);

@@ -69,7 +69,8 @@ class Record {
         value = std::move(other);
       else if (!says_nothing(other) && other != value && !value.starts_with(other + "/") &&
                word_of(other) != word_of(value))
-        refuse(name, fmt::format("{:?} in one column, {:?} in another: leave one of them out",
+        refuse(name, fmt::format("one column has {:?}, but another has {:?}: remove one of the two "
+                                 "values",
                                  value, other));
     }
     return value;
@@ -308,8 +309,9 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
     const bool is_network = row.has_network && row.first == row.network.base && mask.empty() &&
                             row.network.length < ipam::bits_of(row.first.family) - 1;
     if (is_network)
-      record.refuse("ip", fmt::format("{:?} could mean a network or the address {} in it: name the "
-                                      "column cidr, or leave the length out",
+      record.refuse("ip", fmt::format("{:?} could mean a network or the address {} in that "
+                                      "network. For a network, rename the column to cidr. For an "
+                                      "address, remove the prefix length",
                                       ip, ipam::to_string(row.first)));
   }
   if (reading.errors.empty() && row.has_network &&
@@ -337,7 +339,8 @@ Object reservation_of(Record& record, std::vector<std::string>& resets) {
   const std::string first = record.take(place);
   const std::string last = record.take(place == "ip" ? "end_ip" : "end");
   if (first.empty()) {
-    record.refuse("", "a reservation needs its addresses: start and end, or range");
+    record.refuse("", "a reservation needs addresses in the columns start and end, or in the "
+                      "column range");
     return row;
   }
   const auto block = read_network(first);

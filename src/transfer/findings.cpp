@@ -41,14 +41,16 @@ void Findings::add(std::uint64_t position, Object object, std::vector<std::strin
   bytes_ += string_bytes(resets);
   bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())
-    return stop(position, fmt::format("the rows take more than {} bytes", bytes_max_));
+    return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
+                                      "the file", bytes_max_));
   rows_.push_back({position, std::move(object), std::move(resets)});
 }
 
 void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
   column_name_bytes_ += bytes;
-  if (has_too_many_bytes()) stop(position, "the column names are too long for so many rows: "
-                                           "shorten the names, or split the file");
+  if (has_too_many_bytes()) stop(position, "the import is too large, because column names count "
+                                           "toward its size in every row: shorten the column "
+                                           "names, or split the file");
 }
 
 void Findings::refuse(std::uint64_t position, std::string text) {

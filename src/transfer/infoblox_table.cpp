@@ -85,7 +85,8 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   const std::string kind = base::lower_case(record.cells.front());
   const auto columns = columns_.find(kind);
   if (columns == columns_.end())
-    return findings.refuse(record.line, fmt::format("no header line was found for {:?}", kind));
+    return findings.refuse(record.line, fmt::format("no header line was found for the Infoblox "
+                                                    "record type {:?}", kind));
   const std::string type(type_of_kind(kind));
   if (type.empty() && kind != "hostrecord") return findings.ignore(kind);
   std::vector<Field> fields;

@@ -269,8 +269,8 @@ bool TableReader::adapt(std::vector<Field>& fields, const CsvRecord& record, Fin
     if (is_new) findings.ignore("rd of a vrf");
     if (!is_new && known->second != label.distinguisher)
       findings.refuse(record.line,
-                      fmt::format("{}: there are two VRFs called {:?}, {} and {}: give one of them "
-                                  "another name",
+                      fmt::format("{}: there are two VRFs called {:?}, with the route "
+                                  "distinguishers {} and {}: rename one of the VRFs",
                                   field.label, label.name, known->second, label.distinguisher));
     field.value = std::move(label.name);
   }

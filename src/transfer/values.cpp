@@ -94,8 +94,8 @@ base::Result<Address, std::string> read_padded(std::string_view text) {
     octal.value = octal.value << 8 | other.value_or(0);
   }
   if (!is_octal || octal == decimal) return decimal;
-  return base::fail(fmt::format("{} is {}, or {} if leading zeros mean octal: remove the leading "
-                                "zeros",
+  return base::fail(fmt::format("{} is ambiguous. It means {}, or {} if leading zeros mean octal: "
+                                "remove the leading zeros",
                                 shown(text), ipam::to_string(decimal), ipam::to_string(octal)));
 }
 
@@ -138,8 +138,8 @@ Prefix block_of(const Address& address, int length) {
 base::Result<int, std::string> length_of(std::string_view mask, Family family) {
   const std::vector<int> lengths = lengths_of(mask, family);
   if (!lengths.empty()) return lengths.front();
-  return base::fail(fmt::format("{} is neither a length from 0 to {} nor a mask", shown(mask),
-                                ipam::bits_of(family)));
+  return base::fail(fmt::format("{} is neither a prefix length from 0 to {} nor a mask",
+                                shown(mask), ipam::bits_of(family)));
 }
 
 // The block that is just these addresses.
@@ -244,8 +244,8 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   if (readings.size() == 1 || (readings.size() == 2 && readings[0] == readings[1]))
     return readings.front();
   if (readings.size() > 1)
-    return base::fail(fmt::format("{} is {} with a netmask and {} with a wildcard mask: write the "
-                                  "prefix length instead",
+    return base::fail(fmt::format("{} means {} if the mask is a netmask, but {} if it is a "
+                                  "wildcard mask: write the prefix length instead",
                                   shown(text), ipam::to_string(readings[0]),
                                   ipam::to_string(readings[1])));
   return base::fail(

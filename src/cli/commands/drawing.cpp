@@ -146,7 +146,7 @@ std::string_view color_of(const Use& use) {
 std::string map_legend(const AddressMap& map, const Canvas& canvas) {
   std::string text;
   if (map.states.empty()) {
-    text = "· free  ░ up to a third in use  ▒ up to two  ▓ more  █ all  d in networks within\n";
+    text = "· free  ░ up to 1/3 in use  ▒ up to 2/3  ▓ more  █ all  d in networks within\n";
     if (!canvas.has_colors) return text;
     text += "mostly";
     for (const Kind& kind : kinds)

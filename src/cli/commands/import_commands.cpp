@@ -129,7 +129,7 @@ class Importer {
     if (is_whole_ && !is_dry_run_) return ": nothing was imported";
     const bool is_one = totals_.created == 1;
     const char* const was = is_one ? "was" : "were";
-    return fmt::format(" ({} {} before it {} created{}, {} skipped{})", totals_.created,
+    return fmt::format(" ({} earlier {} {} created{}, {} skipped{})", totals_.created,
                        is_one ? "row" : "rows", is_dry_run_ ? "would be" : was,
                        count(totals_.updated, "updated"),
                        totals_.skipped, count(totals_.refused.size(), "refused"));

@@ -108,7 +108,7 @@ CommandResult search(Context& context) {
               {"Tags", field("tags"), Shown::always, true, false, true}},
              rows);
   if (!cursor.empty() && context.format == OutputFormat::table)
-    context.io.out << fmt::format("There may be more: go on with --cursor {}\n", cursor);
+    context.io.out << fmt::format("For any further results, add --cursor {}\n", cursor);
   return base::Ok{};
 }
 

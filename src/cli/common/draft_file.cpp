@@ -46,8 +46,8 @@ bool DraftFile::lock() {
   const bool is_named = ::fstat(descriptor_, &opened) == 0 &&
                         ::lstat(draft_.c_str(), &named) == 0 && opened.st_ino == named.st_ino &&
                         opened.st_dev == named.st_dev;
-  if (!is_named) error_ = fmt::format("{} was just written by another process. Choose another "
-                                      "file", draft_);
+  if (!is_named) error_ = fmt::format("{} was replaced or removed by another process. Choose "
+                                      "another file", draft_);
   is_mine_ = is_named;
   return is_named;
 }

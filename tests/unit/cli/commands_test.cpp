@@ -440,7 +440,7 @@ TEST_CASE("search and address show") {
          "Type        ID       Address         Hostname  Description   Tags\n"
          "network     net-1    192.168.1.0/24            Office, main  production,x\n"
          "allocation  alloc-7  192.168.1.1     web-01\n"
-         "There may be more: go on with --cursor alloc-9\n"});
+         "For any further results, add --cursor alloc-9\n"});
   check({{"search", "192.168.1", "--limit", "2", "--cursor", "alloc-9", "--output", "json"},
          {{200, results}}, {search + "&cursor=alloc-9"}, results + "\n"});
   check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}},

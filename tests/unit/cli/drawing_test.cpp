@@ -79,8 +79,9 @@ TEST_CASE("a map of parts has a shade for each") {
   const std::vector<Use> cells = {{},           {0.001, 0, 0},   {0.2, 0.2, 0}, {0, 0.7, 0.2},
                                   {0.5, 0.5, 0}, {0, 0, 0.001}, {0, 1, 0},     {0.999, 0, 0}};
   CHECK(cli::draw_map({prefix("2001:db8::/32"), "", cells}, {}) ==
-        "2001:db8::/32: each character is a /35\n2001:db8::      ·░▒d█░d▓\n"
-        "· free  ░ up to a third in use  ▒ up to two  ▓ more  █ all  d in networks within\n");
+        "2001:db8::/32: each character is a /35\n"
+        "2001:db8::      ·░▒d█░d▓\n"
+        "· free  ░ up to 1/3 in use  ▒ up to 2/3  ▓ more  █ all  d in networks within\n");
 }
 
 TEST_CASE("a map has sixteen lines that fit, for networks of any size") {

@@ -97,7 +97,7 @@ TEST_CASE("import sends smaller pieces after a 413") {
   world.answer(200, report(1, 0));
   world.answer_problem(413, "too large");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err.ends_with("Error: too large (1 row before it was created, 0 skipped)\n"));
+  CHECK(world.err.ends_with("Error: too large (1 earlier row was created, 0 skipped)\n"));
 }
 
 TEST_CASE("nothing is sent of a file with errors, which are all told") {
@@ -107,7 +107,7 @@ TEST_CASE("nothing is sent of a file with errors, which are all told") {
   CHECK(world.requests.empty());
   CHECK(world.err == "row 2: the status of a network must be active, container, reserved or "
                      "deprecated, not \"activ\"\n"
-                     "row 3: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n"
+                     "row 3: cidr: \"33\" is neither a prefix length from 0 to 32 nor a mask\n"
                      "Error: nothing was imported: the file has 2 errors\n");
 }
 
@@ -226,7 +226,7 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   CHECK(world.requests.size() == 1);
   CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nrow 2: no\n");
   CHECK(world.err.starts_with("Error: a dry run can check only the first 10000 rows"));
-  CHECK(world.err.ends_with("(9999 rows before it would be created, 0 skipped, 1 refused)\n"));
+  CHECK(world.err.ends_with("(9999 earlier rows would be created, 0 skipped, 1 refused)\n"));
 }
 
 TEST_CASE("import refuses options that it does not know") {

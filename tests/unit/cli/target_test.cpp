@@ -116,8 +116,8 @@ TEST_CASE("of several services of the machine one is taken only where all have o
   const auto refuses = [&world] {
     CHECK(world.run({"network", "list"}) == 2);
     CHECK(world.err ==
-          "Error: this machine runs servers with different databases, http://127.0.0.1:8081 and "
-          "http://127.0.0.1:8083; choose one with --server URL\n");
+          "Error: this machine runs servers with different databases, at http://127.0.0.1:8081 and "
+          "http://127.0.0.1:8083; choose a server with --server URL\n");
   };
   world.machine_servers.push_back({"http://127.0.0.1:8083", "", "/var/lib/ipam-node3", 200});
   refuses();
@@ -146,7 +146,8 @@ TEST_CASE("the command line goes before the environment, a server before a direc
 TEST_CASE("with --cluster the command speaks to the node of this machine") {
   World world;
   CHECK(world.run({"network", "list", "--cluster"}) == 3);
-  CHECK(world.err.starts_with("Error: no cluster node runs on ipam-cluster-data; start it with"));
+  CHECK(world.err.starts_with("Error: no cluster node is running with the data directory "
+                              "ipam-cluster-data; start the node with"));
   world.configs["ipam-cluster-data/cluster.json"] = {"ipam-cluster-data", "http://127.0.0.1:8080"};
   CHECK(target_of(world, {"--cluster"}) == "server http://127.0.0.1:8080");
   world.servers["ipam-cluster-data"] = "http://127.0.0.1:8081";

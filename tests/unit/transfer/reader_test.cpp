@@ -40,8 +40,9 @@ TEST_CASE("all errors are told at once, each with its line") {
         "3: invalid CIDR: 'ten' has no prefix length; expected an address and a length such as "
         "10.0.0.0/24\n");
   CHECK(errors_of(Format::csv, "cidr,gateway\n10.0.0.0/33,x\n10.0.0.0/8,\n10.0.0.0/8,y\n") ==
-        "2: cidr: \"33\" is neither a length from 0 to 32 nor a mask\n2: gateway: \"x\" is not an "
-        "IP address\n4: gateway: \"y\" is not an IP address\n");
+        "2: cidr: \"33\" is neither a prefix length from 0 to 32 nor a mask\n"
+        "2: gateway: \"x\" is not an IP address\n"
+        "4: gateway: \"y\" is not an IP address\n");
   CHECK(
       errors_of(Format::prefixes, std::string(100'000, '1')).starts_with("1: the line is longer"));
 }

@@ -139,8 +139,9 @@ TEST_CASE("what a csv must not be") {
   CHECK(errors_of(Format::csv, "colour\nred\n").starts_with("1: no header line was found"));
   CHECK(
       errors_of(Format::csv, "cidr,cidr\n10.0.0.0/8,11.0.0.0/8\n") ==
-      "2: cidr: \"10.0.0.0/8\" in one column, \"11.0.0.0/8\" in another: leave one of them out\n");
-  CHECK(errors_of(Format::csv, "cidr\n10.0.0.0/8,x\n").starts_with("2: 2 values, but the head"));
+      "2: cidr: one column has \"10.0.0.0/8\", but another has \"11.0.0.0/8\": remove one of the "
+      "two values\n");
+  CHECK(errors_of(Format::csv, "cidr\n10.0.0.0/8,x\n").starts_with("2: the row has 2 values"));
   CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0/8") == "2: a quoted value that begins here has no "
                                                         "closing quote\n");
   CHECK(errors_of(Format::csv, "cidr\n\"10.0.0.0\"/8\n").starts_with("2: unexpected text"));
@@ -150,7 +151,7 @@ TEST_CASE("what a csv must not be") {
         "2: start: 10.0.0.9 to 10.0.0.1 is not a valid address range\n");
   CHECK(errors_of(Format::csv, "ip\n10.0.0.0/24\n")
             .starts_with("2: ip: \"10.0.0.0/24\" could mean a network or the address 10.0.0.0 in "
-                         "it"));
+                         "that network"));
 }
 
 TEST_CASE("what `ipam network list` and `ipam list` print as CSV is read again") {
@@ -224,7 +225,8 @@ TEST_CASE("the CSV of NetBox's Export button") {
   CHECK(office.metadata == ipam::Metadata{{"role", "Data"}, {"status", "Planned"},
                                           {"tenant", "Example Ltd"}});
   CHECK(errors_of(Format::netbox, "Prefix,VRF\n10.0.0.0/8,a (1:1)\n10.0.0.0/8,a (1:2)\n")
-            .find("two VRFs called \"a\", 1:1 and 1:2") != std::string::npos);
+            .find("two VRFs called \"a\", with the route distinguishers 1:1 and "
+                  "1:2") != std::string::npos);
 }
 
 TEST_CASE("NetBox's CSV of addresses, aggregates and VRFs; all columns of its prefixes") {
@@ -306,8 +308,8 @@ TEST_CASE("of a network in two columns, the one with its length counts") {
 
 TEST_CASE("a row that says what it is and not where is told what is missing") {
   CHECK(errors_of(Format::csv, "type,cidr\nreservation,10.0.0.0/24\nhost,10.0.0.0/24\n") ==
-        "2: a reservation needs its addresses: start and end, or range\n3: an allocation needs an "
-        "address in the column ip\n");
+        "2: a reservation needs addresses in the columns start and end, or in the column range\n"
+        "3: an allocation needs an address in the column ip\n");
 }
 
 }  // namespace

@@ -35,9 +35,9 @@ TEST_CASE("a network in any notation") {
 }
 
 TEST_CASE("what can be read in two ways names both") {
-  CHECK(network_text("0.0.0.0 0.0.0.0") == "\"0.0.0.0 0.0.0.0\" is 0.0.0.0/0 with a netmask and "
-                                           "0.0.0.0/32 with a wildcard mask: write the prefix "
-                                           "length instead");
+  CHECK(network_text("0.0.0.0 0.0.0.0") == "\"0.0.0.0 0.0.0.0\" means 0.0.0.0/0 if the mask is a "
+                                           "netmask, but 0.0.0.0/32 if it is a wildcard mask: "
+                                           "write the prefix length instead");
   CHECK(network_text("10.040.1.0/24").find("10.40.1.0, or 10.32.1.0 if leading zeros mean "
                                            "octal") != std::string::npos);
   CHECK(network_text("10.40.1.0/24", "25") ==
@@ -49,7 +49,7 @@ TEST_CASE("what is no network") {
   CHECK(network_text("10.40.1.5 255.255.255.0").find("did you mean 10.40.1.0/24?") !=
         std::string::npos);
   CHECK(network_text("10.40.1.0/244").find("244") != std::string::npos);
-  CHECK(network_text("10.40.1.0/255.0.255.0").find("neither a length") != std::string::npos);
+  CHECK(network_text("10.40.1.0/255.0.255.0").find("neither a prefix length") != std::string::npos);
   CHECK(network_text("10.40.1.0-10.40.1.9").find("no mask covers exactly") != std::string::npos);
   CHECK(network_text("Office").find("Office") != std::string::npos);
 }
