@@ -41,7 +41,7 @@ TEST_CASE("init writes a founder's configuration and says how to go on") {
                            "/cluster.secret\n  Copy this file to every other node and use "
                            "`ipam cluster join --secret-file FILE`.\n  When every node has the "
                            "secret, start each server with --peer-auth "
-                           "required\n\nStart it with:\n"
+                           "required.\n\nStart it with:\n"
                            "  ipam server --cluster --config " + data + "/cluster.json\n");
   const auto config = server::read_cluster_config(data + "/cluster.json");
   REQUIRE(config);
