@@ -302,7 +302,7 @@ TEST_CASE("of a network in two columns, the one with its length counts") {
   };
   CHECK(network_of("Network,CIDR\n10.0.0.0,10.0.0.0/24\n") == *ipam::parse_prefix("10.0.0.0/24"));
   CHECK(network_of("CIDR,Network\n10.0.0.0/24,10.0.0.0\n") == *ipam::parse_prefix("10.0.0.0/24"));
-  CHECK(errors_of(Format::csv, "Network,CIDR\n10.0.0.0,10.0.1.0/24\n").find("in another") !=
+  CHECK(errors_of(Format::csv, "Network,CIDR\n10.0.0.0,10.0.1.0/24\n").find("another has") !=
         std::string::npos);
 }
 
