@@ -127,9 +127,12 @@ template <class Range>
 const Range* PinnedView::old_range_of(NetworkId id, const Address& address) const {
   const auto& index = superseded_->versions<Range>().by_place;
   auto it = index.upper_bound({RangePlace{id, address.value}, decltype(Range::id)(UINT64_MAX), 0});
-  while (it != index.begin() && (--it)->second->network_id == id)
-    if (old_version<Range>(it->second->id) == it->second)
-      return address <= it->second->last ? it->second : nullptr;
+  while (it != index.begin()) {
+    --it;
+    const Range* range = it->second;
+    if (range->network_id != id) break;
+    if (old_version<Range>(range->id) == range) return address <= range->last ? range : nullptr;
+  }
   return nullptr;
 }
 
