@@ -26,13 +26,13 @@ std::string Fork::describe() const {
       "Records that only this node has: {}. Records that only node {} has: {}.",
       range(own_first, own_last), other.value(), range(other_first, other_last));
   if (is_undecided)
-    return fmt::format("the histories of this node and node {} have diverged. One of the two nodes "
-                       "was rolled back to an old disk snapshot, but ipam cannot tell "
-                       "which one. {}",
+    return fmt::format("the Raft logs of this node and node {} have diverged. One of the two nodes "
+                       "was rolled back to an old disk snapshot, but ipam cannot tell which one. "
+                       "{}",
                        other.value(), both);
   const std::string peer = fmt::format("node {}", other.value());
   return fmt::format("{} was rolled back to an old disk snapshot and then kept running, so its "
-                     "history has diverged from that of {}. {}",
+                     "Raft log has diverged from that of {}. {}",
                      is_here ? "this node" : peer, is_here ? peer : "this node", both);
 }
 

@@ -137,7 +137,8 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
   if (other.cluster_id != self.cluster_id)
     return refusal(other_cluster,
                    fmt::format("the other node belongs to cluster {}, but this node belongs to "
-                               "cluster {}",
+                               "cluster {}. Check the Raft addresses and the cluster id of both "
+                               "nodes",
                                other.cluster_id, self.cluster_id));
   if (auto foreign = check_founding(self, other)) return foreign;
   if (other.cluster_epoch != self.cluster_epoch && other.cluster_epoch != 0 &&
@@ -153,7 +154,8 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)
     return refusal(wrong_node,
-                   fmt::format("the other node has the same node id as this node ({})",
+                   fmt::format("the other node has the same node id as this node ({}). Each node "
+                               "needs its own id and its own Raft address",
                                self.node_id.value()));
   if (!other.twin.empty())
     return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
@@ -162,8 +164,9 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                              "cluster secret or is too old to use one. Copy cluster.secret to that "
                              "node");
   if (other.proof == Proof::required && self.proof == Proof::none)
-    return refusal(no_proof, "the other node requires proof of the cluster secret, and this node "
-                             "has none. Copy cluster.secret from another node to this node");
+    return refusal(no_proof, "the other node requires authentication with the cluster secret, and "
+                             "this node has none. Copy cluster.secret from another node to this "
+                             "node");
   return check_programs(self, other);
 }
 

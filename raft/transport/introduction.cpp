@@ -95,9 +95,10 @@ base::Sha256 Introduction::proof(Role prover) const {
 
 std::string_view Introduction::missing() const {
   if (state_ == State::handshake) return "no handshake received";
-  if (role_ == Role::acceptor) return "no proof of the cluster secret received";
-  return "the other node did not accept this node's proof of the cluster secret; check that both "
-         "nodes have the same cluster.secret";
+  if (role_ == Role::acceptor)
+    return "the other node did not authenticate with the cluster secret";
+  return "the other node did not accept this node's authentication (check that both nodes have the "
+         "same cluster.secret)";
 }
 
 }  // namespace raft

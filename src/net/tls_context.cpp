@@ -118,14 +118,17 @@ TlsContext::Done TlsContext::load_own(const std::string& certificate_file,
   not_after_ = not_after_of(*own);
   const Clock::time_point now = Clock::now();
   if (not_before_of(*own) > now)
-    warnings_.push_back(fmt::format("the certificate in {} is not valid before {}",
+    warnings_.push_back(fmt::format("the certificate in {} is not valid before {}. TLS clients "
+                                    "reject it until then",
                                     certificate_file, text_of(not_before_of(*own))));
   if (not_after_ <= now)
     warnings_.push_back(
-        fmt::format("the certificate in {} expired at {}", certificate_file, text_of(not_after_)));
+        fmt::format("the certificate in {} expired at {}. Renew it, because TLS clients reject an "
+                    "expired certificate", certificate_file, text_of(not_after_)));
   else if (not_after_ - now < expiry_warning)
     warnings_.push_back(
-        fmt::format("the certificate in {} expires at {}", certificate_file, text_of(not_after_)));
+        fmt::format("the certificate in {} expires at {}. Renew it before then",
+                    certificate_file, text_of(not_after_)));
   return base::Ok{};
 }
 

@@ -22,7 +22,8 @@ struct FilterReader {
   std::vector<std::string> texts(std::string_view name) {
     std::vector<std::string> all = query.all(name);
     for (const std::string& text : all)
-      if (text.empty()) complain(name, "must have a value or be left out", text);
+      if (text.empty() && !complaint)
+        complaint = fmt::format("{} must have a value. Give one, or omit the parameter", name);
     return all;
   }
   std::vector<std::uint64_t> numbers(std::string_view name) {

@@ -120,6 +120,14 @@ std::optional<std::string_view> match(std::string_view pattern, std::string_view
   return id;
 }
 
+// Tells the client how to change objects that are read-only in this API.
+std::string_view advice_for(std::string_view path) {
+  if (path.starts_with("/api/ipam/vrfs")) return ". To change VRFs, use /api/v1/vrfs";
+  if (path.starts_with("/api/extras/tags"))
+    return ". To create a tag, assign it to a prefix or an IP address";
+  return "";
+}
+
 http::Response without_route(const http::Request& request, const std::string& allowed) {
   if (allowed.empty())
     return api::problem(api::Problem::not_found,
@@ -130,10 +138,8 @@ http::Response without_route(const http::Request& request, const std::string& al
   http::Response response = api::no_content();
   if (request.method != Method::options)
     response = api::problem(api::Problem::method_not_allowed,
-                            fmt::format("only {}OPTIONS are allowed here. To change VRFs, use "
-                                        "/api/v1/vrfs. Tags are created automatically when they "
-                                        "are used",
-                                        allowed));
+                            fmt::format("only {}OPTIONS are allowed here{}", allowed,
+                                        advice_for(request.path)));
   response.headers.push_back({"Allow", allowed + "OPTIONS"});
   return response;
 }

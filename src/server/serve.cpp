@@ -200,7 +200,9 @@ class Process {
                         folder.string(), folder.string());
       return base::Ok();
     } catch (const std::system_error& error) {
-      return base::fail(fmt::format("cannot move the diverged data of this node aside: {}",
+      return base::fail(fmt::format("cannot move the diverged data of this node aside: {}. Check "
+                                    "the disk and the data directory's permissions, then start the "
+                                    "node again",
                                     error.what()));
     }
   }
@@ -211,8 +213,9 @@ class Process {
       sqlite::PosixFileSystem files;
       write(files, options_.data_dir);
     } catch (const std::system_error& error) {
-      stop(fmt::format("the history of this node has diverged from that of another node. Recording "
-                       "the divergence in the data directory failed: {}",
+      stop(fmt::format("this node stops because it cannot record in its data directory whether its "
+                       "Raft log has diverged from another node's log: {}. Check the disk and the "
+                       "directory's permissions, then start the node again",
                        error.what()),
            true);
     }

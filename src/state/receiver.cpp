@@ -60,12 +60,15 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
           "Then start this node again",
           found.problem));
     const Position& position = database.value()->position();
-    if (position.index != expected.index || position.term != expected.term ||
-        (!expected.configuration.empty() && position.configuration != expected.configuration))
-      return refuse(fmt::format("the snapshot's last log entry or member list differs from what "
-                                "the leader announced. The snapshot ends at log entry {} of term "
-                                "{}, and the leader announced entry {} of term {}",
+    if (position.index != expected.index || position.term != expected.term)
+      return refuse(fmt::format("the snapshot ends at log entry {} of term {}, but the leader "
+                                "announced entry {} of term {}. The data of this node is "
+                                "unchanged. Start this node again to receive a new snapshot",
                                 position.index, position.term, expected.index, expected.term));
+    if (!expected.configuration.empty() && position.configuration != expected.configuration)
+      return refuse("the snapshot's member list differs from the list that the leader announced. "
+                    "The data of this node is unchanged. Start this node again to receive a new "
+                    "snapshot");
     database.value()->migrate(expected.command_version);
     database.value()->commit();
     auto loaded = database.value()->load();

@@ -41,9 +41,8 @@ ipam::Verification verify(sqlite::Connection& connection, const Schema& expected
 
 void check_audit_end(const RowScan& scan, const ipam::Counters& counters) {
   if (scan.audit_entries() + 1 != counters.next_audit || scan.audit_head() != counters.audit_hash)
-    throw Damage(fmt::format("the audit log is incomplete or was altered. The audit log ends with "
-                             "audit-{}. The last entry that ipam wrote is audit-{}, and the two "
-                             "entries differ in their id or hash",
+    throw Damage(fmt::format("the audit log is incomplete or was altered. Its last entry, "
+                             "audit-{}, does not match the last entry that ipam wrote, audit-{}",
                              scan.audit_entries(), counters.next_audit - 1));
 }
 

@@ -176,7 +176,8 @@ base::Result<base::Bytes, std::string> Worker::read_backup(std::uint64_t number,
                                                            std::size_t size) {
   const BackupSlot* const slot = slot_of(number);
   if (slot == nullptr || !slot->file)
-    return base::fail(std::string("the backup is no longer available on the server"));
+    return base::fail(std::string("the backup is no longer available on the server; request a new "
+                                  "backup"));
   try {
     return slot->file->read_at(offset, size);
   } catch (const std::system_error& error) {

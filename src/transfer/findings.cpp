@@ -37,7 +37,7 @@ std::size_t string_bytes(const AnyRow& row) {
 void Findings::add(std::uint64_t position, Object object, std::vector<std::string> resets) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)
-    return stop(position, fmt::format("the file has more than {} rows", rows_max_));
+    return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
   bytes_ += string_bytes(resets);
   bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())

@@ -149,7 +149,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
     third.start()
     for node in cluster.nodes:
         wait_until(f'node {node.id} says why', lambda node=node: all(
-            word in str(health(node).json()) for word in ('diverged', 'one history')))
+            word in str(health(node).json()) for word in ('diverged', 'matching Raft logs')))
         with node.connected() as client:
             refused = client.request('POST', '/allocations', {'network_id': network})
         check_equal((refused.status, refused.reason()), (503, 'NOT_READY'), 'a write')

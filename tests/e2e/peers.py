@@ -89,16 +89,15 @@ def peers_prove_the_secret(env):
     with open(secret_file(other), 'w', encoding='ascii') as file:
         file.write('s' * 40 + '\n')
     start_stranger(env, other, 'other')
-    expect_in_log(other.process, "the other node did not accept this node's proof of the "
-                                 "cluster secret; check "
-                                 'that both nodes have the same cluster.secret')
+    expect_in_log(other.process, "the other node did not accept this node's authentication "
+                                 '(check that both nodes have the same cluster.secret)')
     expect_in_some_log(cluster, 'the other node has a different cluster secret')
     check(refusals_of_all(cluster, 'wrong_secret') > 0, 'no refusal was counted as wrong_secret')
     other.process.kill()
 
     none = start_stranger(env, stranger(env, cluster, 5, 'none'), 'none')
     expect_in_log(none.process,
-                  'the other node requires proof of the cluster secret, and this node has none')
+                  'requires authentication with the cluster secret, and this node has none')
     expect_in_some_log(cluster, 'the other node has no cluster secret')
     check(refusals_of_all(cluster, 'no_proof') > 0, 'no refusal was counted as no_proof')
     none.process.kill()
@@ -117,7 +116,7 @@ def peers_prove_the_secret(env):
     two.process.stop()
     two.variables = {**two.variables, 'IPAM_CLUSTER_SECRET': 't' * 40}
     two.start()
-    expect_in_log(two.process, "the other node did not accept this node's proof")
+    expect_in_log(two.process, "the other node did not accept this node's authentication")
     check(two.get('/cluster/status').json()['leader_id'] == 0, 'it has a leader without proof')
     two.process.stop()
     two.variables = {**env.variables, **REQUIRED}

@@ -36,11 +36,15 @@ Body list_allocations(const Call& call) {
   constexpr std::string_view sorts[] = {"id", "ip"};
   const auto page = PageRequest::read(call, sorts);
   if (!page) return Answer{page.error()};
-  if (page->sort == "ip" && (page->descending || !read->network_id || has_ended || *moment))
+  if (page->sort == "ip" && !read->network_id)
+    return Answer{problem(Problem::invalid_parameter, "sort=ip requires network_id")};
+  if (page->sort == "ip" && page->descending)
     return Answer{problem(Problem::invalid_parameter,
-                          "sort=ip requires network_id and sorts in ascending order only. It "
-                          "cannot be combined with the parameters 'all' and 'at', or with a status "
-                          "other than 'allocated'")};
+                          "addresses can be sorted in ascending order only: use sort=ip")};
+  if (page->sort == "ip" && (has_ended || *moment))
+    return Answer{problem(Problem::invalid_parameter,
+                          "sort=ip lists only current allocations. Omit the parameters 'all' and "
+                          "'at', and any status other than 'allocated'")};
   return ReadList{call.consistency, make_paged<AllocationList>(*read, call.caller, has_ended,
                                                                *page, *moment)};
 }

@@ -66,10 +66,13 @@ std::string read_token_name(Fields& fields) {
   std::string name = fields.unchecked_text("name").value_or("");
   if (const auto complaint = check_tag("name", name))
     fields.complain(Problem::invalid_field, *complaint);
-  else if (name.size() > ipam::token_name_bytes_max || !ipam::is_token_name(name))
+  else if (name.size() > ipam::token_name_bytes_max)
+    fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
+  else if (name.find('/') != std::string::npos)
+    fields.complain(Problem::invalid_field, "name must not have a slash");
+  else if (!ipam::is_token_name(name))
     fields.complain(Problem::invalid_field,
-                    "name must have at most 128 bytes and no slash. It must not be 'system' or "
-                    "'cli', and must not look like an id (token-7)");
+                    "name must not be 'system' or 'cli', and must not look like an id (token-7)");
   return name;
 }
 

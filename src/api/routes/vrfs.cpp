@@ -43,9 +43,10 @@ std::string read_vrf_name(Fields& fields) {
   std::string name = fields.unchecked_text("name").value_or("");
   if (const auto complaint = check_tag("name", name))
     fields.complain(Problem::invalid_field, *complaint);
-  else if (name.size() > ipam::vrf_name_bytes_max || ipam::parse_vrf_id(name))
-    fields.complain(Problem::invalid_field,
-                    "name must have at most 128 bytes and must not look like an id (vrf-7)");
+  else if (name.size() > ipam::vrf_name_bytes_max)
+    fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
+  else if (ipam::parse_vrf_id(name))
+    fields.complain(Problem::invalid_field, "name must not look like an id (vrf-7)");
   else if (name.find('/') != std::string::npos)  // /vrfs/{id} could not name it
     fields.complain(Problem::invalid_field, "name must not have a slash");
   return name;

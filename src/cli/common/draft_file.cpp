@@ -39,7 +39,8 @@ bool DraftFile::is_replaceable(const std::string& file) {
 // late may have opened what is FILE by now.
 bool DraftFile::lock() {
   if (::flock(descriptor_, LOCK_EX | LOCK_NB) != 0) {
-    error_ = fmt::format("{} is being written by another process", draft_);
+    error_ = fmt::format("{} is being written by another process. Wait for that process to finish, "
+                         "or choose another file", draft_);
     return false;
   }
   struct stat opened{}, named{};

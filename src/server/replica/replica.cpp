@@ -453,7 +453,8 @@ void Replica::make_snapshot(Made done) {
 void Replica::read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) {
   auto finished = [this, done = std::move(done)](base::Result<base::Bytes, std::string> bytes) {
     if (bytes.ok()) return done(base::share(std::move(*bytes)));
-    logger_.warning("server", "the snapshot cannot be read: {}", bytes.error());
+    logger_.warning("server", "the snapshot cannot be read, so it was not sent to the node that "
+                              "needs it: {}", bytes.error());
     done(std::nullopt);
   };
   store_->read_snapshot(offset, size, std::move(finished));
@@ -483,7 +484,7 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
     if (!loaded.ok()) {
       // The core has taken the snapshot's place in the log already; a restart goes on from what is
       // on the disk, which is whole.
-      on_failure("the received snapshot cannot be installed: " + loaded.error());
+      on_failure("this node stops because installing a snapshot failed: " + loaded.error());
       return done(false);
     }
     state_machine_ = std::move(loaded->state_machine);

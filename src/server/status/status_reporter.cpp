@@ -73,7 +73,7 @@ std::string StatusReporter::two_histories() const {
   for (const raft::Fork& fork : forks) text += fork.describe() + ' ';
   for (const raft::NodeId id : node_.undecided_forks())
     if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
-      text += fmt::format("before its last restart, this node found that its history has diverged "
+      text += fmt::format("before its last restart, this node found that its Raft log has diverged "
                           "from that of node {}. One of the two nodes was rolled back to an old "
                           "disk snapshot, but ipam cannot tell which one. ",
                           id.value());
@@ -81,8 +81,8 @@ std::string StatusReporter::two_histories() const {
     text = "before its last restart, this node found that it had been rolled back to an old disk "
            "snapshot. ";
   if (text.empty()) return {};
-  return text + "No writes are accepted until a majority of the nodes share one history. To choose "
-                "the history to keep, see docs/recovery.md";
+  return text + "No writes are accepted until a majority of the nodes have matching Raft logs. To "
+                "choose which node's data to keep, see docs/recovery.md";
 }
 
 Surroundings StatusReporter::surroundings() const {

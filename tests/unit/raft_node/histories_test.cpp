@@ -146,7 +146,7 @@ TEST_CASE("a difference that comes after the histories were the same is found as
   CHECK_FALSE(are_open(one, two));
   CHECK(two.histories.is_set_back());
   CHECK(two.histories.forks().front().describe() ==
-        "this node was rolled back to an old disk snapshot and then kept running, so its history "
+        "this node was rolled back to an old disk snapshot and then kept running, so its Raft log "
         "has diverged from that of node 1. Records that only this node has: 20 from 1970-01-24 "
         "03:33:20 UTC to 1970-01-24 03:52:20 UTC. Records that only node 1 has: 10 from 1970-01-12 "
         "13:46:40 UTC to 1970-01-12 13:55:40 UTC.");

@@ -302,13 +302,13 @@ TEST_CASE_FIXTURE(GarbageFixture,
   SUBCASE("without a secret") {
     expected = "the other node has no cluster secret";
     expected_of_the_other =
-        "the other node requires proof of the cluster secret, and this node has none";
+        "the other node requires authentication with the cluster secret, and this node has none";
     reason = RefusalReason::no_proof;
   }
   SUBCASE("with another one") {
     credentials = {std::string(32, 't'), false};
     expected = "the other node has a different cluster secret";
-    expected_of_the_other = "the other node did not accept this node's proof of the cluster secret";
+    expected_of_the_other = "the other node did not accept this node's authentication";
     reason = RefusalReason::wrong_secret;
   }
   TestNode three(io, logger, 3, 0, fast_limits(), 1, credentials);
@@ -333,7 +333,7 @@ TEST_CASE_FIXTURE(GarbageFixture, "no message is read before the proof, and none
   silent.write(hello(liar));
   silent.socket.shutdown(asio::ip::tcp::socket::shutdown_send);
   CHECK(silent.ends());
-  CHECK(log.has("no proof of the cluster secret received: closed by the other side"));
+  CHECK(log.has("did not authenticate with the cluster secret: closed by the other side"));
 }
 
 TEST_CASE_FIXTURE(GarbageFixture, "a node of version 1 is understood where proof is not required") {

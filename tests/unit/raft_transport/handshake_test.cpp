@@ -107,7 +107,8 @@ TEST_CASE("check names what keeps two nodes apart") {
   Handshake other = node(2);
   other.cluster_id = 8;
   CHECK(check(self, other)->text ==
-        "the other node belongs to cluster 8, but this node belongs to cluster 7");
+        "the other node belongs to cluster 8, but this node belongs to cluster 7. Check the Raft "
+        "addresses and the cluster id of both nodes");
   CHECK(check(self, other)->reason == other_cluster);
   other = node(2);
   other.cluster_epoch = 3;
@@ -120,7 +121,9 @@ TEST_CASE("check names what keeps two nodes apart") {
         "the other node supports peer protocol versions 5 to 5, but this node "
         "supports 1 to 4. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
-  CHECK(check(self, node(1))->text == "the other node has the same node id as this node (1)");
+  CHECK(check(self, node(1))->text ==
+        "the other node has the same node id as this node (1). Each node needs its own id and its "
+        "own Raft address");
   CHECK(check(self, node(1))->reason == wrong_node);
   other = node(2);
   other.protocol_max = 5;  // the ranges overlap

@@ -177,7 +177,7 @@ TEST_CASE("a received file that is not what was promised is refused, and the old
   refused(source.bytes, other, "snapshot ends at log entry 400");
   other = source.position;
   other.configuration += "x";
-  refused(source.bytes, other, "snapshot ends at log entry 400");
+  refused(source.bytes, other, "member list differs");
   refused(source.bytes.substr(0, source.bytes.size() / 2), source.position, "");
   refused(std::string(10'000, 'x'), source.position, "not a SQLite database");
   for (std::size_t page = 0; page < source.bytes.size() / 4096; page += 2) {

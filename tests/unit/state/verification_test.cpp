@@ -116,7 +116,7 @@ TEST_CASE("what somebody changes by SQL is found") {
   finds("UPDATE idempotency SET forgotten_at=forgotten_at+1", "of table idempotency: its checksum");
   finds("UPDATE audit SET user='nobody' WHERE id=9", "row 9 of table audit: its checksum");
   finds("DELETE FROM audit WHERE id=9", "audit-9 is missing");
-  finds("DELETE FROM audit WHERE id=(SELECT max(id) FROM audit)", "The audit log ends with audit-");
+  finds("DELETE FROM audit WHERE id=(SELECT max(id) FROM audit)", "Its last entry, audit-");
   // With its checksum, but against the chain.
   finds("UPDATE audit SET user=(SELECT user FROM audit WHERE id=8), details=(SELECT details FROM "
         "audit WHERE id=8), crc=crc+0 WHERE id=9", "row 9 of table audit");

@@ -189,7 +189,7 @@ TEST_CASE("a reader stops at its limit of rows, whatever the format") {
     reader.feed(text);
     reader.finish();
     REQUIRE(reader.findings().errors().size() == 1);
-    CHECK(reader.findings().errors()[0].text == "the file has more than 2 rows");
+    CHECK(reader.findings().errors()[0].text == "the file has more than 2 rows: split the file");
     CHECK(reader.findings().rows().size() == 2);
     CHECK(read(format, text).errors.empty());
   }
