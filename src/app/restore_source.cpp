@@ -70,7 +70,7 @@ base::Result<base::Ok, std::string> check_restore_source(const std::string& sour
   if (!is_node_database(source)) return base::Ok();
   if (const auto server = server_of(resolved(source).parent_path()))
     return base::fail(fmt::format("{} is in use by the server at {}. Stop the server first, or "
-                                  "make a backup with `ipam backup`",
+                                  "create a backup with `ipam backup` and restore from that file",
                                   source, server->url));
   return base::Ok();
 }
