@@ -59,7 +59,7 @@ void PinnedView::visit_by_id(decltype(Stored::id) from, const VisitCurrent& visi
   };
   const auto is_unchanged = [this](const Object& one) { return !old_version<Stored>(one.id); };
   const auto old_of = [this](const auto& entry) {
-    return old_version<Stored>(entry.second.id) == &entry.second ? &entry.second : nullptr;
+    return this->old_version<Stored>(entry.second.id) == &entry.second ? &entry.second : nullptr;
   };
   const auto comes_before = [](const auto& entry, const Object& one) {
     return entry.second.id <= one.id;
@@ -78,7 +78,7 @@ void PinnedView::visit_by_place(const Place& from, const Place& last,
     return version_of<Stored>(one.id, &one) == &one;
   };
   const auto old_of = [this](const auto& entry) {
-    return old_version<Stored>(entry.second->id) == entry.second ? entry.second : nullptr;
+    return this->old_version<Stored>(entry.second->id) == entry.second ? entry.second : nullptr;
   };
   const auto comes_before = [](const auto& entry, const Object& one) {
     return place_of(*entry.second) <= place_of(one);

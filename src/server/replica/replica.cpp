@@ -218,11 +218,16 @@ std::optional<ipam::BootGuard> Replica::boot_guard() const {
 }
 
 // A clock that is behind at the start reports a negative downtime, and downtime moves no deadline.
+// A forward step at the start is no downtime: the time was already behind the clock when the server
+// stopped, so all deadlines move with it, including those from before the boot.
 base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
   if (!follows_own_clock()) return nullptr;
   if (boot_) boot_->finish_replay(state_machine_, *node_->machine_clocks());
-  const bool is_downtime = boot_ && step.is_at_start && step.by_ms < 0;
-  const auto guard = is_downtime ? boot_->guard_of_everything(state_machine_) : boot_guard();
+  std::optional<ipam::BootGuard> guard;
+  if (!step.is_at_start)
+    guard = boot_guard();
+  else if (boot_ && step.by_ms < 0)
+    guard = boot_->guard_of_everything(state_machine_);
   return base::share(
       *ipam::encode({"system", ipam::StepClock{step.by_ms}}, command_version(), guard));
 }

@@ -55,6 +55,8 @@ void NodeWorkload::step(std::uint64_t client) {
   if (final_ && leader != nullptr)
     std::erase_if(running,
                   [&](NodeId id) { return !leader->core().configuration().contains(id); });
+  if (!insists_on_.empty())
+    std::erase_if(running, [&](NodeId id) { return std::ranges::count(insists_on_, id) == 0; });
   if (running.empty()) return;
   SimulatedNode& node = cluster_.node(running[world_.random.below(running.size())]);
   if (node.paused_until > world_.now) return;
@@ -62,7 +64,7 @@ void NodeWorkload::step(std::uint64_t client) {
   self.deadline = world_.now + operation_timeout;
   const bool reads =
       final_ ? final_reads_ < final_writes_ : world_.random.chance(read_percent_);
-  if (reads)
+  if (reads && insists_on_.empty())
     read(client, node);
   else
     write(client, node);
@@ -188,6 +190,8 @@ ipam::IdempotencyKey NodeWorkload::draw_key() {
 }
 
 ipam::Command NodeWorkload::draw_command() {
+  if (!insists_on_.empty())
+    return {.actor = "client", .body = ipam::CreateVrf{fmt::format("new{}", last_operation_), ""}};
   ipam::Command command = draw_first_command();
   if (world_.oracle.version_in_force() >= 2 && second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_second_command()};

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <map>
+#include <utility>
+#include <vector>
 
 #include "node_cluster.hpp"
 
@@ -20,6 +22,8 @@ class NodeWorkload {
     stopped_ = false;
     start();
   }
+  // While `nodes` is not empty, clients send only writes that succeed, and only to these nodes.
+  void insist_on(std::vector<raft::NodeId> nodes) { insists_on_ = std::move(nodes); }
   // From now on one client counts what succeeds.
   void begin_final();
   void end_final() { final_ = false; }
@@ -62,6 +66,7 @@ class NodeWorkload {
   std::map<std::uint64_t, Client> current_;
   std::uint64_t last_operation_ = 0, last_key_ = 0;
   bool stopped_ = false, final_ = false;
+  std::vector<raft::NodeId> insists_on_;
   std::uint64_t final_writes_ = 0, final_reads_ = 0;
 };
 

@@ -101,6 +101,12 @@ void Oracle::apply_command(Index index, base::BytesView data) {
   moves_time_ = std::holds_alternative<ipam::AdvanceClock>(logged->command.body) ||
                 std::holds_alternative<ipam::StepClock>(logged->command.body);
   guard_ = logged->command.boot_guard;
+  // A quarantine that has lasted its full time does not return when the time is set back.
+  if (moves_time_)
+    std::erase_if(waits_, [&](const auto& entry) {
+      const auto& [allocation, ends_at] = entry.second;
+      return ends_at <= envelope->timestamp_ms && waits_until_.at(allocation.id) <= appending_;
+    });
   follow_keys(applied.changes);
   note(index, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
@@ -248,6 +254,7 @@ void Oracle::hold(const ipam::Allocation& allocation) {
   if (allocation.status != ipam::AllocationStatus::allocated) {
     held_.erase({vrf, allocation.first});
     const auto seconds = networks_.at(allocation.network_id).quarantine_seconds;
+    if (seconds > 0) waits_until_[allocation.id] = appending_ + seconds * second;
     if (seconds > 0)
       waits_[{vrf, allocation.first}] = {allocation,
                                          *allocation.released_at + ipam::TimeMs{1000} * seconds};

@@ -154,6 +154,7 @@ class Oracle {
   std::map<ipam::NetworkId, ipam::Network> networks_;
   std::map<std::pair<ipam::VrfId, ipam::Address>, std::pair<ipam::Allocation, ipam::TimeMs>>
       waits_;
+  std::map<ipam::AllocationId, Time> waits_until_;  // in real time
 };
 
 }  // namespace simulation

@@ -158,6 +158,7 @@ bool SetBack::has_gone_on() const {
 }
 
 void SetBack::meet() {
+  workload_.insist_on({});
   is_undecided_ = others_forget_ && other_->oracle.has_own_client_write(world_.oracle);
   others_go_on_ = others_go_on_ && !is_undecided_;
   world_.others_are_quorum = others_go_on_;
@@ -171,6 +172,8 @@ SetBack::Outcome SetBack::advance() {
   switch (stage_) {
     case Stage::apart:
       if (!has_gone_on()) {
+        // Random commands can all be refused, or go to nodes that are not members.
+        if (world_.now >= stage_began_ + 15 * second) workload_.insist_on(nodes_);
         if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;  // also a power cut
         throw Violation("liveness", "nodes that were set back are a quorum, and do nothing");
       }
