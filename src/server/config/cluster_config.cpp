@@ -105,7 +105,8 @@ std::string duplicate_node(std::uint64_t id) {
 }
 
 // api::parse_json() quotes a repeated key in its error. Only node ids are numeric keys.
-std::string explain_json_error(const std::string& error) {
+std::string explain_json_error(std::string error) {
+  std::ranges::replace(error, '\n', ' ');  // a key can contain a line break
   const std::size_t first = error.find('"') + 1;
   const std::size_t end = error.find_first_not_of("0123456789", first);
   if (end > first && end < error.size() && error[end] == '"')
