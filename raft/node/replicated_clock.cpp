@@ -105,10 +105,13 @@ void ReplicatedClock::draw_to(std::optional<std::int64_t> at_least_base_ms,
 std::int64_t ReplicatedClock::lead(const ClockReading& now) {
   ASSERT(is_known_);
   if (NODE_MUTANT(wall_clock_leads)) return std::max(floor_ms_, now.wall_ms);
-  // Behind what was stamped before, it goes on from there rather than stand still.
-  base_ms_ = std::max(base_ms_, floor_ms_ - now.monotonic_ms);
+  continue_from_floor(now);
   slew(now);
   return now_ms(now);
+}
+
+void ReplicatedClock::continue_from_floor(const ClockReading& now) {
+  base_ms_ = std::max(base_ms_, floor_ms_ - now.monotonic_ms);
 }
 
 void ReplicatedClock::slew(const ClockReading& now) {

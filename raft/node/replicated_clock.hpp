@@ -84,6 +84,9 @@ class ReplicatedClock {
   bool is_slow() const { return is_slow_; }  // at half speed
   // The stamp of a leader: never less than one before. REQUIRES: is_known().
   std::int64_t lead(const ClockReading& now);
+  // If an applied entry has moved the time ahead, the time runs on from there. Until this is
+  // called it stands still, while the followers' time runs.
+  void continue_from_floor(const ClockReading& now);
   // How late it is where the line is too far behind; then an entry of the log is to say so.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
 

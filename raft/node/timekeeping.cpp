@@ -74,6 +74,7 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   leads_ = core_.is_leader();
   is_caught_up_ = leads_ && has_applied_earlier_commands();
   if (is_caught_up_ && !clock_.is_known()) agree(now);
+  if (can_stamp()) clock_.continue_from_floor(now);
   // Who is new may wait for it.
   const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
                        can_stamp() != told_time_;
@@ -151,10 +152,13 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   const bool is_at_start = !std::exchange(has_compared_wall_clock_, true);
   if (!is_only_member()) return std::nullopt;
   const std::int64_t by_ms = now.wall_ms - clock_.lead(now);
-  if (std::abs(by_ms) <= ReplicatedClock::off_ms_max) return std::nullopt;
-  // As after a restart, the time lands slightly behind the clock and is then slewed. Otherwise the
-  // step would take that difference from the deadlines that it does not move.
-  return TimeStep{by_ms - ReplicatedClock::saved_offset_slack_ms, is_at_start};
+  if (std::abs(by_ms) <= ReplicatedClock::off_ms_max) {
+    lag_ms_ = by_ms;
+    return std::nullopt;
+  }
+  // The time lands at least as far behind the clock as it was before, and is then slewed. Otherwise
+  // the step would take that difference from the deadlines that it does not move.
+  return TimeStep{by_ms - std::max(lag_ms_, ReplicatedClock::saved_offset_slack_ms), is_at_start};
 }
 
 void Timekeeping::step(std::int64_t by_ms, Index index) {

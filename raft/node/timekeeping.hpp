@@ -26,7 +26,10 @@ class Timekeeping {
   // The core outlives it; `saved_offset_ms` is DurableState::clock_offset_ms.
   Timekeeping(const RaftCore& core, std::optional<std::int64_t> saved_offset_ms,
               std::uint64_t interval_ticks)
-      : core_(core), interval_ticks_(interval_ticks), clock_(saved_offset_ms) {}
+      : core_(core), interval_ticks_(interval_ticks), clock_(saved_offset_ms) {
+    if (saved_offset_ms && *saved_offset_ms >= -ReplicatedClock::off_ms_max)
+      lag_ms_ = -*saved_offset_ms;
+  }
 
   // ---- what is heard; it counts from the next advance(), which knows when that is ----
   void hear(const AppendEntries& append);
@@ -82,6 +85,7 @@ class Timekeeping {
   Index leader_commit_;  // the highest commit index that a leader has sent with entries
   Index step_index_;     // entries up to here carry stamps from before the latest step
   bool has_compared_wall_clock_ = false;
+  std::int64_t lag_ms_ = 0;  // how far the time was behind the wall clock when they last agreed
 
   bool leads_ = false;
   bool is_caught_up_ = false;  // it leads, and has applied all commands of earlier terms

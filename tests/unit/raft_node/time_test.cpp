@@ -110,6 +110,33 @@ TEST_CASE("the only member steps its time in both directions, ahead of waiting p
   }
 }
 
+TEST_CASE("a step leaves the time as far behind the clock as it was before") {
+  TestCluster cluster({1});
+  cluster.elect(1);
+  TestNode& node = cluster.nodes[1];
+  node.wall_offset_ms = 300;
+  CHECK_FALSE(node.driver->wanted_time_step(cluster.clocks(1)));
+  node.wall_offset_ms += 7'200'000;
+  const auto step = node.driver->wanted_time_step(cluster.clocks(1));
+  REQUIRE(step);
+  CHECK(step->by_ms == 7'200'000);
+}
+
+TEST_CASE("a leader's time runs on from the moment at which an entry has moved it ahead") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  TestNode& node = cluster.nodes[1];
+  for (auto& [id, member] : cluster.nodes) member.wall_offset_ms = 3'600'000;
+  cluster.tick(20);
+  const std::int64_t moved_to_ms = cluster.now_ms + 3'600'000;
+  node.driver->on_state_time(moved_to_ms);
+  cluster.run();
+  cluster.now_ms += 150;
+  cluster.propose(1, "later");
+  cluster.run();
+  CHECK(node.applied.back().timestamp_ms == moved_to_ms + 150);
+}
+
 TEST_CASE("a member of a cluster never steps the time") {
   TestCluster cluster({1, 2, 3});
   cluster.elect(1);
