@@ -80,6 +80,8 @@ bool NodeWorkload::finish(std::uint64_t client, std::uint64_t operation) {
 
 void NodeWorkload::write(std::uint64_t client, SimulatedNode& node) {
   Client& self = current_[client];
+  // The command that waits for a retry may need a version that these nodes do not have active.
+  if (!insists_on_.empty()) self.again.reset();
   const ipam::Command command = self.again ? *std::exchange(self.again, {}) : draw_command();
   if (!command.idempotency.key.empty()) self.again = command;  // until it is answered
   const Index floor = node.invariants().read_floor();
