@@ -53,10 +53,12 @@ void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms,
   begin(now);
   heard_of_ = is_known_ = true;
   is_of_wall_clock_ = false;
+  // The leader's time may have run at half speed since its last message that arrived here.
+  const bool may_have_slowed = is_slow || is_slow_ || now.monotonic_ms - heard_at_ms_ > gap_ms_max;
   is_slow_ = is_slow;
   heard_at_ms_ = now.monotonic_ms;
   const std::int64_t base = leader_ms - now.monotonic_ms;
-  if (term != term_ || is_slow) {
+  if (term != term_ || may_have_slowed) {
     term_ = term;
     heard_.reset();
     window_end_ms_ = now.monotonic_ms;

@@ -42,6 +42,8 @@ class ReplicatedClock {
   // A leader's time counts for one to two such spans: long enough that one of its messages was
   // fast, short enough to follow it where its clock is slower.
   static constexpr std::int64_t window_ms = 10'000;
+  // A leader sends its time twice a second. After a longer gap, its earlier messages do not count.
+  static constexpr std::int64_t gap_ms_max = 750;
   // What is saved is less than the truth by up to so much, and never more: a lease may then end
   // late by it after a restart, not early. A move within it is not worth a write.
   static constexpr std::int64_t saved_offset_slack_ms = 50;

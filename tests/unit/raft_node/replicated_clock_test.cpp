@@ -204,6 +204,14 @@ TEST_CASE("who follows a leader at half speed is not ahead of it either") {
   CHECK(clock.lead(machine.at(3000)) == start_ms + 1500);
 }
 
+TEST_CASE("a follower that missed a period at half speed is not ahead of the leader afterwards") {
+  ReplicatedClock clock(std::nullopt);
+  const Machine machine;
+  clock.on_leader_time(1, start_ms, false, machine.at(0));
+  clock.on_leader_time(1, start_ms + 1500, false, machine.at(2000));
+  CHECK(clock.now_ms(machine.at(2000)) == start_ms + 1500);
+}
+
 TEST_CASE("a follower follows a leader whose clock is slower") {
   ReplicatedClock clock(std::nullopt);
   const Machine machine;
