@@ -1,6 +1,7 @@
 #include "ipam/pinned_view.hpp"
 
 #include "ipam/index/superseded.hpp"
+#include "ipam/rules/implied_records.hpp"
 
 namespace ipam {
 namespace {
@@ -29,7 +30,7 @@ void visit_merged(const auto& visit_current, const auto& is_unchanged, Iterator 
 PinnedView::PinnedView(const StateMachine& state)
     : state_(state),
       superseded_(state.superseded()),
-      counters_(state.counters()),
+      counters_(with_provisional_ids(state.counters(), state.catalog())),
       pin_(superseded_->open(counters_)) {}
 
 PinnedView::~PinnedView() { superseded_->close(pin_); }
@@ -91,6 +92,32 @@ const Vrf* PinnedView::vrf(VrfId id) const { return version_of<Vrf>(id, state_.v
 
 const Network* PinnedView::network(NetworkId id) const {
   return version_of<NetworkVersion>(id, state_.network(id));
+}
+
+const Vlan* PinnedView::vlan(VlanId id) const {
+  return version_of<Vlan>(id, state_.catalog().vlan(id));
+}
+
+void PinnedView::visit_vlans(VlanId from, const Visit<Vlan>& visit) const {
+  const auto& vlans = state_.catalog().vlans();
+  const auto visit_current = [&](const Visit<Vlan>& take) {
+    for (auto it = vlans.lower_bound(from); it != vlans.end() && take(it->second);) ++it;
+  };
+  visit_by_id<Vlan>(from, visit_current, visit);
+}
+
+void PinnedView::visit_vlans_by_place(const VlanPlace& from, const Visit<Vlan>& visit) const {
+  const auto& vlans = state_.catalog().vlans_by_place();
+  const auto visit_current = [&](const Visit<Vlan>& take) {
+    for (auto it = vlans.lower_bound(from); it != vlans.end() && take(*it->second);) ++it;
+  };
+  const VlanPlace after_all{std::string(label_name_bytes_max + 1, '\xff'), 0};
+  visit_by_place<Vlan>(std::min(from, after_all), after_all, visit_current, visit);
+}
+
+void PinnedView::visit_labels(LabelId from, const Visit<Label>& visit) const {
+  visit_by_id<Label>(
+      from, [&](const Visit<Label>& take) { state_.catalog().labels().visit(from, take); }, visit);
 }
 
 const Network* PinnedView::longest_match(VrfId vrf, const Prefix& prefix) const {

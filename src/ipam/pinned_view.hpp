@@ -1,7 +1,7 @@
-// The VRFs, networks, reservations and active allocations exactly as they were when the view was
-// opened, however they are changed, split, merged or moved afterwards. A read that takes several
-// steps uses it instead of the state machine. Opening a view copies nothing: unchanged objects come
-// from the state machine, and the others from superseded.hpp. Pure; lives on the io thread.
+// The objects of the address plan exactly as they were when the view was opened, however they are
+// changed, split, merged or moved afterwards. A read that takes several steps uses it instead of
+// the state machine. Opening a view copies nothing: unchanged objects come from the state machine,
+// and the others from superseded.hpp. Pure; lives on the io thread.
 #pragma once
 
 #include <functional>
@@ -41,6 +41,10 @@ class PinnedView {
   void visit_allocations_in(NetworkId id, U128 from, const Visit<Allocation>& visit) const;
   void visit_reservations(ReservationId from, const Visit<Reservation>& visit) const;
   void visit_reservations_in(NetworkId id, U128 from, const Visit<Reservation>& visit) const;
+  const Vlan* vlan(VlanId id) const;
+  void visit_vlans(VlanId from, const Visit<Vlan>& visit) const;
+  void visit_vlans_by_place(const VlanPlace& from, const Visit<Vlan>& visit) const;
+  void visit_labels(LabelId from, const Visit<Label>& visit) const;
   // Returns the most specific network that contains the prefix and is wider, or nullptr.
   const Network* parent_of(VrfId vrf, const Prefix& prefix) const;
   // These return the allocation or reservation of the network that contains the address.

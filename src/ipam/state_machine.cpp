@@ -25,6 +25,8 @@ struct StateMachine::Implementation {
   AddressPlan plan;
   IdempotencyKeys keys;
   Counters counters;
+
+  ImpliedRecords provisional_records() { return {plan, counters, Revision(), nullptr}; }
 };
 
 StateMachine::StateMachine() : implementation_(std::make_unique<Implementation>()) {}
@@ -63,11 +65,18 @@ constexpr CommandVersion keys_before_limits = 2;
 
 // What lies outside the token's VRFs must not show by its precondition.
 Outcome decided(Decision& decision, const Command& command) {
-  if (!command.precondition) return decision.decide_any(command.body);
-  if (auto error = check_scope(decision.plan, decision.vrfs, command.body, decision.version))
-    return std::move(*error);
-  if (auto error = check_precondition(decision.plan, command)) return std::move(*error);
-  return decision.decide_any(command.body);
+  if (command.precondition) {
+    auto error = check_scope(decision.plan, decision.vrfs, command.body, decision.version);
+    if (!error) error = check_precondition(decision.plan, command.body, *command.precondition);
+    if (error) return *std::move(error);
+  }
+  Outcome outcome = decision.decide_any(command.body);
+  if (!std::holds_alternative<Error>(outcome)) {
+    decision.finish_operation();
+    decision.implied.finish();
+  }
+  decision.plan.forget_notes();
+  return outcome;
 }
 
 template <class Tree, class Key>
@@ -123,6 +132,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   } else {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
                       applied.changes, vrfs, command.boot_guard};
+    if (version >= command_version_with_vlans) decision.implied.renumber_provisional();
     const std::size_t forgotten = applied.changes.size();
     applied.changes.reserve(forgotten + changes_per_operation);
     applied.outcome = decided(decision, command);
@@ -166,6 +176,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   auto error = check_token(plan, command, counters.now);
   Outcome outcome = error ? Outcome(*std::move(error)) : decided(decision, command);
   plan.journal().rollback(mark, plan);
+  plan.forget_notes();
   counters = counters_before;
   return outcome;
 }
@@ -432,6 +443,8 @@ void StateMachine::visit_allocations_in(
   visit_from(state->allocations, from.value, visit);
 }
 
+const Catalog& StateMachine::catalog() const { return implementation_->plan.catalog(); }
+
 const Token* StateMachine::token(const TokenReference& reference) const {
   const TokenTable& tokens = implementation_->plan.tokens();
   if (const auto* id = std::get_if<TokenId>(&reference)) return tokens.find(*id);
@@ -491,6 +504,37 @@ void StateMachine::load_vrf(Vrf vrf) {
   plan.put_vrf(std::move(vrf));
 }
 
+void StateMachine::load_label(const Label& label) {
+  const LabelTable& labels = catalog().labels();
+  const auto refuse = [&](std::string_view reason) {
+    throw std::runtime_error(fmt::format("{}: {}", to_string(label.id), reason));
+  };
+  if (!label.id || labels.find(label.id)) refuse("its id is missing or duplicated");
+  if (check_limits(CreateLabel{label.kind, label.name, label.slug, label.description,
+                               label.metadata},
+                   command_version_latest) ||
+      label.slug.empty())
+    refuse("it has an invalid value");
+  if (labels.find_name(label.kind, label.name) || labels.find_slug(label.kind, label.slug))
+    refuse("another label has its name or its slug");
+  implementation_->plan.add_record(label);
+}
+
+void StateMachine::load_vlan(Vlan vlan) {
+  const auto refuse = [&](std::string_view reason) {
+    throw std::runtime_error(fmt::format("{}: {}", to_string(vlan.id), reason));
+  };
+  if (!vlan.id || catalog().vlan(vlan.id) != nullptr) refuse("its id is missing or duplicated");
+  if (vlan.vid < vid_min || vlan.vid > vid_max) refuse("its VID is out of range");
+  if (catalog().vlan(vlan.place()) != nullptr) refuse("another VLAN has its group and VID");
+  implementation_->plan.add_record(std::move(vlan));
+  implementation_->provisional_records().finish();
+}
+
+void StateMachine::finish_loading() {
+  implementation_->provisional_records().renumber_provisional();
+}
+
 void StateMachine::load_network(Network network) {
   AddressPlan& plan = implementation_->plan;
   const auto refuse = [&](std::string_view reason) {
@@ -503,6 +547,7 @@ void StateMachine::load_network(Network network) {
   if (plan.network(network.vrf, network.prefix) != nullptr) refuse("its prefix is there twice");
   if (!plan.allocations().empty()) refuse("networks are loaded before allocations");
   plan.add_network(std::move(network));
+  implementation_->provisional_records().finish();
 }
 
 void StateMachine::load_allocation(Allocation allocation) {
@@ -523,6 +568,7 @@ void StateMachine::load_allocation(Allocation allocation) {
   if (!plan.is_available(*state, allocation.first.value, allocation.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_allocation(allocation);
+  implementation_->provisional_records().finish();
 }
 
 void StateMachine::load_quarantine(Quarantine quarantine) {
@@ -541,6 +587,7 @@ void StateMachine::load_quarantine(Quarantine quarantine) {
   if (!plan.is_available(*state, quarantine.first.value, quarantine.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_quarantine(std::move(quarantine));
+  implementation_->provisional_records().finish();
 }
 
 void StateMachine::load_reservation(Reservation reservation) {
@@ -561,6 +608,7 @@ void StateMachine::load_reservation(Reservation reservation) {
   if (state->first_reservation_in(first.value, last.value) != nullptr)
     refuse("another one has some of its addresses");
   plan.add_reservation(std::move(reservation));
+  implementation_->provisional_records().finish();
 }
 
 void StateMachine::load_last_held(LastHeld held) {
@@ -634,6 +682,15 @@ std::uint64_t StateMachine::digest() const {
   for_each_token([&](const Token& token) { digest.add(token); });
   digest.add(implementation_->keys.size());
   implementation_->keys.for_each([&](const StoredOutcome& stored) { digest.add(stored); });
+  // Provisional records are left out, so a state without saved ones has the digest of a release.
+  for (const auto& [id, vlan] : catalog().vlans())
+    if (id.value() < counters.next_vlan) digest.add(vlan);
+  catalog().labels().visit(LabelId(), [&](const Label& label) {
+    if (label.id.value() < counters.next_label) digest.add(label);
+    return true;
+  });
+  for (const std::uint64_t next : {counters.next_vlan, counters.next_label})
+    if (next > 1) digest.add(next);
   return digest.value();
 }
 

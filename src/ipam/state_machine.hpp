@@ -15,6 +15,7 @@
 
 namespace ipam {
 
+class Catalog;  // catalog.hpp
 struct PartUse;  // occupancy.hpp
 class Superseded;  // superseded.hpp
 
@@ -127,6 +128,9 @@ class StateMachine {
   void visit_allocations_in(NetworkId id, const Address& from,
                             const std::function<bool(const Allocation&)>& visit) const;
 
+  // The VLANs and labels, and the indexes of tags and documented metadata keys.
+  const Catalog& catalog() const;
+
   // nullptr: no such token.
   const Token* token(const TokenReference& reference) const;
   const Token* token_of(const base::Sha256& hash) const;  // by the hash of its secret
@@ -145,11 +149,13 @@ class StateMachine {
   // The old versions of objects that a PinnedView reads.
   const std::shared_ptr<Superseded>& superseded() const;
 
-  // ---- loading from state.db: VRFs, networks, active allocations, in this order of the kinds ----
+  // ---- loading from state.db, in this order: counters, VRFs, labels, VLANs, networks, … ----
   // Rows that contradict one another (an address held twice, a network that does not exist) are a
   // broken file: load_vrf, load_network and load_allocation throw std::runtime_error that says why.
   void load_counters(const Counters& counters);
   void load_vrf(Vrf vrf);
+  void load_label(const Label& label);
+  void load_vlan(Vlan vlan);
   void load_network(Network network);
   void load_allocation(Allocation allocation);
   void load_reservation(Reservation reservation);  // after the networks; throws like them
@@ -157,6 +163,8 @@ class StateMachine {
   void load_last_held(LastHeld held);           // after the networks; throws like them
   void load_token(Token token);  // throws like them
   void load_outcome(StoredOutcome stored);
+  // Gives the names in data of earlier releases their ids (rules/implied_records.hpp).
+  void finish_loading();
 
   // A digest of the whole state, equal on all nodes that have applied the same entries. O(n).
   std::uint64_t digest() const;

@@ -173,6 +173,7 @@ void Database::prepare_statements() {
       "cover = ? AND ";
   select_cover_ = connection_.prepare(of_cover + "id < ? ORDER BY id DESC");
   select_cover_from_ = connection_.prepare(of_cover + "id >= ? ORDER BY id");
+  if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -188,11 +189,27 @@ void Database::read_meta() {
   oldest_known_ = ipam::Revision(row.number(12));
   if (row.number(13) != crc_of(position_, counters_, oldest_known_))
     throw Damage("the record that holds the revision and the id counters has a wrong checksum");
+  if (catalog_) catalog_->read_meta(counters_);
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }
 
 // ---- reading ----
+
+template <class Object>
+ipam::PieceAt<Object> Database::catalog_at(Versions<Object> CatalogTables::* table,
+                                           const ipam::AtQuery<Object>& query) {
+  constexpr bool is_reservation = std::is_same_v<Object, ipam::Reservation>;
+  ipam::PieceAt<Object> piece{{}, query.to, oldest_known_};
+  if (catalog_) {
+    piece = ((*catalog_).*table).at(query);
+    piece.oldest = std::max(oldest_known_,
+                            is_reservation ? catalog_->history_begins() : ipam::Revision());
+  } else if (is_reservation && counters_.next_reservation > 1) {
+    piece.oldest = ipam::revision_max;
+  }
+  return piece;
+}
 
 ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
   flush();
@@ -213,6 +230,12 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     known.oldest = oldest_known_;
     return known;
   }
+  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Reservation>>(&query))
+    return catalog_at(&CatalogTables::reservations, *at);
+  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Vlan>>(&query))
+    return catalog_at(&CatalogTables::vlans, *at);
+  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Label>>(&query))
+    return catalog_at(&CatalogTables::labels, *at);
   const auto with_oldest = [this](auto piece) {
     piece.oldest = oldest_known_;
     return piece;
@@ -295,6 +318,8 @@ void Database::migrate(ipam::CommandVersion version) {
     run_last_migration(connection_, migrations_.first(migrated_ + 1));
     ++migrated_;
     prepare_statements();
+    if (format() == format_with_catalog)
+      catalog_->begin_history(ipam::Revision(position_.index), counters_);
   }
 }
 
@@ -310,6 +335,11 @@ bool Database::forget_history(ipam::TimeMs time, std::size_t rows_max) {
   oldest_known_ = std::max(oldest_known_, oldest);
   bool has_more = vrf_versions_.forget(oldest_known_.value(), rows_max);
   has_more = network_versions_.forget(oldest_known_.value(), rows_max) || has_more;
+  if (catalog_) {
+    has_more = catalog_->reservations.forget(oldest_known_.value(), rows_max) || has_more;
+    has_more = catalog_->vlans.forget(oldest_known_.value(), rows_max) || has_more;
+    has_more = catalog_->labels.forget(oldest_known_.value(), rows_max) || has_more;
+  }
   return allocation_versions_.forget(oldest_known_.value(), rows_max) || has_more;
 }
 
@@ -364,8 +394,30 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::LastHeldForgotten& gone) {
                    delete_last_held_.run(gone.network_id.value(), gone.owner);
                  },
-                 [&](const ipam::ReservationPut& put_) { put(put_reservation_, put_.reservation); },
+                 [&](const ipam::ReservationPut& put_) {
+                   if (catalog_)
+                     keep(catalog_->reservations, put_.reservation.id, counters_.next_reservation);
+                   put(put_reservation_, put_.reservation);
+                 },
+                 [&](const ipam::VlanPut& put_) {
+                   keep(catalog_.value().vlans, put_.vlan.id, counters_.next_vlan);
+                   catalog_->write(put_.vlan);
+                 },
+                 [&](const ipam::VlanDeleted& deleted) {
+                   keep(catalog_.value().vlans, deleted.id, counters_.next_vlan);
+                   catalog_->erase(deleted.id);
+                 },
+                 [&](const ipam::LabelPut& put_) {
+                   keep(catalog_.value().labels, put_.label.id, counters_.next_label);
+                   catalog_->write(put_.label);
+                 },
+                 [&](const ipam::LabelDeleted& deleted) {
+                   keep(catalog_.value().labels, deleted.id, counters_.next_label);
+                   catalog_->erase(deleted.id);
+                 },
                  [&](const ipam::ReservationDeleted& deleted) {
+                   if (catalog_)
+                     keep(catalog_->reservations, deleted.id, counters_.next_reservation);
                    delete_reservation_.run(deleted.id.value());
                  },
                  [&](const ipam::TokenPut& put_) { put(put_token_, put_.token); },
@@ -412,6 +464,7 @@ void Database::commit() {
     commit_.run();
     begin_.run();
   }
+  if (catalog_) catalog_->write_meta(counters_);
   update_meta_.run(position_.index, position_.term, sqlite::Blob{position_.configuration},
                    counters_.next_network, counters_.next_allocation, counters_.next_audit,
                    counters_.next_vrf, counters_.next_reservation, counters_.next_token,

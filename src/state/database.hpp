@@ -16,6 +16,7 @@
 #include "sqlite/file_guard.hpp"
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/catalog_tables.hpp"
 #include "state/schema.hpp"
 #include "state/state_store.hpp"
 #include "state/versions.hpp"
@@ -86,6 +87,9 @@ class Database {
   void begin();
   std::optional<ipam::Allocation> allocation_of(ipam::AllocationId id);
   std::vector<ipam::Allocation> holders_of(const ipam::AddressQuery& query);
+  template <class Object>
+  ipam::PieceAt<Object> catalog_at(Versions<Object> CatalogTables::* table,
+                                   const ipam::AtQuery<Object>& query);
   void write(const ipam::Change& change, std::uint64_t revision);
   void write_network(const ipam::Network& network);
   void write_allocation(const ipam::Allocation& allocation);
@@ -100,6 +104,7 @@ class Database {
   Versions<ipam::Vrf> vrf_versions_;
   Versions<ipam::Network> network_versions_;
   Versions<ipam::Allocation> allocation_versions_;
+  std::optional<CatalogTables> catalog_;  // from format 9 on
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

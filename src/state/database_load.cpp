@@ -65,6 +65,12 @@ base::Result<Loaded, std::string> Database::load() {
     for_each_numbered(connection_, "vrfs", counters_.next_vrf, [&](const Row& row) {
       machine.load_vrf(read_vrf(row));
     });
+    if (catalog_) {
+      for_each_numbered(connection_, "labels", counters_.next_label,
+                        [&](const Row& row) { machine.load_label(read_label(row)); });
+      for_each_numbered(connection_, "vlans", counters_.next_vlan,
+                        [&](const Row& row) { machine.load_vlan(read_vlan(row)); });
+    }
     for_each_numbered(connection_, "networks", counters_.next_network, [&](const Row& row) {
       machine.load_network(read_network(row));
     });
@@ -82,6 +88,7 @@ base::Result<Loaded, std::string> Database::load() {
     sqlite::Statement outcomes = connection_.prepare("SELECT * FROM idempotency ORDER BY key");
     while (!NODE_MUTANT(keys_not_loaded) && outcomes.step())
       machine.load_outcome(read_outcome(outcomes));
+    machine.finish_loading();
     for (const auto& [table, next] :
          {std::pair{"allocations", counters_.next_allocation}, {"audit", counters_.next_audit}}) {
       sqlite::Statement last =

@@ -8,7 +8,39 @@ namespace {
 
 // Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
 // white space, because verification compares the schema of a file with the text of this SQL.
-constexpr std::array<Migration, 0> migration_table = {};
+constexpr std::array<Migration, 1> migration_table = {{
+    // Format 9 adds the tables of catalog_tables.hpp.
+    {3, R"(
+  CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
+                     name TEXT NOT NULL, status INTEGER NOT NULL, description TEXT NOT NULL,
+                     tags TEXT NOT NULL, metadata TEXT NOT NULL, revision INTEGER NOT NULL,
+                     implicit INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE old_vlans(id INTEGER NOT NULL, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
+                         name TEXT NOT NULL, status INTEGER NOT NULL, description TEXT NOT NULL,
+                         tags TEXT NOT NULL, metadata TEXT NOT NULL, revision INTEGER NOT NULL,
+                         implicit INTEGER NOT NULL, crc INTEGER NOT NULL, until INTEGER NOT NULL,
+                         version_crc INTEGER NOT NULL, PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_vlans_by_until ON old_vlans(until);
+  CREATE TABLE labels(id INTEGER PRIMARY KEY, kind INTEGER NOT NULL, name TEXT NOT NULL,
+                      slug TEXT NOT NULL, description TEXT NOT NULL, metadata TEXT NOT NULL,
+                      revision INTEGER NOT NULL, implicit INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE old_labels(id INTEGER NOT NULL, kind INTEGER NOT NULL, name TEXT NOT NULL,
+                          slug TEXT NOT NULL, description TEXT NOT NULL, metadata TEXT NOT NULL,
+                          revision INTEGER NOT NULL, implicit INTEGER NOT NULL,
+                          crc INTEGER NOT NULL, until INTEGER NOT NULL,
+                          version_crc INTEGER NOT NULL, PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_labels_by_until ON old_labels(until);
+  CREATE TABLE old_reservations(id INTEGER NOT NULL, network_id INTEGER NOT NULL, ip TEXT NOT NULL,
+                                end_ip TEXT, reason TEXT NOT NULL, tags TEXT NOT NULL,
+                                metadata TEXT, created_at INTEGER NOT NULL,
+                                revision INTEGER NOT NULL, crc INTEGER NOT NULL,
+                                until INTEGER NOT NULL, version_crc INTEGER NOT NULL,
+                                PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_reservations_by_until ON old_reservations(until);
+  CREATE TABLE catalog_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_vlan INTEGER NOT NULL,
+                            next_label INTEGER NOT NULL, history_begins INTEGER NOT NULL,
+                            crc INTEGER NOT NULL);)"},
+}};
 
 // The released binaries that know this command version open only format_first.
 constexpr ipam::CommandVersion last_version_of_first_format = 2;

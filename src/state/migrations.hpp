@@ -12,6 +12,7 @@ namespace state {
 
 // The format of rows.hpp. Every new file starts in it, because other nodes may know no later one.
 inline constexpr std::int32_t format_first = 8;
+inline constexpr std::int32_t format_with_catalog = 9;  // catalog_tables.hpp
 
 struct Migration {
   ipam::CommandVersion command_version = 0;
@@ -23,7 +24,7 @@ struct Migration {
 // The first element leads to format_first + 1, the second to format_first + 2, and so on.
 using Migrations = std::span<const Migration>;
 
-// The migrations of this binary. Tests pass their own instead.
+// The migrations of this binary. Tests append their own.
 Migrations known_migrations();
 
 }  // namespace state

@@ -31,6 +31,11 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"quarantines", check_by_reading<read_quarantine>},
     {"last_held", check_by_reading<read_last_held>},
     {"reservations", check_by_reading<read_reservation>},
+    {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
+    {"vlans", check_by_reading<read_vlan>},
+    {"old_vlans", check_by_reading<Versions<ipam::Vlan>::read>},
+    {"labels", check_by_reading<read_label>},
+    {"old_labels", check_by_reading<Versions<ipam::Label>::read>},
     {"tokens", check_by_reading<read_token>},
     {"idempotency", check_by_reading<read_outcome>},
 });

@@ -257,5 +257,8 @@ void Versions<Object>::add_superseded(const Query& query, Piece& piece) {
 template class Versions<ipam::Vrf>;
 template class Versions<ipam::Network>;
 template class Versions<ipam::Allocation>;
+template class Versions<ipam::Reservation>;
+template class Versions<ipam::Vlan>;
+template class Versions<ipam::Label>;
 
 }  // namespace state

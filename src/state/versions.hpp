@@ -1,4 +1,4 @@
-// What VRFs, networks and allocations were before they were changed or deleted: for each of these
+// What the objects of the address plan were before they were changed or deleted: for each of their
 // tables one more, old_NAME, whose rows are those of NAME as they were before the revision `until`.
 // What was there at a revision is the row of NAME where that was made by then, otherwise the oldest
 // row of old_NAME that ended after it, where that was made by then. Used by Database alone.
@@ -13,6 +13,7 @@
 
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/catalog_rows.hpp"
 #include "state/rows.hpp"
 
 namespace state {
@@ -37,6 +38,24 @@ struct Versioned<ipam::Allocation> {
   static constexpr std::string_view table = "allocations";
   static constexpr bool is_never_deleted = true;
   static constexpr auto read = read_allocation;
+};
+template <>
+struct Versioned<ipam::Reservation> {
+  static constexpr std::string_view table = "reservations";
+  static constexpr bool is_never_deleted = false;
+  static constexpr auto read = read_reservation;
+};
+template <>
+struct Versioned<ipam::Vlan> {
+  static constexpr std::string_view table = "vlans";
+  static constexpr bool is_never_deleted = false;
+  static constexpr auto read = read_vlan;
+};
+template <>
+struct Versioned<ipam::Label> {
+  static constexpr std::string_view table = "labels";
+  static constexpr bool is_never_deleted = false;
+  static constexpr auto read = read_label;
 };
 
 // Throws Damage if the last checksum of this row of old_`table` is wrong.

@@ -60,6 +60,13 @@ constexpr std::array table{
     ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token already exists"},
     ProblemRow{P::too_many_tokens, 409, "TOO_MANY_TOKENS", "Too many tokens"},
     ProblemRow{P::too_many_vrfs, 409, "TOO_MANY_VRFS", "Too many VRFs"},
+    ProblemRow{P::vlan_not_found, 404, "VLAN_NOT_FOUND", "VLAN not found"},
+    ProblemRow{P::vlan_exists, 409, "VLAN_EXISTS", "VLAN already exists"},
+    ProblemRow{P::vlan_in_use, 409, "VLAN_IN_USE", "VLAN is in use"},
+    ProblemRow{P::no_free_vid, 409, "NO_FREE_VID", "No free VLAN ID"},
+    ProblemRow{P::label_not_found, 404, "LABEL_NOT_FOUND", "Label not found"},
+    ProblemRow{P::label_exists, 409, "LABEL_EXISTS", "Label already exists"},
+    ProblemRow{P::label_in_use, 409, "LABEL_IN_USE", "Label is in use"},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token"},
     ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token"},
 
@@ -250,6 +257,13 @@ Problem problem_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::token_exists: return P::token_exists;
     case ipam::ErrorCode::too_many_tokens: return P::too_many_tokens;
     case ipam::ErrorCode::too_many_vrfs: return P::too_many_vrfs;
+    case ipam::ErrorCode::vlan_not_found: return P::vlan_not_found;
+    case ipam::ErrorCode::vlan_exists: return P::vlan_exists;
+    case ipam::ErrorCode::vlan_in_use: return P::vlan_in_use;
+    case ipam::ErrorCode::no_free_vid: return P::no_free_vid;
+    case ipam::ErrorCode::label_not_found: return P::label_not_found;
+    case ipam::ErrorCode::label_exists: return P::label_exists;
+    case ipam::ErrorCode::label_in_use: return P::label_in_use;
     case ipam::ErrorCode::unauthenticated: return P::unauthenticated;
     case ipam::ErrorCode::forbidden: return P::forbidden;
   }

@@ -52,6 +52,13 @@ enum class Problem : std::uint8_t {
   token_exists,
   too_many_tokens,
   too_many_vrfs,
+  vlan_not_found,
+  vlan_exists,
+  vlan_in_use,
+  no_free_vid,
+  label_not_found,
+  label_exists,
+  label_in_use,
   unauthenticated,
   forbidden,
   // The request is wrong in itself.

@@ -137,7 +137,7 @@ NetworkStats AddressPlan::stats(const NetworkState& state) const {
   stats.allocated = state.allocated;
   stats.available = state.free.free_count();
   if (state.network.extras) stats.threshold_percent = state.network.extras->threshold_percent;
-  stats.threshold_reached = state.is_threshold_reached();
+  stats.threshold_reached = reaches(stats.used(), stats.total, stats.threshold_percent);
   stats.quarantined = state.quarantined;
   stats.reserved = stats.total - stats.allocated - stats.available;
   const U128 withheld = state.withheld_in(state.usable.first.value, state.usable.last.value);
@@ -167,9 +167,13 @@ NetworkStats AddressPlan::stats_within(const NetworkState& state) const {
   return all;
 }
 
-void AddressPlan::keep_for_views(const NetworkState* state) {
-  if (state != nullptr && superseded_->needs<NetworkVersion>(state->network.id))
-    superseded_->keep(NetworkVersion{state->network, stats(*state), state->children_count});
+void AddressPlan::before_change(const NetworkState* state) {
+  if (state == nullptr) return;
+  const Network& network = state->network;
+  if (superseded_->needs<NetworkVersion>(network.id))
+    superseded_->keep(NetworkVersion{network, stats(*state), state->children_count});
+  if (network.extras && network.extras->threshold_percent > 0 && !thresholds_.contains(network.id))
+    thresholds_.emplace(network.id, stats(*state).threshold_reached);
 }
 
 void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
@@ -253,7 +257,7 @@ const Network& AddressPlan::add_network(Network network) {
   const Prefix& prefix = state.network.prefix;
   PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
   NetworkState* const parent = tree.parent_of(prefix);
-  keep_for_views(parent);
+  before_change(parent);
   tree.for_each_child_of(prefix, [&](NetworkState& child) {
     child.placed_at = revision_;
     if (parent != nullptr) take_back(*parent, child.network.prefix);
@@ -270,6 +274,9 @@ const Network& AddressPlan::add_network(Network network) {
   const bool is_inserted = tree.insert(prefix, &state);
   ASSERT(is_inserted);
   move_gateway(state, std::nullopt);
+  catalog_.add_terms(state.network);
+  if (state.network.extras && state.network.extras->threshold_percent > 0)
+    thresholds_.emplace(id, false);
   journal_.note([id](AddressPlan& plan) { plan.remove_network(id); });
   return state.network;
 }
@@ -278,11 +285,14 @@ const Network& AddressPlan::replace_network(Network network) {
   NetworkState& state = networks_.at(network.id);
   Network& there = state.network;
   ASSERT(there.prefix == network.prefix && there.vrf == network.vrf);
-  keep_for_views(&state);
+  before_change(&state);
   if (journal_.is_open())
     journal_.note([old = there](AddressPlan& plan) { plan.replace_network(old); });
   const auto gateway = there.gateway();
   const bool was_pool = there.is_pool();
+  catalog_.replace_terms(there, network);
+  // If it had a threshold before, it is already noted.
+  if (network.extras && network.extras->threshold_percent > 0) thresholds_.emplace(there.id, false);
   there = std::move(network);
   state.placed_at = revision_;
   move_gateway(state, gateway);
@@ -301,8 +311,9 @@ void AddressPlan::remove_network(NetworkId id) {
     journal_.note([network = it->second.network](AddressPlan& plan) { plan.add_network(network); });
   PrefixTree<NetworkState>& tree = vrfs_.at(it->second.network.vrf).tree;
   const std::uint64_t children_count = it->second.children_count;
-  keep_for_views(&it->second);
-  keep_for_views(tree.parent_of(prefix));
+  before_change(&it->second);
+  before_change(tree.parent_of(prefix));
+  catalog_.remove_terms(it->second.network);
   tree.erase(prefix);
   networks_.erase(it);
   tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
@@ -345,7 +356,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   const auto network = networks_.find(allocation.network_id);
   ASSERT(network != networks_.end());
   NetworkState& state = network->second;
-  keep_for_views(&state);
+  before_change(&state);
   take(state, allocation.first.value, allocation.last.value);
   const bool is_new = state.allocations.insert(allocations_.add(allocation));
   ASSERT(is_new);
@@ -353,6 +364,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   if (state.hostnames && !allocation.hostname.empty())
     state.hostnames->emplace(hash_of(allocation.hostname), id);
   if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
+  catalog_.add_terms(allocation);
   journal_.note([id](AddressPlan& plan) { plan.remove_allocation(id); });
 }
 
@@ -364,6 +376,7 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   ASSERT(before.network_id == allocation.network_id && before.first == allocation.first &&
          before.last == allocation.last);
   superseded_->keep(before);
+  catalog_.replace_terms(before, allocation);
   NetworkState& state = networks_.at(before.network_id);
   if (state.hostnames && before.hostname != allocation.hostname) {
     if (!before.hostname.empty()) state.hostnames->erase({hash_of(before.hostname), id});
@@ -388,8 +401,9 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   ASSERT(held);
   Allocation removed = held.unpacked();
   NetworkState& state = networks_.at(removed.network_id);
-  keep_for_views(&state);
+  before_change(&state);
   superseded_->keep(removed);
+  catalog_.remove_terms(removed);
   const bool was_there = state.allocations.erase(removed.first.value);
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
@@ -419,10 +433,11 @@ const NetworkState* AddressPlan::first_child_in(const NetworkState& state, const
 const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   const ReservationId id = reservation.id;
   NetworkState& state = networks_.at(reservation.network_id);
-  keep_for_views(&state);
+  before_change(&state);
   const auto [it, is_new] = reservations_.try_emplace(id, std::move(reservation));
   ASSERT(is_new);
   const Reservation& added = it->second;
+  catalog_.add_terms(added);
   if (!state.withheld) state.withheld = std::make_unique<Withheld>(state.usable);
   ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
   state.withheld->reservations.emplace(added.first.value, &added);
@@ -436,6 +451,7 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
   ASSERT(there.network_id == reservation.network_id && there.first == reservation.first &&
          there.last == reservation.last);
   superseded_->keep(there);
+  catalog_.replace_terms(there, reservation);
   std::swap(there, reservation);
   if (journal_.is_open())
     journal_.note([before = std::move(reservation)](AddressPlan& plan) {
@@ -449,8 +465,9 @@ void AddressPlan::remove_reservation(ReservationId id) {
   ASSERT(it != reservations_.end());
   const Reservation removed = std::move(it->second);
   NetworkState& state = networks_.at(removed.network_id);
-  keep_for_views(&state);
+  before_change(&state);
   superseded_->keep(removed);
+  catalog_.remove_terms(removed);
   Withheld& withheld = *state.withheld;
   withheld.reservations.erase(removed.first.value);
   reservations_.erase(it);
@@ -471,7 +488,7 @@ void AddressPlan::add_quarantine(Quarantine quarantine) {
   const NetworkId id = quarantine.network_id;
   const U128 first = quarantine.first.value;
   NetworkState& state = networks_.at(id);
-  keep_for_views(&state);
+  before_change(&state);
   take(state, first, quarantine.last.value);
   state.quarantined += quarantine.last.value - first + 1;
   quarantine_ends_.insert({quarantine.ends_at, id, first});
@@ -484,7 +501,7 @@ Quarantine AddressPlan::remove_quarantine(NetworkId id, U128 first) {
   const auto it = quarantines_.find({id, first});
   ASSERT(it != quarantines_.end());
   const Quarantine removed = it->second;
-  keep_for_views(network(id));
+  before_change(network(id));
   quarantines_.erase(it);
   ++steps_;
   quarantine_ends_.erase({removed.ends_at, id, first});

@@ -15,8 +15,10 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "ipam/index/address_set.hpp"
+#include "ipam/index/catalog.hpp"
 #include "ipam/index/packed_allocation.hpp"
 #include "ipam/index/prefix_tree.hpp"
 #include "ipam/index/superseded.hpp"
@@ -54,6 +56,7 @@ struct NetworkState {
   bool is_withheld(U128 address) const { return withheld && withheld->has(address); }
   // How many of [first, last] are withheld: nobody has them, and yet they are not free. O(log n).
   U128 withheld_in(U128 first, U128 last) const;
+  // Before command version 3, thresholds count only the allocated addresses.
   bool is_threshold_reached() const;
 };
 
@@ -176,6 +179,24 @@ class AddressPlan {
   void remove_token(TokenId id);
   const TokenTable& tokens() const { return tokens_; }
 
+  const Catalog& catalog() const { return catalog_; }
+  // REQUIRES: the id is new, and no other record has its place, or its name or slug.
+  const Vlan& add_record(Vlan vlan);
+  void add_record(const Label& label);
+  // REQUIRES: it exists.
+  Vlan remove_record(VlanId id);
+  Label remove_record(LabelId id);
+  // The caller has changed a record in a way that may call for an implicit one, or end one.
+  void touch(Catalog::Name name) { catalog_.touch(std::move(name)); }
+
+  // The networks that have a threshold and have changed, and whether they had reached it before.
+  std::map<NetworkId, bool> take_threshold_notes() { return std::exchange(thresholds_, {}); }
+  // Forgets these notes and Catalog::touched(). Neither is part of the replicated state.
+  void forget_notes() {
+    thresholds_.clear();
+    catalog_.forget_touched();
+  }
+
   // Each add_, put_, remove_ and replace_ notes its inverse in it, so that all can be taken back.
   // Nothing else changes the plan.
   UndoJournal<AddressPlan>& journal() { return journal_; }
@@ -205,7 +226,7 @@ class AddressPlan {
  private:
   // Must be called before anything changes the network, its statistics or its number of children.
   // It accepts nullptr for a missing parent.
-  void keep_for_views(const NetworkState* state);
+  void before_change(const NetworkState* state);
   // Of [first, last], what is usable and nobody has.
   void take(NetworkState& state, U128 first, U128 last);
   // What is usable of it to the free set, or to what is withheld. REQUIRES: nobody has any of it,
@@ -229,6 +250,8 @@ class AddressPlan {
   std::map<OwnerKey, LastHeld> last_held_;
   std::set<std::pair<Revision, OwnerKey>> last_held_by_age_;
   TokenTable tokens_;
+  Catalog catalog_;
+  std::map<NetworkId, bool> thresholds_;
   UndoJournal<AddressPlan> journal_;
   std::shared_ptr<Superseded> superseded_ = std::make_shared<Superseded>();
   std::uint64_t steps_ = 0;

@@ -68,8 +68,8 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
   if (before == prefix) return state.network;
   PrefixTree<NetworkState>& tree = vrfs_.at(state.network.vrf).tree;
   NetworkState* const parent = tree.parent_of(before);
-  keep_for_views(&state);
-  keep_for_views(parent);
+  before_change(&state);
+  before_change(parent);
   tree.erase(before);
   ASSERT(tree.parent_of(prefix) == parent);
   // Who is a child of one of the two changes hands where it is in only one of the prefixes.
@@ -111,9 +111,9 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   std::vector<NetworkState*> movers;
   from.for_each_within(prefix, [&](NetworkState& state) { movers.push_back(&state); });
   steps_ += movers.size();
-  for (const NetworkState* const mover : movers) keep_for_views(mover);
-  keep_for_views(from.parent_of(prefix));
-  keep_for_views(to.parent_of(prefix));
+  for (const NetworkState* const mover : movers) before_change(mover);
+  before_change(from.parent_of(prefix));
+  before_change(to.parent_of(prefix));
   for (NetworkState* const mover : movers) from.erase(mover->network.prefix);
   if (NetworkState* const parent = from.parent_of(prefix)) {
     take_back(*parent, prefix);

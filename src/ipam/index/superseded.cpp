@@ -46,5 +46,7 @@ template void Superseded::store(const Vrf&);
 template void Superseded::store(const NetworkVersion&);
 template void Superseded::store(const Allocation&);
 template void Superseded::store(const Reservation&);
+template void Superseded::store(const Vlan&);
+template void Superseded::store(const Label&);
 
 }  // namespace ipam

@@ -1,7 +1,7 @@
 // Old versions of the objects that changed while a PinnedView (pinned_view.hpp) is open. The
 // address plan reports each object before it changes it. Nothing is kept while no view is open, and
 // all views share one copy, so the cost of a write does not grow with the number of readers.
-// The history in state.db was rejected for this job because it has no reservations or statistics.
+// The history in state.db was rejected for this job because it has no statistics.
 // This is not part of the replicated state. Pure; lives on the io thread.
 #pragma once
 
@@ -12,7 +12,9 @@
 #include <tuple>
 #include <utility>
 
+#include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
@@ -35,6 +37,8 @@ inline VrfId place_of(const Vrf& vrf) { return vrf.id; }
 inline NetworkPlace place_of(const Network& network) { return {network.vrf, network.prefix}; }
 inline RangePlace place_of(const Allocation& one) { return {one.network_id, one.first.value}; }
 inline RangePlace place_of(const Reservation& one) { return {one.network_id, one.first.value}; }
+inline VlanPlace place_of(const Vlan& vlan) { return vlan.place(); }
+inline LabelId place_of(const Label& label) { return label.id; }
 
 // Each version is stored under the newest view that was open when it was replaced.
 template <class Object>
@@ -61,6 +65,8 @@ inline bool existed(AllocationId id, const Counters& then) {
 inline bool existed(ReservationId id, const Counters& then) {
   return id.value() < then.next_reservation;
 }
+inline bool existed(VlanId id, const Counters& then) { return id.value() < then.next_vlan; }
+inline bool existed(LabelId id, const Counters& then) { return id.value() < then.next_label; }
 
 class Superseded {
  public:
@@ -78,7 +84,7 @@ class Superseded {
     return existed(id, counters) && versions<Object>().find(id, newest) == nullptr;
   }
   // Stores the current version of an object if a view needs it. It is defined for Vrf,
-  // NetworkVersion, Allocation and Reservation.
+  // NetworkVersion, Allocation, Reservation, Vlan and Label.
   template <class Object>
   void keep(const Object& object) {
     if (needs<Object>(object.id)) store(object);
@@ -101,7 +107,8 @@ class Superseded {
 
   std::map<Pin, Counters> pins_;  // the open views
   Pin last_pin_ = 0;
-  std::tuple<Versions<Vrf>, Versions<NetworkVersion>, Versions<Allocation>, Versions<Reservation>>
+  std::tuple<Versions<Vrf>, Versions<NetworkVersion>, Versions<Allocation>, Versions<Reservation>,
+             Versions<Vlan>, Versions<Label>>
       versions_;
   std::deque<Stored> stored_;  // the oldest first
   std::size_t bytes_ = 0;

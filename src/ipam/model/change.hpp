@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "ipam/model/errors.hpp"
+#include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
@@ -120,11 +122,35 @@ struct ReservationDeleted {
   friend bool operator==(const ReservationDeleted&, const ReservationDeleted&) = default;
 };
 
+// Watchers do not see the changes of implicit VLANs and labels.
+struct VlanPut {
+  Vlan vlan;
+  static void fields(auto& it, auto visit) { visit(it.vlan); }
+  friend bool operator==(const VlanPut&, const VlanPut&) = default;
+};
+struct VlanDeleted {
+  VlanId id;
+  bool is_implicit = false;
+  static void fields(auto& it, auto visit) { visit(it.id, it.is_implicit); }
+  friend bool operator==(const VlanDeleted&, const VlanDeleted&) = default;
+};
+struct LabelPut {
+  Label label;
+  static void fields(auto& it, auto visit) { visit(it.label); }
+  friend bool operator==(const LabelPut&, const LabelPut&) = default;
+};
+struct LabelDeleted {
+  LabelId id;
+  bool is_implicit = false;
+  static void fields(auto& it, auto visit) { visit(it.id, it.is_implicit); }
+  friend bool operator==(const LabelDeleted&, const LabelDeleted&) = default;
+};
+
 using Change =
     std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
                   LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
-                  TokenRevoked>;
+                  TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -132,6 +158,8 @@ SharedChanges share(std::vector<Change> changes);
 
 // A VRF or a network is made, changed or deleted.
 bool changes_plan(const Change& change);
+// Whether it creates, changes or deletes an implicit VLAN or label.
+bool is_implicit(const Change& change);
 
 struct ReleaseReport {
   NetworkId id;
@@ -142,12 +170,10 @@ struct ReleaseReport {
   friend bool operator==(const ReleaseReport&, const ReleaseReport&) = default;
 };
 
-// What the client is told: CreateNetwork, UpdateNetwork and MergeNetworks give the network,
-// CarveNetworks and SplitNetwork a list of them, CreateVrf and UpdateVrf the VRF, Allocate the
-// Allocation (or a list of them, where scattered ones were wanted), CreateReservation and
-// UpdateReservation the reservation, CreateToken the token, ReleaseNetwork a report; every other
-// command nothing (std::monostate) where it succeeds. A transaction gives the outcomes of its
-// operations.
+// The result for the client. A command that creates or updates an object returns that object.
+// CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork and Import
+// return a report, and a transaction returns the outcomes of its operations. Every other command
+// returns std::monostate if it succeeds.
 struct Outcomes;
 struct ImportReport {
   std::uint64_t created = 0;
@@ -162,7 +188,8 @@ struct ImportReport {
 };
 using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
                               std::vector<Allocation>, Outcomes, ImportReport, VrfView,
-                              std::vector<NetworkView>, Reservation, Token, ReleaseReport>;
+                              std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan,
+                              Label>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

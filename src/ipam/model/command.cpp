@@ -32,6 +32,16 @@ bool is_kind_of(std::uint8_t kind) {
   return kind == kind_of(Body());
 }
 
+// CreateVlan and the kinds after it do not exist in earlier versions.
+bool is_known_in(unsigned version, const CommandBody& body) {
+  static const std::uint8_t first_of_version_3 = kind_of(CreateVlan());
+  return version >= command_version_with_vlans || kind_of(body) < first_of_version_3;
+}
+
+bool is_known_in(unsigned version, const Reference& reference) {
+  return version >= command_version_with_vlans || reference.into != OperationField::vlan;
+}
+
 }  // namespace
 
 // ---- what is written otherwise than field by field ----
@@ -121,23 +131,31 @@ void get(base::Decoder& in,
   if (byte & has_prefix) get(in, field.prefix.emplace());
 }
 
+void put(base::Encoder& out, const Reference& reference) {
+  put_fields(out, reference);
+  if (!is_known_in(out.version(), reference)) out.fail();
+}
 void get(base::Decoder& in, Reference& reference) {
   get_fields(in, reference);
-  if (reference.operation >= operations_max) in.fail();
+  if (reference.operation >= operations_max || !is_known_in(in.version(), reference)) in.fail();
 }
 
 void put(base::Encoder& out, const Operation& operation) {
   out.u8(kind_of(operation.body));
   put_alternative(out, operation.body);
   put(out, operation.references);
+  put(out, base::since(3, operation.if_revision));
+  if (!is_known_in(out.version(), operation.body)) out.fail();
 }
 void get(base::Decoder& in, Operation& operation) {
   const std::uint8_t kind = in.u8();
   // Before it is read: transactions in transactions would nest as deep as the bytes go.
   if (is_kind_of<Transaction>(kind) || is_kind_of<Import>(kind)) return in.fail();
   get_alternative(in, kind - std::size_t{1}, operation.body);
-  if (!may_be_operation(operation.body)) in.fail();
+  if (!may_be_operation(operation.body) || !is_known_in(in.version(), operation.body)) in.fail();
   get(in, operation.references);
+  auto if_revision = base::since(3, operation.if_revision);
+  get(in, if_revision);
 }
 void get(base::Decoder& in, std::vector<Operation>& operations) {
   const std::size_t count = in.count(3);
@@ -184,7 +202,7 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
     if (version < command_version_with_boot_guard) return std::nullopt;
     put(out, *guard);
   }
-  if (!out.ok()) return std::nullopt;
+  if (!out.ok() || !is_known_in(version, command.body)) return std::nullopt;
   return bytes;
 }
 
@@ -203,6 +221,7 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   if (version >= command_version_with_boot_guard && in.ok() && !in.at_end())
     get(in, command.boot_guard.emplace());
   if (!in.at_end() || ((kind & has_token) && !command.token)) return std::nullopt;
+  if (!is_known_in(version, command.body)) return std::nullopt;
   return VersionedCommand{std::move(command), version};
 }
 

@@ -12,7 +12,9 @@
 
 #include "base/bytes.hpp"
 #include "ipam/model/boot_guard.hpp"
+#include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
@@ -85,10 +87,11 @@ struct CreateNetwork {
   std::uint32_t quarantine_seconds = 0;
   VrfReference vrf = vrf_default;
   base::Boxed<NetworkExtras> extras = {};
+  VlanId vlan = {};  // links the metadata to this VLAN
 
   // The VRF and the extras come before them, where there are any (command.cpp).
   static void fields(auto& it, auto visit) {
-    visit(it.prefix, it.description, it.tags, it.quarantine_seconds);
+    visit(it.prefix, it.description, it.tags, it.quarantine_seconds, base::since(3, it.vlan));
   }
   friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
 };
@@ -128,11 +131,13 @@ struct UpdateNetwork {
   std::optional<VrfReference> vrf = {};  // goes there, with all that is in it; not with a prefix
   std::optional<bool> is_pool = {};
   std::optional<std::string> comments = {};
+  VlanId vlan = {};  // links the patched metadata to this VLAN
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.description, it.tags, StatusAndPrefix{it.status, it.prefix}, it.strategy,
           it.gateway, it.quarantine_seconds, it.threshold_percent, it.metadata);
     visit(base::since(2, it.vrf), base::since(2, it.is_pool), base::since(2, it.comments));
+    visit(base::since(3, it.vlan));
   }
   friend bool operator==(const UpdateNetwork&, const UpdateNetwork&) = default;
 };
@@ -146,6 +151,27 @@ constexpr bool is_valid(CarveStrategy strategy) {
   return strategy == CarveStrategy::first || strategy == CarveStrategy::best;
 }
 
+// The attributes by which a command chooses a network. All of them must match exactly.
+struct NetworkSelector {
+  Metadata metadata = {};
+  std::vector<std::string> tags = {};
+  std::optional<VrfReference> vrf = {};  // by default, every VRF that the token may use
+  std::optional<Prefix> within = {};     // 0.0.0.0/0 or ::/0 selects an address family
+  std::optional<NetworkStatus> status = {};
+  std::optional<std::string> description = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.metadata, it.tags, it.vrf, it.within, it.status, it.description);
+  }
+  friend bool operator==(const NetworkSelector&, const NetworkSelector&) = default;
+};
+
+// Which usable address of a new subnet becomes its gateway. Values are written to the log.
+enum class GatewayPosition : std::uint8_t { first = 1, last = 2 };
+constexpr bool is_valid(GatewayPosition position) {
+  return position == GatewayPosition::first || position == GatewayPosition::last;
+}
+
 // Makes `count` child networks where the network is free: all of them or none.
 struct CarveNetworks {
   NetworkId parent;
@@ -154,9 +180,16 @@ struct CarveNetworks {
   CarveStrategy strategy = CarveStrategy::first;
   std::string description;
   std::vector<std::string> tags;
+  // From version 3 on, the parent's site and tenant are copied unless these keys are given.
+  Metadata metadata = {};
+  VlanId vlan = {};  // links the metadata to this VLAN
+  std::optional<GatewayPosition> gateway = {};
+  base::Boxed<NetworkSelector> where = {};  // chooses the parent, whose id is then 0
 
   static void fields(auto& it, auto visit) {
     visit(it.parent, it.prefix_length, it.count, it.strategy, it.description, it.tags);
+    visit(base::since(3, it.metadata), base::since(3, it.vlan), base::since(3, it.gateway),
+          base::since(3, it.where));
   }
   friend bool operator==(const CarveNetworks&, const CarveNetworks&) = default;
 };
@@ -228,10 +261,12 @@ struct Allocate {
   std::optional<std::uint64_t> ttl_seconds;  // 1 to ttl_seconds_max
   base::Boxed<AllocateOptions> options = {};
   VrfReference vrf = vrf_default;  // where the network is not named by its id
+  base::Boxed<NetworkSelector> where = {};  // chooses the network, whose id is then 0
 
   // The network and the VRF come before them (command.cpp).
   static void fields(auto& it, auto visit) {
     visit(it.count, it.hostname, it.description, it.tags, it.ttl_seconds, it.options);
+    visit(base::since(3, it.where));
   }
   friend bool operator==(const Allocate&, const Allocate&) = default;
 };
@@ -322,6 +357,93 @@ struct RenewLease {
   friend bool operator==(const RenewLease&, const RenewLease&) = default;
 };
 
+struct VidRange {
+  std::uint32_t first = vid_min;
+  std::uint32_t last = vid_max;
+
+  static void fields(auto& it, auto visit) { visit(it.first, it.last); }
+  friend bool operator==(const VidRange&, const VidRange&) = default;
+};
+
+// As a row of an import, it takes over an implicit VLAN with the same place.
+struct CreateVlan {
+  std::string group = {};
+  std::uint32_t vid = 0;              // 0 takes the lowest free VID of `ranges`
+  std::vector<VidRange> ranges = {};  // empty for all VIDs
+  std::string name = {};
+  VlanStatus status = VlanStatus::active;
+  std::string description = {};
+  std::vector<std::string> tags = {};
+  Metadata metadata = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.group, it.vid, it.ranges, it.name, it.status, it.description, it.tags, it.metadata);
+  }
+  friend bool operator==(const CreateVlan&, const CreateVlan&) = default;
+};
+
+// Absent fields stay unchanged. The VLAN's networks follow a change of its group, VID or name.
+struct UpdateVlan {
+  VlanId id;
+  std::optional<std::string> group = {};
+  std::optional<std::uint32_t> vid = {};
+  std::optional<std::string> name = {};
+  std::optional<VlanStatus> status = {};
+  std::optional<std::string> description = {};
+  std::optional<std::vector<std::string>> tags = {};
+  std::optional<MetadataPatch> metadata = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.group, it.vid, it.name, it.status, it.description, it.tags, it.metadata);
+  }
+  friend bool operator==(const UpdateVlan&, const UpdateVlan&) = default;
+};
+
+// It is refused while networks use the VLAN.
+struct DeleteVlan {
+  VlanId id;
+
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const DeleteVlan&, const DeleteVlan&) = default;
+};
+
+// As a row of an import, it takes over an implicit label with the same name.
+struct CreateLabel {
+  LabelKind kind = LabelKind::site;
+  std::string name = {};
+  std::string slug = {};  // derived from the name if it is empty
+  std::string description = {};
+  Metadata metadata = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.kind, it.name, it.slug, it.description, it.metadata);
+  }
+  friend bool operator==(const CreateLabel&, const CreateLabel&) = default;
+};
+
+// Absent fields stay unchanged, except that a slug which was derived from the name follows it. A
+// new name is written into every object that uses the label.
+struct UpdateLabel {
+  LabelId id;
+  std::optional<std::string> name = {};
+  std::optional<std::string> slug = {};  // derived from the name if it is empty
+  std::optional<std::string> description = {};
+  std::optional<MetadataPatch> metadata = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.name, it.slug, it.description, it.metadata);
+  }
+  friend bool operator==(const UpdateLabel&, const UpdateLabel&) = default;
+};
+
+// It is refused while objects use the label.
+struct DeleteLabel {
+  LabelId id;
+
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const DeleteLabel&, const DeleteLabel&) = default;
+};
+
 // Proposed by the leader when a lease is due; what has expired by the command's timestamp ends.
 struct ExpireLeases {
   static void fields(auto&, auto) {}
@@ -400,9 +522,9 @@ struct RowTerms {
   friend bool operator==(const RowTerms&, const RowTerms&) = default;
 };
 
-// Objects that shall exist: CreateVrf, CreateNetwork, CreateReservation and Allocate, without
-// references. An Allocate of network 0 is of the most specific network of its VRF that contains its
-// ip; so is a reservation.
+// Objects that shall exist: CreateVrf, CreateLabel, CreateVlan, CreateNetwork, CreateReservation
+// and Allocate, without references. An Allocate of network 0 is of the most specific network of its
+// VRF that contains its ip; so is a reservation.
 struct Import {
   std::vector<Operation> rows;  // at most operations_max
   OnConflict on_conflict = OnConflict::fail;
@@ -420,11 +542,19 @@ using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release
                                   CreateReservation, UpdateReservation, DeleteReservation,
                                   SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
                                   TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
-                                  RecordRefusal>;
+                                  RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
+                                  UpdateLabel, DeleteLabel>;
 
 // Values are written to the log: never reuse one.
-enum class OperationField : std::uint8_t { id = 1, network_id = 2, cidr = 3, ip = 4, vrf = 5 };
-inline constexpr OperationField operation_field_last = OperationField::vrf;
+enum class OperationField : std::uint8_t {
+  id = 1,
+  network_id = 2,
+  cidr = 3,
+  ip = 4,
+  vrf = 5,
+  vlan = 6,  // from version 3 on
+};
+inline constexpr OperationField operation_field_last = OperationField::vlan;
 constexpr bool is_valid(OperationField field) {
   return field >= OperationField::id && field <= operation_field_last;
 }
@@ -447,8 +577,12 @@ struct Reference {
 struct Operation {
   CommandBody body;
   std::vector<Reference> references;
+  // The transaction fails unless the object that the body is about has this revision.
+  std::optional<Revision> if_revision = {};
 
-  static void fields(auto& it, auto visit) { visit(it.body, it.references); }
+  static void fields(auto& it, auto visit) {
+    visit(it.body, it.references, base::since(3, it.if_revision));
+  }
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 bool may_be_operation(const CommandBody& body);
@@ -494,6 +628,8 @@ using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
 // The first version with StepClock and boot guards.
 inline constexpr CommandVersion command_version_with_boot_guard = 3;
+// The first version with VLANs and labels, and with thresholds on the share that is not free.
+inline constexpr CommandVersion command_version_with_vlans = 3;
 // The latest that this program knows.
 inline constexpr CommandVersion command_version_latest = 3;
 

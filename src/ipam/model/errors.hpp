@@ -47,8 +47,15 @@ enum class ErrorCode : std::uint8_t {
   forbidden = 33,                 // 403 the token is limited to VRFs
   too_many_vrfs = 34,             // 409
   refused_by_api = 35,            // The detail is the response of a RecordRefusal.
+  vlan_not_found = 36,            // 404
+  vlan_exists = 37,               // 409 The group already has the VID.
+  vlan_in_use = 38,               // 409
+  no_free_vid = 39,               // 409
+  label_not_found = 40,           // 404
+  label_exists = 41,              // 409 The name or the slug is taken.
+  label_in_use = 42,              // 409
 };
-inline constexpr ErrorCode error_code_last = ErrorCode::refused_by_api;
+inline constexpr ErrorCode error_code_last = ErrorCode::label_in_use;
 constexpr bool is_valid(ErrorCode code) {
   return code >= ErrorCode::network_not_found && code <= error_code_last;
 }

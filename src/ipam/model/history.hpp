@@ -10,7 +10,9 @@
 #include <variant>
 #include <vector>
 
+#include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
@@ -69,9 +71,10 @@ struct AddressQuery {
   std::vector<AllocationId> held_by = {};
 };
 
-// The VRFs, networks or allocations (of every status) as they were when `at` was the last revision
-// applied, in pieces: no question holds up the thread of state.db for long. A VRF `default` that
-// was never changed is not among them.
+// The objects of one kind as they were when `at` was the last applied revision. They come in
+// pieces, so that no query holds up the thread of state.db for long. Allocations of every status
+// are included. The VRF `default` is missing if it was never changed. The history of reservations,
+// VLANs and labels begins with format 9, so their PieceAt::oldest can be later than that of others.
 template <class Object>
 struct AtQuery {
   using Id = decltype(Object::id);
@@ -106,10 +109,12 @@ struct KnownRevision {
 
 using HistoryQuery =
     std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
-                  AtQuery<Network>, AtQuery<Allocation>, RevisionQuery>;
+                  AtQuery<Network>, AtQuery<Allocation>, RevisionQuery, AtQuery<Reservation>,
+                  AtQuery<Vlan>, AtQuery<Label>>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
     std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
-                  PieceAt<Network>, PieceAt<Allocation>, KnownRevision>;
+                  PieceAt<Network>, PieceAt<Allocation>, KnownRevision, PieceAt<Reservation>,
+                  PieceAt<Vlan>, PieceAt<Label>>;
 
 }  // namespace ipam

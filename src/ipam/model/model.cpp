@@ -6,6 +6,8 @@
 #include <limits>
 
 #include "base/assert.hpp"
+#include "ipam/model/label.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
@@ -17,6 +19,8 @@ constexpr std::string_view allocation_id_prefix = "alloc-";
 constexpr std::string_view audit_id_prefix = "audit-";
 constexpr std::string_view reservation_id_prefix = "res-";
 constexpr std::string_view token_id_prefix = "token-";
+constexpr std::string_view vlan_id_prefix = "vlan-";
+constexpr std::string_view label_id_prefix = "label-";
 
 // Without fmt: each entry of the log has some of these texts.
 char* write_id(char* at, std::string_view prefix, std::uint64_t value) {
@@ -57,6 +61,8 @@ char* write(char* at, ReservationId id) {
   return write_id(at, reservation_id_prefix, id.value());
 }
 char* write(char* at, TokenId id) { return write_id(at, token_id_prefix, id.value()); }
+char* write(char* at, VlanId id) { return write_id(at, vlan_id_prefix, id.value()); }
+char* write(char* at, LabelId id) { return write_id(at, label_id_prefix, id.value()); }
 
 std::string to_string(VrfId id) { return id_text(id); }
 std::string to_string(NetworkId id) { return id_text(id); }
@@ -64,6 +70,8 @@ std::string to_string(AllocationId id) { return id_text(id); }
 std::string to_string(AuditId id) { return id_text(id); }
 std::string to_string(ReservationId id) { return id_text(id); }
 std::string to_string(TokenId id) { return id_text(id); }
+std::string to_string(VlanId id) { return id_text(id); }
+std::string to_string(LabelId id) { return id_text(id); }
 
 std::string_view to_string(Strategy strategy) {
   switch (strategy) {
@@ -139,6 +147,12 @@ std::optional<ReservationId> parse_reservation_id(std::string_view text) {
 std::optional<TokenId> parse_token_id(std::string_view text) {
   return parse_id<TokenId>(token_id_prefix, text);
 }
+std::optional<VlanId> parse_vlan_id(std::string_view text) {
+  return parse_id<VlanId>(vlan_id_prefix, text);
+}
+std::optional<LabelId> parse_label_id(std::string_view text) {
+  return parse_id<LabelId>(label_id_prefix, text);
+}
 
 namespace {
 
@@ -181,5 +195,7 @@ std::size_t text_bytes_of(const auto& object) {
 std::size_t text_bytes(const Network& network) { return text_bytes_of(network); }
 std::size_t text_bytes(const Allocation& allocation) { return text_bytes_of(allocation); }
 std::size_t text_bytes(const Reservation& reservation) { return text_bytes_of(reservation); }
+std::size_t text_bytes(const Vlan& vlan) { return text_bytes_of(vlan); }
+std::size_t text_bytes(const Label& label) { return text_bytes_of(label); }
 
 }  // namespace ipam

@@ -25,6 +25,8 @@ using AllocationId = base::Strong<struct AllocationIdTag>;  // shown as alloc-N
 using AuditId = base::Strong<struct AuditIdTag>;            // shown as audit-N
 using ReservationId = base::Strong<struct ReservationIdTag>;  // shown as res-N
 using TokenId = base::Strong<struct TokenIdTag>;            // shown as token-N
+using VlanId = base::Strong<struct VlanIdTag>;              // shown as vlan-N
+using LabelId = base::Strong<struct LabelIdTag>;            // shown as label-N
 // The index of the log entry that made a change: one number orders everything.
 using Revision = base::Strong<struct RevisionTag>;
 
@@ -132,7 +134,7 @@ struct NetworkExtras {
   NetworkStatus status = NetworkStatus::active;
   Strategy strategy = Strategy::first;  // of allocations that name none
   std::optional<Address> gateway;       // in the network; never handed out by itself
-  std::uint32_t threshold_percent = 0;  // of its addresses in use; 0: none
+  std::uint32_t threshold_percent = 0;  // of its addresses that are not free; 0: none
   Metadata metadata;
   bool is_pool = false;  // hands out all of its addresses: the first and the last one, too
   std::string comments;
@@ -319,10 +321,13 @@ struct NetworkStats {
   std::optional<Address> first_available;
   std::optional<Address> last_allocated;  // the highest address that is allocated
   std::uint32_t threshold_percent = 0;    // of the network; 0: it has none
-  bool threshold_reached = false;         // so much of it is allocated, or more
+  bool threshold_reached = false;         // at least this share is no longer free
   // Of the network and all that lie in it, each address where it is handed out.
   U128 total_within = 0;
   U128 allocated_within = 0;
+
+  // The addresses that are no longer free. Thresholds and all displays of utilization use this.
+  U128 used() const { return total - available; }
 };
 
 // Whether so many of all addresses are at least so many percent of them; never for 0 percent.
@@ -340,6 +345,8 @@ struct Counters {
   // Of all changes so far, in order: equal on all nodes that have applied the same entries.
   std::uint64_t digest = 0;
   base::Sha256 audit_hash{};  // of the last audit entry
+  std::uint64_t next_vlan = 1;
+  std::uint64_t next_label = 1;
 
   friend bool operator==(const Counters&, const Counters&) = default;
 };
@@ -350,6 +357,8 @@ std::string to_string(AllocationId id);  // alloc-1
 std::string to_string(AuditId id);       // audit-1
 std::string to_string(ReservationId id);  // res-1
 std::string to_string(TokenId id);       // token-1
+std::string to_string(VlanId id);        // vlan-1
+std::string to_string(LabelId id);       // label-1
 // The same into memory that has room for so many bytes; gives the end of what it wrote. Without
 // fmt, which took a third of the cost of applying an entry, for the texts of its audit log.
 inline constexpr std::size_t id_bytes_max = 32;  // the longest prefix, and 20 digits
@@ -359,6 +368,8 @@ char* write(char* at, AllocationId id);
 char* write(char* at, AuditId id);
 char* write(char* at, ReservationId id);
 char* write(char* at, TokenId id);
+char* write(char* at, VlanId id);
+char* write(char* at, LabelId id);
 // nullopt where the text is not exactly such an id (no leading zeros, no 0, fits 64 bits).
 std::optional<VrfId> parse_vrf_id(std::string_view text);
 std::optional<NetworkId> parse_network_id(std::string_view text);
@@ -366,6 +377,8 @@ std::optional<AllocationId> parse_allocation_id(std::string_view text);
 std::optional<AuditId> parse_audit_id(std::string_view text);
 std::optional<ReservationId> parse_reservation_id(std::string_view text);
 std::optional<TokenId> parse_token_id(std::string_view text);
+std::optional<VlanId> parse_vlan_id(std::string_view text);
+std::optional<LabelId> parse_label_id(std::string_view text);
 
 // What the texts of an object take, and what comes with each of them; the same on every node.
 std::size_t text_bytes(const Network& network);

@@ -22,6 +22,8 @@ enum class Kind : std::uint8_t {
   reservation = 12,
   token = 13,
   release_report = 14,
+  vlan = 15,
+  label = 16,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -35,6 +37,8 @@ Kind kind_of(const VrfView&) { return Kind::vrf; }
 Kind kind_of(const Reservation&) { return Kind::reservation; }
 Kind kind_of(const Token&) { return Kind::token; }
 Kind kind_of(const ReleaseReport&) { return Kind::release_report; }
+Kind kind_of(const Vlan&) { return Kind::vlan; }
+Kind kind_of(const Label&) { return Kind::label; }
 
 struct Writer {
   base::Encoder& out;
@@ -130,6 +134,8 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::reservation: return read<Reservation>(in);
     case Kind::token: return read<Token>(in);
     case Kind::release_report: return read<ReleaseReport>(in);
+    case Kind::vlan: return read<Vlan>(in);
+    case Kind::label: return read<Label>(in);
   }
   in.fail();
   return std::monostate();

@@ -31,6 +31,11 @@ inline constexpr TimeMs token_use_interval_ms = 60'000;
 inline constexpr std::size_t metadata_entries_max = 32;
 inline constexpr std::size_t metadata_key_bytes_max = 64;
 inline constexpr std::size_t metadata_value_bytes_max = 256;
+// Networks hold these names as metadata values.
+inline constexpr std::size_t label_name_bytes_max = metadata_value_bytes_max;
+inline constexpr std::size_t vlan_name_bytes_max = metadata_value_bytes_max;
+inline constexpr std::size_t slug_bytes_max = 100;  // as in NetBox
+inline constexpr std::size_t vid_ranges_max = 64;   // per request for the next free VID
 inline constexpr std::size_t exclude_max = 256;      // addresses or ranges
 inline constexpr std::uint64_t scattered_max = 1000;  // records that one command creates
 inline constexpr std::size_t operations_max = 10'000;   // per transaction

@@ -6,6 +6,7 @@
 #include "ipam/model/digest.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/placement.hpp"
+#include "ipam/rules/selection.hpp"
 
 namespace ipam {
 
@@ -193,6 +194,13 @@ Outcome allocate_with_options(Decision& decision, const NetworkState& state,
   return hand_out(decision, state, command, *first, command.count);
 }
 
+bool has_room_for(const Allocate& command, const NetworkState& state) {
+  if (!hands_out_addresses(state.network.status()) || state.free.free_count() < command.count)
+    return false;
+  if (!command.options) return state.free.first_fit(command.count).has_value();
+  return command.options->scattered || Placement(state, *command.options, 0).find(command.count);
+}
+
 }  // namespace
 
 std::string sentence(std::string_view verb, const Allocation& allocation,
@@ -228,7 +236,14 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 
 Outcome Decision::decide(const Allocate& command) {
   const NetworkState* state = nullptr;
-  if (const auto* id = std::get_if<NetworkId>(&command.network)) {
+  if (command.where) {
+    const auto chosen = select_network(
+        *this, *command.where,
+        command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
+        [&](const NetworkState& one) { return has_room_for(command, one); });
+    if (!chosen) return chosen.error();
+    state = chosen.value();
+  } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
     if (state == nullptr) return network_not_found(*id);
   } else {

@@ -11,6 +11,7 @@
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
+#include "ipam/rules/implied_records.hpp"
 
 namespace ipam {
 
@@ -33,6 +34,13 @@ struct Decision {
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
+  bool is_importing = false;
+  ImpliedRecords implied{plan, counters, version >= command_version_with_vlans ? revision : Revision(),
+                         version >= command_version_with_vlans ? &changes : nullptr};
+
+  // Must follow each successful command, operation or row. It reports the thresholds that were
+  // crossed and creates the implicit records.
+  void finish_operation();
 
   // Before one more operation of the command: whether those before it were too much already.
   std::optional<Error> check_cost();
@@ -57,7 +65,13 @@ struct Decision {
   // Deletes it, and tells. REQUIRES: as AddressPlan::remove_network.
   void remove(const Network& network);
 
-  // Tells where the network's utilization has crossed its threshold: it was reached before, or not.
+  // Each adds the record or replaces the one with its id, and gives it the current revision.
+  const Vlan& put_vlan(Vlan vlan);
+  void put_label(Label& label);
+  // Adds to `moves`, or returns an error about `subject` if that would exceed moves_max.
+  std::optional<Error> count_rewrites(std::size_t count, std::string_view subject);
+
+  // Reports a crossed threshold in the command versions before 3. See finish_operation().
   void note_threshold(const NetworkState& state, bool was_reached);
 
   Outcome decide(const CreateNetwork& command);
@@ -87,6 +101,12 @@ struct Decision {
   Outcome decide(const RevokeToken& command);
   Outcome decide(const TouchTokens& command);
   Outcome decide(const ReleaseNetwork& command);
+  Outcome decide(const CreateVlan& command);
+  Outcome decide(const UpdateVlan& command);
+  Outcome decide(const DeleteVlan& command);
+  Outcome decide(const CreateLabel& command);
+  Outcome decide(const UpdateLabel& command);
+  Outcome decide(const DeleteLabel& command);
 };
 
 // What a decision does from here on, until it is kept or undone: one of the two is called.
@@ -136,6 +156,15 @@ Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limi
 
 Error vrf_not_found(const VrfReference& vrf);
 Error network_not_found(NetworkId id);
+Error vlan_not_found(VlanId id);
+Error vlan_exists(const Vlan& existing);
+// Returns the networks of a VLAN by id, but at most one more than moves_max.
+std::vector<NetworkId> networks_of(const AddressPlan& plan, const VlanPlace& place);
+// For an implicit VLAN, its oldest network decides.
+bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan);
+// Links a network's metadata to the VLAN, unless the id is 0.
+std::optional<Error> link_to_vlan(const AddressPlan& plan, VlanId id, Metadata& metadata);
+MetadataPatch replacing_with(const Metadata& metadata);
 // Of an imported row that names its network.
 Error named_network_not_found(const Prefix& network, const Address& address);
 std::string name_of(const Network& network);  // "net-1 (10.0.0.0/24)"

@@ -16,7 +16,8 @@ namespace {
 bool is_conflict(const Error& error) {
   return error.code == ErrorCode::network_exists || error.code == ErrorCode::address_in_use ||
          error.code == ErrorCode::vrf_exists || error.code == ErrorCode::vrf_is_default ||
-         error.code == ErrorCode::reservation_overlaps;
+         error.code == ErrorCode::reservation_overlaps || error.code == ErrorCode::vlan_exists ||
+         error.code == ErrorCode::label_exists;
 }
 
 // The most specific network of the VRF that contains the address, which a row leaves to us.
@@ -176,6 +177,26 @@ struct UpdateOf {
     update.metadata = given.metadata(row.metadata);
     return update;
   }
+  std::optional<CommandBody> operator()(const CreateVlan& row) const {
+    const Vlan* const there = plan.catalog().vlan(VlanPlace{row.group, row.vid});
+    if (there == nullptr) return std::nullopt;
+    UpdateVlan update{.id = there->id};
+    update.name = given.field("name", row.name);
+    update.status = given.field("status", row.status, VlanStatus::active);
+    update.description = given.field("description", row.description);
+    update.tags = given.field("tags", row.tags);
+    update.metadata = given.metadata(row.metadata);
+    return update;
+  }
+  std::optional<CommandBody> operator()(const CreateLabel& row) const {
+    const auto there = plan.catalog().labels().find_name(row.kind, row.name);
+    if (!there || there->is_implicit) return std::nullopt;
+    UpdateLabel update{.id = there->id};
+    update.slug = given.field("slug", row.slug);
+    update.description = given.field("description", row.description);
+    update.metadata = given.metadata(row.metadata);
+    return update;
+  }
   template <typename Other>
   std::optional<CommandBody> operator()(const Other&) const {
     return std::nullopt;
@@ -195,6 +216,10 @@ struct IsThere {
   bool operator()(const CreateReservation& row) const {
     const Reservation* const there = holder_of(plan, row);
     return there != nullptr && there->last.value >= row.last.value;
+  }
+  bool operator()(const CreateLabel& row) const {
+    const auto there = plan.catalog().labels().find_name(row.kind, row.name);
+    return there && !there->is_implicit;  // Otherwise another label has the slug.
   }
   template <typename Other>
   bool operator()(const Other&) const {
@@ -233,8 +258,10 @@ Outcome Decision::decide(const Import& command) {
   const RowTerms no_terms;
   ImportReport report;
   changes.reserve(changes.size() + changes_per_operation * command.rows.size());
+  is_importing = true;
   Attempt attempt(*this);
   for (std::size_t row = 0; row < command.rows.size(); ++row) {
+    finish_operation();  // of the previous row
     if (auto too_much = check_cost()) {
       too_much->operation = static_cast<std::uint32_t>(row);
       attempt.undo();

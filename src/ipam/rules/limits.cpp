@@ -124,6 +124,39 @@ std::optional<Error> check_options(const Allocate& command, const AllocateOption
   return check_metadata(options.metadata);
 }
 
+std::optional<Error> check_selector(const NetworkSelector& selector) {
+  if (selector.vrf)
+    if (auto error = check_vrf(*selector.vrf)) return error;
+  if (auto error =
+          check_text("description", selector.description.value_or(""), description_bytes_max))
+    return error;
+  if (auto error = check_metadata(selector.metadata)) return error;
+  return check_tags(selector.tags);
+}
+
+std::optional<Error> check_vid(std::uint32_t vid) {
+  if (vid >= vid_min && vid <= vid_max) return std::nullopt;
+  return invalid(fmt::format("a VID must be from {} to {}", vid_min, vid_max));
+}
+
+std::optional<Error> check_vlan_texts(std::string_view group, std::string_view name,
+                                      std::string_view description) {
+  if (auto error = check_text("group", group, label_name_bytes_max)) return error;
+  if (auto error = check_text("name", name, vlan_name_bytes_max)) return error;
+  return check_text("description", description, description_bytes_max);
+}
+
+std::optional<Error> check_label_texts(const std::optional<std::string>& name,
+                                       std::string_view slug, std::string_view description) {
+  if (name && name->empty()) return invalid("name must not be empty");
+  if (auto error = check_text("name", name.value_or(""), label_name_bytes_max)) return error;
+  if (!slug.empty() && !is_slug(slug))
+    return invalid(fmt::format("slug must have at most {} characters, and only ASCII letters, "
+                               "digits, hyphens and underscores",
+                               slug_bytes_max));
+  return check_text("description", description, description_bytes_max);
+}
+
 struct BodyCheck {
   CommandVersion version;
 
@@ -204,6 +237,49 @@ struct BodyCheck {
     return command.tags ? check_tags(*command.tags) : std::nullopt;
   }
 
+  std::optional<Error> operator()(const CreateVlan& command) {
+    if (command.vid != 0 && !command.ranges.empty())
+      return invalid("give either a VID or a range for the next free VID, not both");
+    if (auto error = command.vid != 0 ? check_vid(command.vid) : std::nullopt) return error;
+    if (command.ranges.size() > vid_ranges_max)
+      return invalid(fmt::format("at most {} ranges of VIDs are allowed", vid_ranges_max));
+    for (const VidRange& range : command.ranges) {
+      if (auto error = check_vid(range.first)) return error;
+      if (auto error = check_vid(range.last)) return error;
+      if (range.last < range.first) return invalid("a range of VIDs ends before it begins");
+    }
+    if (auto error = check_vlan_texts(command.group, command.name, command.description))
+      return error;
+    if (auto error = check_metadata(command.metadata)) return error;
+    return check_tags(command.tags);
+  }
+
+  std::optional<Error> operator()(const UpdateVlan& command) {
+    if (auto error = check_vid(command.vid.value_or(vid_min))) return error;
+    if (auto error = check_vlan_texts(command.group.value_or(""), command.name.value_or(""),
+                                      command.description.value_or("")))
+      return error;
+    if (command.metadata)
+      if (auto error = check_patch(*command.metadata)) return error;
+    return command.tags ? check_tags(*command.tags) : std::nullopt;
+  }
+
+  std::optional<Error> operator()(const CreateLabel& command) {
+    if (auto error = check_label_texts(command.name, command.slug, command.description))
+      return error;
+    if (auto error = check_metadata(command.metadata)) return error;
+    return command.kind == LabelKind::tag ? check_tags({command.name}) : std::nullopt;
+  }
+
+  std::optional<Error> operator()(const UpdateLabel& command) {
+    if (auto error = check_label_texts(command.name, command.slug.value_or(""),
+                                       command.description.value_or("")))
+      return error;
+    return command.metadata ? check_patch(*command.metadata) : std::nullopt;
+  }
+
+  std::optional<Error> operator()(const DeleteVlan&) { return std::nullopt; }
+  std::optional<Error> operator()(const DeleteLabel&) { return std::nullopt; }
   std::optional<Error> operator()(const SplitNetwork&) { return std::nullopt; }
 
   std::optional<Error> operator()(const MergeNetworks& command) {
@@ -218,6 +294,9 @@ struct BodyCheck {
   std::optional<Error> operator()(const CarveNetworks& command) {
     if (command.count == 0 || command.count > subnets_max)
       return invalid(fmt::format("count must be from 1 to {}", subnets_max));
+    if (command.where)
+      if (auto error = check_selector(*command.where)) return error;
+    if (auto error = check_metadata(command.metadata)) return error;
     if (auto error = check_text("description", command.description, description_bytes_max))
       return error;
     return check_tags(command.tags);
@@ -237,6 +316,13 @@ struct BodyCheck {
       return error;
     if (command.options)
       if (auto error = check_options(command, *command.options)) return error;
+    if (command.where) {
+      if (const auto& options = command.options;
+          options && (options->ip || options->range_start || options->range_end ||
+                      !options->exclude.empty()))
+        return invalid("where cannot be combined with ip, range_start, range_end or exclude");
+      if (auto error = check_selector(*command.where)) return error;
+    }
     return check_tags(command.tags);
   }
 
@@ -308,11 +394,14 @@ struct BodyCheck {
         return invalid(fmt::format("a row empties at most {} fields", resets_max));
     for (const Operation& row : command.rows) {
       const auto* allocate = std::get_if<Allocate>(&row.body);
+      const auto* vlan = std::get_if<CreateVlan>(&row.body);
       const bool is_row = std::holds_alternative<CreateVrf>(row.body) ||
+                          std::holds_alternative<CreateLabel>(row.body) ||
+                          (vlan != nullptr && vlan->vid != 0) ||
                           std::holds_alternative<CreateNetwork>(row.body) ||
                           std::holds_alternative<CreateReservation>(row.body) ||
                           (allocate && allocate->options && allocate->options->ip);
-      if (!is_row || !row.references.empty()) return invalid("no such row");
+      if (!is_row || !row.references.empty() || row.if_revision) return invalid("no such row");
     }
     return std::nullopt;
   }
@@ -331,6 +420,8 @@ struct BodyCheck {
                  : carve  ? std::min(carve->count, subnets_max)
                           : 1;
       if (!may_be_operation(operation.body)) return invalid("no such operation");
+      if (operation.if_revision && !takes_precondition(operation.body))
+        return invalid("the operation takes no precondition");
       if (operation.references.size() > references_max)
         return invalid(fmt::format("an operation has at most {} references", references_max));
       for (const Reference& reference : operation.references)

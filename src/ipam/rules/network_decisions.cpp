@@ -4,6 +4,7 @@
 #include "ipam/index/free_blocks.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/holdings.hpp"
+#include "ipam/rules/selection.hpp"
 
 namespace ipam {
 
@@ -136,17 +137,39 @@ std::optional<Error> patch_metadata(Metadata& metadata, const MetadataPatch& pat
                            metadata_entries_max)};
 }
 
+namespace {
+
+void report_crossing(Decision& decision, const Network& network, bool is_reached, U128 count,
+                     U128 total, std::string_view counted) {
+  const std::uint32_t percent = network.extras ? network.extras->threshold_percent : 0;
+  // A network whose threshold was removed has not fallen below it.
+  if (percent == 0) return;
+  decision.changes.push_back(ThresholdCrossed{network.id, percent, is_reached});
+  decision.audit(is_reached ? "threshold_reached" : "threshold_cleared", to_string(network.id),
+                 fmt::format("{} {} its threshold of {}%: {} of {} addresses are {}",
+                             to_string(network.prefix), is_reached ? "has reached" : "is below",
+                             percent, to_string(count), to_string(total), counted));
+}
+
+}  // namespace
+
 void Decision::note_threshold(const NetworkState& state, bool was_reached) {
-  const bool is_reached = state.is_threshold_reached();
-  // A network without a threshold any more has not fallen below it.
-  const std::uint32_t percent = state.network.extras ? state.network.extras->threshold_percent : 0;
-  if (is_reached == was_reached || percent == 0) return;
-  const NetworkId id = state.network.id;
-  changes.push_back(ThresholdCrossed{id, percent, is_reached});
-  audit(is_reached ? "threshold_reached" : "threshold_cleared", to_string(id),
-        fmt::format("{} {} its threshold of {}%: {} of {} addresses are allocated",
-                    to_string(state.network.prefix), is_reached ? "has reached" : "is below",
-                    percent, to_string(state.allocated), to_string(state.usable.count)));
+  if (version >= command_version_with_vlans || state.is_threshold_reached() == was_reached) return;
+  report_crossing(*this, state.network, !was_reached, state.allocated, state.usable.count,
+                  "allocated");
+}
+
+void Decision::finish_operation() {
+  implied.create_missing();
+  if (version < command_version_with_vlans) return;
+  for (const auto& [id, was_reached] : plan.take_threshold_notes()) {
+    const NetworkState* const state = plan.network(id);
+    if (state == nullptr) continue;
+    const NetworkStats stats = plan.stats(*state);
+    if (stats.threshold_reached == was_reached) continue;
+    report_crossing(*this, state->network, !was_reached, stats.used(), stats.total,
+                    stats.used() == stats.allocated ? "allocated" : "allocated or reserved");
+  }
 }
 
 std::string held_range(const Address& first, const Address& last) {
@@ -188,9 +211,15 @@ Outcome Decision::decide(const CreateNetwork& command) {
     if (auto error = check_gateway(prefix, command.extras->gateway)) return *std::move(error);
   if (const NetworkState* existing = plan.network(vrf->vrf.id, prefix))
     return network_exists(existing->network);
+  Network network = network_of(command, vrf->vrf.id);
+  if (command.vlan) {
+    NetworkExtras extras = network.extras.value_or_default();
+    if (auto error = link_to_vlan(plan, command.vlan, extras.metadata)) return *std::move(error);
+    network.extras.set(std::move(extras));
+  }
   if (auto error = check_parent(*this, vrf->vrf.id, prefix)) return *std::move(error);
   Holdings holdings = take_from_parent(*this, vrf->vrf.id, prefix);
-  const Network& added = create(network_of(command, vrf->vrf.id));
+  const Network& added = create(std::move(network));
   const std::uint64_t moved = take_in(*this, std::move(holdings), added);
   note_threshold(*plan.network(added.id), false);
   return NetworkView{added, plan.context(added), moved};
@@ -199,7 +228,8 @@ Outcome Decision::decide(const CreateNetwork& command) {
 namespace {
 
 // As the command leaves it, but for its place.
-base::Result<Network, Error> updated(Network network, const UpdateNetwork& command) {
+base::Result<Network, Error> updated(const AddressPlan& plan, Network network,
+                                     const UpdateNetwork& command) {
   if (command.prefix) network.prefix = *command.prefix;
   if (command.description) network.description = *command.description;
   if (command.tags) network.tags = *command.tags;
@@ -214,6 +244,8 @@ base::Result<Network, Error> updated(Network network, const UpdateNetwork& comma
   if (command.metadata)
     if (auto error = patch_metadata(extras.metadata, *command.metadata))
       return base::fail(*std::move(error));
+  if (auto error = link_to_vlan(plan, command.vlan, extras.metadata))
+    return base::fail(*std::move(error));
   if (command.is_pool) extras.is_pool = *command.is_pool;
   if (command.comments) extras.comments = *command.comments;
   network.extras.set(std::move(extras));
@@ -225,7 +257,7 @@ base::Result<Network, Error> updated(Network network, const UpdateNetwork& comma
 Outcome Decision::decide(const UpdateNetwork& command) {
   const NetworkState* state = plan.network(command.id);
   if (state == nullptr) return network_not_found(command.id);
-  auto result = updated(state->network, command);
+  auto result = updated(plan, state->network, command);
   if (!result) return result.error();
   Network network = std::move(result).value();
   if (command.vrf) {
@@ -269,9 +301,48 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   return NetworkView{changed, plan.context(changed), moved};
 }
 
+namespace {
+
+base::Result<const NetworkState*, Error> parent_for(Decision& decision,
+                                                    const CarveNetworks& command) {
+  if (!command.where) {
+    if (const NetworkState* const parent = decision.plan.network(command.parent)) return parent;
+    return base::fail(network_not_found(command.parent));
+  }
+  const auto has_room = [&](const NetworkState& state) {
+    const Prefix& whole = state.network.prefix;
+    return hands_out_blocks(state.network.status()) && command.prefix_length > whole.length &&
+           command.prefix_length <= bits_of(whole.base.family) &&
+           free_blocks(decision.plan, state, command.prefix_length, command.count).size() ==
+               command.count;
+  };
+  return select_network(decision, *command.where,
+                        fmt::format("{} x /{}", command.count, command.prefix_length), has_room);
+}
+
+base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
+                                              const CarveNetworks& command) {
+  Metadata metadata = command.metadata;
+  if (decision.version < command_version_with_vlans) return metadata;
+  for (const std::string_view key : {site_key, tenant_key}) {
+    if (const std::string* const value = find_value(metadata_of(parent), key))
+      metadata.emplace(key, *value);
+    // An empty value asks not to copy the parent's.
+    const auto given = metadata.find(std::string(key));
+    if (given != metadata.end() && given->second.empty()) metadata.erase(given);
+  }
+  if (auto error = link_to_vlan(decision.plan, command.vlan, metadata))
+    return base::fail(*std::move(error));
+  if (auto error = patch_metadata(metadata, {})) return base::fail(*std::move(error));
+  return metadata;
+}
+
+}  // namespace
+
 Outcome Decision::decide(const CarveNetworks& command) {
-  const NetworkState* parent = plan.network(command.parent);
-  if (parent == nullptr) return network_not_found(command.parent);
+  const auto chosen = parent_for(*this, command);
+  if (!chosen) return chosen.error();
+  const NetworkState* const parent = chosen.value();
   const Prefix& whole = parent->network.prefix;
   if (!hands_out_blocks(parent->network.status()))
     return network_not_active(parent->network, "it hands out no blocks by itself; a network in it "
@@ -288,10 +359,18 @@ Outcome Decision::decide(const CarveNetworks& command) {
     return Error{ErrorCode::network_full,
                  fmt::format("no free /{} in {}: {} wanted, {} left", command.prefix_length,
                              to_string(whole), command.count, blocks.size())};
+  auto metadata = subnet_metadata(*this, parent->network, command);
+  if (!metadata) return metadata.error();
+  NetworkExtras extras;
+  extras.metadata = std::move(metadata).value();
   std::vector<NetworkView> made;
   for (const Prefix& block : blocks) {
-    const Network& added = create(
-        network_of({block, command.description, command.tags}, parent->network.vrf));
+    if (command.gateway)
+      extras.gateway = command.gateway == GatewayPosition::first ? usable_range(block).first
+                                                                 : usable_range(block).last;
+    Network subnet = network_of({block, command.description, command.tags}, parent->network.vrf);
+    subnet.extras.set(extras);
+    const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }
   return made;

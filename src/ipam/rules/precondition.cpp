@@ -20,6 +20,10 @@ AllocationId target_of(const RenewLease& command) { return command.id; }
 AllocationId target_of(const Release& command) { return command.id; }
 ReservationId target_of(const UpdateReservation& command) { return command.id; }
 ReservationId target_of(const DeleteReservation& command) { return command.id; }
+VlanId target_of(const UpdateVlan& command) { return command.id; }
+VlanId target_of(const DeleteVlan& command) { return command.id; }
+LabelId target_of(const UpdateLabel& command) { return command.id; }
+LabelId target_of(const DeleteLabel& command) { return command.id; }
 
 template <typename Body>
 concept HasTarget = requires(const Body& body) { target_of(body); };
@@ -53,24 +57,36 @@ std::optional<Found> find(const AddressPlan& plan, ReservationId id) {
   return Found{to_string(id), reservation->revision};
 }
 
+std::optional<Found> find(const AddressPlan& plan, VlanId id) {
+  const Vlan* const vlan = plan.catalog().vlan(id);
+  if (vlan == nullptr) return std::nullopt;
+  return Found{to_string(id), vlan->revision};
+}
+
+std::optional<Found> find(const AddressPlan& plan, LabelId id) {
+  const auto label = plan.catalog().labels().find(id);
+  if (!label) return std::nullopt;
+  return Found{to_string(id), label->revision};
+}
+
 }  // namespace
 
 bool takes_precondition(const CommandBody& body) {
   return std::visit([]<typename Body>(const Body&) { return HasTarget<Body>; }, body);
 }
 
-std::optional<Error> check_precondition(const AddressPlan& plan, const Command& command) {
-  if (!command.precondition) return std::nullopt;
+std::optional<Error> check_precondition(const AddressPlan& plan, const CommandBody& body,
+                                        const Precondition& precondition) {
   const auto found = std::visit(
-      [&]<typename Body>(const Body& body) -> std::optional<Found> {
+      [&]<typename Body>(const Body& command) -> std::optional<Found> {
         if constexpr (HasTarget<Body>)
-          return find(plan, target_of(body));
+          return find(plan, target_of(command));
         else
           return std::nullopt;
       },
-      command.body);
+      body);
   if (!found) return std::nullopt;
-  const auto& wanted = command.precondition->revisions;
+  const auto& wanted = precondition.revisions;
   if (std::find(wanted.begin(), wanted.end(), found->revision) != wanted.end())
     return std::nullopt;
   Error error{ErrorCode::precondition_failed,

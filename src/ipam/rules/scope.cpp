@@ -45,15 +45,36 @@ struct ScopeCheck {
     return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
   }
 
-  Result operator()(const CreateNetwork& command) const { return in(command.vrf); }
+  // The token knows a VLAN only through its own networks.
+  Result in(VlanId id) const {
+    if (!id) return std::nullopt;
+    if (const Vlan* const vlan = plan.catalog().vlan(id))
+      for (const NetworkId network : networks_of(plan, vlan->place()))
+        if (!in(network)) return std::nullopt;
+    return vlan_not_found(id);
+  }
+  // select_network() considers only the token's VRFs.
+  Result in(const NetworkSelector& selector) const {
+    return selector.vrf ? in(*selector.vrf) : std::nullopt;
+  }
+
+  Result operator()(const CreateNetwork& command) const {
+    if (auto error = in(command.vrf)) return error;
+    return in(command.vlan);
+  }
   Result operator()(const UpdateNetwork& command) const {
     if (auto error = in(command.id)) return error;
+    if (auto error = in(command.vlan)) return error;
     return command.vrf ? in(*command.vrf) : std::nullopt;
   }
   Result operator()(const ReleaseNetwork& command) const { return in(command.id); }
   Result operator()(const DeleteNetwork& command) const { return in(command.id); }
-  Result operator()(const CarveNetworks& command) const { return in(command.parent); }
+  Result operator()(const CarveNetworks& command) const {
+    if (auto error = command.where ? in(*command.where) : in(command.parent)) return error;
+    return in(command.vlan);
+  }
   Result operator()(const Allocate& command) const {
+    if (command.where) return in(*command.where);
     const auto* id = std::get_if<NetworkId>(&command.network);
     return id != nullptr && *id ? in(*id) : in(command.vrf);
   }

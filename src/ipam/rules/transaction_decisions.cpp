@@ -4,12 +4,15 @@
 
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/limits.hpp"
+#include "ipam/rules/precondition.hpp"
+#include "ipam/rules/scope.hpp"
 
 namespace ipam {
 
 namespace {
 
-using Value = std::variant<NetworkId, AllocationId, VrfId, ReservationId, Prefix, Address>;
+using Value =
+    std::variant<NetworkId, AllocationId, VrfId, ReservationId, VlanId, LabelId, Prefix, Address>;
 
 // Before it, nothing could refer to a network that was carved.
 constexpr CommandVersion references_to_carved = 2;
@@ -30,6 +33,14 @@ struct ValueOf {
   }
   std::optional<Value> operator()(const VrfView& vrf) const {
     if (field == ResultField::id) return vrf.id;
+    return std::nullopt;
+  }
+  std::optional<Value> operator()(const Vlan& vlan) const {
+    if (field == ResultField::id) return vlan.id;
+    return std::nullopt;
+  }
+  std::optional<Value> operator()(const Label& label) const {
+    if (field == ResultField::id) return label.id;
     return std::nullopt;
   }
   std::optional<Value> operator()(const Allocation& allocation) const {
@@ -86,6 +97,7 @@ struct Assign {
     return into == OperationField::id && put_vrf(command.vrf);
   }
   bool operator()(CarveNetworks& command) const {
+    if (into == OperationField::vlan) return put(command.vlan);
     return into == OperationField::id && put(command.parent);
   }
   bool operator()(Allocate& command) const {
@@ -115,6 +127,8 @@ struct Assign {
       if (into == OperationField::cidr) return put(command.prefix);
     if constexpr (requires { command.vrf; })
       if (into == OperationField::vrf) return put_vrf(command.vrf);
+    if constexpr (requires { command.vlan; })
+      if (into == OperationField::vlan) return put(command.vlan);
     return false;
   }
 };
@@ -135,8 +149,14 @@ std::optional<Error> resolve(CommandBody& body, const std::vector<Reference>& re
 
 Outcome decide_operation(Decision& decision, const Operation& operation,
                          const std::vector<Outcome>& outcomes) {
-  const auto decide = [&decision](const CommandBody& body) -> Outcome {
+  const auto decide = [&](const CommandBody& body) -> Outcome {
     if (auto error = check_limits(body, decision.version)) return *std::move(error);
+    if (operation.if_revision) {
+      // The scope comes first, so that the precondition reveals nothing about other VRFs.
+      auto error = check_scope(decision.plan, decision.vrfs, body, decision.version);
+      if (!error) error = check_precondition(decision.plan, body, {{*operation.if_revision}});
+      if (error) return *std::move(error);
+    }
     return decision.decide_any(body);
   };
   if (operation.references.empty()) return decide(operation.body);
@@ -153,6 +173,8 @@ struct BytesOf {
   std::size_t operator()(const AllocationPut& put) const { return text_bytes(put.allocation); }
   std::size_t operator()(const NetworkPut& put) const { return text_bytes(put.network); }
   std::size_t operator()(const ReservationPut& put) const { return text_bytes(put.reservation); }
+  std::size_t operator()(const VlanPut& put) const { return text_bytes(put.vlan); }
+  std::size_t operator()(const LabelPut& put) const { return text_bytes(put.label); }
   std::size_t operator()(const AuditAppended& appended) const {
     return appended.entry.details.size();
   }
@@ -166,7 +188,8 @@ struct BytesOf {
 
 std::optional<Error> Decision::check_cost() {
   for (; weighed < changes.size(); ++weighed)
-    bytes += BytesOf::per_change + std::visit(BytesOf(), changes[weighed]);
+    if (!is_implicit(changes[weighed]))
+      bytes += BytesOf::per_change + std::visit(BytesOf(), changes[weighed]);
   if (bytes > change_bytes_max)
     return Error{ErrorCode::too_much_to_move,
                  fmt::format("what is before this makes more than {} MiB of changes: send it in "
@@ -194,6 +217,7 @@ Outcome Decision::decide(const Transaction& command) {
       attempt.undo();
       return outcome;
     }
+    finish_operation();
     outcomes.of_operations.push_back(std::move(outcome));
   }
   attempt.keep();

@@ -1,0 +1,104 @@
+#include "ipam/index/catalog.hpp"
+
+#include <type_traits>
+
+#include "base/assert.hpp"
+
+namespace ipam {
+namespace {
+
+constexpr Table table_of(const Network&) { return Table::networks; }
+constexpr Table table_of(const Allocation&) { return Table::allocations; }
+constexpr Table table_of(const Reservation&) { return Table::reservations; }
+constexpr Table table_of(const Vlan&) { return Table::vlans; }
+
+}  // namespace
+
+const Vlan* Catalog::vlan(VlanId id) const {
+  const auto it = vlans_.find(id);
+  return it != vlans_.end() ? &it->second : nullptr;
+}
+
+const Vlan* Catalog::vlan(const VlanPlace& place) const {
+  const auto it = vlans_by_place_.find(place);
+  return it != vlans_by_place_.end() ? it->second : nullptr;
+}
+
+const Vlan* Catalog::vlan_of(const Network& network) const {
+  const auto place = vlan_place_of(metadata_of(network));
+  return place ? vlan(*place) : nullptr;
+}
+
+std::uint64_t Catalog::use_count(LabelKind kind, std::string_view name, std::uint64_t limit) const {
+  const Term term = Term::label(kind, name);
+  std::uint64_t count = 0;
+  for (const Table table : tables)
+    if (count <= limit && uses_labels(table, kind)) count += terms(table).count(term, limit);
+  return count;
+}
+
+template <class Object>
+void Catalog::update_terms(const Object& object, Update update) {
+  const Table table = table_of(object);
+  const auto changes_use = [&](Term term) {
+    return (terms_.at(static_cast<std::size_t>(table)).*update)(term, object.id.value());
+  };
+  const auto touch_label = [&](LabelKind kind, const std::string& name) {
+    if (!name.empty() && uses_labels(table, kind)) touch(LabelName{kind, name});
+  };
+  for (const std::string& tag : object.tags)
+    if (changes_use(Term::tag(tag))) touch_label(LabelKind::tag, tag);
+  for (const auto& [key, value] : metadata_of(object)) {
+    const auto term = Term::metadata(key, value);
+    if (!term || !changes_use(*term)) continue;
+    if (const auto kind = parse_label_kind(key)) touch_label(*kind, value);
+  }
+  if constexpr (std::is_same_v<Object, Network>) {
+    // Any of its networks can change the name of an implicit VLAN.
+    if (auto place = vlan_place_of(metadata_of(object))) {
+      changes_use(Term::link(*place));
+      touch(*std::move(place));
+    }
+  }
+  if constexpr (std::is_same_v<Object, Vlan>) {
+    if (!object.is_implicit && !object.is_grouped_by_site() &&
+        changes_use(Term::label(LabelKind::vlan_group, object.group)))
+      touch_label(LabelKind::vlan_group, object.group);
+  }
+}
+
+template <class Object>
+void Catalog::add_terms(const Object& object) {
+  update_terms(object, &TermIndex::add);
+}
+
+template <class Object>
+void Catalog::remove_terms(const Object& object) {
+  update_terms(object, &TermIndex::remove);
+}
+
+template void Catalog::add_terms(const Network&);
+template void Catalog::add_terms(const Allocation&);
+template void Catalog::add_terms(const Reservation&);
+template void Catalog::remove_terms(const Network&);
+template void Catalog::remove_terms(const Allocation&);
+template void Catalog::remove_terms(const Reservation&);
+
+const Vlan& Catalog::add(Vlan vlan) {
+  const VlanId id = vlan.id;
+  const auto [it, is_new] = vlans_.try_emplace(id, std::move(vlan));
+  const bool is_free = vlans_by_place_.emplace(it->second.place(), &it->second).second;
+  ASSERT(is_new && is_free);
+  add_terms(it->second);
+  return it->second;
+}
+
+Vlan Catalog::remove(VlanId id) {
+  auto node = vlans_.extract(id);
+  ASSERT(node);
+  vlans_by_place_.erase(node.mapped().place());
+  remove_terms(node.mapped());
+  return std::move(node.mapped());
+}
+
+}  // namespace ipam

@@ -1,0 +1,88 @@
+// The VLANs and labels, and the indexes that tell which objects use them. It decides nothing:
+// rules/implied_records.hpp creates and deletes the implicit records. Pure; part of AddressPlan,
+// which makes all changes to it.
+#pragma once
+
+#include <array>
+#include <map>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "ipam/index/label_table.hpp"
+#include "ipam/index/term_index.hpp"
+
+namespace ipam {
+
+// The kinds of objects that have tags and metadata.
+enum class Table : std::uint8_t { networks, allocations, reservations, vlans };
+inline constexpr std::array tables = {Table::networks, Table::allocations, Table::reservations,
+                                      Table::vlans};
+
+// The `role` of an address is something like "loopback". It is unrelated to the roles of networks.
+constexpr bool uses_labels(Table table, LabelKind kind) {
+  return table != Table::allocations || kind != LabelKind::role;
+}
+
+struct LabelName {
+  LabelKind kind = LabelKind::site;
+  std::string name;
+
+  friend auto operator<=>(const LabelName&, const LabelName&) = default;
+};
+
+class Catalog {
+ public:
+  const Vlan* vlan(VlanId id) const;  // nullptr if there is none
+  const Vlan* vlan(const VlanPlace& place) const;
+  const Vlan* vlan_of(const Network& network) const;
+  const std::map<VlanId, Vlan>& vlans() const { return vlans_; }
+  const std::map<VlanPlace, const Vlan*>& vlans_by_place() const { return vlans_by_place_; }
+  const LabelTable& labels() const { return labels_; }
+
+  // The tags and documented metadata keys of each table. Networks also have Term::link, and a VLAN
+  // in a VLAN group has the term of that label. Implicit VLANs have no terms.
+  const TermIndex& terms(Table table) const { return terms_.at(static_cast<std::size_t>(table)); }
+  // Counts the objects that use a label. It stops as soon as the result exceeds `limit`.
+  std::uint64_t use_count(LabelKind kind, std::string_view name,
+                          std::uint64_t limit = UINT64_MAX) const;
+
+  // ---- changes ----
+  // Each is defined for Network, Allocation and Reservation.
+  template <class Object>
+  void add_terms(const Object& object);
+  template <class Object>
+  void remove_terms(const Object& object);
+  template <class Object>
+  void replace_terms(const Object& before, const Object& after) {
+    if (before.tags == after.tags && metadata_of(before) == metadata_of(after)) return;
+    remove_terms(before);
+    add_terms(after);
+  }
+
+  // REQUIRES: its id and its place are free.
+  const Vlan& add(Vlan vlan);
+  Vlan remove(VlanId id);
+  // REQUIRES: its id, name and slug are free.
+  void add(const Label& label) { labels_.add(label); }
+  Label remove(LabelId id) { return labels_.remove(id); }
+
+  // The names that may need a record, or no longer need one, in the order of the changes.
+  using Name = std::variant<LabelName, VlanPlace>;
+  const std::vector<Name>& touched() const { return touched_; }
+  void touch(Name name) { touched_.push_back(std::move(name)); }
+  void forget_touched() { touched_.clear(); }
+
+ private:
+  using Update = bool (TermIndex::*)(Term, std::uint64_t);
+  template <class Object>
+  void update_terms(const Object& object, Update update);
+
+  std::map<VlanId, Vlan> vlans_;
+  std::map<VlanPlace, const Vlan*> vlans_by_place_;
+  LabelTable labels_;
+  std::array<TermIndex, tables.size()> terms_;
+  std::vector<Name> touched_;
+};
+
+}  // namespace ipam

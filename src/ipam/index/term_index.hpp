@@ -1,0 +1,59 @@
+// Finds the ids of the objects that have a term, such as the tag "prod" or the site "London". Pure.
+//
+// An entry has 16 bytes: a hash of the term, the number of a block of 24 consecutive ids, and one
+// bit for each of these ids. A tag that most allocations have therefore costs about one byte for
+// each. Two terms can share a hash, so a caller that needs certainty checks the objects it finds.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+
+#include "ipam/index/btree.hpp"
+#include "ipam/model/label.hpp"
+#include "ipam/model/vlan.hpp"
+
+namespace ipam {
+
+class Term {
+ public:
+  static Term tag(std::string_view name);
+  // Returns nullopt if the key is not indexed (vlan.hpp). All notations of a MAC are one term.
+  static std::optional<Term> metadata(std::string_view key, std::string_view value);
+  // Objects that use the label have this term.
+  static Term label(LabelKind kind, std::string_view name);
+  // The networks of the VLAN have this term.
+  static Term link(const VlanPlace& place);
+
+  std::uint64_t hash() const { return hash_; }
+
+ private:
+  enum class Space : std::uint8_t { tag, metadata, link };
+  Term(Space space, std::string_view first, std::string_view second);
+
+  std::uint64_t hash_;
+};
+
+class TermIndex {
+ public:
+  // Returns true if no id had the term before.
+  bool add(Term term, std::uint64_t id);
+  // Returns true if no id has the term afterwards.
+  bool remove(Term term, std::uint64_t id);
+
+  // Returns 0 if no id has the term.
+  std::uint64_t first(Term term) const;
+  // Stops counting as soon as the result exceeds `limit`.
+  std::uint64_t count(Term term, std::uint64_t limit = UINT64_MAX) const;
+  // Visits the ids from `from` on in ascending order, until the callback returns false.
+  void visit(Term term, std::uint64_t from, const std::function<bool(std::uint64_t)>& visit) const;
+
+ private:
+  struct KeyOf {
+    U128 operator()(U128 entry) const;
+  };
+
+  BTree<U128, KeyOf> entries_;
+};
+
+}  // namespace ipam

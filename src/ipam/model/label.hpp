@@ -1,0 +1,54 @@
+// A label gives a stable id and a slug to the name of a site, tenant, role, VLAN group or tag.
+// Objects keep the name as text, so renaming a label rewrites the objects that use it. Pure.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// Values are written to disk and to the log: never reuse one.
+enum class LabelKind : std::uint8_t { site = 1, tenant = 2, role = 3, vlan_group = 4, tag = 5 };
+inline constexpr LabelKind label_kind_last = LabelKind::tag;
+inline constexpr std::array label_kinds = {LabelKind::site, LabelKind::tenant, LabelKind::role,
+                                           LabelKind::vlan_group, LabelKind::tag};
+constexpr bool is_valid(LabelKind kind) {
+  return kind >= LabelKind::site && kind <= label_kind_last;
+}
+// Except for `tag`, this is also the metadata key under which objects have the name.
+std::string_view to_string(LabelKind kind);
+std::optional<LabelKind> parse_label_kind(std::string_view text);
+std::string_view noun_of(LabelKind kind);  // for messages, such as "VLAN group"
+
+struct Label {
+  LabelId id;
+  LabelKind kind = LabelKind::site;
+  std::string name = {};  // unique within the kind
+  std::string slug = {};  // unique within the kind
+  std::string description = {};
+  Metadata metadata = {};
+  Revision revision = {};  // of its last change; 0 if an earlier release stored its users
+  // It exists only because objects use the name, and it is deleted with the last of them. An edit
+  // makes it permanent.
+  bool is_implicit = false;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.kind, it.name, it.slug, it.description, it.metadata, it.revision,
+          it.is_implicit);
+  }
+  friend bool operator==(const Label&, const Label&) = default;
+};
+std::size_t text_bytes(const Label& label);
+
+// A slug has 1 to slug_bytes_max ASCII letters, digits, hyphens and underscores, as in NetBox.
+bool is_slug(std::string_view text);
+// "New York (DC 1)" becomes "new-york-dc-1". The result is empty if the name has no ASCII letter or
+// digit, and it leaves room for a numeric suffix.
+std::string slug_of(std::string_view name);
+
+}  // namespace ipam

@@ -1,0 +1,20 @@
+// MAC addresses. The `mac` field of an allocation is a view of its `metadata.mac`, which may hold
+// any text. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// Returns the address in lower case with colons. It accepts 12 hexadecimal digits in any letter
+// case, with any colons, hyphens, dots or spaces between them, and six groups without leading
+// zeros as macOS prints them.
+std::optional<std::string> parse_mac(std::string_view text);
+// Returns nullopt if the allocation has no `metadata.mac`, or one that is not a MAC address.
+std::optional<std::string> mac_of(const Allocation& allocation);
+
+}  // namespace ipam

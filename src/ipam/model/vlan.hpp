@@ -1,0 +1,92 @@
+// A VLAN, and the link from a network to it. Pure.
+//
+// The link is the network's metadata: its VLAN is the one with the VID in `vlan`, in the group that
+// `vlan_group` or else `site` names. A separate field was rejected, because programs already read
+// and write these keys.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// The documented metadata keys. They are indexed, so filters on them do not scan.
+inline constexpr std::string_view site_key = "site";
+inline constexpr std::string_view tenant_key = "tenant";
+inline constexpr std::string_view role_key = "role";
+inline constexpr std::string_view vlan_key = "vlan";
+inline constexpr std::string_view vlan_group_key = "vlan_group";
+inline constexpr std::string_view mac_key = "mac";
+// Imports store the VLAN's name under this key of a network. It is not indexed.
+inline constexpr std::string_view vlan_name_key = "vlan_name";
+
+// Returns nullptr if the key is absent.
+const std::string* find_value(const Metadata& metadata, std::string_view key);
+const Metadata& metadata_of(const Network& network);
+const Metadata& metadata_of(const Allocation& allocation);
+const Metadata& metadata_of(const Reservation& reservation);
+
+// IEEE 802.1Q reserves 0 and 4095.
+inline constexpr std::uint32_t vid_min = 1;
+inline constexpr std::uint32_t vid_max = 4094;
+
+// Values are written to disk and to the log: never reuse one.
+enum class VlanStatus : std::uint8_t { active = 1, reserved = 2, deprecated = 3 };
+inline constexpr VlanStatus vlan_status_last = VlanStatus::deprecated;
+constexpr bool is_valid(VlanStatus status) {
+  return status >= VlanStatus::active && status <= vlan_status_last;
+}
+std::string_view to_string(VlanStatus status);
+std::optional<VlanStatus> parse_vlan_status(std::string_view text);
+
+// No two VLANs have the same place.
+struct VlanPlace {
+  std::string group;
+  std::uint32_t vid = 0;
+
+  friend auto operator<=>(const VlanPlace&, const VlanPlace&) = default;
+};
+std::string to_string(const VlanPlace& place);  // "VLAN 120 in London", or "VLAN 120"
+
+struct Vlan {
+  VlanId id;
+  std::string group = {};  // a VLAN group, a site, or empty
+  std::uint32_t vid = 0;
+  std::string name = {};
+  VlanStatus status = VlanStatus::active;
+  std::string description = {};
+  std::vector<std::string> tags = {};
+  Metadata metadata = {};
+  Revision revision = {};  // of its last change; 0 if an earlier release stored its networks
+  // It exists only because networks name it, and it is deleted with the last of them. An edit makes
+  // it permanent. Its name is the `vlan_name` of its oldest network.
+  bool is_implicit = false;
+
+  VlanPlace place() const { return {group, vid}; }
+  // Whether `group` is the VLAN's site and not a VLAN group.
+  bool is_grouped_by_site() const;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.group, it.vid, it.name, it.status, it.description, it.tags, it.metadata,
+          it.revision, it.is_implicit);
+  }
+  friend bool operator==(const Vlan&, const Vlan&) = default;
+};
+inline const Metadata& metadata_of(const Vlan& vlan) { return vlan.metadata; }
+std::size_t text_bytes(const Vlan& vlan);
+
+// Accepts only the digits of a number from vid_min to vid_max.
+std::optional<std::uint32_t> parse_vid(std::string_view text);
+// Returns nullopt if the metadata has no `vlan`, or one that is not a VID. An empty `vlan_group`
+// means no group, even if there is a `site`.
+std::optional<VlanPlace> vlan_place_of(const Metadata& metadata);
+// Changes as little of a network's metadata as is necessary to link it to the VLAN.
+void link_to(const Vlan& vlan, Metadata& metadata);
+
+}  // namespace ipam

@@ -1,0 +1,56 @@
+// Keeps one VLAN or label for every name that objects use, and no implicit one for any other name.
+// Implicit records add no audit entry. Pure; lives for the length of one command or load.
+//
+// Commands before version 3 must not change the digest or state.db, yet their names need records.
+// These records are *provisional*: they exist only in memory, and their ids are at or above the
+// counters. Nodes may number them differently, so the next command of version 3 begins by numbering
+// them again in sorted order and saving them. A load numbers them in the same order, which keeps
+// the ids that clients have seen since the start.
+#pragma once
+
+#include <vector>
+
+#include "ipam/index/address_plan.hpp"
+#include "ipam/model/change.hpp"
+
+namespace ipam {
+
+class ImpliedRecords {
+ public:
+  // Without `changes`, it creates provisional records and never changes a saved one.
+  ImpliedRecords(AddressPlan& plan, Counters& counters, Revision revision,
+                 std::vector<Change>* changes)
+      : plan_(plan), counters_(counters), revision_(revision), changes_(changes) {}
+
+  // Numbers the provisional records in sorted order. With `changes`, it also saves them.
+  void renumber_provisional();
+  // Creates the records for the names that the changes so far have begun to use.
+  void create_missing();
+  // Also deletes the implicit records that nothing uses any more. This waits for the end of a
+  // command, so that a record keeps its id while a split or a transaction replaces its users.
+  void finish();
+
+  VlanId next_vlan_id();
+  LabelId next_label_id();
+  // Returns the slug of the name, with a suffix if another label of the kind has it.
+  std::string free_slug(LabelKind kind, std::string_view name, LabelId id) const;
+
+ private:
+  void create_if_missing(const LabelName& name);
+  void create_if_missing(const VlanPlace& place);
+  void delete_if_unused(const LabelName& name);
+  void delete_if_unused(const VlanPlace& place);
+  bool may_change(const Label& label) const;
+  bool may_change(const Vlan& vlan) const;
+
+  AddressPlan& plan_;
+  Counters& counters_;
+  Revision revision_;
+  std::vector<Change>* const changes_;
+  std::size_t handled_ = 0;  // of Catalog::touched()
+};
+
+// The counters as they would be if the provisional records were saved.
+Counters with_provisional_ids(Counters counters, const Catalog& catalog);
+
+}  // namespace ipam

@@ -1,0 +1,237 @@
+// Creates, changes and deletes labels. Renaming a label rewrites the objects that use its name.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+namespace {
+
+std::string title_of(const Label& label) {
+  return fmt::format("{} {}", noun_of(label.kind), label.name);
+}
+
+Error label_not_found(LabelId id) {
+  return {ErrorCode::label_not_found, "label not found: " + to_string(id)};
+}
+
+std::optional<Error> check_unique(const LabelTable& labels, const Label& label) {
+  if (const auto other = labels.find_name(label.kind, label.name); other && other->id != label.id)
+    return Error{ErrorCode::label_exists,
+                 fmt::format("the {} already exists as {}", title_of(label), to_string(other->id))};
+  if (const auto other = labels.find_slug(label.kind, label.slug); other && other->id != label.id)
+    return Error{ErrorCode::label_exists,
+                 fmt::format("the {} ({}) already has the slug {}; choose another slug",
+                             title_of(*other), to_string(other->id), label.slug)};
+  return std::nullopt;
+}
+
+std::string changed_fields(const Label& before, const Label& after) {
+  ChangedFields fields;
+  fields.add(before.name != after.name, "name");
+  fields.add(before.slug != after.slug, "slug");
+  fields.add(before.description != after.description, "description");
+  fields.add(before.metadata != after.metadata, "metadata");
+  return fields.names();
+}
+
+// Rewrites the users of a label, each as its own update would. Every network keeps its VLAN.
+class Renaming {
+ public:
+  Renaming(Decision& decision, const Label& before, const Label& after)
+      : decision_(decision),
+        plan_(decision.plan),
+        kind_(before.kind),
+        from_(before.name),
+        to_(after.name) {}
+
+  // After an error, the caller undoes what has changed.
+  std::optional<Error> run() {
+    std::set<NetworkId> networks = users<NetworkId>(Table::networks);
+    std::set<VlanId> vlans = users<VlanId>(Table::vlans);
+    const std::set<VlanId> moving = vlans_of_group();
+    for (const VlanId id : moving) {
+      const std::vector<NetworkId> linked = networks_of(plan_, plan_.catalog().vlan(id)->place());
+      networks.insert(linked.begin(), linked.end());
+      vlans.insert(id);
+      if (networks.size() > moves_max) break;
+    }
+    const auto allocations = users<AllocationId>(Table::allocations);
+    const auto reservations = users<ReservationId>(Table::reservations);
+    if (auto error = decision_.count_rewrites(
+            networks.size() + vlans.size() + allocations.size() + reservations.size(),
+            fmt::format("the {} {}", noun_of(kind_), from_)))
+      return error;
+
+    std::map<NetworkId, VlanId> links;
+    for (const NetworkId id : networks) {
+      const Vlan* const vlan = plan_.catalog().vlan_of(plan_.network(id)->network);
+      links.emplace(id, vlan != nullptr ? vlan->id : VlanId());
+    }
+    for (const VlanId id : vlans)
+      if (auto error = rewrite(*plan_.catalog().vlan(id), moving.contains(id))) return error;
+    for (const auto& [id, vlan] : links)
+      if (auto error = rewrite<UpdateNetwork>(plan_.network(id)->network, vlan)) return error;
+    for (const AllocationId id : allocations)
+      if (auto error = rewrite<UpdateAllocation>(plan_.allocation(id).unpacked())) return error;
+    for (const ReservationId id : reservations)
+      if (auto error = rewrite<UpdateReservation>(*plan_.reservation(id))) return error;
+    return std::nullopt;
+  }
+
+ private:
+  // Returns at most one more than moves_max.
+  template <class Id>
+  std::set<Id> users(Table table) const {
+    std::set<Id> ids;
+    if (!uses_labels(table, kind_)) return ids;
+    plan_.catalog().terms(table).visit(Term::label(kind_, from_), 0, [&](std::uint64_t id) {
+      ids.emplace(id);
+      return ids.size() <= moves_max;
+    });
+    return ids;
+  }
+
+  // A site and a VLAN group of the same name share their VIDs, but each is renamed separately.
+  std::set<VlanId> vlans_of_group() const {
+    std::set<VlanId> ids;
+    if (kind_ != LabelKind::site && kind_ != LabelKind::vlan_group) return ids;
+    const auto& vlans = plan_.catalog().vlans_by_place();
+    for (auto it = vlans.lower_bound({from_, 0}); it != vlans.end() && it->first.group == from_;
+         ++it)
+      if (is_grouped_by_site(plan_, *it->second) == (kind_ == LabelKind::site))
+        ids.insert(it->second->id);
+    return ids;
+  }
+
+  void rename_in(std::vector<std::string>& tags, Metadata& metadata) const {
+    if (kind_ == LabelKind::tag) return std::replace(tags.begin(), tags.end(), from_, to_);
+    const auto it = metadata.find(std::string(to_string(kind_)));
+    if (it != metadata.end() && it->second == from_) it->second = to_;
+  }
+
+  std::optional<Error> rewrite(Vlan vlan, bool moves) {
+    rename_in(vlan.tags, vlan.metadata);
+    if (moves) vlan.group = to_;
+    const Vlan* const other = plan_.catalog().vlan(vlan.place());
+    if (other != nullptr && other->id != vlan.id) return vlan_exists(*other);
+    const Vlan& changed = decision_.put_vlan(std::move(vlan));
+    if (!changed.is_implicit)
+      decision_.audit("vlan_updated", to_string(changed.id),
+                      fmt::format("Updated {}: {}", to_string(changed.place()), to_string(kind_)));
+    return std::nullopt;
+  }
+
+  template <class Update>
+  std::optional<Error> rewrite(const auto& object, VlanId link = {}) {
+    std::vector<std::string> tags = object.tags;
+    Metadata metadata = metadata_of(object);
+    rename_in(tags, metadata);
+    const Vlan* const vlan = plan_.catalog().vlan(link);
+    if (vlan != nullptr && vlan_place_of(metadata) != vlan->place()) link_to(*vlan, metadata);
+    Outcome outcome = decision_.decide(
+        Update{.id = object.id, .tags = std::move(tags), .metadata = replacing_with(metadata)});
+    if (auto* const error = std::get_if<Error>(&outcome)) return std::move(*error);
+    return decision_.check_cost();
+  }
+
+  Decision& decision_;
+  const AddressPlan& plan_;
+  const LabelKind kind_;
+  const std::string from_, to_;
+};
+
+}  // namespace
+
+std::optional<Error> Decision::count_rewrites(std::size_t count, std::string_view subject) {
+  if (moves + count > moves_max)
+    return Error{ErrorCode::too_much_to_move,
+                 fmt::format("{} was not changed, because more than {} objects would have to be "
+                             "rewritten at once; edit some of them separately first",
+                             subject, moves_max)};
+  moves += count;
+  return std::nullopt;
+}
+
+void Decision::put_label(Label& label) {
+  label.revision = revision;
+  if (plan.catalog().labels().find(label.id)) plan.remove_record(label.id);
+  plan.add_record(label);
+  changes.push_back(LabelPut{label});
+}
+
+Outcome Decision::decide(const CreateLabel& command) {
+  const LabelTable& labels = plan.catalog().labels();
+  Label label{.id = {},
+              .kind = command.kind,
+              .name = command.name,
+              .slug = command.slug,
+              .description = command.description,
+              .metadata = command.metadata};
+  if (const auto existing = labels.find_name(label.kind, label.name);
+      existing && existing->is_implicit && is_importing) {
+    label.id = existing->id;
+    if (label.slug.empty()) label.slug = existing->slug;
+  }
+  if (auto error = check_unique(labels, label)) return *std::move(error);
+  if (!label.id) label.id = implied.next_label_id();
+  if (label.slug.empty()) label.slug = implied.free_slug(label.kind, label.name, label.id);
+  put_label(label);
+  audit("label_created", to_string(label.id), "Created " + title_of(label));
+  return label;
+}
+
+Outcome Decision::decide(const UpdateLabel& command) {
+  const auto before = plan.catalog().labels().find(command.id);
+  if (!before) return label_not_found(command.id);
+  Label after = *before;
+  after.is_implicit = false;
+  if (command.name) after.name = *command.name;
+  if (after.kind == LabelKind::tag && after.name.size() > tag_bytes_max)
+    return Error{ErrorCode::invalid_argument,
+                 fmt::format("a tag is longer than {} bytes", tag_bytes_max)};
+  // A slug that was derived from the name follows it.
+  const bool is_renamed = after.name != before->name;
+  if (command.slug)
+    after.slug = *command.slug;
+  else if (is_renamed && before->slug == slug_of(before->name))
+    after.slug.clear();
+  if (after.slug.empty()) after.slug = implied.free_slug(after.kind, after.name, after.id);
+  if (command.description) after.description = *command.description;
+  if (command.metadata)
+    if (auto error = patch_metadata(after.metadata, *command.metadata)) return *std::move(error);
+  if (after == *before) return after;
+  if (auto error = check_unique(plan.catalog().labels(), after)) return *std::move(error);
+
+  Attempt attempt(*this);
+  put_label(after);
+  const std::string fields = changed_fields(*before, after);
+  audit("label_updated", to_string(after.id),
+        is_renamed
+            ? fmt::format("Renamed {} to {}", title_of(*before), after.name)
+            : fmt::format("Updated {}{}{}", title_of(after), fields.empty() ? "" : ": ", fields));
+  if (auto error = is_renamed ? Renaming(*this, *before, after).run() : std::nullopt) {
+    attempt.undo();
+    return *std::move(error);
+  }
+  attempt.keep();
+  return after;
+}
+
+Outcome Decision::decide(const DeleteLabel& command) {
+  const auto label = plan.catalog().labels().find(command.id);
+  if (!label) return label_not_found(command.id);
+  if (const std::uint64_t count = plan.catalog().use_count(label->kind, label->name); count > 0)
+    return Error{ErrorCode::label_in_use,
+                 fmt::format("the {} was not deleted, because {} {} it; first remove it from them",
+                             title_of(*label), count, count == 1 ? "object uses" : "objects use")};
+  changes.push_back(LabelDeleted{label->id, false});
+  audit("label_deleted", to_string(label->id), "Deleted " + title_of(*label));
+  plan.remove_record(label->id);
+  return std::monostate();
+}
+
+}  // namespace ipam

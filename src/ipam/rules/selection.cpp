@@ -1,0 +1,114 @@
+#include "ipam/rules/selection.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+namespace ipam {
+namespace {
+
+// If more networks than this have the rarest term, a walk in address order is usually shorter.
+constexpr std::uint64_t indexed_candidates_max = 10'000;
+
+std::optional<Term> rare_term(const TermIndex& index, const NetworkSelector& selector) {
+  std::optional<Term> rarest;
+  std::uint64_t lowest = indexed_candidates_max;
+  const auto consider = [&](const std::optional<Term>& term) {
+    const std::uint64_t count = term ? index.count(*term, lowest) : UINT64_MAX;
+    if (count > lowest) return;
+    rarest = term;
+    lowest = count;
+  };
+  for (const auto& [key, value] : selector.metadata) consider(Term::metadata(key, value));
+  for (const std::string& tag : selector.tags) consider(Term::tag(tag));
+  return rarest;
+}
+
+bool is_selected(const NetworkSelector& selector, const Network& network) {
+  const auto has_entry = [&](const auto& entry) {
+    const std::string* const value = find_value(metadata_of(network), entry.first);
+    return value != nullptr && *value == entry.second;
+  };
+  const auto has_tag = [&](const std::string& tag) {
+    return std::ranges::find(network.tags, tag) != network.tags.end();
+  };
+  return (!selector.within || selector.within->contains(network.prefix)) &&
+         (!selector.status || *selector.status == network.status()) &&
+         (!selector.description || *selector.description == network.description) &&
+         std::ranges::all_of(selector.metadata, has_entry) &&
+         std::ranges::all_of(selector.tags, has_tag);
+}
+
+class NetworkChoice {
+ public:
+  NetworkChoice(Decision& decision, const NetworkSelector& selector, VrfId vrf,
+                const std::function<bool(const NetworkState&)>& has_room)
+      : decision_(decision), selector_(selector), vrf_(vrf), has_room_(has_room) {}
+
+  bool admits(VrfId vrf) const {
+    return (!vrf_ || vrf == vrf_) &&
+           (decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf));
+  }
+
+  // Returns false if no network that comes after this one can be chosen.
+  bool consider(const NetworkState& state) {
+    const Network& network = state.network;
+    decision_.plan.note_steps(1);
+    if (best_ != nullptr &&
+        std::tie(best_->network.prefix, best_->network.vrf) < std::tie(network.prefix, network.vrf))
+      return false;
+    if (!admits(network.vrf) || !is_selected(selector_, network)) return true;
+    ++matches_;
+    if (!has_room_(state)) return true;
+    best_ = &state;
+    return false;
+  }
+
+  const NetworkState* best() const { return best_; }
+  std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
+
+ private:
+  Decision& decision_;
+  const NetworkSelector& selector_;
+  const VrfId vrf_;
+  const std::function<bool(const NetworkState&)>& has_room_;
+  const NetworkState* best_ = nullptr;
+  std::uint64_t matches_ = 0;
+};
+
+}  // namespace
+
+base::Result<const NetworkState*, Error> select_network(
+    Decision& decision, const NetworkSelector& selector, std::string_view wanted,
+    const std::function<bool(const NetworkState&)>& has_room) {
+  const AddressPlan& plan = decision.plan;
+  const VrfState* const named = selector.vrf ? plan.vrf(*selector.vrf) : nullptr;
+  if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
+  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), has_room);
+  const TermIndex& index = plan.catalog().terms(Table::networks);
+  if (const auto term = rare_term(index, selector)) {
+    index.visit(*term, 0, [&](std::uint64_t id) {
+      choice.consider(*plan.network(NetworkId(id)));
+      return true;
+    });
+  } else {
+    const auto consider = [&](const NetworkState& state) { return choice.consider(state); };
+    for (const auto& [id, vrf] : plan.vrfs()) {
+      if (!choice.admits(id)) continue;
+      vrf.tree.visit_within(selector.within.value_or(Prefix{{Family::ipv4, 0}, 0}), consider);
+      if (!selector.within) vrf.tree.visit_within({{Family::ipv6, 0}, 0}, consider);
+    }
+  }
+  if (choice.best() != nullptr) return choice.best();
+  if (choice.matches() == 0)
+    return base::fail(Error{ErrorCode::network_not_found, "no network matches the filter"});
+  return base::fail(Error{
+      ErrorCode::network_full,
+      choice.matches() == 1
+          ? fmt::format("the only network that matches the filter has no room for {}", wanted)
+          : fmt::format("none of the {} networks that match the filter has room for {}",
+                        choice.matches(), wanted)});
+}
+
+}  // namespace ipam

@@ -1,0 +1,19 @@
+// Chooses a network by its attributes, for `where` in an allocation or in a request for subnets.
+// Pure.
+#pragma once
+
+#include <functional>
+
+#include "base/result.hpp"
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+
+// Returns the first network that matches, that the command's token may use and that `has_room`. The
+// order is IPv4 before IPv6, then the address, the prefix length and the VRF. `wanted` completes
+// "has room for …" in the error.
+base::Result<const NetworkState*, Error> select_network(
+    Decision& decision, const NetworkSelector& selector, std::string_view wanted,
+    const std::function<bool(const NetworkState&)>& has_room);
+
+}  // namespace ipam

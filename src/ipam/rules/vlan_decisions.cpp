@@ -1,0 +1,184 @@
+// Creates, changes and deletes VLANs.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+namespace {
+
+std::optional<std::uint32_t> lowest_free_vid(AddressPlan& plan, const std::string& group,
+                                             std::vector<VidRange> ranges) {
+  if (ranges.empty()) ranges.push_back({vid_min, vid_max});
+  std::ranges::sort(ranges, {}, &VidRange::first);
+  const auto& taken = plan.catalog().vlans_by_place();
+  std::uint32_t vid = vid_min;
+  for (const VidRange& range : ranges) {
+    vid = std::max(vid, range.first);
+    for (auto it = taken.lower_bound({group, vid});
+         vid <= range.last && it != taken.end() && it->first.vid == vid && it->first.group == group;
+         ++it, ++vid)
+      plan.note_steps(1);
+    if (vid <= range.last) return vid;
+  }
+  return std::nullopt;
+}
+
+Error no_free_vid(const std::string& group, const std::vector<VidRange>& ranges) {
+  std::string text = "no VID is free";
+  for (const VidRange& range : ranges)
+    text += fmt::format("{} from {} to {}", &range == ranges.data() ? "" : " or", range.first,
+                        range.last);
+  if (!group.empty()) text += " in " + group;
+  return {ErrorCode::no_free_vid, text + "; choose another range, or delete an unused VLAN"};
+}
+
+std::string title_of(const Vlan& vlan) {
+  return to_string(vlan.place()) + (vlan.name.empty() ? "" : " (" + vlan.name + ")");
+}
+
+std::string changed_fields(const Vlan& before, const Vlan& after) {
+  ChangedFields fields;
+  fields.add(before.group != after.group, "group");
+  fields.add(before.vid != after.vid, "vid");
+  fields.add(before.name != after.name, "name");
+  fields.add(before.status != after.status, "status");
+  fields.add(before.description != after.description, "description");
+  fields.add(before.tags != after.tags, "tags");
+  fields.add(before.metadata != after.metadata, "metadata");
+  return fields.names();
+}
+
+}  // namespace
+
+Error vlan_not_found(VlanId id) {
+  return {ErrorCode::vlan_not_found, "VLAN not found: " + to_string(id)};
+}
+
+Error vlan_exists(const Vlan& existing) {
+  return {ErrorCode::vlan_exists,
+          fmt::format("{} already exists as {}", title_of(existing), to_string(existing.id))};
+}
+
+std::vector<NetworkId> networks_of(const AddressPlan& plan, const VlanPlace& place) {
+  std::vector<NetworkId> ids;
+  plan.catalog().terms(Table::networks).visit(Term::link(place), 0, [&](std::uint64_t id) {
+    if (vlan_place_of(metadata_of(plan.network(NetworkId(id))->network)) == place)
+      ids.emplace_back(id);
+    return ids.size() <= moves_max;
+  });
+  return ids;
+}
+
+bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan) {
+  if (!vlan.is_implicit) return vlan.is_grouped_by_site();
+  const NetworkState* const oldest =
+      plan.network(NetworkId(plan.catalog().terms(Table::networks).first(Term::link(vlan.place()))));
+  return oldest != nullptr && !vlan.group.empty() &&
+         find_value(metadata_of(oldest->network), vlan_group_key) == nullptr;
+}
+
+std::optional<Error> link_to_vlan(const AddressPlan& plan, VlanId id, Metadata& metadata) {
+  if (!id) return std::nullopt;
+  const Vlan* const vlan = plan.catalog().vlan(id);
+  if (vlan == nullptr) return vlan_not_found(id);
+  // A network without a site joins the site of its VLAN.
+  if (const std::string* const site = find_value(vlan->metadata, site_key))
+    metadata.emplace(site_key, *site);
+  else if (is_grouped_by_site(plan, *vlan))
+    metadata.emplace(site_key, vlan->group);
+  link_to(*vlan, metadata);
+  return patch_metadata(metadata, {});
+}
+
+MetadataPatch replacing_with(const Metadata& metadata) {
+  return {.clears = true, .entries = {metadata.begin(), metadata.end()}};
+}
+
+const Vlan& Decision::put_vlan(Vlan vlan) {
+  vlan.revision = revision;
+  if (plan.catalog().vlan(vlan.id) != nullptr) plan.remove_record(vlan.id);
+  changes.push_back(VlanPut{vlan});
+  return plan.add_record(std::move(vlan));
+}
+
+Outcome Decision::decide(const CreateVlan& command) {
+  Vlan vlan{.id = {},
+            .group = command.group,
+            .vid = command.vid,
+            .name = command.name,
+            .status = command.status,
+            .description = command.description,
+            .tags = command.tags,
+            .metadata = command.metadata};
+  if (vlan.vid == 0) {
+    const auto vid = lowest_free_vid(plan, vlan.group, command.ranges);
+    if (!vid) return no_free_vid(vlan.group, command.ranges);
+    vlan.vid = *vid;
+  }
+  const Vlan* const existing = plan.catalog().vlan(vlan.place());
+  if (existing != nullptr && !(existing->is_implicit && is_importing))
+    return vlan_exists(*existing);
+  vlan.id = existing != nullptr ? existing->id : implied.next_vlan_id();
+  const Vlan& added = put_vlan(std::move(vlan));
+  audit("vlan_created", to_string(added.id), "Created " + title_of(added));
+  return added;
+}
+
+Outcome Decision::decide(const UpdateVlan& command) {
+  if (plan.catalog().vlan(command.id) == nullptr) return vlan_not_found(command.id);
+  const Vlan before = *plan.catalog().vlan(command.id);
+  Vlan after = before;
+  after.is_implicit = false;
+  if (before.is_implicit && is_grouped_by_site(plan, before))
+    after.metadata.emplace(site_key, before.group);
+  if (command.group) after.group = *command.group;
+  if (command.vid) after.vid = *command.vid;
+  if (command.name) after.name = *command.name;
+  if (command.status) after.status = *command.status;
+  if (command.description) after.description = *command.description;
+  if (command.tags) after.tags = *command.tags;
+  if (command.metadata)
+    if (auto error = patch_metadata(after.metadata, *command.metadata)) return *std::move(error);
+  if (after == before) return before;
+  const Vlan* const other = plan.catalog().vlan(after.place());
+  if (other != nullptr && other->id != after.id) return vlan_exists(*other);
+
+  const bool relinks = after.place() != before.place() || after.name != before.name;
+  const auto networks = relinks ? networks_of(plan, before.place()) : std::vector<NetworkId>();
+  if (auto error = count_rewrites(networks.size(), title_of(before))) return *std::move(error);
+  Attempt attempt(*this);
+  after = put_vlan(std::move(after));
+  const std::string fields = changed_fields(before, after);
+  audit("vlan_updated", to_string(after.id),
+        fmt::format("Updated {}{}{}", title_of(after), fields.empty() ? "" : ": ", fields));
+  for (const NetworkId id : networks) {
+    Metadata metadata = metadata_of(plan.network(id)->network);
+    link_to(after, metadata);
+    Outcome outcome = decide(UpdateNetwork{.id = id, .metadata = replacing_with(metadata)});
+    if (!std::holds_alternative<Error>(outcome)) continue;
+    attempt.undo();
+    return outcome;
+  }
+  attempt.keep();
+  return after;
+}
+
+Outcome Decision::decide(const DeleteVlan& command) {
+  const Vlan* const vlan = plan.catalog().vlan(command.id);
+  if (vlan == nullptr) return vlan_not_found(command.id);
+  if (const auto networks = networks_of(plan, vlan->place()); !networks.empty())
+    return Error{ErrorCode::vlan_in_use,
+                 fmt::format("{} was not deleted, because {}{} it; first move the networks to "
+                             "another VLAN or delete them",
+                             title_of(*vlan),
+                             to_string(plan.network(networks.front())->network.prefix),
+                             networks.size() == 1 ? " uses" : " and other networks use")};
+  changes.push_back(VlanDeleted{command.id, false});
+  audit("vlan_deleted", to_string(command.id), "Deleted " + title_of(*vlan));
+  plan.remove_record(command.id);
+  return std::monostate();
+}
+
+}  // namespace ipam
