@@ -71,10 +71,7 @@ Outcome decided(Decision& decision, const Command& command) {
     if (error) return *std::move(error);
   }
   Outcome outcome = decision.decide_any(command.body);
-  if (!std::holds_alternative<Error>(outcome)) {
-    decision.finish_operation();
-    decision.implied.finish();
-  }
+  if (!std::holds_alternative<Error>(outcome)) decision.finish_operation();
   decision.plan.forget_notes();
   return outcome;
 }
@@ -528,7 +525,7 @@ void StateMachine::load_vlan(Vlan vlan) {
   if (vlan.vid < vid_min || vlan.vid > vid_max) refuse("its VID is out of range");
   if (catalog().vlan(vlan.place()) != nullptr) refuse("another VLAN has its group and VID");
   implementation_->plan.add_record(std::move(vlan));
-  implementation_->provisional_records().finish();
+  implementation_->provisional_records().update();
 }
 
 void StateMachine::finish_loading() {
@@ -547,7 +544,7 @@ void StateMachine::load_network(Network network) {
   if (plan.network(network.vrf, network.prefix) != nullptr) refuse("its prefix is there twice");
   if (!plan.allocations().empty()) refuse("networks are loaded before allocations");
   plan.add_network(std::move(network));
-  implementation_->provisional_records().finish();
+  implementation_->provisional_records().update();
 }
 
 void StateMachine::load_allocation(Allocation allocation) {
@@ -568,7 +565,7 @@ void StateMachine::load_allocation(Allocation allocation) {
   if (!plan.is_available(*state, allocation.first.value, allocation.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_allocation(allocation);
-  implementation_->provisional_records().finish();
+  implementation_->provisional_records().update();
 }
 
 void StateMachine::load_quarantine(Quarantine quarantine) {
@@ -587,7 +584,7 @@ void StateMachine::load_quarantine(Quarantine quarantine) {
   if (!plan.is_available(*state, quarantine.first.value, quarantine.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_quarantine(std::move(quarantine));
-  implementation_->provisional_records().finish();
+  implementation_->provisional_records().update();
 }
 
 void StateMachine::load_reservation(Reservation reservation) {
@@ -608,7 +605,7 @@ void StateMachine::load_reservation(Reservation reservation) {
   if (state->first_reservation_in(first.value, last.value) != nullptr)
     refuse("another one has some of its addresses");
   plan.add_reservation(std::move(reservation));
-  implementation_->provisional_records().finish();
+  implementation_->provisional_records().update();
 }
 
 void StateMachine::load_last_held(LastHeld held) {

@@ -44,6 +44,9 @@ struct History {
   ObjectHistory<ipam::Vrf> vrfs;
   ObjectHistory<ipam::Network> networks;
   ObjectHistory<ipam::Allocation> allocations;
+  ObjectHistory<ipam::Reservation> reservations;
+  ObjectHistory<ipam::Vlan> vlans;
+  ObjectHistory<ipam::Label> labels;
 
   void take(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
     for (const ipam::Change& change : changes) {
@@ -57,6 +60,18 @@ struct History {
         networks.remove(revision, network_gone->id);
       if (const auto* allocation_put = std::get_if<ipam::AllocationPut>(&change))
         allocations.put(revision, allocation_put->allocation);
+      if (const auto* put = std::get_if<ipam::ReservationPut>(&change))
+        reservations.put(revision, put->reservation);
+      if (const auto* gone = std::get_if<ipam::ReservationDeleted>(&change))
+        reservations.remove(revision, gone->id);
+      if (const auto* put = std::get_if<ipam::VlanPut>(&change))
+        vlans.put(revision, put->vlan);
+      if (const auto* gone = std::get_if<ipam::VlanDeleted>(&change))
+        vlans.remove(revision, gone->id);
+      if (const auto* put = std::get_if<ipam::LabelPut>(&change))
+        labels.put(revision, put->label);
+      if (const auto* gone = std::get_if<ipam::LabelDeleted>(&change))
+        labels.remove(revision, gone->id);
     }
   }
 };

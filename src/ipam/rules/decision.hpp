@@ -39,7 +39,7 @@ struct Decision {
                          version >= command_version_with_vlans ? &changes : nullptr};
 
   // Must follow each successful command, operation or row. It reports the thresholds that were
-  // crossed and creates the implicit records.
+  // crossed and updates the implicit records.
   void finish_operation();
 
   // Before one more operation of the command: whether those before it were too much already.

@@ -98,18 +98,12 @@ void ImpliedRecords::delete_if_unused(const VlanPlace& place) {
 }
 
 // Implicit records use no names, so the list of touched names does not grow in these loops.
-void ImpliedRecords::create_missing() {
-  const std::vector<Catalog::Name>& touched = plan_.catalog().touched();
-  for (; handled_ < touched.size(); ++handled_)
-    std::visit([this](const auto& name) { create_if_missing(name); }, touched[handled_]);
-}
-
-void ImpliedRecords::finish() {
-  create_missing();
+void ImpliedRecords::update() {
   for (const Catalog::Name& touched : plan_.catalog().touched())
     std::visit([this](const auto& name) { delete_if_unused(name); }, touched);
+  for (const Catalog::Name& touched : plan_.catalog().touched())
+    std::visit([this](const auto& name) { create_if_missing(name); }, touched);
   plan_.forget_notes();
-  handled_ = 0;
 }
 
 void ImpliedRecords::renumber_provisional() {

@@ -24,11 +24,10 @@ class ImpliedRecords {
 
   // Numbers the provisional records in sorted order. With `changes`, it also saves them.
   void renumber_provisional();
-  // Creates the records for the names that the changes so far have begun to use.
-  void create_missing();
-  // Also deletes the implicit records that nothing uses any more. This waits for the end of a
-  // command, so that a record keeps its id while a split or a transaction replaces its users.
-  void finish();
+  // Creates the records for the names that have come into use, and deletes the implicit records
+  // that nothing uses any more. It runs after a whole operation, so that a record keeps its id
+  // while a split or a merge replaces its users.
+  void update();
 
   VlanId next_vlan_id();
   LabelId next_label_id();
@@ -47,7 +46,6 @@ class ImpliedRecords {
   Counters& counters_;
   Revision revision_;
   std::vector<Change>* const changes_;
-  std::size_t handled_ = 0;  // of Catalog::touched()
 };
 
 // The counters as they would be if the provisional records were saved.

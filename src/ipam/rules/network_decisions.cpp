@@ -160,16 +160,15 @@ void Decision::note_threshold(const NetworkState& state, bool was_reached) {
 }
 
 void Decision::finish_operation() {
-  implied.create_missing();
-  if (version < command_version_with_vlans) return;
   for (const auto& [id, was_reached] : plan.take_threshold_notes()) {
     const NetworkState* const state = plan.network(id);
-    if (state == nullptr) continue;
+    if (state == nullptr || version < command_version_with_vlans) continue;
     const NetworkStats stats = plan.stats(*state);
     if (stats.threshold_reached == was_reached) continue;
     report_crossing(*this, state->network, !was_reached, stats.used(), stats.total,
                     stats.used() == stats.allocated ? "allocated" : "allocated or reserved");
   }
+  implied.update();
 }
 
 std::string held_range(const Address& first, const Address& last) {

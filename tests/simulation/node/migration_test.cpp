@@ -17,17 +17,19 @@
 
 namespace {
 
-// The first migration adds tables and an index. The second one replaces these tables with one that
-// has more columns, and rewrites a table that the store has prepared statements for.
-constexpr std::array<state::Migration, 2> test_migrations = {{
-    {3, R"(
+// The first migration is the real one of format 9, with more tables and an index. The second one
+// replaces these tables with one that has more columns, and rewrites a table that the store has
+// prepared statements for.
+const std::string first_test_migration = std::string(state::known_migrations().front().sql) + R"(
   CREATE TABLE notes(id INTEGER PRIMARY KEY, text TEXT NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE old_notes(id INTEGER NOT NULL, text TEXT NOT NULL, crc INTEGER NOT NULL,
                          until INTEGER NOT NULL, version_crc INTEGER NOT NULL,
                          PRIMARY KEY(id, until)) WITHOUT ROWID;
   CREATE INDEX allocations_by_hostname ON allocations(hostname);
   INSERT INTO notes SELECT id, cidr, row_checksum('notes', id, cidr) FROM networks;
-  INSERT INTO old_notes SELECT *, 9, row_checksum('notes', id, 9, crc) FROM notes;)"},
+  INSERT INTO old_notes SELECT *, 9, row_checksum('notes', id, 9, crc) FROM notes;)";
+const std::array<state::Migration, 2> test_migrations = {{
+    {3, first_test_migration},
     {4, R"(
   CREATE TABLE remarks(text TEXT NOT NULL, id INTEGER NOT NULL, bytes BLOB NOT NULL, author TEXT,
                        crc INTEGER NOT NULL, PRIMARY KEY(id, text)) WITHOUT ROWID;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "violation.hpp"
+#include "tests/unit/catalog_commands.hpp"
 
 namespace simulation {
 
@@ -20,7 +21,7 @@ constexpr Time operation_timeout = 6 * second;
 NodeWorkload::NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed,
                            bool has_mutant)
     : world_(world), cluster_(cluster), second_(seed ^ 0x7365636f6e64) {
-  // Commands of version 2 would only change the seeds that find a mutant.
+  // Commands of later versions would only change the seeds that find a mutant.
   if (second_.chance(50) && !has_mutant) second_percent_ = 5 + second_.below(30);
   base::Random random(seed ^ 0x776f726b);
   clients_ = 1 + random.below(6);
@@ -197,6 +198,9 @@ ipam::Command NodeWorkload::draw_command() {
   ipam::Command command = draw_first_command();
   if (world_.oracle.version_in_force() >= 2 && second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_second_command()};
+  if (world_.oracle.version_in_force() >= 3 && second_.chance(second_percent_))
+    command = {.actor = "client",
+               .body = unit::random_catalog_command(second_, world_.oracle.machine().counters())};
   return command;
 }
 

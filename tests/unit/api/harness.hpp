@@ -286,6 +286,15 @@ class World {
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Allocation>& query) {
     return piece(history_.allocations, query);
   }
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Reservation>& query) {
+    return piece(history_.reservations, query);
+  }
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vlan>& query) {
+    return piece(history_.vlans, query);
+  }
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Label>& query) {
+    return piece(history_.labels, query);
+  }
 
   int secrets_ = 0;
   ipam::Revision revision_;

@@ -16,9 +16,11 @@ struct PlanToReshape {
   std::uint64_t revision = 0;
   TimeMs now = 1705314600000;
   std::vector<Change> changes;
+  CommandVersion version = command_version_latest;
 
   Outcome apply(CommandBody body) {
-    Applied applied = machine.apply(Revision(++revision), now, Command{.body = std::move(body)});
+    Applied applied =
+        machine.apply(Revision(++revision), now, Command{.body = std::move(body)}, version);
     changes = std::move(applied.changes);
     return applied.outcome;
   }
@@ -104,6 +106,7 @@ using Lines = std::vector<std::string>;
 
 TEST_CASE("a split puts blocks in the place of a network, which hold what it held there") {
   PlanToReshape plan;
+  plan.version = 2;  // threshold_test.cpp covers the thresholds of later versions.
   NetworkExtras extras;
   extras.gateway = *parse_address("10.0.0.65");
   extras.threshold_percent = 1;
@@ -194,6 +197,7 @@ TEST_CASE("what was last held outside of a network, which was larger then, is no
 
 TEST_CASE("networks that are one block together become one, as the first of them was") {
   PlanToReshape plan;
+  plan.version = 2;  // threshold_test.cpp covers the thresholds of later versions.
   NetworkExtras extras;
   extras.threshold_percent = 1;
   const NetworkId parent = plan.create("10.0.0.0/16");
@@ -267,6 +271,7 @@ TEST_CASE("networks that cannot be merged say why not") {
 
 TEST_CASE("a network grows and shrinks in its place") {
   PlanToReshape plan;
+  plan.version = 2;  // threshold_test.cpp covers the thresholds of later versions.
   NetworkExtras extras;
   extras.threshold_percent = 10;
   const NetworkId parent = plan.create("10.0.0.0/16");

@@ -93,7 +93,8 @@ TEST_CASE("a new network is stored, stamped and audited") {
   CHECK(network.created_at == first_moment);
   CHECK(network.updated_at == first_moment);
   CHECK(network.revision == Revision(1));
-  REQUIRE(plan.changes.size() == 2);
+  REQUIRE(plan.changes.size() == 4);
+  CHECK((is_implicit(plan.changes[2]) && is_implicit(plan.changes[3])));  // the labels of the tags
   CHECK(std::get<NetworkPut>(plan.changes[0]).network == network);
   const AuditEntry& audit = std::get<AuditAppended>(plan.changes[1]).entry;
   CHECK(to_string(audit.id) == "audit-1");

@@ -62,8 +62,8 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only version 8", "newer");
-  sql(directory.path(), "PRAGMA user_version=8");
+                "has format version 99, but this ipam binary supports only versions 8 to 9", "newer");
+  sql(directory.path(), "PRAGMA user_version=9");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");
@@ -163,6 +163,8 @@ TEST_CASE("content that no node can have written is refused") {
   };
   refused("UPDATE meta SET applied_index=7", "id counters has a wrong checksum");
   refused("UPDATE meta SET now=7", "id counters has a wrong checksum");
+  refused("DELETE FROM catalog_meta", "counters of VLANs and labels is missing");
+  refused("UPDATE labels SET name='other'", "of table labels: its checksum is wrong");
   refused("DELETE FROM meta", "id counters is missing");
   refused("UPDATE networks SET cidr='10.0.0.1/8'",
           "of table networks: its cidr column cannot be read");

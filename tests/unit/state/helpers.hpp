@@ -20,6 +20,7 @@
 #include "sqlite/sqlite.hpp"
 #include "state/row_checksum.hpp"
 #include "state/state_store.hpp"
+#include "tests/unit/catalog_commands.hpp"
 
 namespace state_test {
 
@@ -153,6 +154,7 @@ class Node {
     }
     ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command);
     state::Position position = position_;
+    position.command_version = ipam::command_version_latest;
     if (random_.chance(5))
       position_.configuration = position.configuration =
           fmt::format("configuration as of {}", position_.index);
@@ -184,6 +186,7 @@ class Node {
         ipam::AllocationId(1 + random_.below(machine_.counters().next_allocation));
     const std::uint64_t kind = random_.below(22);
     const ipam::VrfReference vrf = ipam::VrfId(random_.between(1, 3));
+    if (random_.chance(6)) return unit::random_catalog_command(random_, machine_.counters());
     if (random_.chance(10))
       if (const ipam::Network* there = machine_.network(network)) return random_reshape(*there);
     if (kind < 3 && random_.chance(30)) return random_vrf_command(vrf);

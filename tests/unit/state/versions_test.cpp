@@ -35,7 +35,7 @@ void check_at(Loop& loop, state::StateStore& store, const unit::ObjectHistory<Ob
   if (random.chance(50)) query.from = Id(1 + random.below(next_id));
   if (random.chance(50)) query.to = Id(1 + random.below(next_id));
   query.only_superseded = random.chance(40);
-  if constexpr (requires(Object o) { o.network_id; })
+  if constexpr (std::is_same_v<Object, ipam::Allocation>)
     if (random.chance(30))
       query.network_id = ipam::NetworkId(1 + random.below(random.chance(50) ? 8 : 400));
   CAPTURE(query.at);
@@ -111,6 +111,9 @@ TEST_CASE("what was there at a revision is what a model says that keeps every st
       check_at(loop, *store, models.vrfs, random, revision, counters.next_vrf);
       check_at(loop, *store, models.networks, random, revision, counters.next_network);
       check_at(loop, *store, models.allocations, random, revision, counters.next_allocation);
+      check_at(loop, *store, models.reservations, random, revision, counters.next_reservation);
+      check_at(loop, *store, models.vlans, random, revision, counters.next_vlan);
+      check_at(loop, *store, models.labels, random, revision, counters.next_label);
     }
   }
   store.reset();
@@ -118,6 +121,8 @@ TEST_CASE("what was there at a revision is what a model says that keeps every st
   CHECK(connection.integer("SELECT count(*) FROM old_allocations") > 1000);
   CHECK(connection.integer("SELECT count(*) FROM old_networks") > 100);
   CHECK(connection.integer("SELECT count(*) FROM moved_allocations") > 100);
+  for (const char* table : {"old_reservations", "old_vlans", "old_labels"})
+    CHECK(connection.integer(fmt::format("SELECT count(*) FROM {}", table)) > 10);
 }
 
 TEST_CASE("history that is too old goes, and what was there since stays known") {
