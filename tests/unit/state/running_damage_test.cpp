@@ -96,7 +96,7 @@ TEST_CASE("a scan in small steps verifies every row once") {
   while (tables.step())
     rows += connection.integer(fmt::format("SELECT count(*) FROM {}", tables.text(0)));
   for (const std::size_t rows_per_step : {1U, 7U, 100'000U}) {
-    state::RowScan scan(state::expected_schema({}).tables);
+    state::RowScan scan(state::expected_schema(state::known_migrations()).tables);
     while (!scan.step(connection, rows_per_step)) REQUIRE(std::cmp_less_equal(scan.rows(), rows));
     CHECK(std::cmp_equal(scan.rows(), rows));
   }
