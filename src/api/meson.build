@@ -14,7 +14,8 @@ api_sources = files(
   'routes/networks.cpp', 'routes/reservations.cpp', 'routes/reshape.cpp', 'routes/search.cpp',
   'routes/subnets.cpp', 'routes/system.cpp', 'routes/tokens.cpp', 'routes/transactions.cpp',
   'routes/vrfs.cpp', 'routes/watch.cpp', 'watch/change_places.cpp', 'watch/touched_watch.cpp',
-  'watch/watch_event.cpp', 'watch/watch_hub.cpp', 'watch/watch_ring.cpp')
+  'watch/watch_event.cpp', 'watch/watch_hub.cpp', 'watch/watch_ring.cpp',
+  'routes/export_rows.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

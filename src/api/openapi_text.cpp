@@ -134,7 +134,7 @@ const OperationText operations[] = {
     {Method::get, "/search",
      "Search networks, reservations and active allocations by address, CIDR, ID or text", "", 200,
      "SearchResults", "INVALID_PARAMETER"},
-    {Method::post, "/import", "Import VRFs, networks, reservations and allocations from a file",
+    {Method::post, "/import", "Import networks, allocations, VLANs and other objects from a file",
      "@text/plain text/csv application/json application/x-ndjson", 200, "ImportReport",
      "INVALID_PARAMETER INVALID_ARGUMENT BODY_TOO_LARGE NETWORK_EXISTS ADDRESS_IN_USE "
      "CHILD_HOLDS_ALLOCATIONS NETWORK_NOT_FOUND IDEMPOTENCY_KEY_REUSED"},

@@ -79,7 +79,7 @@ constexpr Route routes[] = {
     {Method::post, "/import", import_rows, edit, false,
      {"format", "on_conflict", "encoding", "clear_empty", "dry_run"}},
     {Method::get, "/export", export_rows, view, true,
-     {"format", "vrf", "network_id", "within", "zone", "name_server", "domain", "raw"}},
+     {"format", "vrf", "network_id", "within", "zone", "name_server", "domain", "raw", "at"}},
     {Method::get, "/audit", list_audit, view_all, true,
      {"limit", "cursor", "resource", "actor", "action", "since", "until"},
      {"resource", "actor", "action"}},

@@ -47,6 +47,7 @@ constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"metadata", "metadata"},
     {"mac", "mac macaddress macaddr hwaddress hwaddr hardwareaddress ethernetaddress"},
     {"vlan", "vlan vlanid vlannumber"},
+    {"vid", "vid"},
     {"rd", "rd routedistinguisher"},
     {"pool", "pool ispool"},
     {"setting", "requests hostcheck discover vlandomain markutilized"},
@@ -57,16 +58,6 @@ constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"setting", "markedutilized markedpopulated"},
     {shown_field, "depth"},
 };
-
-std::string squeezed(std::string_view column) {
-  std::string name;
-  for (const char c : word_of(column)) {
-    const bool is_sign = c == ' ' || c == '_' || c == '-' || c == '*' || c == '.' || c == '(' ||
-                         c == ')' || c == '/' || c == '\t' || c == '\n' || c == ':';
-    if (!is_sign) name += c;
-  }
-  return name;
-}
 
 std::unordered_map<std::string, std::string_view> by_name() {
   std::unordered_map<std::string, std::string_view> fields;
@@ -83,6 +74,16 @@ std::unordered_map<std::string, std::string_view> by_name() {
 }
 
 }  // namespace
+
+std::string squeezed(std::string_view column) {
+  std::string name;
+  for (const char c : word_of(column)) {
+    const bool is_sign = c == ' ' || c == '_' || c == '-' || c == '*' || c == '.' || c == '(' ||
+                         c == ')' || c == '/' || c == '\t' || c == '\n' || c == ':';
+    if (!is_sign) name += c;
+  }
+  return name;
+}
 
 std::string_view field_of(std::string_view column) {
   static const auto fields = by_name();

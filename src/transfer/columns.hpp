@@ -7,6 +7,9 @@
 
 namespace transfer {
 
+// Returns the name in lower case without spaces and punctuation: "VLAN Name" becomes "vlanname".
+std::string squeezed(std::string_view column);
+
 // The field of object_of() (fields.hpp) that a column or key names, in whatever case and with
 // whatever between its words ("IP Address", "ip_address"); "" where it is none of ours. `shown` is
 // what lists and other tools have for people to read, and follows from the rest or is made anew.

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 #include <charconv>
 
+#include "ipam/model/mac.hpp"
 #include "transfer/columns.hpp"
 #include "transfer/document_reader.hpp"
 #include "transfer/values.hpp"
@@ -31,6 +32,9 @@ class Record {
       : fields_(std::move(fields)), is_taken_(fields_.size()), reading_(reading) {
     for (Field& field : fields_)
       if (field.label.empty()) field.label = field.name;
+    for (std::size_t i = 0; i < fields_.size(); ++i)
+      if (is_one_of(fields_[i].name, {"", "setting", shown_field}))
+        other_columns_.emplace_back(i, squeezed(fields_[i].label));
   }
 
   // The first that is not empty.
@@ -44,6 +48,31 @@ class Record {
     return std::all_of(fields_.begin(), fields_.end(), [names](const Field& field) {
       return field.value.empty() || is_one_of(field.name, names);
     });
+  }
+
+  // These two read columns that are not fields in every type of row, by their squeezed() names.
+  // The first name that has a value wins. A column that is not taken also becomes metadata.
+  using Names = std::initializer_list<std::string_view>;
+  std::string column(Names names) const {
+    for (const std::string_view name : names)
+      for (const auto& [index, known] : other_columns_)
+        if (known == name && !says_nothing(fields_[index].value))
+          return cleaned(trimmed(fields_[index].value));
+    return {};
+  }
+  std::string take_column(Names names) {
+    for (const std::string_view name : names)
+      for (const auto& [index, known] : other_columns_) {
+        if (known != name || fields_[index].value.empty()) continue;
+        is_taken_[index] = true;
+        return cleaned(fields_[index].value);
+      }
+    return {};
+  }
+  // Sets a metadata key unless the row has a value for it.
+  void fill(ipam::Metadata& metadata, std::string_view key, std::string_view value) {
+    if (value.empty() || ipam::find_value(metadata, key) != nullptr) return;
+    transfer::keep(metadata, key, value, reading_.ignored);
   }
 
   // A text for people, as it stands there.
@@ -180,15 +209,51 @@ class Record {
       return transfer::keep(metadata, "vlan", without_point(cleaned(field.value)),
                             reading_.ignored);
     if (name == "mac")
-      return transfer::keep(metadata, "mac", read_mac(field.value).value_or(field.value),
+      return transfer::keep(metadata, "mac",
+                            ipam::parse_mac(read_mac(field.value).value_or(field.value))
+                                .value_or(field.value),
                             reading_.ignored);
     transfer::keep(metadata, key_of(field), cleaned(field.value), reading_.ignored);
   }
 
   std::vector<Field> fields_;
   std::vector<bool> is_taken_;
+  std::vector<std::pair<std::size_t, std::string>> other_columns_;  // index and squeezed() name
   Reading& reading_;
 };
+
+std::string site_named_by(const Record& record) {
+  // NetBox 4.2 and later write "dcim.site" or "DCIM | site" as the type of a scope.
+  if (word_of(record.column({"scopetype"})).ends_with("site")) return record.column({"scope"});
+  return record.column({"site", "sitename", "location"});
+}
+
+// Returns the metadata of a row, with the site and the tenant under their documented keys as well.
+ipam::Metadata take_described_metadata(Record& record) {
+  ipam::Metadata metadata = record.take_metadata();
+  record.fill(metadata, ipam::site_key, site_named_by(record));
+  record.fill(metadata, ipam::tenant_key, record.column({"tenantname", "customer"}));
+  return metadata;
+}
+
+// The default L2 domain of phpIPAM corresponds to no group.
+std::string group_of_domain(const std::string& domain) {
+  return word_of(domain) == "default" ? "" : domain;
+}
+
+// Sets the keys that link a network to its VLAN from the columns that have other names.
+void add_vlan_link(Record& record, ipam::Metadata& metadata) {
+  if (const auto vid = read_vid(record.value_of("vid")))
+    record.fill(metadata, ipam::vlan_key, std::to_string(*vid));
+  if (!ipam::vlan_place_of(metadata)) return;
+  record.fill(metadata, ipam::vlan_name_key, record.column({"vlanname"}));
+  record.fill(metadata, ipam::vlan_group_key, record.column({"vlangroup"}));
+  const std::string domain = record.column({"vlandomain", "l2domain"});
+  record.fill(metadata, ipam::vlan_group_key, group_of_domain(domain));
+  // In the default domain, the site must not act as the group.
+  if (!domain.empty() && ipam::find_value(metadata, ipam::site_key) != nullptr)
+    metadata.emplace(ipam::vlan_group_key, "");
+}
 
 // "" is the default one.
 std::string vrf_named_by(Record& record) {
@@ -241,7 +306,8 @@ Object network_of(Record& record) {
   if (row.is_implied) (void)record.take("implied");
   record.clear({"description", "tags", "status", "strategy", "gateway", "quarantine_seconds",
                 "threshold_percent", "pool", "comments"});
-  row.metadata = record.take_metadata();
+  row.metadata = take_described_metadata(record);
+  add_vlan_link(record, row.metadata);
   return row;
 }
 
@@ -328,7 +394,7 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
     record.clear({one.name});
   }
   record.clear({"expires_at"});
-  row.metadata.merge(record.take_metadata());
+  row.metadata.merge(take_described_metadata(record));
   return row;
 }
 
@@ -358,14 +424,72 @@ Object reservation_of(Record& record, std::vector<std::string>& resets) {
   record.clear({"tags"});
   if (row.reason.empty() && (record.is_empty("reason") || record.is_empty("description")))
     resets.emplace_back("reason");
+  row.metadata = take_described_metadata(record);
+  return row;
+}
+
+// If the file does not state the type of the row, an unknown status is kept as metadata.
+std::optional<Object> vlan_of(Record& record, bool is_type_stated) {
+  const std::string status = network_status_of(record.value_of("status"));
+  if (!is_type_stated && is_one_of(status, {"free", "available"})) {
+    record.ignore("free VLAN ID");
+    return std::nullopt;
+  }
+  VlanRow row;
+  const std::string_view place = record.has("vid") || !record.has("vlan") ? "vid" : "vlan";
+  const std::string vid = record.take(place);
+  row.vid = read_vid(vid).value_or(0);
+  if (row.vid == 0)
+    record.refuse(place, fmt::format("a VLAN needs a VID from {} to {}, not {:?}", ipam::vid_min,
+                                     ipam::vid_max, vid));
+  row.name = record.take_text("name");
+  if (row.name.empty()) row.name = record.take_column({"vlanname"});
+  row.group = record.take_column({"vlangroup", "group"});
+  if (row.group.empty()) {
+    const std::string domain = record.take_column({"vlandomain", "domain", "l2domain"});
+    row.group = domain.empty() ? site_named_by(record) : group_of_domain(domain);
+  }
+  row.status = ipam::parse_vlan_status(status);
+  if (is_type_stated && !row.status && !status.empty())
+    record.refuse("status", fmt::format("the status of a VLAN must be active, reserved or "
+                                        "deprecated, not {:?}", status));
+  if (row.status) (void)record.take("status");
+  row.description = record.take_text("description");
+  row.tags = split_tags(record.take_text("tags"));
+  row.is_implied = record.take("implied") == "true";
+  record.clear({"name", "description", "tags", "status"});
+  row.metadata = take_described_metadata(record);
+  return row;
+}
+
+Object label_of(Record& record) {
+  LabelRow row;
+  const std::string kind = record.take_column({"kind"});
+  if (const auto known = ipam::parse_label_kind(word_of(kind)))
+    row.kind = *known;
+  else
+    record.refuse("kind", fmt::format("the kind of a label must be site, tenant, role, vlan_group "
+                                      "or tag, not {:?}", kind));
+  row.name = record.take_text("name");
+  if (row.name.empty()) record.refuse("name", "a label needs a name");
+  row.slug = record.take_column({"slug"});
+  row.description = record.take_text("description");
+  row.is_implied = record.take("implied") == "true";
+  record.clear({"description"});
   row.metadata = record.take_metadata();
   return row;
 }
 
-enum class Type : std::uint8_t { unknown, vrf, network, allocation, reservation };
+enum class Type : std::uint8_t { unknown, vrf, network, allocation, reservation, vlan, label };
 
-Type named_type(std::string_view text) {
-  const std::string word = word_of(text);
+Type named_type(const Record& record) {
+  const std::string word = word_of(record.value_of("type"));
+  // In a row with addresses, these two words describe the network or the host.
+  if (is_one_of(word, {"vlan", "label"})) {
+    if (record.has("cidr") || record.has("ip") || record.has("start") || record.has("range"))
+      return Type::unknown;
+    return word == "vlan" ? Type::vlan : Type::label;
+  }
   if (word == "vrf") return Type::vrf;
   if (is_one_of(word, {"network", "subnet", "prefix"})) return Type::network;
   if (is_one_of(word, {"allocation", "address", "ip", "ip address", "host"}))
@@ -381,7 +505,8 @@ Type guessed_type(const Record& record) {
   if (record.has("start")) return Type::reservation;
   if (record.has("range"))
     return read_network(record.value_of("range")) ? Type::network : Type::reservation;
-  // A list of VLANs, sites or customers has names, too.
+  if (!record.has("rd") && (record.has("vid") || record.has("vlan"))) return Type::vlan;
+  // A list of sites or customers has names, too.
   const bool is_vrf = record.has("name") &&
                       (record.has("rd") ||
                        record.has_only({"name", "description", "type", "tags", shown_field}));
@@ -402,6 +527,10 @@ void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value
   if (size < value.size())
     ignored.push_back(fmt::format("{} beyond {} bytes", key, ipam::metadata_value_bytes_max));
   metadata.emplace(key, value.substr(0, size));
+}
+
+std::optional<std::uint32_t> read_vid(std::string_view text) {
+  return ipam::parse_vid(without_point(std::string(trimmed(text))));
 }
 
 void add_routers(std::string_view routers, std::vector<Field>& fields) {
@@ -452,16 +581,15 @@ std::vector<std::string> split_tags(std::string_view text) {
 Reading object_of(std::vector<Field> fields) {
   Reading reading;
   Record record(std::move(fields), reading);
-  Type type = named_type(record.value_of("type"));
-  if (type == Type::unknown)
-    type = guessed_type(record);
-  else
-    (void)record.take("type");
-  switch (type) {
+  const Type named = named_type(record);
+  if (named != Type::unknown) (void)record.take("type");
+  switch (named != Type::unknown ? named : guessed_type(record)) {
     case Type::vrf: reading.object = vrf_of(record); break;
     case Type::network: reading.object = network_of(record); break;
     case Type::allocation: reading.object = allocation_of(record, reading); break;
     case Type::reservation: reading.object = reservation_of(record, reading.resets); break;
+    case Type::vlan: reading.object = vlan_of(record, named == Type::vlan); break;
+    case Type::label: reading.object = label_of(record); break;
     case Type::unknown:
       record.refuse("", "the row needs a network (cidr), an address (ip), a range (start) or the "
                         "name of a VRF");

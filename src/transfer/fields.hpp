@@ -25,11 +25,13 @@ struct Reading {
   std::vector<std::string> ignored;  // kinds of Ignored, one for each value
 };
 
-// type is vrf, network, allocation or reservation, guessed where it is missing. The fields are
-// those of a row; ip and start may be ranges, and mask the length of cidr or ip. What a row has no
-// place for becomes metadata. Empty values are as if they were not there, but in metadata and where
-// they clear.
+// `type` is vrf, network, allocation, reservation, vlan or label, and it is inferred if it is
+// missing. `ip` and `start` may be ranges, and `mask` gives the length of `cidr` or `ip`. A value
+// without a field becomes metadata. Empty values are ignored unless they are in metadata or clear.
 Reading object_of(std::vector<Field> fields);
+
+// Parses a VID, also in the form "120.0" that spreadsheets write.
+std::optional<std::uint32_t> read_vid(std::string_view text);
 
 // Where Findings say so, each field that is empty empties what is there.
 void clear_empty(std::vector<Field>& fields, const Findings& findings);

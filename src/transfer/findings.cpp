@@ -25,10 +25,12 @@ std::size_t string_bytes(const AnyRow& row) {
     if constexpr (requires { row.name; }) bytes += row.name.size();
     if constexpr (requires { row.comments; }) bytes += row.comments.size();
   }
-  if constexpr (requires { row.vrf; }) {
-    bytes += row.vrf.size() + string_bytes(row.tags);
+  if constexpr (requires { row.vrf; }) bytes += row.vrf.size();
+  if constexpr (requires { row.group; }) bytes += row.group.size();
+  if constexpr (requires { row.slug; }) bytes += row.slug.size();
+  if constexpr (requires { row.tags; }) bytes += string_bytes(row.tags);
+  if constexpr (requires { row.metadata; })
     for (const auto& [key, value] : row.metadata) bytes += key.size() + value.size();
-  }
   return bytes;
 }
 

@@ -18,7 +18,7 @@ struct ReadError {
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
 
-// What a file holds that has no place here, by kind: "63 records of ipam.vlan".
+// What a file holds that has no place here, by kind: "8 records of ipam.rir".
 struct Ignored {
   std::string kind;
   std::uint64_t count = 0;

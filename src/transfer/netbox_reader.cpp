@@ -1,6 +1,7 @@
 #include "transfer/netbox_reader.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -29,9 +30,60 @@ bool is_passed_over(std::string_view field) {
                            "prefix_length", "ip_version", "host", "mask_length"});
 }
 
+// The fields of VLANs and labels that are read separately or that NetBox computes.
+bool is_catalog_field(std::string_view field) {
+  return field.ends_with("_count") ||
+         is_one_of(field, {"vid", "slug", "group", "vlan_group", "vid_ranges", "min_vid", "max_vid",
+                           "total_vlan_ids", "tagged_items"});
+}
+
+std::optional<ipam::LabelKind> label_kind_of(std::string_view model) {
+  if (model == "dcim.site") return ipam::LabelKind::site;
+  if (model == "tenancy.tenant") return ipam::LabelKind::tenant;
+  if (model == "ipam.role") return ipam::LabelKind::role;
+  if (model == "ipam.vlangroup") return ipam::LabelKind::vlan_group;
+  if (model == "extras.tag") return ipam::LabelKind::tag;
+  return std::nullopt;
+}
+
+// Fixtures write nested values as JSON inside a string.
+json::value unquoted(const json::value& value) {
+  if (!value.is_string()) return value;
+  auto parsed = parse_document(text_of(value));
+  return parsed ? *std::move(parsed) : json::value();
+}
+
+// Reads [100, 199] of the REST API, or {"lower": "100", "upper": "200", "bounds": "[)"}.
+std::string vid_range_of(const json::value& range) {
+  if (const json::array* ends = range.if_array(); ends && ends->size() == 2)
+    return fmt::format("{}-{}", text_of(ends->at(0)), text_of(ends->at(1)));
+  const auto member = [&range](std::string_view name) {
+    const json::value* value = range.is_object() ? find(range.get_object(), name) : nullptr;
+    return value != nullptr ? text_of(*value) : "";
+  };
+  const auto upper = ipam::parse_vid(member("upper"));
+  const std::uint32_t last = upper ? *upper - !member("bounds").ends_with(']') : ipam::vid_max;
+  return fmt::format("{}-{}", ipam::parse_vid(member("lower")).value_or(ipam::vid_min), last);
+}
+
+// Returns text such as "100-199,300-399", or an empty string if the group states no ranges.
+std::string vid_ranges_of(const json::object& group) {
+  const json::value* const first = find(group, "min_vid");
+  const json::value* const last = find(group, "max_vid");
+  if (first != nullptr && last != nullptr) return text_of(*first) + "-" + text_of(*last);
+  const json::value* const field = find(group, "vid_ranges");
+  const json::value ranges = field != nullptr ? unquoted(*field) : json::value();
+  std::vector<std::string> texts;
+  if (ranges.is_array())
+    for (const json::value& range : ranges.get_array())
+      texts.push_back(vid_range_of(unquoted(range)));
+  return fmt::format("{}", fmt::join(texts, ","));
+}
+
 // The models that fixtures refer to by number.
 std::string_view model_of(std::string_view field) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> references = {{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> references = {{
+      {"region", "dcim.region"},
       {"tenant", "tenancy.tenant"},
       {"role", "ipam.role"},
       {"site", "dcim.site"},
@@ -107,6 +159,7 @@ class Converter {
     row.comments = comments();
     row.tags = records_.tags_of(record_);
     row.metadata = metadata();
+    link_to_group(row.metadata);
     const json::value* is_pool = find(fields_, "is_pool");
     row.is_pool = is_pool && *is_pool == json::value(true);
     // One that an installation made for itself is kept as a text. Nautobot has containers by type.
@@ -158,6 +211,44 @@ class Converter {
     row.tags = records_.tags_of(record_);
     row.metadata = metadata();
     drop_active(row.metadata);
+    return row;
+  }
+
+  std::optional<VlanRow> vlan() {
+    const auto vid = ipam::parse_vid(text("vid"));
+    if (!vid) return std::nullopt;
+    VlanRow row{.group = cleaned(records_.group_of(fields_)), .vid = *vid};
+    row.name = cleaned(text("name"));
+    row.description = description_and_comments();
+    row.tags = records_.tags_of(record_);
+    row.metadata = metadata();
+    // A status that an installation has defined for itself stays in the metadata.
+    row.status = ipam::parse_vlan_status(word_of(text("status")));
+    if (row.status) row.metadata.erase("status");
+    return row;
+  }
+
+  std::optional<LabelRow> label(ipam::LabelKind kind) {
+    LabelRow row{.kind = kind, .name = cleaned(text("name")), .is_implied = true};
+    if (kind == ipam::LabelKind::vlan_group)
+      row.name = cleaned(records_.group_name(fields_, record_.number));
+    const bool is_tag = kind == ipam::LabelKind::tag;
+    if (row.name.empty() || (is_tag && row.name.size() > ipam::tag_bytes_max)) return std::nullopt;
+    if (ipam::is_slug(text("slug"))) row.slug = text("slug");
+    row.description = description();
+    row.metadata = metadata();
+    keep("comments", comments(), row.metadata);
+    keep("vid_ranges", vid_ranges_of(fields_), row.metadata);
+    keep("tags", join_tags(records_.tags_of(record_)), row.metadata);
+    const bool is_site = kind == ipam::LabelKind::site;
+    if (const json::value* group = find(fields_, "group"))
+      keep("group", records_.name_of(*group, is_site ? "dcim.sitegroup" : "tenancy.tenantgroup"),
+           row.metadata);
+    const ipam::Metadata netbox_defaults = {
+        {"color", "9e9e9e"}, {"status", "active"}, {"vid_ranges", "1-4094"}, {"weight", "1000"}};
+    for (const auto& [key, value] : netbox_defaults)
+      if (const auto it = row.metadata.find(key); it != row.metadata.end() && it->second == value)
+        row.metadata.erase(it);
     return row;
   }
 
@@ -218,8 +309,10 @@ class Converter {
 
   ipam::Metadata metadata() {
     ipam::Metadata metadata;
+    const bool is_catalog = record_.model == "ipam.vlan" || label_kind_of(record_.model);
     for (const auto& field : fields_)
-      if (!is_passed_over(field.key()) && is_set(field.value()))
+      if (!is_passed_over(field.key()) && is_set(field.value()) &&
+          !(is_catalog && is_catalog_field(field.key())))
         keep(field.key(), records_.name_of(field.value(), model_of(field.key())), metadata);
     add_vlan(metadata);
     add_scope(metadata);
@@ -252,6 +345,19 @@ class Converter {
     if (vlan == nullptr) return keep("vlan", records_.name_of(*value, "ipam.vlan"), metadata);
     if (const json::value* number = find(*vlan, "vid")) keep("vlan", text_of(*number), metadata);
     if (const json::value* name = find(*vlan, "name")) keep("vlan_name", text_of(*name), metadata);
+  }
+
+  // Sets `vlan_group` if the site of the prefix does not lead to its VLAN. This needs the VLAN's
+  // own record.
+  void link_to_group(ipam::Metadata& metadata) const {
+    const json::value* reference = find(fields_, "vlan");
+    if (reference != nullptr && reference->is_object())
+      reference = find(reference->get_object(), "id");
+    const json::object* vlan = reference ? records_.find_record("ipam.vlan", *reference) : nullptr;
+    const auto place = ipam::vlan_place_of(metadata);
+    if (vlan == nullptr || !place) return;
+    std::string group = cleaned(records_.group_of(*vlan));
+    if (group != place->group) metadata[std::string(ipam::vlan_group_key)] = std::move(group);
   }
 
   // {"scope_type": "dcim.site", "scope": {"name": "Berlin"}}, or by numbers.
@@ -314,6 +420,56 @@ constexpr std::array<std::pair<std::string_view, Convert>, 5> conversions = {{
     {"ipam.ipaddress", &Converter::allocation},
 }};
 
+using LabelNames = std::set<std::pair<ipam::LabelKind, std::string>>;
+
+// Returns the labels that the rows create implicitly.
+LabelNames labels_used_by(const std::vector<Row>& rows) {
+  LabelNames names;
+  const auto add = [&names]<class Any>(const Any& row) {
+    if constexpr (requires { row.tags; }) {
+      for (const std::string& tag : row.tags) names.emplace(ipam::LabelKind::tag, tag);
+      for (const auto& [key, value] : row.metadata) {
+        const auto kind = ipam::parse_label_kind(key);
+        const bool is_address_role = std::is_same_v<Any, AllocationRow> && key == ipam::role_key;
+        if (kind && *kind != ipam::LabelKind::tag && !is_address_role) names.emplace(*kind, value);
+      }
+    }
+  };
+  for (const Row& row : rows) std::visit(add, row.object);
+  return names;
+}
+
+// Appends the VLANs, and the labels that differ from those which the other rows imply.
+void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Findings& findings) {
+  const Prefixes none;
+  const bool has_other_rows = !rows.empty();
+  for (const NetboxRecord& record : records.all()) {
+    if (record.model != "ipam.vlan") continue;
+    auto vlan = Converter(records, record, none, findings).vlan();
+    if (!vlan) {
+      findings.ignore(record.model);
+      continue;
+    }
+    vlan->is_implied = has_other_rows;
+    rows.push_back({record.position, *std::move(vlan)});
+  }
+  std::optional<LabelNames> used;
+  for (const NetboxRecord& record : records.all()) {
+    const auto kind = label_kind_of(record.model);
+    if (!kind) continue;
+    auto label = Converter(records, record, none, findings).label(*kind);
+    if (!label) {
+      findings.ignore(record.model);
+      continue;
+    }
+    if (!used) used = labels_used_by(rows);
+    const bool is_plain = (label->slug.empty() || label->slug == ipam::slug_of(label->name)) &&
+                          label->description.empty() && label->metadata.empty();
+    if (!is_plain || !used->contains({*kind, label->name}))
+      rows.push_back({record.position, *std::move(label)});
+  }
+}
+
 }  // namespace
 
 void NetboxReader::document(const json::value& document, Findings& findings) {
@@ -342,9 +498,11 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       }
       rows.push_back({record.position, std::move(object)});
     }
+  add_catalog_rows(records, rows, findings);
   for (Row& row : rows) findings.add(row.position, std::move(row.object));
   for (const NetboxRecord& record : records.all())
-    if (std::none_of(conversions.begin(), conversions.end(),
+    if (record.model != "ipam.vlan" && !label_kind_of(record.model) &&
+        std::none_of(conversions.begin(), conversions.end(),
                      [&](const auto& known) { return known.first == record.model; }))
       findings.ignore(record.model);
 }

@@ -30,6 +30,13 @@ std::string model_of(const json::object& fields) {
   if (find(fields, "prefix")) return find(fields, "rir") ? "ipam.aggregate" : "ipam.prefix";
   if (find(fields, "vid")) return "ipam.vlan";
   if (fields.contains("rd")) return "ipam.vrf";
+  const json::value* const url = find(fields, "url");
+  for (const auto& [path, model] : {std::pair{"/dcim/sites/", "dcim.site"},
+                                    {"/tenancy/tenants/", "tenancy.tenant"},
+                                    {"/ipam/roles/", "ipam.role"},
+                                    {"/ipam/vlan-groups/", "ipam.vlangroup"},
+                                    {"/extras/tags/", "extras.tag"}})
+    if (url != nullptr && text_of(*url).find(path) != std::string::npos) return model;
   return "other";
 }
 
@@ -53,6 +60,10 @@ NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
   for (const NetboxRecord& record : records_) {
     if (record.model == "ipam.vrf") note_vrf(*record.fields, record.number);
     if (record.model == "extras.taggeditem") note_tag(*record.fields);
+    if (record.model == "ipam.vlangroup") note_group(*record.fields, record.number);
+    const json::value* group = find(*record.fields, "group");
+    if (record.model == "ipam.vlan" && group != nullptr && group->is_object())
+      note_group(group->get_object(), number_of(find(group->get_object(), "id")));
     const json::value* vrf = find(*record.fields, "vrf");
     if (vrf != nullptr && vrf->is_object())
       note_vrf(vrf->get_object(), number_of(find(vrf->get_object(), "id")));
@@ -85,6 +96,9 @@ void NetboxRecords::add(const json::value& value) {
     record.model = model_of(*object);
     record.fields = object;
     record.number = number_of(find(*object, "id"));
+    // The VLAN that is nested in a prefix lacks its group and site, so it is looked up.
+    if (record.number && record.model == "ipam.vlan")
+      by_number_.emplace(std::pair(record.model, *record.number), record.fields);
   }
   records_.push_back(std::move(record));
 }
@@ -92,6 +106,11 @@ void NetboxRecords::add(const json::value& value) {
 void NetboxRecords::note_vrf(const json::object& vrf, std::optional<std::uint64_t> number) {
   if (const json::value* name = find(vrf, "name"); name && number)
     vrfs_[text_of(*name)].insert(*number);
+}
+
+void NetboxRecords::note_group(const json::object& group, std::optional<std::uint64_t> number) {
+  if (const json::value* name = find(group, "name"); name && number)
+    groups_[text_of(*name)].insert(*number);
 }
 
 // {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}
@@ -167,6 +186,30 @@ std::string NetboxRecords::vrf_of(const json::object& fields) const {
   if (const json::object* record = find_record("ipam.vrf", *vrf))
     return vrf_name(*record, number_of(vrf));
   return vrf->is_string() ? text_of(*vrf) : "#" + text_of(*vrf);
+}
+
+std::string NetboxRecords::group_name(const json::object& group,
+                                      std::optional<std::uint64_t> number) const {
+  const json::value* name = find(group, "name");
+  std::string text = name != nullptr ? text_of(*name) : "";
+  const auto same = groups_.find(text);
+  if (same == groups_.end() || same->second.size() < 2) return text;
+  return fmt::format("{} (#{})", text, number.value_or(0));
+}
+
+std::string NetboxRecords::group_of(const json::object& vlan) const {
+  const json::value* group = find(vlan, "group");
+  if (group == nullptr) group = find(vlan, "vlan_group");  // Nautobot
+  if (group == nullptr) {
+    const json::value* site = find(vlan, "site");
+    return site != nullptr ? name_of(*site, "dcim.site") : "";
+  }
+  if (const json::object* object = group->if_object())
+    return group_name(*object, number_of(find(*object, "id")));
+  if (const json::object* record = find_record("ipam.vlangroup", *group))
+    return group_name(*record, number_of(group));
+  // A site that is missing from the file is called "#2". The group 2 must not share its VIDs.
+  return group->is_number() ? "VLAN group #" + text_of(*group) : name_of(*group);
 }
 
 std::vector<std::string> NetboxRecords::tags_of(const NetboxRecord& record) const {

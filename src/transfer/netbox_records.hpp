@@ -47,16 +47,23 @@ class NetboxRecords {
   // Names of VRFs need not be unique in NetBox: those that are not have their RD behind them.
   std::string vrf_name(const boost::json::object& vrf, std::optional<std::uint64_t> number) const;
   std::string vrf_of(const boost::json::object& fields) const;
+  // VLAN groups in different scopes can have the same name. Their numbers tell them apart.
+  std::string group_name(const boost::json::object& group,
+                         std::optional<std::uint64_t> number) const;
+  // Returns the name of the VLAN's group, or else of its site, or else an empty string.
+  std::string group_of(const boost::json::object& vlan) const;
   std::vector<std::string> tags_of(const NetboxRecord& record) const;
 
  private:
   void add(const boost::json::value& value);
   void note_vrf(const boost::json::object& vrf, std::optional<std::uint64_t> number);
+  void note_group(const boost::json::object& group, std::optional<std::uint64_t> number);
   void note_tag(const boost::json::object& tagged);
 
   std::vector<NetboxRecord> records_;
   std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
   std::map<std::string, std::set<std::uint64_t>> vrfs_;  // numbers by name
+  std::map<std::string, std::set<std::uint64_t>> groups_;  // VLAN group numbers by name
   std::map<std::uint64_t, std::uint64_t> pages_;  // records that are here, by how many there are
   std::map<std::pair<std::string, std::uint64_t>, std::vector<std::string>> tags_;
 };

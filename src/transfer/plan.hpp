@@ -8,8 +8,10 @@
 
 namespace transfer {
 
-// VRFs, then networks, then what is in them. Objects of one rank do not need one another.
-inline constexpr std::size_t rank_max = 2;
+// VRFs and labels come first, then VLANs, then networks, then the objects in networks. Objects of
+// one rank do not need one another. Labels precede their users so that no implicit label takes
+// their slugs.
+inline constexpr std::size_t rank_max = 3;
 std::size_t rank_of(const Object& object);
 
 // Brings the rows into this order, those of one rank in the order that they had, and splits

@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "ipam/model/address.hpp"
+#include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace transfer {
 
@@ -67,7 +69,38 @@ struct ReservationRow {
   friend bool operator==(const ReservationRow&, const ReservationRow&) = default;
 };
 
-using Object = std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow>;
+struct VlanRow {
+  std::string group = {};
+  std::uint32_t vid = 0;
+  std::string name = {};
+  std::optional<ipam::VlanStatus> status = {};  // A new VLAN is active by default.
+  std::string description = {};
+  std::vector<std::string> tags = {};
+  ipam::Metadata metadata = {};
+  // The row accompanies the networks of its file. It is not a conflict if the record exists.
+  bool is_implied = false;
+
+  friend bool operator==(const VlanRow&, const VlanRow&) = default;
+};
+
+// A site, tenant, role, VLAN group or tag.
+struct LabelRow {
+  ipam::LabelKind kind = ipam::LabelKind::site;
+  std::string name = {};
+  std::string slug = {};  // derived from the name if it is empty
+  std::string description = {};
+  ipam::Metadata metadata = {};
+  bool is_implied = false;  // as in VlanRow
+
+  friend bool operator==(const LabelRow&, const LabelRow&) = default;
+};
+
+using Object = std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow, VlanRow, LabelRow>;
+
+// VLANs and labels belong to no VRF.
+inline bool is_catalog_row(const Object& object) {
+  return std::holds_alternative<VlanRow>(object) || std::holds_alternative<LabelRow>(object);
+}
 
 struct Row {
   // Where it stood: the line of a text, from 1; the place of the record in a JSON document, from 1.

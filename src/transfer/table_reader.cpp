@@ -27,13 +27,18 @@ struct Layout {
 std::size_t known_columns(const CsvRecord& record) {
   std::size_t known = 0;
   bool has_place = false;
+  bool has_vlan = false;
+  bool has_vlan_detail = false;
   for (const std::string& cell : record.cells) {
     const std::string_view field = field_of(cell);
+    has_vlan = has_vlan || is_one_of(field, {"vlan", "vid"});
+    has_vlan_detail = has_vlan_detail || field == "description" ||
+                      is_one_of(squeezed(cell), {"vlanname", "vlangroup", "group", "site", "type"});
     if (field.empty() && !cell.starts_with("metadata.")) continue;
     ++known;
     has_place = has_place || is_place(field);
   }
-  return has_place ? known : 0;
+  return has_place || (has_vlan && has_vlan_detail) ? known : 0;
 }
 
 Layout layout_of(std::string_view head) {
@@ -58,13 +63,37 @@ bool has(const std::vector<std::string>& columns, std::string_view name) {
                      [name](const std::string& column) { return word_of(column) == name; });
 }
 
+bool is_address_field(std::string_view field) { return is_place(field) && field != "name"; }
+
 TableReader::Dialect dialect_of(const std::vector<std::string>& columns) {
   for (const std::string_view name : {"section", "ip state", "master subnet", "vlan domain"})
     if (has(columns, name)) return TableReader::Dialect::phpipam;
   for (const auto& [tenant, role] : {std::pair("tenant", "role"), std::pair("tenant", "rir"),
                                      std::pair("mandant", "rolle")})
     if (has(columns, tenant) && has(columns, role)) return TableReader::Dialect::netbox;
-  return TableReader::Dialect::general;
+  const bool lists_vlans = has(columns, "name") && has(columns, "number") &&
+                           has(columns, "domain") &&
+                           std::ranges::none_of(fields_of(columns), is_address_field);
+  return lists_vlans ? TableReader::Dialect::phpipam : TableReader::Dialect::general;
+}
+
+// phpIPAM groups VLANs by their L2 domain and never by their location.
+void add_l2_domain(std::vector<Field>& fields) {
+  std::string domain = "default";
+  for (const Field& field : fields)
+    if (word_of(field.label) == "domain" && !field.value.empty()) domain = field.value;
+  fields.push_back({std::string(shown_field), std::move(domain), "l2 domain"});
+}
+
+// Whether the row has a VID and no addresses.
+bool is_vlan_row(const std::vector<Field>& fields) {
+  const auto is_vid = [](const Field& field) {
+    return is_one_of(field.name, {"vlan", "vid"}) && read_vid(field.value).has_value();
+  };
+  const auto is_address = [](const Field& field) {
+    return is_address_field(field.name) && !says_nothing(field.value);
+  };
+  return std::ranges::any_of(fields, is_vid) && std::ranges::none_of(fields, is_address);
 }
 
 // "blue (65000:3)" as "blue" and "65000:3".
@@ -192,10 +221,15 @@ void TableReader::take_header(const CsvRecord& record, Findings& findings) {
   header_.columns = record.cells;
   header_.fields = fields_of(record.cells);
   if (dialect_ == Dialect::general) dialect_ = dialect_of(record.cells);
+  has_addresses_ = std::ranges::any_of(header_.fields, is_address_field);
   for (std::size_t i = 0; i < header_.fields.size(); ++i) {
     const std::string name = word_of(header_.columns[i]);
     // What phpIPAM calls so is the state of an address.
     if (dialect_ == Dialect::phpipam && name == "tag") header_.fields[i] = "status";
+    if (dialect_ == Dialect::phpipam && name == "number" && !has_addresses_)
+      header_.fields[i] = "vid";
+    // NetBox lists the prefixes of each VLAN. Their own rows link them.
+    if (dialect_ == Dialect::netbox && name == "prefixes") header_.fields[i] = shown_field;
     // Of a range, and the number of an interface that has a column of its own.
     if (dialect_ == Dialect::netbox && is_one_of(name, {"size", "assigned"}))
       header_.fields[i] = shown_field;
@@ -239,8 +273,15 @@ void TableReader::take_row(const CsvRecord& record, Findings& findings) {
   const bool has_place = std::any_of(fields.begin(), fields.end(), [](const Field& field) {
     return is_place(field.name) && !field.value.empty();
   });
-  if (!has_place) return findings.ignore("row without a network or an address");
+  const bool is_vlan = is_vlan_row(fields);
+  const bool has_stated_type = std::ranges::any_of(fields, [](const Field& field) {
+    return field.name == "type" && field.value == "vlan";
+  });
+  if (!has_place && !is_vlan && !has_stated_type)
+    return findings.ignore("row without a network or an address");
   clear_empty(fields, findings);
+  if (is_vlan && has_addresses_ && !has_stated_type) fields.push_back({"implied", "true", {}});
+  if (dialect_ == Dialect::phpipam) add_l2_domain(fields);
   if (has_vrfs_) fields.push_back({"type", "vrf", {}});
   if (dialect_ == Dialect::netbox) take_netbox_notation(fields);
   if (adapt(fields, record, findings)) add_object(std::move(fields), record.line, findings);

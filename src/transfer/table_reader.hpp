@@ -46,6 +46,7 @@ class TableReader final : public FormatReader {
   Header header_;
   bool has_hosts_ = false;      // and says nothing of their networks: headings do
   bool has_vrfs_ = false;  // a table of nothing else
+  bool has_addresses_ = false;  // The table has a column for networks, addresses or ranges.
   std::optional<Row> heading_;  // above the names of the columns
   std::optional<InfobloxTable> infoblox_;
   std::map<std::string, std::string> distinguishers_;  // of NetBox: the RD of each VRF so far

@@ -47,6 +47,7 @@ std::string metadata_json(const ipam::Metadata& metadata) {
 struct Texts : ipam::AllocationExtras {
   std::string type, vrf, cidr, ip, end_ip, start, end, hostname, description, status, reason;
   std::string strategy, gateway, quarantine_seconds, threshold_percent, pool, expires_at;
+  std::string vid, group, kind, slug;
   std::vector<std::string> tags;
   bool is_implied = false;  // of rows on their way in: what is there is not
 };
@@ -74,6 +75,8 @@ const std::vector<Column> later_columns = [] {
       later.emplace_back(one.name, one.member);
   return later;
 }();
+constexpr Column catalog_columns[] = {
+    {"vid", &Texts::vid}, {"group", &Texts::group}, {"kind", &Texts::kind}, {"slug", &Texts::slug}};
 
 // Nothing of 0, which is what is read where a field is missing.
 std::string text_of(std::uint32_t number) { return number > 0 ? std::to_string(number) : ""; }
@@ -111,6 +114,23 @@ void fill_texts(Texts& texts, const ReservationRow& row) {
   texts.reason = row.reason;
   texts.metadata = row.metadata;
 }
+void fill_texts(Texts& texts, const VlanRow& row) {
+  texts.type = "vlan";
+  texts.vid = text_of(row.vid);
+  texts.group = row.group;
+  texts.name = row.name;
+  if (row.status) texts.status = ipam::to_string(*row.status);
+  texts.metadata = row.metadata;
+  texts.is_implied = row.is_implied;
+}
+void fill_texts(Texts& texts, const LabelRow& row) {
+  texts.type = "label";
+  texts.kind = ipam::to_string(row.kind);
+  texts.name = row.name;
+  texts.slug = row.slug;
+  texts.metadata = row.metadata;
+  texts.is_implied = row.is_implied;
+}
 
 struct ToTexts {
   Texts operator()(const auto& row) const {
@@ -123,14 +143,16 @@ struct ToTexts {
   }
 };
 
-void write_csv_header(std::string& out) {
+void write_csv_header(std::string& out, bool has_catalog_columns) {
   for (const auto& [name, text] : columns) out += fmt::format("{},", name);
   out += "tags,metadata";
   for (const auto& [name, text] : later_columns) out += fmt::format(",{}", name);
+  if (has_catalog_columns)
+    for (const auto& [name, text] : catalog_columns) out += fmt::format(",{}", name);
   out += '\n';
 }
 
-void write_csv(std::string& out, const Texts& texts, ForWhom readers) {
+void write_csv(std::string& out, const Texts& texts, ForWhom readers, bool has_catalog_columns) {
   const auto append = [&](const std::string& text) {
     const bool is_marked = readers == ForWhom::people && needs_text_mark(text);
     append_csv(out, is_marked ? "'" + text : text);
@@ -142,10 +164,14 @@ void write_csv(std::string& out, const Texts& texts, ForWhom readers) {
   append(join_tags(texts.tags));
   out += ',';
   if (!texts.metadata.empty()) append_csv(out, metadata_json(texts.metadata));
-  for (const auto& [name, text] : later_columns) {
-    out += ',';
-    append(texts.*text);
-  }
+  const auto append_all = [&](const auto& names) {
+    for (const auto& [name, text] : names) {
+      out += ',';
+      append(texts.*text);
+    }
+  };
+  append_all(later_columns);
+  if (has_catalog_columns) append_all(catalog_columns);
   out += '\n';
 }
 
@@ -165,6 +191,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
   };
   write_texts(columns);
   write_texts(later_columns);
+  write_texts(catalog_columns);
   if (!texts.tags.empty()) {
     out += ",\"tags\":[";
     for (const std::string& tag : texts.tags) {
@@ -208,13 +235,14 @@ std::string_view media_type(ExportFormat format) {
 }
 
 void Writer::begin(std::string& out) const {
-  if (format_ == ExportFormat::csv) write_csv_header(out);
+  if (format_ == ExportFormat::csv) write_csv_header(out, has_catalog_columns_);
   if (format_ == ExportFormat::hosts) out += "# by ipam\n";
 }
 
 void Writer::write(std::string& out, const Object& object,
                    const std::vector<std::string>& resets) const {
-  if (format_ == ExportFormat::csv) return write_csv(out, std::visit(ToTexts(), object), readers_);
+  if (format_ == ExportFormat::csv)
+    return write_csv(out, std::visit(ToTexts(), object), readers_, has_catalog_columns_);
   if (format_ == ExportFormat::json) {
     write_json(out, std::visit(ToTexts(), object), resets);
     return;

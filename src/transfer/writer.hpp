@@ -30,6 +30,9 @@ class Writer {
   explicit Writer(ExportFormat format, ForWhom readers = ForWhom::people)
       : format_(format), readers_(readers) {}
 
+  // Adds the CSV columns of VLAN and label rows. A file without such rows does not have them.
+  // REQUIRES: nothing has been written yet.
+  void add_catalog_columns() { has_catalog_columns_ = true; }
   // What stands before all rows.
   void begin(std::string& out) const;
   // Nothing where the format has no place for it. `resets` are of a Row: json alone says them.
@@ -39,6 +42,7 @@ class Writer {
  private:
   ExportFormat format_;
   ForWhom readers_;
+  bool has_catalog_columns_ = false;
 };
 
 }  // namespace transfer

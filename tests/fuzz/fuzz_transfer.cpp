@@ -23,6 +23,10 @@ std::vector<transfer::Row> read(transfer::Format format, std::string_view text,
 }
 
 struct Check {
+  void operator()(const transfer::VlanRow& row) const {
+    ASSERT(row.vid >= ipam::vid_min && row.vid <= ipam::vid_max);
+  }
+  void operator()(const transfer::LabelRow& row) const { ASSERT(!row.name.empty()); }
   void operator()(const transfer::VrfRow& row) const { ASSERT(row.name.size() <= (1u << 20)); }
   void operator()(const transfer::NetworkRow& row) const { ASSERT(ipam::is_valid(row.prefix)); }
   void operator()(const transfer::AllocationRow& row) const {

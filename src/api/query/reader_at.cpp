@@ -56,7 +56,11 @@ void ReaderAt::take(const ipam::HistoryAnswer& answer) {
     if constexpr (requires { one.oldest; }) return one.oldest;
     return ipam::Revision();
   };
-  oldest_ = std::max(oldest_, std::visit(oldest_of, answer));
+  // The history of these tables can begin later than the rest. The reader handles that itself.
+  const bool may_begin_later = std::holds_alternative<ipam::PieceAt<ipam::Reservation>>(answer) ||
+                               std::holds_alternative<ipam::PieceAt<ipam::Vlan>>(answer) ||
+                               std::holds_alternative<ipam::PieceAt<ipam::Label>>(answer);
+  if (!may_begin_later) oldest_ = std::max(oldest_, std::visit(oldest_of, answer));
   if (*revision_ >= oldest_) accept(answer);
 }
 

@@ -23,7 +23,7 @@ class ReaderAt : public ListReader {
   Step next(const View& view) final;
   void take(const ipam::HistoryAnswer& answer) final;
   ipam::Revision revision() const final { return *revision_; }
-  http::Response head() const final;
+  http::Response head() const override;
   // That one reads first, at this one's revision, and gives the X-Total-Count of the answer.
   void count_by(std::shared_ptr<ReaderAt> counter) { counter_ = std::move(counter); }
 

@@ -1,18 +1,21 @@
 // GET /export: the address plan as a file, which is produced in pieces while it is sent. The node
 // does other work between two pieces. The file shows the revision at which the request was served
 // (ipam/pinned_view.hpp). If that becomes impossible, the response is truncated.
+// With `at`, the objects come from the history in state.db instead.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <variant>
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/query/reader_at.hpp"
+#include "api/routes/export_rows.hpp"
 #include "ipam/pinned_view.hpp"
-#include "transfer/writer.hpp"
-#include "transfer/zone.hpp"
 
 namespace api {
 
@@ -22,6 +25,9 @@ namespace {
 constexpr std::size_t piece_bytes = 128u << 10;
 // Objects that are looked at for one piece, wanted or not: some milliseconds.
 constexpr std::size_t piece_objects_max = 5000;
+// The history lists allocations by id, so an export with `at` sorts them in memory. A network with
+// more allocations than this is written in several sorted runs.
+constexpr std::size_t sorted_allocations_max = 65'536;
 
 struct Selection {
   Caller caller;  // sees nothing of other VRFs, where the token is limited to some
@@ -41,45 +47,67 @@ struct Selection {
     return caller.may_see(candidate.vrf) && (!vrf || candidate.vrf == *vrf) &&
            (!network || candidate.id == *network);
   }
+  // VLANs and labels belong to no VRF, so only an export of everything has rows for them.
+  bool has_catalog() const { return !caller.is_limited() && !vrf && !network && !within; }
   // An allocation or a reservation.
   bool admits(const auto& range) const {
     return !within || (within->contains(range.first) && within->contains(range.last));
   }
 };
 
-using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter>;
+void write_vrfs(std::string& out, const auto& plan, const Selection& selection, ExportFile& file) {
+  if (selection.network || selection.within) return;
+  plan.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
+    // The default VRF already exists wherever this file is imported.
+    const bool is_told = vrf.id != ipam::vrf_default || !vrf.description.empty();
+    const bool is_wanted = !selection.vrf || *selection.vrf == vrf.id;
+    if (is_told && is_wanted && selection.caller.may_see(vrf.id))
+      file.write(out, transfer::VrfRow{vrf.name, vrf.description});
+    return true;
+  });
+}
 
 class ExportSource final : public http::BodySource {
  public:
-  ExportSource(const ipam::StateMachine& state, Selection selection, AnyWriter writer)
-      : plan_(state), selection_(std::move(selection)), writer_(std::move(writer)) {}
+  ExportSource(const ipam::StateMachine& state, Selection selection, ExportFile file)
+      : plan_(state), selection_(std::move(selection)), file_(std::move(file)) {}
 
   void next(std::function<void(Piece)> done) override {
     Piece piece;
     if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;
     } else {
-      if (!std::exchange(has_begun_, true)) begin(piece.bytes);
-      piece.after = write_networks(piece.bytes) ? After::end : After::more;
-      auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_);
-      if (zone && piece.after == After::end) zone->end(piece.bytes);
+      const bool is_last = write_catalog(piece.bytes) && write_networks(piece.bytes);
+      piece.after = is_last ? After::end : After::more;
+      if (is_last) file_.end(piece.bytes);
     }
     done(std::move(piece));
   }
   void cancel() override { is_cancelled_ = true; }
 
  private:
-  void begin(std::string& out) {
-    std::visit([&](auto& writer) { writer.begin(out); }, writer_);
-    if (selection_.network || selection_.within) return;
-    plan_.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
-      // The default one is there already wherever this file is imported.
-      const bool is_told = vrf.id != ipam::vrf_default || !vrf.description.empty();
-      const bool is_wanted = !selection_.vrf || *selection_.vrf == vrf.id;
-      if (is_told && is_wanted && selection_.caller.may_see(vrf.id))
-        write(out, transfer::VrfRow{vrf.name, vrf.description});
+  // Writes the explicit labels and VLANs, and then the VRFs. Returns false if there is more.
+  bool write_catalog(std::string& out) {
+    if (has_written_catalog_) return true;
+    std::size_t left = piece_objects_max;
+    bool is_complete = true;
+    const auto visit = [&](auto& next, const auto& record) {
+      is_complete = left > 0 && out.size() < piece_bytes;
+      if (!is_complete) return false;
+      --left;
+      next = record.id + 1;
+      if (!record.is_implicit) file_.write(out, export_row(record));
       return true;
-    });
+    };
+    if (selection_.has_catalog()) {
+      plan_.visit_labels(next_label_, [&](const auto& one) { return visit(next_label_, one); });
+      if (!is_complete) return false;
+      plan_.visit_vlans(next_vlan_, [&](const auto& one) { return visit(next_vlan_, one); });
+      if (!is_complete) return false;
+    }
+    write_vrfs(out, plan_, selection_, file_);
+    has_written_catalog_ = true;
+    return true;
   }
 
   // Each network with its reservations and then its allocations behind it, by address. False: there
@@ -100,7 +128,7 @@ class ExportSource final : public http::BodySource {
     const bool goes_on = network.id == next_ && (next_reservation_ || next_allocation_);
     next_ = network.id;
     --left;
-    if (!goes_on && selection_.admits(network)) write(out, row_of(network));
+    if (!goes_on && selection_.admits(network)) write(out, export_row(vrf_of(network), network));
     if (!selection_.touches(network)) return true;
     ipam::U128 from = selection_.within.value_or(network.prefix).base.value;
     if (!next_allocation_ && !write_reservations(out, network, left, from)) return false;
@@ -112,7 +140,8 @@ class ExportSource final : public http::BodySource {
         return false;
       }
       --left;
-      if (selection_.admits(allocation)) write(out, row_of(network, allocation));
+      if (selection_.admits(allocation))
+        write(out, export_row(vrf_of(network), network, allocation));
       return !selection_.within || selection_.within->contains(allocation.first);
     });
     if (!next_allocation_) next_ = ipam::NetworkId(network.id.value() + 1);
@@ -130,65 +159,21 @@ class ExportSource final : public http::BodySource {
         return false;
       }
       --left;
-      if (selection_.admits(reservation)) write(out, row_of(network, reservation));
+      if (selection_.admits(reservation)) write(out, export_row(vrf_of(network), reservation));
       return !selection_.within || selection_.within->contains(reservation.first);
     });
     return !next_reservation_;
   }
 
-  void write(std::string& out, const transfer::Object& object) {
-    std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
-  }
-
-  std::string vrf_name(const ipam::Network& network) const {
-    return network.vrf == ipam::vrf_default ? "" : plan_.vrf(network.vrf)->name;
-  }
-
-  transfer::NetworkRow row_of(const ipam::Network& network) const {
-    transfer::NetworkRow row;
-    row.vrf = vrf_name(network);
-    row.prefix = network.prefix;
-    row.description = network.description;
-    row.tags = network.tags;
-    row.quarantine_seconds = network.quarantine_seconds;
-    if (!network.extras) return row;
-    const ipam::NetworkExtras& extras = *network.extras;
-    if (extras.status != ipam::NetworkStatus::active) row.status = to_string(extras.status);
-    if (extras.strategy != ipam::Strategy::first) row.strategy = to_string(extras.strategy);
-    row.gateway = extras.gateway;
-    row.threshold_percent = extras.threshold_percent;
-    row.metadata = extras.metadata;
-    row.is_pool = extras.is_pool;
-    row.comments = extras.comments;
-    return row;
-  }
-
-  transfer::ReservationRow row_of(const ipam::Network& network,
-                                  const ipam::Reservation& reservation) const {
-    return {vrf_name(network), reservation.first,  reservation.last,
-            reservation.reason, reservation.tags, reservation.metadata};
-  }
-
-  transfer::AllocationRow row_of(const ipam::Network& network,
-                                 const ipam::Allocation& allocation) const {
-    transfer::AllocationRow row;
-    row.vrf = vrf_name(network);
-    row.first = allocation.first;
-    row.last = allocation.last;
-    row.network = network.prefix;
-    row.has_network = true;
-    row.hostname = allocation.hostname;
-    row.description = allocation.description;
-    row.tags = allocation.tags;
-    row.expires_at = allocation.expires_at;
-    if (allocation.extras) static_cast<ipam::AllocationExtras&>(row) = *allocation.extras;
-    return row;
-  }
+  void write(std::string& out, const transfer::Object& object) { file_.write(out, object); }
+  const ipam::Vrf& vrf_of(const ipam::Network& network) const { return *plan_.vrf(network.vrf); }
 
   const ipam::PinnedView plan_;
   const Selection selection_;
-  AnyWriter writer_;
-  bool has_begun_ = false;
+  ExportFile file_;
+  ipam::LabelId next_label_;
+  ipam::VlanId next_vlan_;
+  bool has_written_catalog_ = false;
   bool is_cancelled_ = false;
   ipam::NetworkId next_;  // what comes next, from this network on
   // In next_, where that is begun: one of the two.
@@ -222,32 +207,186 @@ bool knows_vrfs(transfer::ExportFormat format) {
   return format == transfer::ExportFormat::csv || format == transfer::ExportFormat::json;
 }
 
-http::Response render_export(const ipam::StateMachine& state, const Caller& caller,
-                             WantedExport wanted) {
+base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
+                                                     const Caller& caller, WantedExport wanted) {
   Selection selection{caller, std::nullopt, wanted.network, wanted.within};
   if (wanted.network && !caller.network(state, *wanted.network))
-    return network_not_found(ipam::to_string(*wanted.network));
+    return base::fail(network_not_found(ipam::to_string(*wanted.network)));
   // Who has one VRF means that one.
   if (!wanted.vrf && !knows_vrfs(wanted.format) && !wanted.network)
     wanted.vrf = caller.vrfs.size() == 1 ? caller.vrfs.front() : ipam::vrf_default;
   if (wanted.vrf) {
     const ipam::Vrf* vrf = state.vrf(*wanted.vrf);
-    if (!vrf || !caller.may_see(vrf->id)) return vrf_not_found(*wanted.vrf);
+    if (!vrf || !caller.may_see(vrf->id)) return base::fail(vrf_not_found(*wanted.vrf));
     selection.vrf = vrf->id;
   }
+  return selection;
+}
+
+ExportFile file_of(const WantedExport& wanted, ipam::TimeMs time) {
+  if (wanted.format != transfer::ExportFormat::zone)
+    return ExportFile(transfer::Writer(wanted.format, wanted.readers));
+  transfer::ZoneOptions zone = wanted.zone;
   // Seconds of the replicated clock: it never goes back, as the serial of a zone must not.
-  wanted.zone.serial = static_cast<std::uint32_t>(state.counters().now / 1000);
-  http::Response response;
+  zone.serial = static_cast<std::uint32_t>(time / 1000);
+  return ExportFile(transfer::ZoneWriter(std::move(zone)));
+}
+
+http::Response with_file_headers(http::Response response, const WantedExport& wanted) {
   response.content_type = transfer::media_type(wanted.format);
   response.headers.push_back(
       {"Content-Disposition", fmt::format("attachment; filename=\"{}\"", file_name(wanted))});
-  AnyWriter writer = transfer::Writer(wanted.format, wanted.readers);
-  if (wanted.format == transfer::ExportFormat::zone)
-    writer = transfer::ZoneWriter(std::move(wanted.zone));
-  response.stream =
-      std::make_shared<ExportSource>(state, std::move(selection), std::move(writer));
   return response;
 }
+
+http::Response render_export(const ipam::StateMachine& state, const Caller& caller,
+                             const WantedExport& wanted) {
+  auto selection = selection_of(state, caller, wanted);
+  if (!selection) return selection.error();
+  http::Response response = with_file_headers({}, wanted);
+  response.stream = std::make_shared<ExportSource>(state, *std::move(selection),
+                                                   file_of(wanted, state.counters().now));
+  return response;
+}
+
+// Writes the file that ExportSource would have written at an earlier revision. The reservations are
+// read first, because the response headers report whether their history is complete.
+class PastExport final : public ReaderAt {
+ public:
+  PastExport(Moment moment, Caller caller, WantedExport wanted)
+      : ReaderAt(moment), caller_(std::move(caller)), wanted_(std::move(wanted)) {}
+
+ private:
+  struct Output {
+    Selection selection;
+    ExportFile file;
+  };
+  template <class Object>
+  static bool is_read(const ipam::AtQuery<Object>& query) {
+    return query.from == query.to;
+  }
+  template <class Object>
+  Step ask(ipam::AtQuery<Object> query) const {
+    query.at = revision();
+    return Ask{std::move(query)};
+  }
+
+  Step go_on(const View& view) override {
+    // Memory has all reservations of the current revision, even if state.db has no history of them.
+    if (!output_ && revision() == view.applied) {
+      http::Response response = render_export(view.state, caller_, wanted_);
+      response.headers.push_back({"X-Ipam-Revision", fmt::format("{}", revision().value())});
+      return response;
+    }
+    const ipam::StateMachine* const plan = plan_.state(view, revision());
+    if (plan == nullptr) return plan_.step();
+    if (!output_) {
+      auto selection = selection_of(*plan, caller_, wanted_);
+      if (!selection) return selection.error();
+      output_.emplace(Output{*std::move(selection), file_of(wanted_, moment_ms().value_or(0))});
+    }
+    if (knows_vrfs(wanted_.format) && !is_read(reservation_query_)) return ask(reservation_query_);
+    if (out_.size() >= list_piece_bytes) return Piece{std::exchange(out_, {}), false};
+    if (output_->selection.has_catalog() && !is_read(label_query_)) return ask(label_query_);
+    if (output_->selection.has_catalog() && !is_read(vlan_query_)) return ask(vlan_query_);
+    if (!std::exchange(has_written_vrfs_, true))
+      write_vrfs(out_, *plan, output_->selection, output_->file);
+    return network_ ? write_contents(*plan->vrf(network_->vrf), *network_, *output_)
+                    : write_next_network(*plan, *output_);
+  }
+
+  Step write_next_network(const ipam::StateMachine& plan, Output& output) {
+    std::size_t left = list_visits_max;
+    bool has_more = false;
+    plan.visit_networks(next_, [&](const ipam::Network& network) {
+      has_more = !output.selection.network || network.id <= *output.selection.network;
+      next_ = network.id + 1;
+      if (output.selection.admits(network))
+        output.file.write(out_, export_row(*plan.vrf(network.vrf), network));
+      if (output.selection.touches(network)) network_ = network;
+      return has_more && !network_ && --left > 0;
+    });
+    allocation_query_ = {};
+    if (has_more) return Yield{};
+    output.file.end(out_);
+    return Piece{std::exchange(out_, {}), true};
+  }
+
+  Step write_contents(const ipam::Vrf& vrf, const ipam::Network& network, Output& output) {
+    auto reservation = reservations_.lower_bound({network.id, 0});
+    while (reservation != reservations_.end() && reservation->first.first == network.id) {
+      if (out_.size() >= list_piece_bytes) return Yield{};
+      output.file.write(out_, export_row(vrf, reservation->second));
+      reservation = reservations_.erase(reservation);
+    }
+    if (allocations_.empty()) is_run_complete_ = false;
+    if (!is_run_complete_ && !is_read(allocation_query_)) {
+      allocation_query_.network_id = network.id;
+      return ask(allocation_query_);
+    }
+    for (; !allocations_.empty(); allocations_.erase(allocations_.begin())) {
+      if (out_.size() >= list_piece_bytes) return Yield{};
+      output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
+    }
+    if (is_read(allocation_query_)) network_.reset();
+    return Yield{};
+  }
+
+  void accept(const ipam::HistoryAnswer& answer) override {
+    if (plan_.take(answer) || !output_) return;
+    Output& output = *output_;
+    const auto write_records = [&](const auto* piece, auto& query) {
+      if (piece == nullptr) return;
+      for (const auto& record : piece->objects)
+        if (!record.is_implicit) output.file.write(out_, export_row(record));
+      query.from = piece->next;
+    };
+    write_records(std::get_if<ipam::PieceAt<ipam::Label>>(&answer), label_query_);
+    write_records(std::get_if<ipam::PieceAt<ipam::Vlan>>(&answer), vlan_query_);
+    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Reservation>>(&answer)) {
+      for (const ipam::Reservation& one : piece->objects)
+        if (output.selection.admits(one))
+          reservations_.emplace(std::pair(one.network_id, one.first.value), one);
+      reservation_query_.from = piece->next;
+      lacks_reservations_ = lacks_reservations_ || piece->oldest > revision();
+    }
+    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer)) {
+      for (const ipam::Allocation& one : piece->objects)
+        if (one.status == ipam::AllocationStatus::allocated && output.selection.admits(one))
+          allocations_.emplace(one.first.value, one);
+      allocation_query_.from = piece->next;
+      is_run_complete_ = allocations_.size() >= sorted_allocations_max;
+    }
+  }
+
+  http::Response head() const override {
+    http::Response response = with_file_headers(ReaderAt::head(), wanted_);
+    if (lacks_reservations_)
+      response.headers.push_back(
+          {"X-Ipam-Warning",
+           fmt::format("reservations may be missing from this export, because their history does "
+                       "not reach back to revision {}",
+                       revision().value())});
+    return response;
+  }
+
+  const Caller caller_;
+  const WantedExport wanted_;
+  PlanAt plan_;
+  std::optional<Output> output_;  // once the networks have been read
+  std::string out_;               // the next piece
+  ipam::AtQuery<ipam::Reservation> reservation_query_;
+  ipam::AtQuery<ipam::Label> label_query_;
+  ipam::AtQuery<ipam::Vlan> vlan_query_;
+  ipam::AtQuery<ipam::Allocation> allocation_query_;
+  std::map<std::pair<ipam::NetworkId, ipam::U128>, ipam::Reservation> reservations_;
+  std::map<ipam::U128, ipam::Allocation> allocations_;  // of network_, not yet written
+  std::optional<ipam::Network> network_;                // whose contents are being written
+  ipam::NetworkId next_;
+  bool lacks_reservations_ = false;
+  bool has_written_vrfs_ = false;
+  bool is_run_complete_ = false;
+};
 
 // The zone of format=zone, which alone has one.
 base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query, bool is_zone) {
@@ -303,6 +442,10 @@ Body export_rows(const Call& call) {
     if (!prefix) return Answer{invalid_cidr(prefix.error())};
     wanted.within = *prefix;
   }
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency, std::make_shared<PastExport>(*at, call.caller, wanted)};
   return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {
                 return render_export(state, caller, wanted);
               }};

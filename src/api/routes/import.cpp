@@ -54,7 +54,6 @@ void write_changes(JsonWriter& json, const std::vector<ImportChange>& changes) {
 // What becomes of a file, from the request to the answer.
 struct Piece {
   ImportPlan plan;
-  std::vector<transfer::Ignored> ignored;
   std::vector<ImportChange> changes;  // of a dry run
   bool is_dry_run = false;
   bool clears_empty = false;
@@ -89,6 +88,8 @@ void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piec
   json.begin_array();
   for (const ImportPlan::Refused& row : piece.plan.refused)
     write_refused(row.position, row.problem, row.detail);
+  for (const ImportPlan::Refused& row : piece.plan.not_allowed)
+    write_refused(row.position, row.problem, row.detail);
   const std::uint64_t rows_decided = report.created + report.updated + report.unchanged +
                                      report.skipped + report.refused.size();
   for (const ipam::Error& error : report.refused)
@@ -97,7 +98,7 @@ void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piec
   json.end_array();
   json.key("ignored");
   json.begin_array();
-  for (const transfer::Ignored& ignored : piece.ignored) {
+  for (const transfer::Ignored& ignored : piece.plan.ignored) {
     json.begin_object();
     json.text("kind", ignored.kind);
     json.count("count", ignored.count);
@@ -129,6 +130,8 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   const ipam::CommandVersion version = piece.version;
   if (piece.clears_empty && version < rows_have_terms) return problem_too_new();
   const ipam::OnConflict on_conflict = piece.on_conflict;
+  withhold_catalog_rows(piece.plan, version, caller);
+  settle_implied_catalog_rows(piece.plan, state, on_conflict);
   drop_known(piece.plan, state, caller);
   refuse_strays(piece.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !piece.plan.refused.empty()) {
@@ -265,7 +268,7 @@ Body import_rows(const Call& call) {
   piece->is_dry_run = *dry_run;
   piece->clears_empty = *clears_empty;
   piece->on_conflict = *on_conflict;
-  piece->ignored = reader.findings().ignored();
+  piece->plan.ignored = reader.findings().ignored();
   const bool is_all_or_nothing = *on_conflict == ipam::OnConflict::fail;
   for (transfer::Row& row : rows) {
     const std::vector<std::string> complaints = complaints_of(row.object);

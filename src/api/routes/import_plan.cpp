@@ -13,8 +13,10 @@ namespace api {
 namespace {
 
 using transfer::AllocationRow;
+using transfer::LabelRow;
 using transfer::NetworkRow;
 using transfer::ReservationRow;
+using transfer::VlanRow;
 using transfer::VrfRow;
 
 std::string vrf_named_by(const transfer::Object& object) {
@@ -31,6 +33,23 @@ const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& call
                              const std::string& name) {
   const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
   return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
+}
+
+std::string row_title(const VlanRow& row) {
+  return ipam::to_string(ipam::VlanPlace{row.group, row.vid});
+}
+std::string row_title(const LabelRow& row) {
+  return fmt::format("{} {}", ipam::noun_of(row.kind), row.name);
+}
+
+// These two ignore an implicit record, because a row takes its place and counts as created.
+const ipam::Vlan* explicit_record(const ipam::StateMachine& state, const VlanRow& row) {
+  const ipam::Vlan* const vlan = state.catalog().vlan(ipam::VlanPlace{row.group, row.vid});
+  return vlan != nullptr && !vlan->is_implicit ? vlan : nullptr;
+}
+std::optional<ipam::Label> explicit_record(const ipam::StateMachine& state, const LabelRow& row) {
+  auto label = state.catalog().labels().find_name(row.kind, row.name);
+  return label && !label->is_implicit ? label : std::nullopt;
 }
 
 // ---- what rows would change ----
@@ -140,6 +159,31 @@ struct Describe {
     compare.metadata(held->metadata, row.metadata);
     return true;
   }
+  bool operator()(const VlanRow& row) const {
+    change.object = row_title(row);
+    const ipam::Vlan* const vlan = explicit_record(state, row);
+    if (vlan == nullptr) return false;
+    Comparison compare(change.fields, terms);
+    compare.text("name", vlan->name, row.name);
+    const auto name_of = [](ipam::VlanStatus status) { return std::string(to_string(status)); };
+    constexpr auto active = ipam::VlanStatus::active;
+    compare.text("status", name_of(vlan->status), name_of(row.status.value_or(active)),
+                 to_string(active));
+    compare.text("description", vlan->description, row.description);
+    compare.tags(vlan->tags, row.tags);
+    compare.metadata(vlan->metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const LabelRow& row) const {
+    change.object = row_title(row);
+    const auto label = explicit_record(state, row);
+    if (!label) return false;
+    Comparison compare(change.fields, terms);
+    compare.text("slug", label->slug, row.slug);
+    compare.text("description", label->description, row.description);
+    compare.metadata(label->metadata, row.metadata);
+    return true;
+  }
 
   static std::string in_vrf(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
   static std::string range_of(const ipam::Address& first, const ipam::Address& last) {
@@ -164,6 +208,50 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
 }
 
 }  // namespace
+
+void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller) {
+  const bool is_supported = version >= ipam::command_version_with_vlans;
+  if (is_supported && !caller.is_limited()) return;
+  const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!transfer::is_catalog_row(row.object)) return false;
+    if (caller.is_limited())
+      plan.not_allowed.push_back({row.position, Problem::forbidden,
+                                  "a token that is limited to VRFs is not allowed to import VLANs "
+                                  "or labels. Import this row with a token for all VRFs"});
+    return true;
+  });
+  if (count > 0 && !caller.is_limited())
+    plan.ignored.push_back({std::string(catalog_rows_skipped), count});
+}
+
+void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
+                                 ipam::OnConflict on_conflict) {
+  std::set<std::string> titles;
+  std::set<std::pair<ipam::LabelKind, std::string>> slugs;
+  transfer::Findings duplicates(0);
+  const auto is_redundant = [&](const auto& row) {
+    const bool is_first = titles.insert(row_title(row)).second;
+    if (!row.is_implied) return false;
+    if (!is_first) duplicates.ignore("duplicate of " + row_title(row));
+    return !is_first || (on_conflict == ipam::OnConflict::fail && explicit_record(state, row));
+  };
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (const auto* vlan = std::get_if<VlanRow>(&row.object)) return is_redundant(*vlan);
+    const auto* const label = std::get_if<LabelRow>(&row.object);
+    return label != nullptr && is_redundant(*label);
+  });
+  for (transfer::Row& row : plan.rows) {
+    auto* const label = std::get_if<LabelRow>(&row.object);
+    if (label == nullptr || label->slug.empty()) continue;
+    const auto holder = state.catalog().labels().find_slug(label->kind, label->slug);
+    const bool is_taken =
+        !slugs.emplace(label->kind, label->slug).second || (holder && holder->name != label->name);
+    if (!is_taken || !label->is_implied) continue;
+    duplicates.ignore("duplicate slug of " + row_title(*label));
+    label->slug.clear();
+  }
+  for (transfer::Ignored& one : duplicates.ignored()) plan.ignored.push_back(std::move(one));
+}
 
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   const auto is_implied = [](const transfer::Row& row) {

@@ -11,6 +11,7 @@
 #include "api/core/caller.hpp"
 #include "api/core/problems.hpp"
 #include "ipam/model/command.hpp"
+#include "transfer/findings.hpp"
 #include "transfer/row.hpp"
 
 namespace api {
@@ -24,10 +25,19 @@ struct ImportPlan {
     std::string detail;
   };
   std::vector<Refused> refused;  // rows that no command has
+  std::vector<Refused> not_allowed;  // These rows do not stop the others in any conflict mode.
+  std::vector<transfer::Ignored> ignored;
   // Networks that the file implies and the plan has, with the names of their VRFs.
   std::set<std::pair<std::string, ipam::Prefix>> implied;
 };
 
+// Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
+// them. The network rows still imply the records that they need.
+void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller);
+// Keeps implied VLAN and label rows from failing the import. A duplicate is reported as ignored, a
+// slug that is taken is derived again, and in the mode `fail` an existing record is left unchanged.
+void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
+                                 ipam::OnConflict on_conflict);
 // Takes out the networks that the file only implies, where it or the plan has them; the latter are
 // noted.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);

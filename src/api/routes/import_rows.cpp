@@ -61,6 +61,24 @@ class Complaints {
     tags(row.tags);
     metadata(row.metadata);
   }
+  void operator()(const transfer::VlanRow& row) {
+    add(check_text("group", row.group, ipam::label_name_bytes_max));
+    add(check_text("name", row.name, ipam::vlan_name_bytes_max));
+    text("description", row.description);
+    tags(row.tags);
+    metadata(row.metadata);
+  }
+  void operator()(const transfer::LabelRow& row) {
+    add(row.kind == ipam::LabelKind::tag
+            ? check_tag("name", row.name)
+            : check_text("name", row.name, ipam::label_name_bytes_max));
+    if (!row.slug.empty() && !ipam::is_slug(row.slug))
+      add(fmt::format("slug must have at most {} characters, and only ASCII letters, digits, "
+                      "hyphens and underscores",
+                      ipam::slug_bytes_max));
+    text("description", row.description);
+    metadata(row.metadata);
+  }
 
   std::vector<std::string> take() { return std::move(all_); }
 
@@ -113,6 +131,18 @@ struct CommandOf {
                                    .metadata = row.metadata,
                                    .vrf = import_vrf_of(row.vrf)};
   }
+  ipam::CommandBody operator()(const transfer::VlanRow& row) const {
+    return ipam::CreateVlan{.group = row.group,
+                            .vid = row.vid,
+                            .name = row.name,
+                            .status = row.status.value_or(ipam::VlanStatus::active),
+                            .description = row.description,
+                            .tags = row.tags,
+                            .metadata = row.metadata};
+  }
+  ipam::CommandBody operator()(const transfer::LabelRow& row) const {
+    return ipam::CreateLabel{row.kind, row.name, row.slug, row.description, row.metadata};
+  }
 };
 
 }  // namespace
@@ -135,6 +165,9 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
     if (network->strategy == ipam::to_string(ipam::Strategy::first))
       terms.resets.emplace_back("strategy");
   }
+  const auto* const vlan = std::get_if<transfer::VlanRow>(&row.object);
+  if (vlan != nullptr && vlan->status == ipam::VlanStatus::active)
+    terms.resets.emplace_back("status");
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);
   if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
   return terms;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
@@ -10,6 +11,11 @@
 #include "transfer/row.hpp"
 
 namespace api {
+
+// The entry of a report's `ignored` list during a rolling upgrade.
+inline constexpr std::string_view catalog_rows_skipped =
+    "VLAN and label rows, which were skipped because the cluster cannot store them yet; upgrade "
+    "all nodes, then import the file again and skip existing objects";
 
 // All that is wrong with it, each a sentence that names the field; empty: nothing.
 std::vector<std::string> complaints_of(const transfer::Object& object);

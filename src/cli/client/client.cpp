@@ -117,11 +117,9 @@ base::Result<std::string, CommandError> Client::get_after_work(std::string_view 
   return body;
 }
 
-base::Result<base::Ok, CommandError> Client::stream(std::string_view path, const Query& query,
-                                                    const Connection::TakeBytes& take) {
-  auto answer = exchange(make_get(path, query), take);
-  if (!answer) return base::fail(answer.error());
-  return base::Ok{};
+base::Result<http::Response, CommandError> Client::stream(std::string_view path, const Query& query,
+                                                          const Connection::TakeBytes& take) {
+  return exchange(make_get(path, query), take);
 }
 
 base::Result<http::Response, CommandError> Client::stream_post(

@@ -36,8 +36,9 @@ class Client {
   base::Result<std::string, CommandError> get_first(std::string_view path, const Query& query,
                                                     std::uint64_t limit);
   // Hands the body of a 200 over as it comes, until it ends or `take` gives false.
-  base::Result<base::Ok, CommandError> stream(std::string_view path, const Query& query,
-                                              const Connection::TakeBytes& take);
+  // Returns the status and the headers.
+  base::Result<http::Response, CommandError> stream(std::string_view path, const Query& query,
+                                                    const Connection::TakeBytes& take);
   // The same of a POST without a body that changes nothing, and makes a file first; gives the head.
   base::Result<http::Response, CommandError> stream_post(std::string_view path, const Query& query,
                                                          const Connection::TakeBytes& take);

@@ -54,6 +54,7 @@ CommandResult export_rows(Context& context) {
                                           {"domain", "domain"}})
     if (const auto value = arguments.get(option)) query.emplace_back(parameter, *value);
   if (arguments.has("raw")) query.emplace_back("raw", "true");
+  add_at(arguments, query);
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {
@@ -65,6 +66,8 @@ CommandResult export_rows(Context& context) {
   if (!streamed) return base::fail(streamed.error());
   out.flush();
   if (!out.good()) return base::fail(failed("cannot write to standard output"));
+  if (const auto warning = streamed->header("X-Ipam-Warning"))
+    context.io.err << "warning: " << printable(*warning) << "\n";
   if (arguments.has("zone")) context.io.err << remarks_of(tail);
   return base::Ok{};
 }
@@ -74,7 +77,7 @@ CommandResult export_rows(Context& context) {
 std::vector<Command> export_commands() {
   return {
       {{"export",
-        "Export networks and allocations to standard output.",
+        "Export networks, allocations and VLANs to standard output.",
         {},
         {{"format", 'f', "FORMAT",
           "output format: json (default), csv, hosts (a hosts file) or zone (a DNS zone file). "
@@ -83,6 +86,7 @@ std::vector<Command> export_commands() {
          {"vrf", 0, "VRF", "export only this VRF"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
+         at_option(),
          {"zone", 0, "NAME",
           "with --format zone: the zone name, such as example.com, 2.0.192.in-addr.arpa or "
           "64/26.2.0.192.in-addr.arpa"},

@@ -153,6 +153,7 @@ class Importer {
         bytes_max = body.size() / 2;
         continue;
       }
+      if (answer && answer->status == 400 && skip_catalog_rows_if_unknown()) continue;
       if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
         answer = post(body, "skip", is_dry_run_);
       if (auto sent = take_answer(std::move(answer), body); !sent) return sent;
@@ -166,6 +167,30 @@ class Importer {
       return base::fail(failed("the import stopped because its temporary file could not be read or "
                                "written" + so_far()));
     return base::Ok{};
+  }
+
+  // A server of an earlier release rejects VLAN and label rows, which a dry run of one valid row
+  // reveals. Returns true if such rows were removed from the current piece.
+  bool skip_catalog_rows_if_unknown() {
+    const auto is_catalog = [](const ImportSpool::Line& line) {
+      return line.json.starts_with(R"({"type":"vlan")") ||
+             line.json.starts_with(R"({"type":"label")");
+    };
+    if (std::ranges::none_of(unsent_, is_catalog)) return false;
+    const auto probe = post(R"({"type":"vlan","vid":"1"})", "skip", true);
+    if (!probe || probe->status != 400) return false;
+    add_ignored(api::catalog_rows_skipped, std::erase_if(unsent_, is_catalog));
+    return true;
+  }
+
+  void add_ignored(std::string_view kind, std::uint64_t count) {
+    for (boost::json::value& known : totals_.ignored) {
+      boost::json::object& entry = known.as_object();
+      if (text_of(entry, "kind") != kind) continue;
+      entry["count"] = entry["count"].to_number<std::uint64_t>() + count;
+      return;
+    }
+    totals_.ignored.push_back({{"kind", std::string(kind)}, {"count", count}});
   }
 
   // Returns whether unsent_[index] exists, and reads it from the spool if necessary.
@@ -204,6 +229,10 @@ class Importer {
     totals_.updated += number_of(*report, "updated");
     totals_.unchanged += number_of(*report, "unchanged");
     totals_.skipped += number_of(*report, "skipped");
+    if (const auto* ignored = report->if_contains("ignored"); ignored && ignored->is_array())
+      for (const boost::json::value& one : ignored->get_array())
+        if (const boost::json::object* entry = one.if_object())
+          add_ignored(text_of(*entry, "kind"), number_of(*entry, "count"));
     for (const std::string_view list : {"refused", "changes"}) {
       const boost::json::value* rows = report->if_contains(list);
       if (!rows || !rows->is_array()) continue;
@@ -432,7 +461,7 @@ CommandResult import_file(Context& context) {
 std::vector<Command> import_commands() {
   return {
       {{"import",
-        "Import networks and allocations from a file.",
+        "Import networks, allocations and VLANs from a file.",
         {{"FILE", "file to import, or - for standard input"}},
         {{"format", 'f', "FORMAT", "format of the file: " + std::string(transfer::format_names),
           {"auto", "prefixes", "csv", "json", "netbox", "phpipam", "hosts", "dnsmasq", "dhcpd",

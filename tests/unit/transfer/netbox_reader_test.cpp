@@ -25,7 +25,8 @@ TEST_CASE("a Django fixture: references by number, later ones too, become names"
 {"model":"ipam.rir","pk":1,"fields":{"name":"ARIN"}},
 {"model":"tenancy.tenant","pk":5,"fields":{"name":"Initech"}}])");
   REQUIRE(result.errors.empty());
-  REQUIRE(result.rows.size() == 6);
+  REQUIRE(result.rows.size() == 7);
+  CHECK(result.rows[6].object == Object(VlanRow{.vid = 100, .name = "Data", .is_implied = true}));
   CHECK(result.rows[0].object == Object(VrfRow{"Blue", "rd 65000:1; tenant Initech"}));
   CHECK(result.rows[1].object ==
         Object(NetworkRow{"Blue", *ipam::parse_prefix("10.0.0.0/24"), "", {"x"}, "container",
@@ -50,10 +51,7 @@ TEST_CASE("a Django fixture: references by number, later ones too, become names"
   CHECK(allocation.comments == "c");
   CHECK_FALSE(allocation.has_network);
   CHECK(allocation.metadata == ipam::Metadata{{"status", "reserved"}, {"tenant", "Initech"}});
-  CHECK(result.ignored == std::vector<Ignored>{{"ipam.rir", 1}, {"ipam.role", 1},
-                                               {"ipam.vlan", 1},
-                                               {"ipam.vrf.import_targets", 1},
-                                               {"tenancy.tenant", 1}});
+  CHECK(result.ignored == std::vector<Ignored>{{"ipam.rir", 1}, {"ipam.vrf.import_targets", 1}});
 }
 
 TEST_CASE("answers of the REST API carry what they refer to") {

@@ -1,0 +1,84 @@
+#include "api/routes/export_rows.hpp"
+
+#include <utility>
+
+namespace api {
+
+namespace {
+
+std::string vrf_name_in_row(const ipam::Vrf& vrf) {
+  return vrf.id == ipam::vrf_default ? "" : vrf.name;
+}
+
+}  // namespace
+
+transfer::NetworkRow export_row(const ipam::Vrf& vrf, const ipam::Network& network) {
+  transfer::NetworkRow row;
+  row.vrf = vrf_name_in_row(vrf);
+  row.prefix = network.prefix;
+  row.description = network.description;
+  row.tags = network.tags;
+  row.quarantine_seconds = network.quarantine_seconds;
+  if (!network.extras) return row;
+  const ipam::NetworkExtras& extras = *network.extras;
+  if (extras.status != ipam::NetworkStatus::active) row.status = to_string(extras.status);
+  if (extras.strategy != ipam::Strategy::first) row.strategy = to_string(extras.strategy);
+  row.gateway = extras.gateway;
+  row.threshold_percent = extras.threshold_percent;
+  row.metadata = extras.metadata;
+  row.is_pool = extras.is_pool;
+  row.comments = extras.comments;
+  return row;
+}
+
+transfer::ReservationRow export_row(const ipam::Vrf& vrf, const ipam::Reservation& reservation) {
+  return {vrf_name_in_row(vrf), reservation.first, reservation.last,
+          reservation.reason, reservation.tags,  reservation.metadata};
+}
+
+transfer::AllocationRow export_row(const ipam::Vrf& vrf, const ipam::Network& network,
+                                   const ipam::Allocation& allocation) {
+  transfer::AllocationRow row;
+  row.vrf = vrf_name_in_row(vrf);
+  row.first = allocation.first;
+  row.last = allocation.last;
+  row.network = network.prefix;
+  row.has_network = true;
+  row.hostname = allocation.hostname;
+  row.description = allocation.description;
+  row.tags = allocation.tags;
+  row.expires_at = allocation.expires_at;
+  if (allocation.extras) static_cast<ipam::AllocationExtras&>(row) = *allocation.extras;
+  return row;
+}
+
+transfer::VlanRow export_row(const ipam::Vlan& vlan) {
+  transfer::VlanRow row{vlan.group, vlan.vid, vlan.name, {}, vlan.description, vlan.tags,
+                        vlan.metadata};
+  if (vlan.status != ipam::VlanStatus::active) row.status = vlan.status;
+  return row;
+}
+
+transfer::LabelRow export_row(const ipam::Label& label) {
+  return {label.kind, label.name, label.slug, label.description, label.metadata};
+}
+
+void ExportFile::write(std::string& out, const transfer::Object& object) {
+  auto* const table = std::get_if<transfer::Writer>(&writer_);
+  if (table != nullptr && !has_begun_ && transfer::is_catalog_row(object))
+    table->add_catalog_columns();
+  begin(out);
+  std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
+}
+
+void ExportFile::end(std::string& out) {
+  begin(out);
+  if (auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_)) zone->end(out);
+}
+
+void ExportFile::begin(std::string& out) {
+  if (!std::exchange(has_begun_, true))
+    std::visit([&](auto& writer) { writer.begin(out); }, writer_);
+}
+
+}  // namespace api

@@ -1,0 +1,38 @@
+// Converts objects of the address plan to the rows of an export, and writes those rows. Pure.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "transfer/writer.hpp"
+#include "transfer/zone.hpp"
+
+namespace api {
+
+transfer::NetworkRow export_row(const ipam::Vrf& vrf, const ipam::Network& network);
+transfer::ReservationRow export_row(const ipam::Vrf& vrf, const ipam::Reservation& reservation);
+transfer::AllocationRow export_row(const ipam::Vrf& vrf, const ipam::Network& network,
+                                   const ipam::Allocation& allocation);
+transfer::VlanRow export_row(const ipam::Vlan& vlan);
+transfer::LabelRow export_row(const ipam::Label& label);
+
+// The header is written together with the first row, because a CSV file has the columns of VLANs
+// and labels only if it has such rows.
+class ExportFile {
+ public:
+  using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter>;
+  explicit ExportFile(AnyWriter writer) : writer_(std::move(writer)) {}
+
+  // REQUIRES: VLANs and labels precede all other rows.
+  void write(std::string& out, const transfer::Object& object);
+  void end(std::string& out);
+
+ private:
+  void begin(std::string& out);
+
+  AnyWriter writer_;
+  bool has_begun_ = false;
+};
+
+}  // namespace api
