@@ -435,6 +435,8 @@ std::optional<Object> vlan_of(Record& record, bool is_type_stated) {
     record.ignore("free VLAN ID");
     return std::nullopt;
   }
+  // These columns hold at most a placeholder such as "-".
+  for (const std::string_view name : {"cidr", "ip", "start", "range"}) (void)record.take(name);
   VlanRow row;
   const std::string_view place = record.has("vid") || !record.has("vlan") ? "vid" : "vlan";
   const std::string vid = record.take(place);

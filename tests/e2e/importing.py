@@ -163,8 +163,12 @@ def netbox_import_accounts_for_every_object(env):
     report = json.loads(env.ipam('import', '--format', 'netbox', '--output', 'json',
                                  NETBOX).stdout)
     check_equal((report['refused'], report['skipped']), ([], 0), 'what was refused and skipped')
-    made = ('ipam.vrf', 'ipam.aggregate', 'ipam.prefix', 'ipam.iprange', 'ipam.ipaddress')
-    check_equal(report['created'], sum(len(of[model]) for model in made), 'objects made')
+    made = ('ipam.vrf', 'ipam.aggregate', 'ipam.prefix', 'ipam.iprange', 'ipam.ipaddress',
+            'ipam.vlan', 'ipam.role', 'tenancy.tenant', 'extras.tag')
+    rows = [json.loads(line) for line in env.ipam('export').stdout.splitlines()]
+    plain_roles = len(of['ipam.role']) - sum(row.get('kind') == 'role' for row in rows)
+    check_equal(report['created'] + plain_roles, sum(len(of[model]) for model in made),
+                'objects made')
 
     def name(model, number):
         return of.get(model, {}).get(number, {'name': f'#{number}'})['name']
@@ -231,7 +235,7 @@ def netbox_import_accounts_for_every_object(env):
                                     '--on-conflict', on_conflict, NETBOX).stdout)
         check_equal((again['refused'], again[count]), ([], report['created']), on_conflict)
 
-    # Tags, tenants and what else the file has are no objects here: the report counts them all.
+    # The report counts everything else in the file.
     ignored = {one['kind']: one['count'] for one in report['ignored']}
     for model, numbered in of.items():
         if model not in made:
@@ -241,6 +245,92 @@ def netbox_import_accounts_for_every_object(env):
         check_equal(count, sum(bool(fields[field]) for fields in of[model].values()), kind)
     env.notes.append(f'{report["created"]} objects made, one by one; not kept: '
                      f'{report["ignored"]}')
+    server.stop()
+
+
+def imported(env, text, *options, expect=0):
+    """Imports the text and returns the report."""
+    with open(env.path('rows'), 'w', encoding='utf-8', newline='') as file:
+        file.write(text)
+    return json.loads(env.ipam('import', '--output', 'json', *options, env.path('rows'),
+                               expect=expect).stdout)
+
+
+@test(60)
+def netbox_vlans_survive_export_and_import(env):
+    env.ipam('import', NETBOX)
+    files = {name: env.ipam('export', '--format', name).stdout for name in ('json', 'csv')}
+    rows = [json.loads(line) for line in files['json'].splitlines()]
+    vlans = {(row.get('group', ''), row['vid']): row for row in rows if row['type'] == 'vlan'}
+    check_equal(len(vlans), 63, 'VLANs')
+    check_equal(vlans['#2', '100'],
+                {'type': 'vlan', 'name': 'Data', 'vid': '100', 'group': '#2', 'metadata': {
+                    'role': 'Access - Data', 'site': '#2', 'tenant': 'Dunder-Mifflin, Inc.'}},
+                'the first VLAN')
+    links = [row['metadata'] for row in rows if 'vlan' in row.get('metadata', {})]
+    check_equal(len(links), 39, 'networks with a VLAN')
+    for link in links:
+        check_equal(vlans[link.get('vlan_group', link['site']), link['vlan']]['name'],
+                    link['vlan_name'], f'the VLAN of {link}')
+    for name, text in files.items():
+        other = ['--db', env.path(f'of-{name}')]
+        imported(env, text, *other)
+        check_equal(env.ipam('export', *other, '--format', name).stdout, text, name)
+
+
+@test(60)
+def vlan_rows_follow_conflict_modes_and_token_limits(env):
+    sheet = 'VLAN,Name,Subnet\n10,Spare,\n10,Again,\n11,,10.0.0.0/24\n'
+    report = imported(env, sheet)
+    check_equal((report['created'], report['ignored']),
+                (2, [{'kind': 'duplicate of VLAN 10', 'count': 1}]), 'the sheet')
+    check_equal(imported(env, sheet.replace('10.0.0.', '10.0.1.'))['created'], 1, 'another sheet')
+    rows = ('{"type":"vlan","vid":10,"name":"Voice"}\n'
+            '{"type":"label","kind":"site","name":"Oslo","slug":"osl"}\n'
+            '{"cidr":"10.1.0.0/24","metadata":{"site":"Oslo","vlan":"10","vlan_group":""}}\n')
+    changes = imported(env, rows, '--dry-run', '--on-conflict', 'update')['changes']
+    check_equal([(one['object'], one['fields']) for one in changes if one['action'] == 'update'],
+                [('VLAN 10', {'name': ['Spare', 'Voice']})], 'the dry run')
+    done = env.ipam('import', env.path('rows'), expect=1)
+    check('VLAN 10 already exists' in done.stderr, done.stderr)
+    report = imported(env, rows, '--on-conflict', 'update')
+    check_equal((report['created'], report['updated']), (2, 1), 'the update')
+    check_equal(imported(env, rows, '--on-conflict', 'skip')['skipped'], 3, 'skipped rows')
+    check('"vlan_group":""' in env.ipam('export').stdout, 'the empty group is kept')
+
+    secret = json.loads(env.ipam('token', 'create', 'team', '--role', 'editor', '--vrf', 'default',
+                                 '--output', 'json').stdout)['secret']
+    server, client = start_server(env, '--auth', 'required')
+    team = ['--server', f'http://127.0.0.1:{client.port}', '--token', secret]
+    report = imported(env, rows.replace('10.1.', '10.2.'), *team, expect=1)
+    check_equal((report['created'], [row['reason'] for row in report['refused']]),
+                (1, ['FORBIDDEN'] * 2), 'the import of a limited token')
+    types = {json.loads(line)['type'] for line in env.ipam('export', *team).stdout.splitlines()}
+    check_equal(types, {'network'}, 'the export of a limited token')
+    server.stop()
+
+
+@test(60)
+def export_at_a_revision_equals_the_export_of_that_time(env):
+    server, client = start_server(env)
+    env.ipam('import', NETBOX)
+    hosts = ''.join(f'10.112.{n // 200}.{n % 200 + 1},h{n}\n' for n in reversed(range(1500)))
+    imported(env, 'ip,hostname\n' + hosts)
+    client.post('/allocations/alloc-1/release', {}, expect=204)
+    revision = client.get('/networks').headers['x-ipam-revision']
+    variants = [[], ['--format', 'csv'], ['--format', 'hosts'], ['--vrf', 'Alpha'],
+                ['--within', '192.168.1.0/24'], ['--network', '192.168.0.0/22']]
+    then = [env.ipam('export', *options).stdout for options in variants]
+    check_equal(env.ipam('export', '--at', revision).stdout, then[0], 'the current revision')
+    rows = [json.loads(line) for line in then[0].splitlines()]
+    edited = [{**row, 'reason' if row['type'] == 'reservation' else 'description': 'later'}
+              for row in rows] + [{'type': 'vlan', 'vid': 9}, {'cidr': '10.112.0.0/25'}]
+    imported(env, '\n'.join(map(json.dumps, edited)), '--on-conflict', 'update')
+    client.post('/allocations/alloc-2/release', {}, expect=204)
+    for options, text in zip(variants, then):
+        done = env.ipam('export', '--at', revision, *options)
+        check_equal((done.stdout, done.stderr), (text, ''), f'the export with {options}')
+    client.get('/export?at=999999', expect=400)
     server.stop()
 
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "api/routes/import_rows.hpp"
+#include "ipam/index/catalog.hpp"
 #include "transfer/fields.hpp"
 
 namespace api {
