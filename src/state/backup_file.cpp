@@ -68,6 +68,10 @@ base::Result<ipam::Gap, std::string> write_gap(sqlite::FileSystem& files,
     Database& database = **opened;
     ASSERT(database.position().index == last.index);
     ipam::Gap gap = ipam::make_gap(database.counters(), ipam::Revision(last.index), size, cause);
+    if (database.format() < format_with_catalog) {  // The file cannot hold these counters yet.
+      gap.counters.next_vlan = database.counters().next_vlan;
+      gap.counters.next_label = database.counters().next_label;
+    }
     last.index = gap.revision.value();
     database.append(gap.counters, std::move(last), gap.changes);
     database.commit();

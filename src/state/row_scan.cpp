@@ -40,6 +40,14 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"idempotency", check_by_reading<read_outcome>},
 });
 
+// The reported count of an address plan stays what it was before format 9 added these rows.
+bool is_reported(std::string_view table, const Row& row) {
+  if (table == "vlans") return !read_vlan(row).is_implicit;
+  if (table == "labels") return !read_label(row).is_implicit;
+  return table != "catalog_meta" && table != "old_vlans" && table != "old_labels" &&
+         table != "old_reservations";
+}
+
 std::string scan_sql(const Table& table, bool resumes) {
   std::string sql = table.name == "audit" ? std::string(select_audit_sql)
                                           : fmt::format("SELECT * FROM {}", table.name);
@@ -65,6 +73,7 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max) {
       const Row row(rows);
       check(table.name, row);
       ++rows_;
+      if (!is_reported(table.name, row)) ++unreported_rows_;
       if (++count < rows_max) continue;
       for (const int column : table.key_columns)
         last_key_.push_back({row.type(column), row.integer(column), std::string(row.text(column))});

@@ -33,7 +33,7 @@ ipam::Verification verify(sqlite::Connection& connection, const Schema& expected
     if (!is_damage(error)) throw;
     found.problem = error.what();
   }
-  found.rows = scan.rows();
+  found.rows = scan.reported_rows();
   found.entries = scan.audit_entries();
   found.head = scan.audit_head();
   return found;
