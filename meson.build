@@ -114,6 +114,13 @@ boost_json = dependency('boost', modules: ['json'], static: portable, version: '
 boost_options = dependency('boost', modules: ['program_options'], static: portable,
   version: '>=1.81')
 
+# The libraries that read workbooks, XML and DNS zone files.
+file_libraries = []
+foreach name : ['freexl', 'minizip', 'zlib', 'expat']
+  file_libraries += dependency(name, static: portable)
+endforeach
+file_libraries += [cpp.find_library('ldns', static: portable, has_headers: 'ldns/ldns.h'), openssl]
+
 # The binary's malloc. What the io thread allocates the databases' threads free: glibc's is slow at
 # that. Sanitizers bring their own.
 if portable and get_option('b_sanitize') == 'none'

@@ -36,7 +36,7 @@ boost=1.81
 [ "$system" != "ubuntu 24.04" ] || boost=1.83
 packages=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boost-dev"
   "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
-  libgoogle-perftools-dev zlib1g-dev
+  libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
   libfmt-dev doctest-dev curl python3)
 if [ "$profile" != build ]; then
   packages+=(clang-19 clang-tidy-19 shellcheck flake8 mypy nginx sqlite3 iproute2 faketime prometheus
@@ -54,7 +54,8 @@ setup: this script supports only Debian 12 and Ubuntu 24.04, but this system is 
 Install the following packages, whose names may differ on your system:
   a C++20 compiler (g++ 12 or newer), meson, ninja, pkg-config, curl, python3
   asio 1.22 (the standalone one), boost 1.81 with json and program_options (static libraries),
-  sqlite 3.40 and OpenSSL 3 (static libraries), fmt 9, doctest 2.4; optional: ccache, mold
+  sqlite 3.40 and OpenSSL 3 (static libraries), fmt 9, doctest 2.4,
+  Expat, FreeXL, ldns, minizip and zlib (static libraries); optional: ccache, mold
 TEXT
   [ "$profile" = build ] || echo "  and for the tests: clang 19 with its sanitizer runtimes, nginx," \
     "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \

@@ -6,9 +6,13 @@ set -euo pipefail
 libraries=(
   'Asio|libasio-dev'
   'Boost|libboost1.*-dev'
+  'Expat|libexpat1-dev'
   '{fmt}|libfmt-dev'
+  'FreeXL|libfreexl-dev'
   'gperftools (tcmalloc)|libgoogle-perftools-dev'
+  'ldns|libldns-dev'
   'libstdc++ and libgcc|libstdc++-*-dev'
+  'minizip|libminizip-dev'
   'OpenSSL|libssl-dev'
   'SQLite|libsqlite3-dev'
   'zlib|zlib1g-dev'

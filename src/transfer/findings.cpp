@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
+
+#include "transfer/limits.hpp"
 
 namespace transfer {
 namespace {
@@ -70,6 +73,16 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
   const bool is_known = ignored_.contains(kind);
   if (!is_known && ignored_.size() >= ignored_kinds_max) kind = "other things";
   ignored_[std::move(kind)] += count;
+}
+
+void Findings::warn(std::uint64_t position, std::string text) {
+  if (warnings_.size() < errors_max && std::ranges::count(warnings_, text, &ReadError::text) == 0)
+    warnings_.push_back({position, std::move(text)});
+}
+
+void Findings::note_column(ColumnUse use) {
+  if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
+    columns_.push_back(std::move(use));
 }
 
 std::vector<Row> Findings::take_rows() { return std::exchange(rows_, {}); }

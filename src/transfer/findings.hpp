@@ -2,10 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/result.hpp"
 #include "transfer/row.hpp"
 
 namespace transfer {
@@ -26,6 +29,26 @@ struct Ignored {
   friend bool operator==(const Ignored&, const Ignored&) = default;
 };
 
+// How one column of a table was read.
+struct ColumnUse {
+  std::string header;
+  std::string field;  // a name that --column accepts, such as "ip", "metadata.rack" or "ignore"
+
+  friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
+};
+
+// What the caller knows beyond the file.
+struct ReadOptions {
+  std::vector<ColumnUse> columns = {};  // the user's corrections
+  std::optional<ipam::TimeMs> now = {};  // for leases that have ended
+  // Returns the decoded text of a file that the input includes, or the reason why it cannot be
+  // read. The server leaves this empty, because it never opens a file that an upload names.
+  std::function<base::Result<std::string, std::string>(std::string_view path)> read_include = {};
+  // Returns the sorted paths of the files in an included directory. The server leaves it empty.
+  std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
+      list_include = {};
+};
+
 class Findings {
  public:
   static constexpr std::size_t errors_max = 100;        // those beyond are counted
@@ -44,6 +67,19 @@ class Findings {
   // Refuses, and nothing more of the file can be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
+  // Reports something that was imported, but possibly not as the user meant it. Equal texts are
+  // reported once.
+  void warn(std::uint64_t position, std::string text);
+  // Reports how a column was read. Equal uses in several tables are reported once.
+  void note_column(ColumnUse use);
+  // The following positions are in this sheet or included file. Empty means the file itself.
+  void set_source(std::string source) { source_ = std::move(source); }
+  const std::string& source() const { return source_; }
+
+  ReadOptions& options() { return options_; }
+  const ReadOptions& options() const { return options_; }
+  const std::vector<ReadError>& warnings() const { return warnings_; }
+  const std::vector<ColumnUse>& columns() const { return columns_; }
 
   bool is_over() const { return is_over_; }
   bool has_too_many_bytes() const {
@@ -66,7 +102,10 @@ class Findings {
   std::size_t bytes_ = 0;  // of the strings in all rows so far
   std::size_t column_name_bytes_ = 0;
   std::vector<Row> rows_;
-  std::vector<ReadError> errors_;
+  std::vector<ReadError> errors_, warnings_;
+  std::vector<ColumnUse> columns_;
+  std::string source_;
+  ReadOptions options_;
   std::uint64_t error_count_ = 0;
   std::map<std::string, std::uint64_t> ignored_;
   bool is_over_ = false;

@@ -7,6 +7,14 @@
 
 namespace transfer {
 
+// How well the beginning of a file fits a format. The best match wins, and a tie is refused.
+enum class Match : std::uint8_t {
+  none,
+  possible,  // It fits, but so would many other files.
+  likely,    // Most of it has the structure of the format.
+  certain,   // It has a signature or keywords that no other format has.
+};
+
 class FormatReader {
  public:
   virtual ~FormatReader() = default;

@@ -1,6 +1,18 @@
-transfer_lib = static_library('transfer', 'code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
+transfer_sources = files('code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
   'dhcp_reader.cpp', 'document_reader.cpp', 'fields.cpp', 'findings.cpp', 'infoblox_table.cpp',
   'list_reader.cpp', 'netbox_reader.cpp', 'netbox_records.cpp', 'plan.cpp', 'reader.cpp',
   'spreadsheet.cpp', 'table_reader.cpp', 'text_reader.cpp', 'values.cpp', 'writer.cpp', 'zone.cpp',
-  dependencies: [usual, base, ipam, boost_json])
-transfer = declare_dependency(link_with: transfer_lib, dependencies: [base, ipam, boost_json])
+  'formats.cpp', 'xml.cpp')
+
+# Tables.
+
+# Workbooks.
+
+# Hosts files and DHCP servers on Unix.
+
+# Other servers, clouds and routers.
+
+transfer_lib = static_library('transfer', transfer_sources,
+  dependencies: [usual, base, ipam, boost_json, file_libraries])
+transfer = declare_dependency(link_with: transfer_lib,
+  dependencies: [base, ipam, boost_json, file_libraries])

@@ -63,6 +63,8 @@ std::optional<Format> configuration_of(std::string_view head) {
 }
 
 std::unique_ptr<FormatReader> make_reader(Format format, std::string_view head) {
+  for (const FormatEntry& entry : formats())
+    if (entry.format == format) return entry.make(head);
   switch (format) {
     case Format::prefixes: return std::make_unique<PrefixReader>();
     case Format::csv: return std::make_unique<TableReader>();
@@ -75,7 +77,7 @@ std::unique_ptr<FormatReader> make_reader(Format format, std::string_view head) 
     case Format::dnsmasq: return std::make_unique<DnsmasqReader>();
     case Format::dhcpd: return std::make_unique<DhcpdReader>();
     case Format::kea: return std::make_unique<KeaReader>();
-    case Format::automatic: break;
+    default: break;
   }
   UNREACHABLE();
 }
@@ -85,16 +87,22 @@ std::unique_ptr<FormatReader> make_reader(Format format, std::string_view head) 
 std::string_view to_string(Format format) {
   for (const auto& [known, name] : format_words)
     if (known == format) return name;
+  for (const FormatEntry& entry : formats())
+    if (entry.format == format) return entry.name;
   UNREACHABLE();
 }
 
 std::optional<Format> parse_format(std::string_view text) {
   for (const auto& [format, name] : format_words)
     if (name == text) return format;
+  for (const FormatEntry& entry : formats())
+    if (entry.name == text) return entry.format;
   return std::nullopt;
 }
 
 Format recognise(std::string_view head) {
+  for (const FormatEntry& entry : formats())
+    if (!entry.is_binary && entry.match(head) == Match::certain) return entry.format;
   if (is_json(head)) {
     const bool is_kea = head.find("\"Dhcp4\"") != head.npos || head.find("\"Dhcp6\"") != head.npos;
     return is_kea ? Format::kea : is_netbox(head) ? Format::netbox : Format::json;

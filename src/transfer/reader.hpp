@@ -10,23 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/format_reader.hpp"
+#include "transfer/formats.hpp"
 #include "transfer/text_reader.hpp"
 
 namespace transfer {
 
-enum class Format : std::uint8_t {
-  prefixes,   // a network a line
-  csv,        // a table with the names of its columns above it
-  json,       // what `export` writes: one object a line, or an array of them
-  netbox,     // Django fixtures (dumpdata), answers of NetBox's REST API, its CSV
-  phpipam,    // the CSV of its exports
-  hosts,      // hosts(5)
-  dnsmasq,    // dhcp-host and dhcp-range of its configuration
-  dhcpd,      // dhcpd.conf of the ISC: subnets, ranges, hosts with a fixed address
-  kea,        // the same of Kea
-  automatic,  // what its beginning looks like
-};
 std::string_view to_string(Format format);
 std::optional<Format> parse_format(std::string_view text);
 inline constexpr std::string_view format_names =  // for who named another
@@ -44,6 +32,7 @@ class Reader {
 
   // Reading stops when the strings of all rows together exceed this size.
   void limit_rows_to(std::size_t bytes) { findings_.limit_rows_to(bytes); }
+  ReadOptions& options() { return findings_.options(); }
   void feed(std::string_view bytes);
   void finish();
 

@@ -20,7 +20,8 @@ PREFIX = os.path.join(BUILD, 'environment')
 PACKAGES = ('gxx', 'fmt>=12', 'asio', 'libboost-headers', 'libsqlite', 'openssl', 'actionlint')
 FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
-         '-I.', '-Isrc', '-isystem', f'{PREFIX}/include']
+         '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
+         '-idirafter', '/usr/include']  # for the C libraries that read files
 # It is compiled only with fmt 9.
 LEFT_OUT = ('src/base/fmt_library.cpp',)
 # fmt 12 has fmt::join only in <fmt/ranges.h>, so a current fmt must reject this.

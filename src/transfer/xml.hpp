@@ -1,0 +1,61 @@
+// Parses XML with Expat, piece by piece. A document with an entity declaration, or with elements
+// nested deeper than xml_depth_max, is refused. Pure.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+struct XML_ParserStruct;
+
+namespace transfer {
+
+inline constexpr std::size_t xml_depth_max = 100;
+
+// Names have no namespace prefix here: "table:table-row" is "table-row".
+class XmlAttributes {
+ public:
+  explicit XmlAttributes(const char** pairs) : pairs_(pairs) {}
+  // Returns an empty string if the attribute is absent. A name with a prefix must match exactly.
+  std::string_view operator[](std::string_view name) const;
+
+ private:
+  const char** pairs_;
+};
+
+class XmlHandler {
+ public:
+  virtual ~XmlHandler() = default;
+  // Each returns false to stop the parser without an error.
+  virtual bool start(std::string_view name, const XmlAttributes& attributes) = 0;
+  virtual bool end(std::string_view name) = 0;
+  virtual bool text(std::string_view piece) = 0;  // One text can come in several pieces.
+};
+
+class XmlParser {
+ public:
+  // The handler outlives the parser. With `is_decoded`, the input is UTF-8 whatever it declares.
+  XmlParser(XmlHandler& handler, bool is_decoded);
+
+  // Returns false once the parser has stopped. error() is empty if the handler stopped it.
+  bool feed(std::string_view bytes, bool is_last);
+  // It never quotes the document, which may contain secrets.
+  const std::string& error() const { return error_; }
+  std::uint64_t line() const;
+
+ private:
+  struct Free {
+    void operator()(XML_ParserStruct* parser) const;
+  };
+  void stop(std::string error);
+
+  XmlHandler& handler_;
+  std::unique_ptr<XML_ParserStruct, Free> parser_;
+  std::size_t depth_ = 0;
+  bool is_stopped_ = false;
+  std::string error_;
+};
+
+}  // namespace transfer
