@@ -69,8 +69,9 @@ for row in json.load(sys.stdin)["settings"]:
 cat >"$doc/copyright" <<'TEXT'
 Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: ipam
-Comment: The binary is statically linked with Asio, Boost, {fmt}, gperftools, libstdc++,
- libgcc, OpenSSL, SQLite and zlib. Their copyright notices and licenses are in
+Comment: The binary is statically linked with Asio, Boost, Expat, {fmt}, FreeXL,
+ gperftools, ldns, libstdc++, libgcc, minizip, OpenSSL, SQLite and zlib. Their
+ copyright notices and licenses are in
  third-party-notices.txt.gz in this directory.
 
 Files: *

@@ -30,7 +30,7 @@ for library in "${libraries[@]}"; do
   cat "$notice"
 done
 # The notices above refer to these licenses without quoting them.
-for license in Apache-2.0 GPL-3; do
+for license in Apache-2.0 GPL-3 MPL-1.1; do
   heading "$license"
   cat "/usr/share/common-licenses/$license"
 done
