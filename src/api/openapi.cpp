@@ -78,6 +78,8 @@ constexpr OperationGroup operation_groups[] = {
     {"vrfs", "/vrfs"},
     {"reservations", "/reservations"},
     {"networks", "/networks /stats"},
+    {"vlans", "/vlans /vlan-groups"},
+    {"labels", "/labels"},
     {"allocations", "/allocations /addresses"},
     {"search", "/search"},
     {"bulk", "/transactions /import /export"},

@@ -18,9 +18,10 @@ std::string with_attributes(std::string text, std::string_view before = " ",
 
 const std::string allocate_fields = with_attributes(
     "network_id+ cidr count hostname description tags ttl ttl_hours ip force range_start "
-    "range_end exclude align contiguous strategy unique_hostname metadata vrf expires_at dry_run");
+    "range_end exclude align contiguous strategy unique_hostname metadata mac vrf expires_at "
+    "dry_run");
 const std::string allocation_patch_fields =
-    with_attributes("hostname+ description tags metadata expires_at unique_hostname fence");
+    with_attributes("hostname+ description tags metadata mac expires_at unique_hostname fence");
 
 const OperationText operations[] = {
     {Method::get, "", "List the routes of this server", "", 200, "Index", ""},
@@ -41,7 +42,7 @@ const OperationText operations[] = {
      "INVALID_CIDR INVALID_PARAMETER VRF_NOT_FOUND REVISION_COMPACTED"},
     {Method::post, "/networks", "Create a network",
      "cidr! description tags vrf status strategy gateway quarantine_seconds threshold_percent "
-     "metadata pool comments dry_run", 201, "Network",
+     "metadata vlan pool comments dry_run", 201, "Network",
      "INVALID_CIDR INVALID_FIELD INVALID_ARGUMENT VRF_NOT_FOUND NETWORK_EXISTS "
      "CHILD_HOLDS_ALLOCATIONS "
      "ADDRESS_IN_QUARANTINE ADDRESS_RESERVED TOO_MUCH_TO_MOVE "
@@ -55,7 +56,7 @@ const OperationText operations[] = {
      "TOO_MUCH_TO_MOVE PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
     {Method::patch, "/networks/{id}", "Update a network (JSON merge patch)",
      "cidr description+ tags vrf status strategy gateway quarantine_seconds threshold_percent "
-     "metadata pool comments", 200, "Network",
+     "metadata vlan pool comments", 200, "Network",
      "INVALID_CIDR INVALID_FIELD INVALID_ARGUMENT NETWORK_NOT_FOUND VRF_NOT_FOUND NETWORK_EXISTS "
      "CHILD_HOLDS_ALLOCATIONS ALLOCATION_IN_THE_WAY NETWORK_IN_THE_WAY ADDRESS_IN_QUARANTINE "
      "ADDRESS_RESERVED TOO_MANY_RESERVATIONS TOO_MUCH_TO_MOVE "
@@ -68,7 +69,7 @@ const OperationText operations[] = {
     {Method::get, "/networks/{id}/free", "List the free blocks of a network, sorted by address", "",
      200, "[]FreeBlock", "NETWORK_NOT_FOUND INVALID_PARAMETER"},
     {Method::post, "/networks/{id}/subnets", "Create subnets in the free space of a network",
-     "prefix_length! count strategy description tags", 201, "[]Network",
+     "prefix_length! count strategy description tags metadata vlan gateway", 201, "[]Network",
      "INVALID_FIELD INVALID_ARGUMENT NETWORK_NOT_FOUND NETWORK_NOT_ACTIVE NETWORK_FULL "
      "IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/networks/{id}/reservations",
@@ -104,6 +105,34 @@ const OperationText operations[] = {
     {Method::get, "/networks/{id}/stats", "Get the utilization of a network", "", 200, "Stats",
      "NETWORK_NOT_FOUND"},
     {Method::get, "/stats", "Get the utilization of all networks", "", 200, "[]Stats", ""},
+    {Method::get, "/vlans", "List VLANs, sorted by group and VID", "", 200, "[]Vlan",
+     "INVALID_PARAMETER REVISION_COMPACTED"},
+    {Method::post, "/vlans", "Create a VLAN with a given VID or the next free one",
+     "vid vid_ranges group name+ status description tags metadata dry_run", 201, "Vlan",
+     "INVALID_FIELD INVALID_ARGUMENT VLAN_EXISTS NO_FREE_VID IDEMPOTENCY_KEY_REUSED"},
+    {Method::get, "/vlans/{id}", "Get a VLAN and its networks", "", 200, "Vlan",
+     "VLAN_NOT_FOUND PRECONDITION_FAILED INVALID_PARAMETER REVISION_COMPACTED"},
+    {Method::patch, "/vlans/{id}", "Update a VLAN (JSON merge patch)",
+     "vid group name+ status description tags metadata dry_run", 200, "Vlan",
+     "INVALID_FIELD INVALID_ARGUMENT VLAN_NOT_FOUND VLAN_EXISTS TOO_MUCH_TO_MOVE "
+     "PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
+    {Method::delete_, "/vlans/{id}", "Delete a VLAN that no network uses", "", 204, "",
+     "VLAN_NOT_FOUND VLAN_IN_USE PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
+    {Method::get, "/vlan-groups", "List the used and the free VIDs of each group", "", 200,
+     "[]VlanGroup", ""},
+    {Method::get, "/labels", "List sites, tenants, roles, VLAN groups and tags, sorted by ID", "",
+     200, "[]Label", "INVALID_PARAMETER REVISION_COMPACTED"},
+    {Method::post, "/labels", "Create a site, tenant, role, VLAN group or tag",
+     "kind! name! slug description metadata dry_run", 201, "Label",
+     "INVALID_FIELD INVALID_ARGUMENT LABEL_EXISTS IDEMPOTENCY_KEY_REUSED"},
+    {Method::get, "/labels/{id}", "Get a label", "", 200, "Label",
+     "LABEL_NOT_FOUND PRECONDITION_FAILED INVALID_PARAMETER REVISION_COMPACTED"},
+    {Method::patch, "/labels/{id}", "Update or rename a label (JSON merge patch)",
+     "name slug description+ metadata dry_run", 200, "Label",
+     "INVALID_FIELD INVALID_ARGUMENT LABEL_NOT_FOUND LABEL_EXISTS VLAN_EXISTS TOO_MUCH_TO_MOVE "
+     "PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
+    {Method::delete_, "/labels/{id}", "Delete a label that nothing uses", "", 204, "",
+     "LABEL_NOT_FOUND LABEL_IN_USE PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/allocations", "List active allocations, optionally including ended ones", "",
      200, "[]Allocation", "NETWORK_NOT_FOUND INVALID_CIDR INVALID_PARAMETER REVISION_COMPACTED"},
     {Method::post, "/allocations", "Allocate an address or a block of addresses",
@@ -200,8 +229,28 @@ constexpr FieldText fields[] = {
      "Allocate the address in ip even if it is quarantined, reserved, the network or broadcast "
      "address, or in a network that is not active", "false"},
     {"gateway", address_schema,
-     "The gateway address of the network, which is excluded from automatic allocation",
+     "The gateway address of the network, which is excluded from automatic allocation. When "
+     "creating subnets, use first or last to choose the first or last usable address",
      R"("192.168.7.1")"},
+    {"group", R"({"type":["string","null"],"maxLength":256})",
+     "The VLAN group or site in which the VID is unique. For a new VLAN, the default is "
+     "metadata.site", R"("London")"},
+    {"vid", R"({"type":["integer","null"],"minimum":1,"maximum":4094})",
+     "The IEEE 802.1Q VLAN ID. If it is omitted, a new VLAN gets the lowest free VID", "120"},
+    {"vid_ranges", R"({"type":["string","null"]})",
+     "The ranges from which to take the lowest free VID", R"("100-199,300-399")"},
+    {"vlan", R"({"oneOf":[{"type":"integer","minimum":1,"maximum":4094},)"
+             R"({"type":["string","null"]}]})",
+     "The VLAN of the network, as a VID or as an ID such as vlan-7. It is stored in metadata.vlan",
+     "120"},
+    {"kind", R"({"type":"string","enum":["site","tenant","role","vlan_group","tag"]})",
+     "The kind of label", R"("site")"},
+    {"slug", R"({"type":["string","null"],"maxLength":100,"pattern":"^[A-Za-z0-9_-]*$"})",
+     "A short name that is unique within the kind. The default is derived from the name",
+     R"("london")"},
+    {"mac", R"({"type":["string","null"]})",
+     "The MAC address in any common notation. It is stored in metadata.mac, in lower case with "
+     "colons", R"("00:1c:c4:78:ec:46")"},
     {"ids", R"({"type":"array","minItems":2,"maxItems":1000,"items":{"type":"string"}})",
      "The IDs of networks that together form one CIDR block. The merged network inherits the "
      "attributes of the first one", R"(["net-2","net-3"])"},
@@ -348,6 +397,24 @@ constexpr FieldText parameters[] = {
      R"("192.168.1.7")"},
     {"family", R"({"type":"string","enum":["4","6"]})", "Return only IPv4 or only IPv6 networks",
      R"("4")"},
+    {"group", R"({"type":"string"})", "Return only results in this VLAN group or site",
+     R"("London")"},
+    {"implicit", R"({"type":"boolean"})",
+     "If true, return only records that exist because other objects name them. If false, return "
+     "only the others", "false"},
+    {"kind", R"({"type":"string","enum":["site","tenant","role","vlan_group","tag"]})",
+     "Return only labels of this kind", R"("site")"},
+    {"name", R"({"type":"string"})", "Return only results with exactly this name", R"("London")"},
+    {"slug", R"({"type":"string"})", "Return only labels with this slug", R"("london")"},
+    {"vid", R"({"type":"integer","minimum":1,"maximum":4094})", "Return only VLANs with this VID",
+     "120"},
+    {"site", R"({"type":"string"})", "Return only results at this site", R"("London")"},
+    {"tenant", R"({"type":"string"})", "Return only results of this tenant", R"("Acme")"},
+    {"role", R"({"type":"string"})", "Return only results with this role", R"("servers")"},
+    {"metadata.KEY", R"({"type":"string"})",
+     "Return only results whose metadata has this value. Replace KEY with the name of the key", ""},
+    {"/vlans status", R"({"type":"string","enum":["active","reserved","deprecated"]})",
+     "Return only VLANs with this status", ""},
     {"first", R"({"type":"string"})",
      "The lowest address of the map. The default is the first address of the network", ""},
     {"free", R"({"type":"boolean","default":false})",
@@ -431,7 +498,7 @@ const std::string allocation_schema = with_attributes(
 "allocated_at":{"$ref":"#/components/schemas/Time"},
 "expires_at":{"$ref":"#/components/schemas/TimeOrNull"},
 "released_at":{"$ref":"#/components/schemas/TimeOrNull"},
-"fence":{"$ref":"#/components/schemas/Count"},
+"fence":{"$ref":"#/components/schemas/Count"},"mac":{"type":"string"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}})",
     ",\"", R"(":{"type":"string"})") + "}}";
 
@@ -470,6 +537,34 @@ const SchemaText schemas[] = {
 "free_before":{"type":"string"},"free_after":{"type":"string"},
 "pool":{"type":"boolean"},"comments":{"type":"string"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
+    {"Vlan", R"({"type":"object",
+"required":["id","group","vid","name","status","description","tags","implicit","revision"],
+"properties":{"id":{"type":"string","pattern":"^vlan-[1-9][0-9]*$"},"group":{"type":"string"},
+"vid":{"type":"integer","minimum":1,"maximum":4094},"name":{"type":"string"},
+"status":{"type":"string","enum":["active","reserved","deprecated"]},
+"description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
+"implicit":{"type":"boolean"},"revision":{"type":"integer","minimum":0},
+"metadata":{"type":"object","additionalProperties":{"type":"string"}},
+"network_count":{"type":"integer","minimum":0},
+"networks":{"type":"array","items":{"type":"object","required":["id","cidr","vrf"],"properties":{
+"id":{"type":"string"},"cidr":{"type":"string"},"vrf":{"type":"string"}}}}}})"},
+    {"VlanGroup", R"({"type":"object",
+"required":["group","vlan_count","free_count","ranges","used","free"],"properties":{
+"group":{"type":"string"},"vlan_count":{"type":"integer","minimum":0},
+"free_count":{"type":"integer","minimum":0},
+"ranges":{"type":"array","items":{"$ref":"#/components/schemas/VidRange"}},
+"used":{"type":"array","items":{"$ref":"#/components/schemas/VidRange"}},
+"free":{"type":"array","items":{"$ref":"#/components/schemas/VidRange"}}}})"},
+    {"VidRange", R"({"type":"object","required":["first","last"],"properties":{
+"first":{"type":"integer"},"last":{"type":"integer"}}})"},
+    {"Label", R"({"type":"object",
+"required":["id","kind","name","slug","description","implicit","revision"],"properties":{
+"id":{"type":"string","pattern":"^label-[1-9][0-9]*$"},
+"kind":{"type":"string","enum":["site","tenant","role","vlan_group","tag"]},
+"name":{"type":"string"},"slug":{"type":"string"},"description":{"type":"string"},
+"implicit":{"type":"boolean"},"revision":{"type":"integer","minimum":0},
+"metadata":{"type":"object","additionalProperties":{"type":"string"}},
+"use_count":{"type":"integer","minimum":0}}})"},
     {"ReleaseReport", R"({"type":"object","required":["id","released","remaining"],"properties":{
 "id":{"type":"string"},"released":{"type":"integer","minimum":0},
 "remaining":{"type":"integer","minimum":0}}})"},
@@ -570,7 +665,9 @@ const SchemaText schemas[] = {
 "revision":{"$ref":"#/components/schemas/Count"},
 "changes":{"type":"array","items":{"type":"object","required":["type"],"properties":{
 "type":{"type":"string","enum":["network_put","network_deleted","vrf_put","vrf_deleted",
-"allocation_put","threshold","audit","reservation_put","reservation_deleted"]},
+"allocation_put","threshold","audit","reservation_put","reservation_deleted","vlan_put",
+"vlan_deleted","label_put","label_deleted"]},
+"vlan":{"$ref":"#/components/schemas/Vlan"},"label":{"$ref":"#/components/schemas/Label"},
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "vrf":{"$ref":"#/components/schemas/VrfRecord"},
 "network":{"$ref":"#/components/schemas/NetworkRecord"},"id":{"type":"string"},

@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/routes/catalog.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {
@@ -64,6 +65,22 @@ constexpr Route routes[] = {
     {Method::post, "/networks/merge", merge_networks, edit},
     {Method::get, "/networks/{id}/stats", get_network_stats, view, true},
     {Method::get, "/stats", list_stats, view, true},
+    {Method::get, "/vlans", list_vlans, view, true,
+     {"group", "vid", "name", "status", "tag", "site", "tenant", "role", "metadata.KEY", "implicit",
+      "limit", "cursor", "count"},
+     {"group", "vid", "name", "status", "tag", "site", "tenant", "role", "metadata.KEY"}},
+    {Method::post, "/vlans", create_vlan, edit_all},
+    {Method::get, "/vlans/{id}", get_vlan, view, true, {"at"}},
+    {Method::patch, "/vlans/{id}", update_vlan, edit_all},
+    {Method::delete_, "/vlans/{id}", delete_vlan, edit_all},
+    {Method::get, "/vlan-groups", list_vlan_groups, view_all, true, {"group"}, {"group"}},
+    {Method::get, "/labels", list_labels, view, true,
+     {"kind", "name", "slug", "metadata.KEY", "implicit", "limit", "cursor", "count"},
+     {"kind", "name", "slug", "metadata.KEY"}},
+    {Method::post, "/labels", create_label, edit_all},
+    {Method::get, "/labels/{id}", get_label, view, true, {"at"}},
+    {Method::patch, "/labels/{id}", update_label, edit_all},
+    {Method::delete_, "/labels/{id}", delete_label, edit_all},
     {Method::get, "/allocations", list_allocations, view, true,
      {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within", "q",
       "limit", "cursor", "sort", "at", "from", "count"},

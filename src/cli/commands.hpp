@@ -44,6 +44,8 @@ struct Command {
 // export_command, backup_commands, cluster_commands, watch_command, token_commands, plan_commands.
 std::vector<Command> vrf_commands();
 std::vector<Command> network_commands();
+std::vector<Command> vlan_commands();
+std::vector<Command> label_commands();
 std::vector<Command> allocation_commands();
 std::vector<Command> lease_commands();
 std::vector<Command> reservation_commands();

@@ -9,7 +9,9 @@ cli_sources = files(
   'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
   'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
   'common/endpoint.cpp', 'common/output.cpp', 'completion.cpp', 'man_page.cpp',
-  'reference_commands.cpp', 'run.cpp', 'target.cpp')
+  'reference_commands.cpp', 'run.cpp', 'target.cpp',
+  'commands/label_commands.cpp', 'commands/place_options.cpp', 'commands/records.cpp',
+  'commands/vlan_commands.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

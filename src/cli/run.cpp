@@ -115,7 +115,8 @@ std::vector<CommandSpec> all_specs(const CommandTable& table, const Hooks& hooks
 CommandTable make_table(const Hooks& hooks, Io& io) {
   CommandTable table;
   for (auto commands :
-       {vrf_commands(), network_commands(), plan_commands(), allocation_commands(),
+       {vrf_commands(), network_commands(), plan_commands(), vlan_commands(), label_commands(),
+        allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands()})
@@ -203,6 +204,8 @@ std::string overview(const CommandTable& table, const std::string& group) {
                       : group == "network" ? "ipam network add 192.168.1.0/24 -d \"Office\""
                       : group == "token"   ? "ipam token create ci --role editor"
                       : group == "vrf"     ? "ipam vrf add blue -d \"Customer blue\""
+                      : group == "vlan"    ? "ipam vlan add 120 --site London --name servers"
+                      : group == "label"   ? "ipam label list site"
                       : group == "cluster" ? "ipam cluster init --single-node"
                                            : "ipam network add 192.168.1.0/24 -d \"Office\"\n"
                                              "  ipam allocate -c 192.168.1.0/24 -H web-01",
@@ -245,6 +248,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   Client client(*target->connection, target->name, std::move(*token));
   Context context{*arguments, client, *format, io, hooks};
   if (const auto done = command.perform(context); !done) return fail_with(io, done.error());
+  for (const std::string& warning : client.warnings())
+    io.err << "Warning: " << printable(warning) << '\n';
   io.out.flush();
   // A full disk behind a redirection must not look like success.
   return io.out.good() ? 0 : fail_with(io, failed("cannot write the output"));

@@ -10,6 +10,7 @@
 
 #include "base/ascii.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/mac.hpp"
 
 namespace transfer {
 
@@ -303,20 +304,12 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
 }
 
 std::optional<std::string> read_mac(std::string_view text) {
-  constexpr std::size_t digits_of_mac = 12;
-  std::string digits;
-  for (const char c : word_of(text)) {
-    const bool is_digit = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (is_digit)
-      digits += c;
-    else if (c != ':' && c != '-' && c != '.' && c != ' ')
-      return std::nullopt;
-  }
-  if (digits.size() != digits_of_mac) return std::nullopt;
-  std::string mac;
-  for (std::size_t i = 0; i < digits_of_mac; i += 2)
-    mac += (i > 0 ? ":" : "") + digits.substr(i, 2);
-  return mac;
+  // In a file, six groups without leading zeros could also be part of an IPv6 address.
+  constexpr std::ptrdiff_t digits_of_mac = 12;
+  const std::string word = word_of(text);
+  const auto is_digit = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); };
+  return std::ranges::count_if(word, is_digit) == digits_of_mac ? ipam::parse_mac(word)
+                                                                : std::nullopt;
 }
 
 std::optional<std::string> read_hostname(std::string_view text) {

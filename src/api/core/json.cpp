@@ -374,6 +374,8 @@ bool Fields::has(std::string_view name) const { return find(name) != nullptr; }
 
 bool Fields::given(std::string_view name) const { return member(name) != nullptr; }
 
+bool Fields::is_text(std::string_view name) const { return has(name) && find(name)->is_string(); }
+
 void Fields::complain(Problem problem, std::string_view detail) {
   if (!problem_) problem_ = api::problem(problem, detail);
 }

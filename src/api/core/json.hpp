@@ -61,6 +61,7 @@ class Fields {
   bool has(std::string_view name) const;
   // Also where it is null: for a merge patch (RFC 7396), in which that is a wish.
   bool given(std::string_view name) const;
+  bool is_text(std::string_view name) const;
 
   // Empty where the field is left out.
   std::string text(std::string_view name, std::size_t bytes_max);

@@ -27,13 +27,16 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
     const std::string& name = query.pairs_[i].first;
-    if (std::find(known.begin(), known.end(), name) == known.end()) {
+    constexpr std::string_view any_key = "metadata.";
+    const bool has_key = name.starts_with(any_key) && name.size() > any_key.size();
+    const std::string_view listed = has_key ? std::string_view("metadata.KEY") : name;
+    if (std::find(known.begin(), known.end(), listed) == known.end()) {
       const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
       return base::fail(problem(
           Problem::unknown_parameter,
           fmt::format("unknown query parameter {}; known parameters: {}", quoted(name), names)));
     }
-    if (std::find(filters.begin(), filters.end(), name) != filters.end()) continue;
+    if (std::find(filters.begin(), filters.end(), listed) != filters.end()) continue;
     for (std::size_t j = 0; j < i; ++j)
       if (query.pairs_[j].first == name)
         return base::fail(invalid_parameter(fmt::format("{} is given twice", name)));

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "api/core/problems.hpp"
+#include "ipam/model/mac.hpp"
 
 namespace api {
 
@@ -11,13 +12,6 @@ namespace {
 
 // ETag, Location and X-Ipam-Revision.
 constexpr std::size_t json_headers_usual = 3;
-
-void write_tags(JsonWriter& json, const std::vector<std::string>& tags) {
-  json.key("tags");
-  json.begin_array();
-  for (const std::string& tag : tags) json.text(tag);
-  json.end_array();
-}
 
 void write_time_or_null(JsonWriter& json, std::string_view name,
                         const std::optional<ipam::TimeMs>& time) {
@@ -83,18 +77,6 @@ void write_warning(JsonWriter& json, const NodeStatus& status) {
   json.text("warning", fmt::format("{}", fmt::join(status.warnings, "; ")));
 }
 
-// Nothing where it is empty.
-void write_metadata(JsonWriter& json, const ipam::Metadata& metadata) {
-  if (metadata.empty()) return;
-  json.key("metadata");
-  json.begin_object();
-  for (const auto& [key, value] : metadata) {
-    json.text_key(key);
-    json.text(value);
-  }
-  json.end_object();
-}
-
 void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
   if (!extras.name.empty()) json.text("name", extras.name);  // It has always come first.
   for (const ipam::Attribute& one : ipam::attributes)
@@ -115,6 +97,24 @@ void write_extras(JsonWriter& json, const ipam::NetworkExtras& extras) {
 }
 
 }  // namespace
+
+void write_tags(JsonWriter& json, const std::vector<std::string>& tags) {
+  json.key("tags");
+  json.begin_array();
+  for (const std::string& tag : tags) json.text(tag);
+  json.end_array();
+}
+
+void write_metadata(JsonWriter& json, const ipam::Metadata& metadata) {
+  if (metadata.empty()) return;
+  json.key("metadata");
+  json.begin_object();
+  for (const auto& [key, value] : metadata) {
+    json.text_key(key);
+    json.text(value);
+  }
+  json.end_object();
+}
 
 void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_count) {
   json.begin_object();
@@ -213,6 +213,7 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   write_time_or_null(json, "released_at", allocation.released_at);
   json.count("fence", allocation.fence());
   json.count("revision", allocation.revision.value());
+  if (const auto mac = ipam::mac_of(allocation)) json.text("mac", *mac);
   if (allocation.extras) write_extras(json, *allocation.extras);
   json.end_object();
 }

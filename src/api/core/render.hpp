@@ -13,6 +13,10 @@
 
 namespace api {
 
+// These write one field of an open object. Empty metadata is omitted.
+void write_tags(JsonWriter& json, const std::vector<std::string>& tags);
+void write_metadata(JsonWriter& json, const ipam::Metadata& metadata);
+
 void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_count);
 // As it was stored: vrf_id in place of what its surroundings say of it.
 void write_network_record(JsonWriter& json, const ipam::Network& network);

@@ -2,6 +2,7 @@
 // the request into one command.
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
+#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 
@@ -36,8 +37,8 @@ http::Response render_released(const ipam::Outcome& outcome) {
 Body update_allocation(const Call& call) {
   const auto id = ipam::parse_allocation_id(call.id);
   if (!id) return Answer{allocation_not_found(call.id)};
-  auto fields = Fields::read(call, {"hostname", "description", "tags", "metadata", "expires_at",
-                                    "unique_hostname", "fence"},
+  auto fields = Fields::read(call, {"hostname", "description", "tags", "metadata", "mac",
+                                    "expires_at", "unique_hostname", "fence"},
                              json_body_bytes_max, ipam::attributes);
   if (!fields) return Answer{std::move(fields.error())};
   ipam::UpdateAllocation command{.id = *id};
@@ -46,6 +47,7 @@ Body update_allocation(const Call& call) {
     command.description = fields->text("description", ipam::description_bytes_max);
   if (fields->given("tags")) command.tags = fields->tags("tags");
   if (fields->given("metadata")) command.metadata = fields->metadata_patch("metadata");
+  read_mac(*fields, command.metadata);
   for (const ipam::Attribute& one : ipam::attributes)
     if (fields->given(one.name))
       command.attributes[one.member] = fields->text(one.name, one.bytes_max);
@@ -53,7 +55,7 @@ Body update_allocation(const Call& call) {
   command.unique_hostname = fields->boolean("unique_hostname").value_or(false);
   command.fence = fields->whole_number("fence", UINT64_MAX);
   if (fields->problem()) return Answer{*fields->problem()};
-  return Write{{.body = std::move(command)}, render_changed};
+  return warning_of_duplicate_mac(*fields, {{.body = std::move(command)}, render_changed});
 }
 
 Body renew_allocation(const Call& call) {

@@ -5,6 +5,7 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
+#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 
@@ -101,6 +102,7 @@ ipam::AllocateOptions read_options(Fields& fields) {
   options.strategy = read_strategy(fields);
   options.unique_hostname = fields.boolean("unique_hostname").value_or(false);
   options.metadata = fields.metadata("metadata");
+  read_mac(fields, options.metadata);
   for (const ipam::Attribute& one : ipam::attributes)
     options.*one.member = fields.text(one.name, one.bytes_max);
   options.expires_at = read_expires_at(fields);
@@ -113,7 +115,7 @@ Body create_allocation(const Call& call) {
   auto fields = Fields::read(
       call, {"network_id", "cidr", "count", "hostname", "description", "tags", "ttl",
              "ttl_hours", "ip", "force", "range_start", "range_end", "exclude", "align",
-             "contiguous", "strategy", "unique_hostname", "metadata", "vrf", "expires_at",
+             "contiguous", "strategy", "unique_hostname", "metadata", "mac", "vrf", "expires_at",
              "dry_run"}, json_body_bytes_max, ipam::attributes);
   if (!fields) return Answer{std::move(fields.error())};
   ipam::Allocate command;
@@ -128,7 +130,8 @@ Body create_allocation(const Call& call) {
   const bool dry_run = fields->boolean("dry_run").value_or(false);
   read_network(*fields, command);
   if (fields->problem()) return Answer{*fields->problem()};
-  return write_or_dry_run(dry_run, {{.body = std::move(command)}, render_created_allocation});
+  Write write{{.body = std::move(command)}, render_created_allocation};
+  return write_or_dry_run(dry_run, warning_of_duplicate_mac(*fields, std::move(write)));
 }
 
 }  // namespace api

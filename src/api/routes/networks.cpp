@@ -6,6 +6,7 @@
 #include "api/core/conditions.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
+#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/level_list.hpp"
@@ -174,7 +175,8 @@ Body list_networks(const Call& call) {
 Body create_network(const Call& call) {
   auto fields = Fields::read(
       call, {"cidr", "description", "tags", "vrf", "status", "strategy", "gateway",
-             "quarantine_seconds", "threshold_percent", "metadata", "pool", "comments", "dry_run"});
+             "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
+             "dry_run"});
   if (!fields) return Answer{std::move(fields.error())};
   ipam::CreateNetwork command;
   const std::string cidr = fields->unchecked_text("cidr").value_or("");
@@ -182,7 +184,9 @@ Body create_network(const Call& call) {
   command.tags = fields->tags("tags");
   command.quarantine_seconds =
       read_small(*fields, "quarantine_seconds", ipam::quarantine_seconds_max);
-  command.extras = read_extras(*fields);
+  ipam::NetworkExtras extras = read_extras(*fields);
+  command.vlan = read_vlan_link(*fields, extras.metadata);
+  command.extras = std::move(extras);
   const bool dry_run = fields->boolean("dry_run").value_or(false);
   if (const auto vrf = fields->unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
   if (cidr.empty()) fields->complain(Problem::invalid_field, "cidr is required");
@@ -217,7 +221,7 @@ Body update_network(const Call& call) {
   if (!id) return Answer{network_not_found(call.id)};
   auto fields = Fields::read(
       call, {"cidr", "description", "tags", "vrf", "status", "strategy", "gateway",
-             "quarantine_seconds", "threshold_percent", "metadata", "pool", "comments"});
+             "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"});
   if (!fields) return Answer{std::move(fields.error())};
   ipam::UpdateNetwork command{.id = *id};
   if (fields->given("cidr")) {
@@ -239,6 +243,7 @@ Body update_network(const Call& call) {
   if (fields->given("threshold_percent"))
     command.threshold_percent = read_small(*fields, "threshold_percent", 100);
   if (fields->given("metadata")) command.metadata = fields->metadata_patch("metadata");
+  command.vlan = read_vlan_link(*fields, command.metadata);
   if (fields->given("vrf")) {
     const auto vrf = fields->unchecked_text("vrf");
     command.vrf = vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default);
@@ -247,7 +252,7 @@ Body update_network(const Call& call) {
   if (fields->given("comments"))
     command.comments = fields->text("comments", ipam::comments_bytes_max);
   if (fields->problem()) return Answer{*fields->problem()};
-  return Write{{.body = std::move(command)}, render_updated_network};
+  return keeping_vlan_name(*fields, {{.body = std::move(command)}, render_updated_network});
 }
 
 Body delete_network(const Call& call) {

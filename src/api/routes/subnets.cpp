@@ -3,6 +3,7 @@
 
 #include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
+#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/level_list.hpp"
@@ -48,6 +49,16 @@ ipam::CarveStrategy read_carve_strategy(Fields& fields) {
   return ipam::CarveStrategy::first;
 }
 
+std::optional<ipam::GatewayPosition> read_gateway_position(Fields& fields) {
+  const auto text = fields.unchecked_text("gateway");
+  if (!text) return std::nullopt;
+  if (*text == "last") return ipam::GatewayPosition::last;
+  if (*text != "first")
+    fields.complain(Problem::invalid_field,
+                    fmt::format("\"gateway\" must be first or last, not {}", quoted(*text)));
+  return ipam::GatewayPosition::first;
+}
+
 }  // namespace
 
 Body list_children(const Call& call) {
@@ -77,8 +88,8 @@ Body list_free_blocks(const Call& call) {
 Body carve_networks(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  auto fields = Fields::read(call,
-                             {"prefix_length", "count", "strategy", "description", "tags"});
+  auto fields = Fields::read(call, {"prefix_length", "count", "strategy", "description", "tags",
+                                    "metadata", "vlan", "gateway"});
   if (!fields) return Answer{std::move(fields.error())};
   ipam::CarveNetworks command;
   command.parent = *id;
@@ -88,6 +99,9 @@ Body carve_networks(const Call& call) {
   command.strategy = read_carve_strategy(*fields);
   command.description = fields->text("description", ipam::description_bytes_max);
   command.tags = fields->tags("tags");
+  command.metadata = fields->metadata("metadata");
+  command.vlan = read_vlan_link(*fields, command.metadata);
+  command.gateway = read_gateway_position(*fields);
   if (fields->problem()) return Answer{*fields->problem()};
   command.prefix_length = static_cast<std::uint8_t>(*length);
   return Write{{.body = std::move(command)}, render_created_networks};

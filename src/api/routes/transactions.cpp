@@ -8,10 +8,12 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
+#include "api/core/catalog_json.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/routes/catalog.hpp"
 
 namespace api {
 
@@ -50,6 +52,12 @@ constexpr OperationKind kinds[] = {
     {"reservation.create", create_reservation, "net-1", true, "network_id"},
     {"reservation.update", update_reservation, "res-1", true, "id", true},
     {"reservation.delete", delete_reservation, "res-1", false, "id", true},
+    {"vlan.create", create_vlan},
+    {"vlan.update", update_vlan, "vlan-1"},
+    {"vlan.delete", delete_vlan, "vlan-1", false},
+    {"label.create", create_label},
+    {"label.update", update_label, "label-1"},
+    {"label.delete", delete_label, "label-1", false},
 };
 
 const OperationKind* kind_of(std::string_view op) {
@@ -78,6 +86,7 @@ constexpr ReferenceField reference_fields[] = {
     {"cidr", ipam::OperationField::cidr, "0.0.0.0/0"},
     {"ip", ipam::OperationField::ip, "0.0.0.0"},
     {"vrf", ipam::OperationField::vrf, "vrf-2"},
+    {"vlan", ipam::OperationField::vlan, "vlan-1"},
 };
 
 constexpr std::pair<std::string_view, ipam::ResultField> result_fields[] = {
@@ -214,6 +223,8 @@ void write(JsonWriter& json, const ipam::ReleaseReport& report) {
 void write(JsonWriter& json, const ipam::Reservation& reservation) {
   write_reservation(json, reservation);
 }
+void write(JsonWriter& json, const ipam::Vlan& vlan) { write_vlan(json, vlan); }
+void write(JsonWriter& json, const ipam::Label& label) { write_label(json, label); }
 void write(JsonWriter& json, const std::vector<ipam::NetworkView>& networks) {
   write_networks(json, networks);
 }

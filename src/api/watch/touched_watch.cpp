@@ -22,6 +22,14 @@ struct Touched {
   friend bool operator==(const Touched&, const Touched&) = default;
 };
 
+bool changes_explicit_record(const ipam::Change& change) {
+  const bool is_record = std::holds_alternative<ipam::VlanPut>(change) ||
+                         std::holds_alternative<ipam::VlanDeleted>(change) ||
+                         std::holds_alternative<ipam::LabelPut>(change) ||
+                         std::holds_alternative<ipam::LabelDeleted>(change);
+  return is_record && !ipam::is_implicit(change);
+}
+
 }  // namespace
 
 struct TouchedWatches::Watchers {
@@ -59,7 +67,7 @@ class TouchedWatches::Watcher : public http::BodySource {
     if (!viewer_.caller.may_see(touched.place) && !viewer_.caller.may_see(touched.left)) return;
     revision_ = revision;
     is_plan_ = is_plan_ || touched.is_plan;
-    if (!is_more_) networks_.insert(touched.network);
+    if (!is_more_ && touched.network) networks_.insert(touched.network);
     if (networks_.size() > touched_networks_max) add_all(revision);
   }
   void add_all(ipam::Revision revision) {
@@ -70,7 +78,8 @@ class TouchedWatches::Watcher : public http::BodySource {
 
   void tick(std::uint32_t ms) {
     since_last_ms_ += ms;
-    if (!waiting_ || since_last_ms_ < interval_ms_ || (networks_.empty() && !is_more_)) return;
+    const bool has_news = !networks_.empty() || is_more_ || is_plan_;
+    if (!waiting_ || since_last_ms_ < interval_ms_ || !has_news) return;
     since_last_ms_ = 0;
     give({event(), After::more});
   }
@@ -125,9 +134,10 @@ void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Ch
   if (watchers_->all.empty()) return;
   Touched last;
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    const Touched touched{network_of(changes[i]), ipam::changes_plan(changes[i]), places[i],
-                          vrf_left_by(changes[i])};
-    if (!touched.network || std::exchange(last, touched) == touched) continue;
+    const bool is_record = changes_explicit_record(changes[i]);
+    const Touched touched{network_of(changes[i]), is_record || ipam::changes_plan(changes[i]),
+                          places[i], vrf_left_by(changes[i])};
+    if ((!touched.network && !is_record) || std::exchange(last, touched) == touched) continue;
     for (Watcher* watcher : watchers_->all) watcher->add(revision, touched);
   }
 }

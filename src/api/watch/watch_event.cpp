@@ -5,6 +5,7 @@
 #include <type_traits>
 #include <variant>
 
+#include "api/core/catalog_json.hpp"
 #include "api/core/render.hpp"
 
 namespace api {
@@ -62,6 +63,28 @@ void write(JsonWriter& json, const ipam::ReservationDeleted& deleted) {
   json.id("network_id", deleted.network_id);
 }
 
+void write(JsonWriter& json, const ipam::VlanPut& put) {
+  begin(json, "vlan_put");
+  json.key("vlan");
+  write_vlan(json, put.vlan);
+}
+
+void write(JsonWriter& json, const ipam::VlanDeleted& deleted) {
+  begin(json, "vlan_deleted");
+  json.id("id", deleted.id);
+}
+
+void write(JsonWriter& json, const ipam::LabelPut& put) {
+  begin(json, "label_put");
+  json.key("label");
+  write_label(json, put.label);
+}
+
+void write(JsonWriter& json, const ipam::LabelDeleted& deleted) {
+  begin(json, "label_deleted");
+  json.id("id", deleted.id);
+}
+
 void write(JsonWriter& json, const ipam::ThresholdCrossed& crossed) {
   begin(json, "threshold");
   json.id("network_id", crossed.network_id);
@@ -116,7 +139,8 @@ struct BytesBehind {
 }  // namespace
 
 bool is_shown(const ipam::Change& change) {
-  return std::visit([]<class T>(const T&) { return Shown<T>; }, change);
+  return std::visit([]<class T>(const T&) { return Shown<T>; }, change) &&
+         !ipam::is_implicit(change);
 }
 
 std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>& changes,
@@ -134,6 +158,7 @@ std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>&
     }
   };
   for (std::size_t i = 0; i < changes.size(); ++i) {
+    if (ipam::is_implicit(changes[i])) continue;
     if (caller.may_see(places[i])) std::visit(write_one, changes[i]);
     else if (caller.may_see(vrf_left_by(changes[i])))
       write_one(ipam::NetworkDeleted{network_of(changes[i])});

@@ -10,7 +10,7 @@
 namespace api {
 
 // Bookkeeping of the state, such as how requests are kept apart, is not: its audit entry, if it has
-// one, is.
+// one, is. Changes of implicit VLANs and labels are not shown either.
 bool is_shown(const ipam::Change& change);
 
 // "id: 17\ndata: {…}\n\n". JSON has no line feeds, so one data line. It has what is shown, and is

@@ -39,6 +39,7 @@ constexpr std::array field_options{
     Translation{"range_start", "--range-start"},
     Translation{"threshold_percent", "--threshold"},
     Translation{"unique_hostname", "--unique-hostname"},
+    Translation{"vid_ranges", "--range"},
 };
 
 bool continues_name(char c) {

@@ -180,6 +180,11 @@ base::Result<std::string, CommandError> Client::get_first(std::string_view path,
 base::Result<std::string, CommandError> Client::send(http::Request request) {
   auto answer = exchange(std::move(request));
   if (!answer) return base::fail(answer.error());
+  // The header has a code, an agent and the text in quotes (RFC 7234 §5.5).
+  if (const std::string* const warning = answer->header("Warning")) {
+    const std::size_t begin = warning->find('"') + 1;
+    warnings_.push_back(warning->substr(begin, warning->find('"', begin) - begin));
+  }
   return std::move(answer->body);
 }
 

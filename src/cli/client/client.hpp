@@ -63,6 +63,8 @@ class Client {
   void remember_network(std::string id, std::string cidr) {
     networks_.emplace_back(std::move(id), std::move(cidr));
   }
+  // The texts of the Warning headers of all successful responses so far.
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
   using Wait = Connection::Wait;
@@ -74,6 +76,7 @@ class Client {
   Connection& connection_;
   const std::string server_;
   const std::string token_;
+  std::vector<std::string> warnings_;
   std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.
 };
 

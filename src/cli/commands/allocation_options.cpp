@@ -52,6 +52,8 @@ std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix) {
   for (const ipam::Attribute& one : ipam::attributes)
     options.push_back({option_name_of(one), 0, "TEXT", fmt::format("{}{}", prefix, one.help)});
+  options.push_back({"mac", 0, "MAC",
+                     fmt::format("{}MAC address, in any common notation", prefix)});
   return options;
 }
 
@@ -59,6 +61,7 @@ bool put_attributes(const Arguments& arguments, boost::json::object& body) {
   const std::size_t size_before = body.size();
   for (const ipam::Attribute& one : ipam::attributes)
     if (const auto text = arguments.get(option_name_of(one))) body[std::string(one.name)] = *text;
+  if (const auto mac = arguments.get("mac")) body["mac"] = *mac;
   return body.size() > size_before;
 }
 
@@ -97,7 +100,7 @@ CommandResult print_allocation(Context& context, const std::string& answer) {
   for (const auto& [title, key] :
        {std::pair{"ID", "id"}, {"Network", "network_id"}, {"Hostname", "hostname"},
         {"Name", "name"}, {"Description", "description"}, {"Comments", "comments"},
-        {"Tags", "tags"}, {"Owner", "owner"},
+        {"Tags", "tags"}, {"Owner", "owner"}, {"MAC", "mac"},
         {"Metadata", "metadata"}, {"Status", "status"}, {"Allocated", "allocated_at"},
         {"Expires", "expires_at"}, {"Released", "released_at"}, {"Fence", "fence"}})
     print_field(context.io, title, text_of(*allocation, key));

@@ -19,7 +19,7 @@ std::string host_text(const boost::json::object& allocation);
 std::vector<Column> allocation_columns();
 // -H: what is no name for DNS, such as "Printer 2nd floor", goes to `name`.
 void put_host(const std::string& text, boost::json::object& body);
-// Appends an option for each attribute, whose help text starts with `prefix`.
+// Appends an option for each attribute and for `mac`, whose help text starts with `prefix`.
 std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix = "");
 // Copies these options into the body. Returns true if that adds a field.

@@ -3,6 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/commands/place_options.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -74,7 +75,7 @@ std::vector<std::string> statuses() { return {"active", "container", "reserved",
 
 // What `network add` and `network edit` share. Where it edits, an empty text or 0 clears.
 std::vector<OptionSpec> attribute_options() {
-  return {
+  return with_place_options({
       {"description", 'd', "TEXT", "description of the network"},
       {"tags", 't', "A,B", "tags, separated by commas"},
       {"status", 0, "STATUS",
@@ -90,7 +91,7 @@ std::vector<OptionSpec> attribute_options() {
       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
       {"pool", 0, "", "make every address allocatable, including the first and the last"},
       {"comments", 0, "TEXT", "free-form comments"},
-  };
+  });
 }
 
 constexpr std::pair<const char*, const char*> number_attributes[] = {
@@ -109,7 +110,7 @@ CommandResult check_attributes(const Arguments& arguments, bool edits) {
   }
   const auto metadata = read_metadata(arguments.get("metadata").value_or(""), edits);
   if (!metadata) return base::fail(metadata.error());
-  return base::Ok{};
+  return check_place_options(arguments);
 }
 
 // REQUIRES: check_attributes() has no complaint.
@@ -131,6 +132,7 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
       if (body[name] == 0) body[name] = nullptr;
     }
   if (const auto text = arguments.get("metadata")) body["metadata"] = *read_metadata(*text, edits);
+  put_place_options(arguments, edits, body);
   return body;
 }
 
@@ -257,6 +259,7 @@ CommandResult network_free(Context& context) {
 CommandResult check_carve(const Arguments& arguments) {
   if (!arguments.has("prefix-length"))
     return base::fail(usage("'ipam network carve' needs --prefix-length"));
+  if (auto checked = check_attributes(arguments, false); !checked) return checked;
   return check_blocks(arguments);
 }
 
@@ -265,9 +268,8 @@ CommandResult network_carve(Context& context) {
   for (const auto& [option, name] :
        {std::pair{"prefix-length", "prefix_length"}, {"count", "count"}})
     if (const auto text = context.arguments.get(option)) body[name] = std::stoull(*text);
-  for (const char* option : {"strategy", "description"})
-    if (const auto text = context.arguments.get(option)) body[option] = *text;
-  if (const auto tags = context.arguments.get("tags")) body["tags"] = tags_of(*tags);
+  if (const auto strategy = context.arguments.get("strategy")) body["strategy"] = *strategy;
+  for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
   auto answer = context.client.post("/networks/" + *id + "/subnets", body);
@@ -434,15 +436,20 @@ std::vector<Command> network_commands() {
       {{"network carve",
         "Create subnets in the free space of a network.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"prefix-length", 'p', "N", "prefix length of the new subnets"},
+        with_place_options({
+         {"prefix-length", 'p', "N", "prefix length of the new subnets"},
          {"count", 'k', "N", "number of subnets to create (default 1)"},
          {"strategy", 0, "first|best",
           "where to place the subnets: 'first' uses the lowest free blocks, and 'best' uses the "
           "smallest free blocks that fit",
           {"first", "best"}},
          {"description", 'd', "TEXT", "description of the new subnets"},
-         {"tags", 't', "A,B", "tags, separated by commas"}},
-        {"ipam network carve 10.0.0.0/8 -p 24 -k 4"}},
+         {"tags", 't', "A,B", "tags, separated by commas"},
+         {"gateway", 0, "first|last", "make the first or last usable address the gateway",
+          {"first", "last"}},
+         {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the subnets"}}),
+        {"ipam network carve 10.0.0.0/8 -p 24 -k 4",
+         "ipam network carve 10.0.0.0/8 -p 24 --site London --vlan 120 --gateway first"}},
        check_carve,
        network_carve},
       {{"network split",

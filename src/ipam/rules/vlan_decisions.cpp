@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ipam/index/group_ranges.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -10,7 +11,6 @@ namespace {
 
 std::optional<std::uint32_t> lowest_free_vid(AddressPlan& plan, const std::string& group,
                                              std::vector<VidRange> ranges) {
-  if (ranges.empty()) ranges.push_back({vid_min, vid_max});
   std::ranges::sort(ranges, {}, &VidRange::first);
   const auto& taken = plan.catalog().vlans_by_place();
   std::uint32_t vid = vid_min;
@@ -113,8 +113,15 @@ Outcome Decision::decide(const CreateVlan& command) {
             .tags = command.tags,
             .metadata = command.metadata};
   if (vlan.vid == 0) {
-    const auto vid = lowest_free_vid(plan, vlan.group, command.ranges);
-    if (!vid) return no_free_vid(vlan.group, command.ranges);
+    const auto ranges =
+        command.ranges.empty() ? vid_ranges_of(plan.catalog(), vlan.group) : command.ranges;
+    if (!ranges)
+      return Error{ErrorCode::invalid_argument,
+                   fmt::format("no VID was chosen, because the label {} has invalid VID ranges; "
+                               "set them to a value such as 100-199,300-399",
+                               vlan.group)};
+    const auto vid = lowest_free_vid(plan, vlan.group, *ranges);
+    if (!vid) return no_free_vid(vlan.group, *ranges);
     vlan.vid = *vid;
   }
   const Vlan* const existing = plan.catalog().vlan(vlan.place());

@@ -1,0 +1,146 @@
+#include "api/core/metadata_fields.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+
+#include "ipam/index/catalog.hpp"
+#include "ipam/model/mac.hpp"
+
+namespace api {
+namespace {
+
+struct VlanLink {
+  ipam::VlanId id = {};
+  std::optional<std::string> vid = {};
+};
+
+VlanLink read_vlan_field(Fields& fields) {
+  if (!fields.is_text("vlan")) {
+    const auto vid = fields.whole_number("vlan", ipam::vid_max);
+    return {.vid = vid ? std::optional(std::to_string(*vid)) : std::nullopt};
+  }
+  const std::string text = fields.unchecked_text("vlan").value_or("");
+  if (const auto id = ipam::parse_vlan_id(text)) return {.id = *id};
+  if (const auto vid = ipam::parse_vid(text)) return {.vid = std::to_string(*vid)};
+  fields.complain(Problem::invalid_field,
+                  fmt::format("\"vlan\" must be a VID from {} to {} or the id of a VLAN, such as "
+                              "vlan-7, not {}",
+                              ipam::vid_min, ipam::vid_max, quoted(text)));
+  return {};
+}
+
+// An empty string is the same as null.
+std::optional<std::string> read_mac_field(Fields& fields) {
+  const std::string text = fields.unchecked_text("mac").value_or("");
+  auto mac = ipam::parse_mac(text);
+  if (!mac && !text.empty())
+    fields.complain(Problem::invalid_field,
+                    fmt::format("\"mac\" must be a MAC address such as 00:1c:c4:78:ec:46, not {}",
+                                quoted(text)));
+  return mac;
+}
+
+// `entries` is metadata or the entries of a patch. Another notation of the same MAC is no conflict.
+void put_metadata_field(Fields& fields, auto& entries, std::string_view key, const auto& value) {
+  const auto [entry, is_new] = entries.emplace(key, value);
+  if (is_new) return;
+  std::optional<std::string> given = entry->second;
+  if (given && key == ipam::mac_key) given = ipam::parse_mac(*given).value_or(*given);
+  if (given != value)
+    fields.complain(Problem::invalid_field,
+                    fmt::format("{0} and metadata.{0} have different values; give only one", key));
+  entry->second = value;
+}
+
+std::optional<ipam::Allocation> other_holder_of_mac(const ipam::StateMachine& state,
+                                                    const ipam::Allocation& allocation) {
+  const auto mac = ipam::mac_of(allocation);
+  const auto term = mac ? ipam::Term::metadata(ipam::mac_key, *mac) : std::nullopt;
+  std::optional<ipam::Allocation> found;
+  if (!term) return found;
+  std::size_t visits = 0;
+  state.catalog().terms(ipam::Table::allocations).visit(*term, 0, [&](std::uint64_t id) {
+    auto other = state.allocation(ipam::AllocationId(id));
+    if (other && other->id != allocation.id && other->network_id == allocation.network_id &&
+        ipam::mac_of(*other) == mac)
+      found = std::move(other);
+    return !found && ++visits < list_visits_max;
+  });
+  return found;
+}
+
+}  // namespace
+
+ipam::VlanId read_vlan_link(Fields& fields, ipam::Metadata& metadata) {
+  const VlanLink link = read_vlan_field(fields);
+  if (link.vid) put_metadata_field(fields, metadata, ipam::vlan_key, *link.vid);
+  return link.id;
+}
+
+ipam::VlanId read_vlan_link(Fields& fields, std::optional<ipam::MetadataPatch>& patch) {
+  if (!fields.given("vlan")) return {};
+  const VlanLink link = read_vlan_field(fields);
+  if (link.id) return link.id;
+  auto& entries = (patch ? *patch : patch.emplace()).entries;
+  put_metadata_field(fields, entries, ipam::vlan_key, link.vid);
+  entries.emplace(ipam::vlan_name_key, std::nullopt);
+  if (!link.vid) entries.emplace(ipam::vlan_group_key, std::nullopt);
+  return {};
+}
+
+Write keeping_vlan_name(Fields& fields, Write write) {
+  const std::string name_key(ipam::vlan_name_key);
+  const auto vid = read_vlan_field(fields).vid;
+  if (!vid || fields.metadata_patch("metadata").entries.contains(name_key)) return write;
+  write.prepare = [name_key, vid = *vid](const ipam::StateMachine& state, ipam::CommandVersion,
+                                         ipam::Command& command) {
+    auto& update = std::get<ipam::UpdateNetwork>(command.body);
+    const ipam::Network* const network = state.network(update.id);
+    const std::string* const current =
+        network != nullptr ? ipam::find_value(metadata_of(*network), ipam::vlan_key) : nullptr;
+    if (update.metadata && current != nullptr && *current == vid)
+      update.metadata->entries.erase(name_key);
+    return std::optional<http::Response>();
+  };
+  return write;
+}
+
+void read_mac(Fields& fields, ipam::Metadata& metadata) {
+  if (const auto mac = read_mac_field(fields))
+    put_metadata_field(fields, metadata, ipam::mac_key, *mac);
+}
+
+void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch) {
+  if (!fields.given("mac")) return;
+  put_metadata_field(fields, (patch ? *patch : patch.emplace()).entries, ipam::mac_key,
+                     read_mac_field(fields));
+}
+
+Write warning_of_duplicate_mac(const Fields& fields, Write write) {
+  if (!fields.has("mac")) return write;
+  const auto seen = std::make_shared<const ipam::StateMachine*>(nullptr);
+  write.prepare = [seen, prepare = std::move(write.prepare)](const ipam::StateMachine& state,
+                                                             ipam::CommandVersion version,
+                                                             ipam::Command& command) {
+    *seen = &state;
+    return prepare ? prepare(state, version, command) : std::nullopt;
+  };
+  write.render = [seen, render = std::move(write.render)](const ipam::Outcome& outcome) {
+    http::Response response = render(outcome);
+    const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
+    if (const auto* const scattered = std::get_if<std::vector<ipam::Allocation>>(&outcome))
+      allocation = scattered->data();
+    if (allocation == nullptr || *seen == nullptr) return response;
+    if (const auto other = other_holder_of_mac(**seen, *allocation))
+      response.headers.push_back(
+          {"Warning",  // RFC 7234 §5.5
+           fmt::format("299 - \"the MAC address {} is also used by {} ({}) in this network\"",
+                       ipam::mac_of(*other).value_or(""), ipam::to_string(other->first),
+                       ipam::to_string(other->id))});
+    return response;
+  };
+  return write;
+}
+
+}  // namespace api

@@ -1,0 +1,272 @@
+#include "api/query/catalog_reads.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <functional>
+#include <map>
+
+#include "api/core/render.hpp"
+#include "api/query/catalog_view.hpp"
+#include "api/query/pages.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/query/reader_at.hpp"
+#include "ipam/index/catalog.hpp"
+
+namespace api {
+namespace {
+
+// How the records of one type are found and ordered.
+template <class Record>
+struct CatalogOrder;
+
+template <>
+struct CatalogOrder<ipam::Vlan> {
+  using Key = ipam::VlanPlace;
+  static constexpr int hexadecimal = 16;
+
+  static Key key_of(const ipam::Vlan& vlan) { return vlan.place(); }
+  static std::optional<ipam::Vlan> find(const ipam::Catalog& catalog, ipam::VlanId id) {
+    const ipam::Vlan* const vlan = catalog.vlan(id);
+    return vlan != nullptr ? std::optional(*vlan) : std::nullopt;
+  }
+  // The VID, a hyphen, and the group in hexadecimal.
+  static std::string cursor_of(const Key& place) {
+    std::string text = fmt::format("{}-", place.vid);
+    for (const char c : place.group) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
+    return text;
+  }
+  static std::optional<Key> key_after(std::string_view cursor) {
+    const std::size_t dash = cursor.find('-');
+    const auto vid = ipam::parse_vid(cursor.substr(0, dash));
+    if (!vid || dash == std::string_view::npos) return std::nullopt;
+    Key place{{}, *vid + 1};
+    for (cursor.remove_prefix(dash + 1); !cursor.empty(); cursor.remove_prefix(2)) {
+      unsigned char byte = 0;
+      const std::string_view digits = cursor.substr(0, 2);
+      const char* const end = std::to_address(digits.end());
+      if (digits.size() != 2 ||
+          std::from_chars(std::to_address(digits.begin()), end, byte, hexadecimal).ptr != end)
+        return std::nullopt;
+      place.group += static_cast<char>(byte);
+    }
+    return place;
+  }
+  static void visit(const ipam::Catalog& catalog, const CatalogFilter& filter, Key from,
+                    const std::function<bool(const ipam::Vlan&)>& take) {
+    const bool has_group = filter.groups.size() == 1;
+    if (has_group && from.group < filter.groups.front()) from = {filter.groups.front(), 0};
+    const auto& vlans = catalog.vlans_by_place();
+    for (auto it = vlans.lower_bound(from); it != vlans.end(); ++it)
+      if ((has_group && it->first.group != filter.groups.front()) || !take(*it->second)) return;
+  }
+  // A VLAN with any id may have been in the window.
+  static ipam::AtQuery<ipam::Vlan> query_for(const Key&, const std::optional<Key>&) { return {}; }
+};
+
+template <>
+struct CatalogOrder<ipam::Label> {
+  using Key = ipam::LabelId;
+
+  static Key key_of(const ipam::Label& label) { return label.id; }
+  static std::optional<ipam::Label> find(const ipam::Catalog& catalog, ipam::LabelId id) {
+    return catalog.labels().find(id);
+  }
+  static std::string cursor_of(Key id) { return std::to_string(id.value()); }
+  static std::optional<Key> key_after(std::string_view cursor) {
+    const auto id = parse_whole_number(cursor);
+    return id && *id < ipam::number_max ? std::optional(Key(*id + 1)) : std::nullopt;
+  }
+  static void visit(const ipam::Catalog& catalog, const CatalogFilter& filter, Key from,
+                    const std::function<bool(const ipam::Label&)>& take) {
+    const ipam::LabelTable& labels = catalog.labels();
+    if (filter.names.empty() && filter.slugs.empty())
+      return filter.kinds.size() == 1 ? labels.visit(filter.kinds.front(), from, take)
+                                      : labels.visit(from, take);
+    std::map<Key, ipam::Label> named;
+    for (const ipam::LabelKind kind : ipam::label_kinds) {
+      for (const std::string& name : filter.names)
+        if (const auto label = labels.find_name(kind, name)) named.emplace(label->id, *label);
+      for (const std::string& slug : filter.slugs)
+        if (const auto label = labels.find_slug(kind, slug)) named.emplace(label->id, *label);
+    }
+    for (auto it = named.lower_bound(from); it != named.end() && take(it->second);) ++it;
+  }
+  static ipam::AtQuery<ipam::Label> query_for(Key from, const std::optional<Key>& end) {
+    return {.from = from, .to = end.value_or(Key(ipam::number_max))};
+  }
+};
+
+// Reads one window of keys after another. Memory has the records of a window that are unchanged
+// since the list's revision. state.db is asked afterwards, so it has all the others.
+template <class Record>
+class CatalogList : public ReaderAt {
+ public:
+  using Order = CatalogOrder<Record>;
+  using Key = typename Order::Key;
+
+  CatalogList(CatalogFilter filter, Caller caller, PageRequest page)
+      : ReaderAt(page.cursor ? std::optional<Moment>(page.cursor->revision) : std::nullopt),
+        filter_(std::move(filter)),
+        caller_(std::move(caller)),
+        body_(std::move(page)) {}
+  ListBody& body() { return body_; }
+
+ protected:
+  Step go_on(const View& view) override {
+    if (!std::exchange(has_begun_, true) && !begin()) return body_.page().refuse_cursor();
+    if (!is_window_open_) open_window(view);
+    if (changed_) return Ask{*changed_};
+    CatalogView shown(view.state, caller_, filter_);
+    for (std::size_t bytes = 0; !window_.empty(); window_.erase(window_.begin())) {
+      if (shown.visits() > list_visits_max || bytes > list_step_bytes) return body_.step(false);
+      const auto& [key, record] = *window_.begin();
+      const auto now = Order::find(view.state.catalog(), record.id);
+      const auto text = shown.show(record, now ? &*now : nullptr);
+      if (!text) continue;
+      if (!body_.add(Order::cursor_of(key), *text)) return body_.step(false);
+      bytes += text->size();
+    }
+    is_window_open_ = false;
+    if (end_) from_ = *end_;
+    return body_.step(!end_);
+  }
+
+  void accept(const ipam::HistoryAnswer& answer) override {
+    ASSERT(changed_);
+    const auto& piece = std::get<ipam::PieceAt<Record>>(answer);
+    for (const Record& record : piece.objects) {
+      Key key = Order::key_of(record);
+      if (from_ <= key && (!end_ || key < *end_)) window_.emplace(std::move(key), record);
+    }
+    changed_->from = piece.next;
+    if (changed_->from >= changed_->to) changed_.reset();
+  }
+
+  http::Response in_future(ipam::Revision, ipam::Revision) const override {
+    return body_.page().refuse_cursor();
+  }
+
+ private:
+  // Returns false if the cursor is not one of this list.
+  bool begin() {
+    body_.begin(revision());
+    const auto& cursor = body_.page().cursor;
+    const auto from = cursor ? Order::key_after(cursor->key) : std::optional(Key());
+    if (from) from_ = *from;
+    return from.has_value();
+  }
+
+  void open_window(const View& view) {
+    is_window_open_ = true;
+    end_.reset();
+    std::size_t visits = 0;
+    Order::visit(view.state.catalog(), filter_, from_, [&](const Record& record) {
+      if (visits++ == list_objects_max)
+        end_ = Order::key_of(record);
+      else if (record.revision <= revision())
+        window_.emplace(Order::key_of(record), record);
+      return !end_;
+    });
+    if (view.applied == revision()) return;
+    auto& query = changed_.emplace(Order::query_for(from_, end_));
+    query.at = revision();
+    query.only_superseded = true;
+  }
+
+  const CatalogFilter filter_;
+  const Caller caller_;
+  ListBody body_;
+  bool has_begun_ = false;
+  Key from_;
+  std::optional<Key> end_;  // of the window, not included; the last window has none
+  bool is_window_open_ = false;
+  std::map<Key, Record> window_;
+  std::optional<ipam::AtQuery<Record>> changed_;  // the next question about the window
+};
+
+template <class Record>
+class CatalogRecordAt : public ReaderAt {
+ public:
+  using Id = decltype(Record::id);
+
+  CatalogRecordAt(Id id, Caller caller, Moment moment, http::Response not_found)
+      : ReaderAt(moment), id_(id), caller_(std::move(caller)), not_found_(std::move(not_found)) {}
+
+ protected:
+  Step go_on(const View& view) override {
+    if (!is_known_) {
+      // Memory comes first, because state.db lacks the provisional records.
+      record_ = CatalogOrder<Record>::find(view.state.catalog(), id_);
+      is_known_ = record_ && record_->revision <= revision();
+      if (!is_known_) return Ask{ipam::AtQuery<Record>{revision(), id_, id_ + 1}};
+    }
+    if (!record_) return not_found_;
+    const bool needs_networks = std::is_same_v<Record, ipam::Vlan> || caller_.is_limited();
+    const ipam::StateMachine* const plan =
+        needs_networks ? plan_.state(view, revision()) : &view.state;
+    if (plan == nullptr) return plan_.step();
+    const CatalogFilter all;
+    CatalogView shown(*plan, caller_, all);
+    shown.omit_use_counts();
+    auto text = shown.show(*record_, &*record_);
+    if (!text) return not_found_;
+    http::Response response = list_head(revision());
+    response.body = *std::move(text);
+    return response;
+  }
+
+  void accept(const ipam::HistoryAnswer& answer) override {
+    if (plan_.take(answer)) return;
+    const auto& found = std::get<ipam::PieceAt<Record>>(answer).objects;
+    record_ = found.empty() ? std::nullopt : std::optional(found.front());
+    is_known_ = true;
+  }
+
+ private:
+  const Id id_;
+  const Caller caller_;
+  const http::Response not_found_;
+  bool is_known_ = false;
+  std::optional<Record> record_;
+  PlanAt plan_;
+};
+
+}  // namespace
+
+template <class Record>
+Body list_records(const Call& call) {
+  const auto filter = CatalogFilter::read(call);
+  if (!filter) return Answer{filter.error()};
+  const auto page = PageRequest::read(call, {});
+  if (!page) return Answer{page.error()};
+  return ReadList{call.consistency, make_paged<CatalogList<Record>>(*filter, call.caller, *page)};
+}
+
+template <class Record>
+Body get_record(const Call& call, decltype(Record::id) id, http::Response not_found) {
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (id.value() >= ipam::number_max) return Answer{std::move(not_found)};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency, std::make_shared<CatalogRecordAt<Record>>(
+                                          id, call.caller, *at, std::move(not_found))};
+  auto render = [id, caller = call.caller,
+                 not_found = std::move(not_found)](const ipam::StateMachine& state) {
+    const auto record = CatalogOrder<Record>::find(state.catalog(), id);
+    if (!record) return not_found;
+    const CatalogFilter all;
+    auto text = CatalogView(state, caller, all).show(*record, &*record);
+    if (!text) return not_found;
+    return with_entity_tag(json_response(200, *std::move(text)), record->revision);
+  };
+  return Read{call.consistency, std::move(render)};
+}
+
+template Body list_records<ipam::Vlan>(const Call&);
+template Body list_records<ipam::Label>(const Call&);
+template Body get_record<ipam::Vlan>(const Call&, ipam::VlanId, http::Response);
+template Body get_record<ipam::Label>(const Call&, ipam::LabelId, http::Response);
+
+}  // namespace api

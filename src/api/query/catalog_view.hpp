@@ -1,0 +1,54 @@
+// What a caller sees of a VLAN or a label, and the filters of their lists. A token that is limited
+// to VRFs sees a record only through its own networks. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/core/handlers.hpp"
+#include "ipam/model/label.hpp"
+#include "ipam/model/vlan.hpp"
+
+namespace api {
+
+// An empty list matches everything. Otherwise one value must match, but every one of `tags`.
+struct CatalogFilter {
+  std::vector<std::string> groups = {}, names = {}, slugs = {}, tags = {};
+  std::vector<std::uint32_t> vids = {};
+  std::vector<ipam::VlanStatus> statuses = {};
+  std::vector<ipam::LabelKind> kinds = {};
+  std::map<std::string, std::vector<std::string>> metadata = {};
+  std::optional<bool> is_implicit = {};
+
+  static base::Result<CatalogFilter, http::Response> read(const Call& call);
+  bool matches(const ipam::Vlan& vlan) const;
+  bool matches(const ipam::Label& label) const;
+};
+
+class CatalogView {
+ public:
+  // `plan` has the networks. It and the other arguments must outlive the view.
+  CatalogView(const ipam::StateMachine& plan, const Caller& caller, const CatalogFilter& filter)
+      : plan_(plan), caller_(caller), filter_(filter) {}
+
+  // These return the JSON of the record, or nullopt if it is hidden or does not match the filter.
+  // `now` is its version in `plan`, by which its users are found, or nullptr if it has none.
+  std::optional<std::string> show(const ipam::Vlan& vlan, const ipam::Vlan* now);
+  std::optional<std::string> show(const ipam::Label& label, const ipam::Label* now);
+  // A past plan has no allocations, so the users of its labels cannot be counted.
+  void omit_use_counts() { has_use_counts_ = false; }
+
+  // The work done so far, in the unit of list_visits_max.
+  std::size_t visits() const { return visits_; }
+
+ private:
+  const ipam::StateMachine& plan_;
+  const Caller& caller_;
+  const CatalogFilter& filter_;
+  bool has_use_counts_ = true;
+  std::size_t visits_ = 0;
+};
+
+}  // namespace api

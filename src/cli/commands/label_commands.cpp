@@ -1,0 +1,192 @@
+// ipam label add, list, show, edit, rename and delete.
+#include <fmt/format.h>
+
+#include "cli/commands/place_options.hpp"
+#include "cli/commands/records.hpp"
+#include "ipam/model/label.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::string_view label_kind_names = "site, tenant, role, vlan_group or tag";
+
+std::vector<Column> label_columns() {
+  return {
+      {"ID", field("id")},
+      {"Kind", field("kind")},
+      {"Name", field("name"), Shown::always, true},
+      {"Slug", field("slug"), Shown::always, true},
+      {"Uses", field("use_count"), Shown::always, false, true},
+      {"Description", field("description"), Shown::always, true, false, true},
+      {"Metadata", field("metadata"), Shown::csv_only},
+      {"Implicit", field("implicit"), Shown::csv_only},
+      {"Revision", field("revision"), Shown::csv_only},
+  };
+}
+
+CommandResult check_label_kind(const Arguments& arguments) {
+  if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0)))
+    return base::Ok{};
+  return base::fail(usage(
+      fmt::format("KIND must be {}, not '{}'", label_kind_names, arguments.positional(0))));
+}
+
+CommandResult check_label_name(const Arguments& arguments) {
+  if (arguments.positionals().size() > 1) return check_label_kind(arguments);
+  if (ipam::parse_label_id(arguments.positional(0))) return base::Ok{};
+  return base::fail(usage("name the label by its kind and name, such as 'site London', or by its "
+                          "id, such as label-7"));
+}
+
+// Returns the path of the label that the user named by its id, or by its kind and name or slug.
+base::Result<std::string, CommandError> label_path(Context& context) {
+  const std::vector<std::string>& words = context.arguments.positionals();
+  if (words.size() == 1) return "/labels/" + words[0];
+  for (const char* key : {"name", "slug"}) {
+    auto answer = context.client.get("/labels", {{"kind", words[0]}, {key, words[1]}});
+    if (!answer) return base::fail(answer.error());
+    auto labels = context.client.list(*answer);
+    if (!labels) return base::fail(labels.error());
+    if (!labels->empty()) return "/labels/" + text_of(labels->front().as_object(), "id");
+  }
+  return base::fail(failed(fmt::format("{} not found: {}", words[0], words[1])));
+}
+
+base::Result<boost::json::object, CommandError> label_body(const Arguments& arguments, bool edits) {
+  auto body = record_body(arguments, edits);
+  const auto ranges = arguments.get("vid-ranges");
+  if (!body || !ranges) return body;
+  if (arguments.get("metadata") == "")
+    return base::fail(
+        usage("--vid-ranges cannot be combined with an empty --metadata, which removes all keys"));
+  put_metadata_key("vid_ranges", *ranges, edits, *body);
+  return body;
+}
+
+CommandResult check_label_add(const Arguments& arguments) {
+  if (auto body = label_body(arguments, false); !body) return base::fail(body.error());
+  return check_label_kind(arguments);
+}
+
+CommandResult label_add(Context& context) {
+  boost::json::object body = *label_body(context.arguments, false);
+  body["kind"] = context.arguments.positional(0);
+  body["name"] = context.arguments.positional(1);
+  return print_record(context, context.client.post("/labels", body), label_columns(),
+                      "Label added successfully");
+}
+
+CommandResult check_label_list(const Arguments& arguments) {
+  if (auto checked = check_label_kind(arguments); !checked) return checked;
+  return check_limit(arguments);
+}
+
+CommandResult label_list(Context& context) {
+  Query query;
+  for (const std::string& kind : context.arguments.positionals()) query.emplace_back("kind", kind);
+  return print_records(context, get_list(context, "/labels", std::move(query)), label_columns(),
+                       "No labels found");
+}
+
+CommandResult label_show(Context& context) {
+  auto path = label_path(context);
+  if (!path) return base::fail(path.error());
+  Query query;
+  add_at(context.arguments, query);
+  return print_record(context, context.client.get(*path, query), label_columns());
+}
+
+CommandResult check_label_edit(const Arguments& arguments) {
+  if (auto checked = check_label_name(arguments); !checked) return checked;
+  const auto body = label_body(arguments, true);
+  if (!body) return base::fail(body.error());
+  if (body->size() > body->count("dry_run")) return base::Ok{};
+  return base::fail(usage("'ipam label edit' needs a field to change, such as --description"));
+}
+
+// `label rename` gives the new name as a third word.
+CommandResult label_edit(Context& context) {
+  boost::json::object body = *label_body(context.arguments, true);
+  if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);
+  auto path = label_path(context);
+  if (!path) return base::fail(path.error());
+  return print_record(context, context.client.patch(*path, body), label_columns(),
+                      "Label updated successfully");
+}
+
+CommandResult label_delete(Context& context) {
+  auto path = label_path(context);
+  if (!path) return base::fail(path.error());
+  if (auto answer = context.client.remove(*path); !answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::table) context.io.out << "Label deleted successfully\n";
+  return base::Ok{};
+}
+
+OptionSpec label_dry_run_option() {
+  return {"dry-run", 0, "", "show the result without changing anything"};
+}
+
+std::vector<OptionSpec> with_label_fields(std::vector<OptionSpec> options) {
+  options.insert(
+      options.end(),
+      {{"slug", 0, "SLUG", "short name for URLs and scripts (default: derived from the name)"},
+       {"description", 'd', "TEXT", "description of the label"},
+       {"vid-ranges", 0, "A-B,C-D", "ranges of a VLAN group or site for the next free VID"},
+       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the label"},
+       label_dry_run_option()});
+  return options;
+}
+
+}  // namespace
+
+std::vector<Command> label_commands() {
+  const std::vector<std::string> kinds = {"site", "tenant", "role", "vlan_group", "tag"};
+  const std::string kind_help = fmt::format("the kind of label: {}", label_kind_names);
+  const PositionalSpec kind{"KIND", kind_help, false, false, kinds};
+  const std::vector<PositionalSpec> label = {
+      {"KIND", kind_help + "; or the label's id (label-7) without a NAME", false, false, kinds},
+      {"NAME", "the label's name or slug", true}};
+  return {
+      {{"label add",
+        "Add a site, tenant, role, VLAN group or tag before anything uses it.",
+        {kind, {"NAME", "name of the label"}},
+        with_label_fields({}),
+        {"ipam label add site London -d \"Main office\"",
+         "ipam label add vlan_group campus --vid-ranges 100-199,300-399"}},
+       check_label_add,
+       label_add},
+      {{"label list",
+        "List sites, tenants, roles, VLAN groups and tags.",
+        {{"KIND", kind_help + " (default: all kinds)", true, false, kinds}},
+        {{"limit", 0, "N", "maximum number of labels to list"}},
+        {"ipam label list site"}},
+       check_label_list,
+       label_list},
+      {{"label show", "Show one label.", label, {at_option()}, {"ipam label show site London"}},
+       check_label_name,
+       label_show},
+      {{"label edit",
+        "Edit a label. An empty value clears a field.",
+        label,
+        with_label_fields({{"name", 0, "NAME", "new name, as with 'ipam label rename'"}}),
+        {"ipam label edit site London --slug lon"}},
+       check_label_edit,
+       label_edit},
+      {{"label rename",
+        "Rename a label in every object that uses it.",
+        {kind, {"NAME", "the label's name or slug"}, {"NEW_NAME", "the new name"}},
+        {label_dry_run_option()},
+        {"ipam label rename site London \"London East\""}},
+       check_label_kind,
+       label_edit},
+      {{"label delete",
+        "Delete a label that nothing uses.",
+        label,
+        {},
+        {"ipam label delete site London"}},
+       check_label_name,
+       label_delete},
+  };
+}
+
+}  // namespace cli

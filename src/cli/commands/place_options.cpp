@@ -1,0 +1,63 @@
+#include "cli/commands/place_options.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+
+#include "ipam/model/vlan.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::array<std::pair<const char*, const char*>, 4> metadata_key_options{
+    {{"site", "site"}, {"tenant", "tenant"}, {"role", "role"}, {"vlan-group", "vlan_group"}}};
+
+}  // namespace
+
+std::vector<OptionSpec> with_place_options(std::vector<OptionSpec> options) {
+  options.push_back({"vlan", 0, "VLAN", "VID (120) or id (vlan-7) of the network's VLAN"});
+  options.push_back(
+      {"vlan-group", 0, "NAME", "VLAN group that the VID belongs to (default: the site)"});
+  options.push_back({"site", 0, "NAME", "site of the network"});
+  options.push_back({"tenant", 0, "NAME", "tenant of the network"});
+  options.push_back({"role", 0, "NAME", "role of the network, such as servers"});
+  return options;
+}
+
+CommandResult check_place_options(const Arguments& arguments) {
+  const std::string vlan = arguments.get("vlan").value_or("");
+  if (!vlan.empty() && vlan != "0" && !ipam::parse_vid(vlan) && !ipam::parse_vlan_id(vlan))
+    return base::fail(usage(fmt::format(
+        "--vlan must be a VID from 1 to 4094 or an id such as vlan-7, not '{}'", vlan)));
+  for (const auto& [option, key] : metadata_key_options)
+    if (arguments.has(option) && arguments.get("metadata") == "")
+      return base::fail(usage(fmt::format("--{} cannot be combined with an empty --metadata, which "
+                                          "removes all keys",
+                                          option)));
+  return base::Ok{};
+}
+
+void put_metadata_key(const std::string& key, const std::string& value, bool edits,
+                      boost::json::object& body) {
+  boost::json::value& metadata = body["metadata"];
+  if (!metadata.is_object()) metadata.emplace_object();
+  if (edits && value.empty())
+    metadata.as_object()[key] = nullptr;
+  else
+    metadata.as_object()[key] = value;
+}
+
+void put_place_options(const Arguments& arguments, bool edits, boost::json::object& body) {
+  for (const auto& [option, key] : metadata_key_options)
+    if (const auto value = arguments.get(option)) put_metadata_key(key, *value, edits, body);
+  const auto vlan = arguments.get("vlan");
+  if (!vlan) return;
+  if (const auto vid = ipam::parse_vid(*vlan))
+    body["vlan"] = *vid;
+  else if (ipam::parse_vlan_id(*vlan))
+    body["vlan"] = *vlan;
+  else
+    body["vlan"] = nullptr;
+}
+
+}  // namespace cli

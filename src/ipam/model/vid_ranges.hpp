@@ -1,0 +1,19 @@
+// Ranges of VIDs as text, such as "100-199,300-399". Pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/command.hpp"
+
+namespace ipam {
+
+// The metadata key under which the label of a VLAN group or site has the group's ranges.
+inline constexpr std::string_view vid_ranges_key = "vid_ranges";
+
+// Accepts 1 to vid_ranges_max VIDs or ranges, separated by commas. The result is sorted, and ranges
+// that overlap or touch are merged.
+std::optional<std::vector<VidRange>> parse_vid_ranges(std::string_view text);
+
+}  // namespace ipam
