@@ -16,9 +16,9 @@ api_sources = files(
   'routes/vrfs.cpp', 'routes/watch.cpp', 'watch/change_places.cpp', 'watch/touched_watch.cpp',
   'watch/watch_event.cpp', 'watch/watch_hub.cpp', 'watch/watch_ring.cpp',
   'routes/export_rows.cpp',
-  'core/catalog_json.cpp', 'core/metadata_fields.cpp', 'query/catalog_reads.cpp',
-  'query/catalog_view.cpp', 'routes/catalog.cpp', 'routes/labels.cpp', 'routes/vlan_groups.cpp',
-  'routes/vlans.cpp')
+  'catalog/catalog_json.cpp', 'catalog/catalog_reads.cpp', 'catalog/catalog_routes.cpp',
+  'catalog/catalog_view.cpp', 'catalog/labels.cpp', 'catalog/metadata_fields.cpp',
+  'catalog/vlan_groups.cpp', 'catalog/vlans.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

@@ -6,12 +6,12 @@
 #include <array>
 #include <optional>
 
+#include "api/catalog/catalog_routes.hpp"
 #include "api/core/conditions.hpp"
-#include "api/query/first_outcome.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/routes/catalog.hpp"
+#include "api/query/first_outcome.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {

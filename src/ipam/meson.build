@@ -13,6 +13,6 @@ ipam_sources = files(
   'rules/reservation_decisions.cpp', 'rules/reshape_decisions.cpp', 'rules/scope.cpp',
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
-  'model/vid_ranges.cpp')
+  'rules/vid_ranges.cpp')
 ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

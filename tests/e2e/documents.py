@@ -170,6 +170,8 @@ def prepare(env):
         client.post('/networks', {'cidr': cidr})
     client.post('/allocations', {'network_id': 'net-1'})
     client.post('/networks/net-1/reservations', {'start': '192.168.1.200'})
+    client.post('/vlans', {'vid': 120})
+    client.post('/labels', {'kind': 'role', 'name': 'servers'})
     client.post('/tokens', {'name': 'ci', 'role': 'viewer'})
     client.close()
 

@@ -253,6 +253,8 @@ def random_requests_find_no_500(env):
         newest ones."""
         fresh = sum(sent for sent, _ in counts.values())
         for path, body in (('/vrfs', {'name': f'empty-{fresh}'}), ('/vrfs', {'name': f'fresh-{fresh}'}),
+                           ('/vlans', {'group': f'fresh-{fresh}'}),
+                           ('/labels', {'kind': 'role', 'name': f'fresh-{fresh}'}),
                            ('/tokens', {'name': f'fresh-{fresh}', 'role': 'viewer'}),
                            ('/networks', {'cidr': '192.168.7.0/24', 'vrf': f'fresh-{fresh}'}),
                            ('/networks', {'cidr': '172.16.7.0/25', 'vrf': f'fresh-{fresh}'}),

@@ -1,8 +1,8 @@
 // PATCH /allocations/{id}, its renewal and its release, alone or with all others of its network:
 // the request into one command.
+#include "api/catalog/metadata_fields.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 

@@ -3,9 +3,9 @@
 
 #include <limits>
 
+#include "api/catalog/metadata_fields.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 

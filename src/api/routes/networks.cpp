@@ -3,10 +3,10 @@
 
 #include <memory>
 
+#include "api/catalog/metadata_fields.hpp"
 #include "api/core/conditions.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
-#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/level_list.hpp"

@@ -1,9 +1,9 @@
 // What is below a network: its children, its free blocks, and new children in these.
 #include <fmt/format.h>
 
+#include "api/catalog/metadata_fields.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
-#include "api/core/metadata_fields.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/level_list.hpp"

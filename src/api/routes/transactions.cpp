@@ -8,12 +8,12 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include "api/core/catalog_json.hpp"
+#include "api/catalog/catalog_json.hpp"
+#include "api/catalog/catalog_routes.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
-#include "api/routes/catalog.hpp"
 
 namespace api {
 

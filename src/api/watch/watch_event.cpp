@@ -5,7 +5,7 @@
 #include <type_traits>
 #include <variant>
 
-#include "api/core/catalog_json.hpp"
+#include "api/catalog/catalog_json.hpp"
 #include "api/core/render.hpp"
 
 namespace api {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "ipam/index/group_ranges.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/vid_ranges.hpp"
 
 namespace ipam {
 namespace {

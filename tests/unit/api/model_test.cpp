@@ -36,13 +36,15 @@ void add_objects(Objects& objects, const std::string& list) {
 }
 
 struct Lists {
-  Objects vrfs, networks, allocations, reservations;
+  Objects vrfs, networks, allocations, reservations, vlans, labels;
 
   static Lists read(World& world) {
     Lists lists;
     add_objects(lists.vrfs, succeed(world, get("vrfs")));
     add_objects(lists.networks, succeed(world, get("networks")));
     add_objects(lists.allocations, succeed(world, get("allocations")));
+    add_objects(lists.vlans, succeed(world, get("vlans")));
+    add_objects(lists.labels, succeed(world, get("labels")));
     for (const auto& [id, network] : lists.networks)
       add_objects(lists.reservations, succeed(world, get("networks/" + id + "/reservations")));
     return lists;
@@ -56,6 +58,7 @@ class WriteGenerator {
       : random_(random), lists_(lists), family_(family) {}
 
   http::Request next() {
+    if (random_.chance(15)) return catalog_write();
     const std::uint64_t kind = random_.below(100);
     if (kind < 35) return network_write();
     if (kind < 70) return allocation_write();
@@ -139,6 +142,28 @@ class WriteGenerator {
     return post_json("allocations", body);
   }
 
+  http::Request catalog_write() {
+    const std::string vlan = id_in(lists_.vlans);
+    const std::string label = "labels/" + id_in(lists_.labels);
+    const std::string network = "networks/" + id_in(lists_.networks);
+    const std::string name = one_of(random_, {"north", "south", "east"});
+    const json::object site = {{"site", name}};
+    const std::uint64_t vid = random_.between(1, 3);
+    switch (random_.below(10)) {
+      case 0: return post_json("vlans", {{"metadata", site}, {"vid_ranges", "1-3"}});
+      case 1: return patch_json("vlans/" + vlan, {{"vid", vid}, {"group", name}});
+      case 2: return del("vlans/" + vlan);
+      case 3: return post_json("labels", {{"kind", "tenant"}, {"name", name}});
+      case 4: return patch_json(label, {{"name", name}, {"description", "edited"}});
+      case 5: return del(label);
+      case 6: return patch_json(network, {{"vlan", vlan}, {"tags", json::array{name}}});
+      case 7:
+        return patch_json("allocations/" + id_in(lists_.allocations),
+                          {{"mac", "001c.c478.ec46"}, {"metadata", site}});
+      default: return patch_json(network, {{"vlan", vid}, {"metadata", site}});
+    }
+  }
+
   http::Request netbox_write() {
     const std::string prefix = "/api/ipam/prefixes/" + number_of(id_in(lists_.networks));
     const std::string held = "/api/ipam/ip-addresses/" + number_of(id_in(lists_.allocations));
@@ -213,6 +238,8 @@ class WatchClient {
     }
     REQUIRE(copy_.allocations == lists.allocations);
     REQUIRE(copy_.reservations == lists.reservations);
+    REQUIRE(copy_.vlans == explicit_records(lists.vlans));
+    REQUIRE(copy_.labels == explicit_records(lists.labels));
     REQUIRE(copy_.vrfs.size() + 1 == lists.vrfs.size());  // The default VRF has no event.
     for (const auto& [id, vrf] : copy_.vrfs)
       REQUIRE(vrf.at("name") == lists.vrfs.at(id).at("name"));
@@ -226,11 +253,19 @@ class WatchClient {
   }
 
  private:
+  static Objects explicit_records(Objects records) {
+    std::erase_if(records, [](const auto& entry) { return entry.second.at("implicit") == true; });
+    for (auto& [id, record] : records)
+      for (const char* derived : {"networks", "network_count", "use_count"}) record.erase(derived);
+    return records;
+  }
+
   void apply(const json::object& change) {
     const std::string type = string_in(change, "type");
     for (const auto& [kind, objects] :
          {std::pair<std::string, Objects*>{"vrf", &copy_.vrfs}, {"network", &copy_.networks},
-          {"allocation", &copy_.allocations}, {"reservation", &copy_.reservations}}) {
+          {"allocation", &copy_.allocations}, {"reservation", &copy_.reservations},
+          {"vlan", &copy_.vlans}, {"label", &copy_.labels}}) {
       if (type == kind + "_deleted") REQUIRE(objects->erase(string_in(change, "id")) == 1);
       if (type != kind + "_put") continue;
       const json::object& object = change.at(kind).as_object();
@@ -283,6 +318,23 @@ void check_holders_and_stats(World& world, const Lists& lists) {
   }
 }
 
+// Every network with a VID is in exactly one VLAN, and every implicit record is in use.
+void check_catalog(const Lists& lists) {
+  std::set<std::string> places, linked;
+  for (const auto& [id, vlan] : lists.vlans) {
+    REQUIRE(places.insert(string_in(vlan, "group") + json::serialize(vlan.at("vid"))).second);
+    REQUIRE((vlan.at("implicit") == false || vlan.at("network_count") != 0));
+    for (const json::value& network : vlan.at("networks").as_array())
+      REQUIRE(linked.insert(string_in(network.as_object(), "id")).second);
+  }
+  for (const auto& [id, network] : lists.networks) {
+    const json::value* const metadata = network.if_contains("metadata");
+    REQUIRE(linked.contains(id) == (metadata != nullptr && metadata->as_object().contains("vlan")));
+  }
+  for (const auto& [id, label] : lists.labels)
+    REQUIRE((label.at("implicit") == false || label.at("use_count") != 0));
+}
+
 // Writes the result of each query of the view as text.
 std::string describe_view(const ipam::PinnedView& view, const ipam::Address& address) {
   std::string text;
@@ -333,6 +385,10 @@ class Recording {
       targets.push_back("allocations?sort=id&network_id=" + id);
       targets.push_back("networks/" + id + "/children?count=true");
       start_paging(world, "allocations?network_id=" + id);
+    }
+    if (!lists.vlans.empty()) {
+      const std::string vlan = "vlans/" + generator.id_in(lists.vlans);
+      bodies_[vlan + "?consistency=stale"] = succeed(world, get(vlan));
     }
     for (const std::string& target : targets) bodies_[target] = succeed(world, get(target));
     start_paging(world, targets[revision_ % targets.size()]);
@@ -392,7 +448,7 @@ class Recording {
 };
 
 void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
-  constexpr int steps = 150;
+  constexpr int steps = 180;
   base::Random random(seed);
   World world;
   WatchClient watcher(world);
@@ -416,6 +472,7 @@ void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
 
     lists = Lists::read(world);
     check_holders_and_stats(world, lists);
+    check_catalog(lists);
     watcher.check(lists);
     recordings.emplace_back(world, generator, lists);
     for (const std::uint64_t kept = random.between(1, 12); recordings.size() > kept;) {
@@ -441,6 +498,8 @@ TEST_CASE("random writes keep lists, statistics, history and watches consistent"
   for (const std::string action :
        {"vrf_updated", "vrf_deleted", "network_resized", "network_moved", "network_split",
         "network_merged", "network_deleted", "allocations_moved", "reservation_updated",
-        "reservation_deleted", "ip_renewed", "ip_released", "ip_expired", "allocation_updated"})
+        "reservation_deleted", "ip_renewed", "ip_released", "ip_expired", "allocation_updated",
+        "vlan_created", "vlan_updated", "vlan_deleted", "label_created", "label_updated",
+        "label_deleted"})
     CHECK_MESSAGE(actions[action] > 0, action);
 }

@@ -51,6 +51,8 @@ std::string target_of(std::string_view pattern) {
                                     pattern == "/networks/{id}/split"     ? "net-2"
                                     : pattern.starts_with("/networks")    ? "net-1"
                                     : pattern.starts_with("/vrfs")        ? "vrf-2"
+                                    : pattern.starts_with("/vlans")       ? "vlan-1"
+                                    : pattern.starts_with("/labels")      ? "label-1"
                                     : pattern.starts_with("/tokens")      ? "token-1"
                                     : pattern.starts_with("/allocations") ? "alloc-1"
                                     : pattern.starts_with("/addresses")   ? "192.168.1.1"
@@ -68,6 +70,8 @@ void fill_for_each_route(World& world) {
       {"networks", R"({"cidr":"192.168.1.128/25"})"},
       {"allocations", R"({"network_id":"net-1","hostname":"web-01","ttl":60})"},
       {"networks/net-1/reservations", R"({"start":"192.168.1.90","metadata":{"k":"v"}})"},
+      {"vlans", R"({"vid":120})"},
+      {"labels", R"({"kind":"site","name":"London"})"},
       {"tokens", R"({"name":"ci","role":"viewer"})"},
   };
   for (const auto& [target, body] : bodies)

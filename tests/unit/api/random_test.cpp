@@ -86,18 +86,22 @@ const Strings edge_times = {"0000-01-01T00:00:00Z", "1970-01-01T00:00:00Z", "202
 
 // The fields of a body by the end of the route's pattern. Those before "|" are always sent.
 const std::map<std::string, Strings> edge_fields = {
-    {"networks", {"cidr", "|", "pool", "vrf", "gateway", "quarantine_seconds", "strategy"}},
+    {"networks", {"cidr", "|", "pool", "vrf", "gateway", "quarantine_seconds", "strategy", "vlan"}},
     {"networks/{id}",
-     {"|", "cidr", "pool", "vrf", "gateway", "threshold_percent", "quarantine_seconds"}},
-    {"subnets", {"prefix_length", "|", "count", "strategy"}},
+     {"|", "cidr", "pool", "vrf", "gateway", "threshold_percent", "quarantine_seconds", "vlan"}},
+    {"subnets", {"prefix_length", "|", "count", "strategy", "vlan", "gateway"}},
     {"split", {"prefix_length", "|", "dry_run"}},
     {"merge", {"ids", "|", "dry_run"}},
     {"reservations", {"start", "|", "end", "dry_run"}},
     {"allocations", {"network_id", "|", "count", "ip", "force", "range_start", "range_end", "align",
                      "exclude", "contiguous", "strategy", "ttl", "ttl_hours", "expires_at"}},
-    {"allocations/{id}", {"|", "expires_at", "fence"}},
+    {"allocations/{id}", {"|", "expires_at", "fence", "mac"}},
     {"renew", {"|", "ttl", "ttl_hours", "fence"}},
     {"vrfs", {"name"}},
+    {"vlans", {"|", "vid", "vid_ranges", "group", "name", "dry_run"}},
+    {"vlans/{id}", {"|", "vid", "group", "name", "dry_run"}},
+    {"labels", {"kind", "name", "|", "slug", "dry_run"}},
+    {"labels/{id}", {"|", "name", "slug", "dry_run"}},
     {"tokens", {"name", "role", "|", "ttl", "ttl_hours", "expires_at"}},
     {"nodes", {"node_id", "addr"}},
     {"import", {"|", "cidr", "ip", "end_ip", "start", "end", "pool", "gateway", "expires_at"}},
@@ -148,6 +152,9 @@ class EdgeRequests {
     replace("{reservation_id}", "res-" + number_below(counters.next_reservation));
     if (pattern.starts_with("/addresses")) replace("{id}", one_of(random_, edge_addresses));
     if (pattern.starts_with("/vrfs")) replace("{id}", "vrf-" + number_below(counters.next_vrf));
+    if (pattern.starts_with("/vlans")) replace("{id}", "vlan-" + number_below(counters.next_vlan));
+    if (pattern.starts_with("/labels"))
+      replace("{id}", "label-" + number_below(counters.next_label));
     if (pattern.starts_with("/networks")) replace("{id}", network_id());
     if (!is_netbox) replace("{id}", "alloc-" + number_below(counters.next_allocation));
     replace("{id}", number_below(counters.next_network));
@@ -180,6 +187,9 @@ class EdgeRequests {
         {"zone", {"ip6.arpa", "in-addr.arpa", "255/32.255.255.255.in-addr.arpa"}},
         {"on_conflict", {"skip", "update"}}, {"allocations", {"to_parent"}},
         {"vrf", {"default", "blue"}}, {"name", {"blue"}}, {"role", {"viewer"}},
+        {"vid", {"0", "1", "4094", "4095"}}, {"vlan", {"1", "4094", "4095", "vlan-1"}},
+        {"vid_ranges", {"1-1", "4094-4094", "1-4095"}}, {"group", {"", "blue"}},
+        {"kind", {"site", "vlan_group", "tag"}}, {"mac", {"ff:ff:ff:ff:ff:ff", "0:0:0:0:0:0", ":"}},
         {"family", {"4", "6"}}, {"addr", {"node:65535", "node:0"}}};
     return one_of(random_, words.contains(name) ? words.at(name) : edge_numbers);
   }
@@ -195,7 +205,7 @@ class EdgeRequests {
     }
     const std::string value = value_of(name);
     const bool is_number =
-        value.size() < 20 && value.find_first_not_of("-0123456789") == value.npos;
+        !value.empty() && value.size() < 20 && value.find_first_not_of("-0123456789") == value.npos;
     return is_number || value == "true" || value == "false" ? value : '"' + value + '"';
   }
 

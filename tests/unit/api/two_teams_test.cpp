@@ -3,6 +3,7 @@
 // equal on both, except for ids and revisions, which all teams share.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cctype>
 #include <set>
@@ -83,6 +84,10 @@ class Teams {
         const auto asked = request(route.method, "/api/v1" + std::string(route.pattern));
         CHECK(both_.perform(api::route(asked, blue_)).status == 403);
         routes.insert(&route);
+        continue;
+      }
+      if (route.pattern.starts_with("/vlans") || route.pattern.starts_with("/labels")) {
+        if (route.parameters.front() != "at") read_records(route.pattern);
         continue;
       }
       if (!route.reads_data && routes.contains(&route)) continue;
@@ -210,6 +215,37 @@ class Teams {
     compare(there, both_.perform(api::route(here, blue_)), answer);
   }
 
+  // The records are shared, so their ids and their order depend on the other team.
+  void read_records(std::string_view pattern) {
+    const std::string list = "/api/v1" + std::string(pattern);
+    const auto seen_in = [&](World& world, const std::string& at) {
+      const auto see = [&](const std::string& target) {
+        http::Response response = world.perform(api::route(get(target), blue_));
+        if (response.status == 200) routes.insert(api::find_route(get(target)));
+        return response;
+      };
+      const auto text_of = [](boost::json::value record) {
+        record.as_object()["id"] = nullptr;
+        return with_ids(boost::json::serialize(record), [](const std::string&) { return "net"; });
+      };
+      std::multiset<std::string> seen;
+      const http::Response listed = see(list + "?count=true");
+      seen.insert(header_of(listed, "X-Total-Count"));
+      const boost::json::value records = parsed(listed);
+      for (const boost::json::value& record : records.as_array()) seen.insert(text_of(record));
+      const ipam::Counters& counters = world.state.counters();
+      for (std::uint64_t id = 1; id < std::max(counters.next_vlan, counters.next_label); ++id)
+        for (const std::string& query : {std::string(), "?at=" + at}) {
+          const std::string_view kind = pattern.substr(1, pattern.size() - 2);
+          const http::Response one = see(fmt::format("{}/{}-{}{}", list, kind, id, query));
+          if (one.status != 404) seen.insert(text_of(parsed(one)));
+        }
+      return fmt::format("{}", fmt::join(seen, "\n"));
+    };
+    const auto& moment = revisions_[random_.below(revisions_.size())];
+    CHECK(seen_in(both_, moment.first.back()) == seen_in(alone_, moment.second));
+  }
+
   static std::string body_of(const http::Response& response) {
     if (!response.stream) return response.body;
     if (!response.stream->is_of_events()) return streamed(response);
@@ -268,6 +304,11 @@ class Teams {
                                   ipam::to_string(one.id));
       return true;
     });
+    if (random_.chance(10))  // The teams share sites and VIDs, but not names and tenants.
+      return patch("networks/" + network,
+                   fmt::format(R"({{"vlan":{0},"metadata":{{"site":"s","tenant":"of {1}",)"
+                               R"("vlan_name":"of {1}"}}}})",
+                               random_.between(1, 2), vrf));
     switch (random_.below(26)) {
       case 0:
       case 1:
@@ -341,9 +382,9 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
     CAPTURE(seed);
     Teams teams(seed);
     teams.routes = routes;
-    for (int step = 0; step < 90; ++step) {
+    for (int step = 0; step < 99; ++step) {
       teams.step();
-      if (step % 30 == 29) teams.read_all();
+      if (step % 33 == 32) teams.read_all();
     }
     answers += teams.answers;
     routes = teams.routes;

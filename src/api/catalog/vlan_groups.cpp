@@ -3,11 +3,11 @@
 #include <memory>
 #include <set>
 
+#include "api/catalog/catalog_routes.hpp"
 #include "api/core/json_writer.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/pinned_reader.hpp"
-#include "api/routes/catalog.hpp"
-#include "ipam/index/group_ranges.hpp"
+#include "ipam/rules/vid_ranges.hpp"
 
 namespace api {
 namespace {

@@ -1,10 +1,10 @@
-#include "api/query/catalog_view.hpp"
+#include "api/catalog/catalog_view.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "api/core/catalog_json.hpp"
+#include "api/catalog/catalog_json.hpp"
 #include "api/query/matching.hpp"
 #include "ipam/index/catalog.hpp"
 

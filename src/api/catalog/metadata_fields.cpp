@@ -1,4 +1,4 @@
-#include "api/core/metadata_fields.hpp"
+#include "api/catalog/metadata_fields.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "api/query/catalog_reads.hpp"
+#include "api/catalog/catalog_reads.hpp"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <functional>
 #include <map>
 
+#include "api/catalog/catalog_view.hpp"
 #include "api/core/render.hpp"
-#include "api/query/catalog_view.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"

@@ -1,10 +1,10 @@
 // Turns the requests below /vlans into commands and queries.
 #include <fmt/format.h>
 
+#include "api/catalog/catalog_reads.hpp"
+#include "api/catalog/catalog_routes.hpp"
 #include "api/core/json.hpp"
-#include "api/query/catalog_reads.hpp"
-#include "api/routes/catalog.hpp"
-#include "ipam/model/vid_ranges.hpp"
+#include "ipam/rules/vid_ranges.hpp"
 
 namespace api {
 namespace {

@@ -1,9 +1,9 @@
 // Turns the requests below /labels into commands and queries.
 #include <fmt/format.h>
 
+#include "api/catalog/catalog_reads.hpp"
+#include "api/catalog/catalog_routes.hpp"
 #include "api/core/json.hpp"
-#include "api/query/catalog_reads.hpp"
-#include "api/routes/catalog.hpp"
 
 namespace api {
 namespace {

@@ -1,6 +1,6 @@
-#include "api/routes/catalog.hpp"
+#include "api/catalog/catalog_routes.hpp"
 
-#include "api/core/catalog_json.hpp"
+#include "api/catalog/catalog_json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 

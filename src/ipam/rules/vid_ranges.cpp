@@ -1,4 +1,4 @@
-#include "ipam/model/vid_ranges.hpp"
+#include "ipam/rules/vid_ranges.hpp"
 
 #include <algorithm>
 
@@ -35,6 +35,15 @@ std::optional<std::vector<VidRange>> parse_vid_ranges(std::string_view text) {
       merged.back().last = std::max(merged.back().last, range.last);
   }
   return merged;
+}
+
+std::optional<std::vector<VidRange>> vid_ranges_of(const Catalog& catalog, std::string_view group) {
+  for (const LabelKind kind : {LabelKind::vlan_group, LabelKind::site}) {
+    const auto label = catalog.labels().find_name(kind, group);
+    const std::string* const text = label ? find_value(label->metadata, vid_ranges_key) : nullptr;
+    if (text != nullptr && !text->empty()) return parse_vid_ranges(*text);
+  }
+  return std::vector<VidRange>{{vid_min, vid_max}};
 }
 
 }  // namespace ipam

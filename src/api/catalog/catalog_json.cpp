@@ -1,4 +1,4 @@
-#include "api/core/catalog_json.hpp"
+#include "api/catalog/catalog_json.hpp"
 
 #include "api/core/render.hpp"
 

@@ -22,7 +22,7 @@ Body get_label(const Call& call);
 Body update_label(const Call& call);
 Body delete_label(const Call& call);
 
-// catalog.cpp. These return 201 with the VLAN or label, and 200 with it or 204 after a deletion.
+// These return the VLAN or label with status 201 or 200. A deletion returns 204.
 http::Response render_created_record(const ipam::Outcome& outcome);
 http::Response render_changed_record(const ipam::Outcome& outcome);
 
