@@ -13,8 +13,8 @@ tests:
       - {series: 'ipam_clock_offset_seconds{job="ipam",instance="a",member="2"}', values: '0x4 -7200x20'}
       - {series: 'ipam_clock_offset_seconds{job="ipam",instance="b",member="3"}', values: '0.5x24'}
       - {series: 'ipam_raft_member_lag_entries{job="ipam",instance="a",member="3"}', values: '0x4 20000x20'}
-      - {series: 'ipam_network_utilization_ratio{network="net-1",cidr="10.0.0.0/24",vrf="default"}', values: '0.95x24'}
-      - {series: 'ipam_network_utilization_ratio{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '0.5x24'}
+      - {series: 'ipam_network_used_ratio{network="net-1",cidr="10.0.0.0/24",vrf="default"}', values: '0.95x24'}
+      - {series: 'ipam_network_used_ratio{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '0.5x24'}
       - {series: 'ipam_network_threshold_reached{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '1x24'}
       - {series: 'ipam_raft_connections_refused_total{job="ipam",instance="a",reason="twin"}', values: '0x8 1 2 3x20'}
       - {series: 'ipam_warnings{job="ipam",instance="b"}', values: '1x24'}

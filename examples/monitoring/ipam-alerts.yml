@@ -95,7 +95,7 @@ groups:
           description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/recovery.md."
 
       - alert: IpamNetworkNearlyFull
-        expr: max by (network, cidr, vrf) (ipam_network_utilization_ratio) > 0.9 or max by (network, cidr, vrf) (ipam_network_threshold_reached) == 1
+        expr: max by (network, cidr, vrf) (ipam_network_used_ratio) > 0.9 or max by (network, cidr, vrf) (ipam_network_threshold_reached) == 1
         for: 1m
         labels: {severity: warning}
         annotations:

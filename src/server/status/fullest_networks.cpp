@@ -9,6 +9,11 @@ double allocated_part(const ipam::NetworkStats& stats) {
                           : static_cast<double>(stats.allocated) / static_cast<double>(stats.total);
 }
 
+double used_part(const ipam::NetworkStats& stats) {
+  return stats.total == 0 ? 0
+                          : static_cast<double>(stats.used()) / static_cast<double>(stats.total);
+}
+
 const std::vector<ipam::NetworkId>& FullestNetworks::look(const ipam::StateMachine& plan) {
   std::size_t looked = 0;
   bool more = false;
@@ -19,8 +24,8 @@ const std::vector<ipam::NetworkId>& FullestNetworks::look(const ipam::StateMachi
       return false;
     }
     const ipam::NetworkStats stats = plan.stats(network.id);
-    if (stats.allocated == 0) return true;
-    round_.push({stats.threshold_reached, allocated_part(stats), network.id});
+    if (stats.used() == 0) return true;
+    round_.push({stats.threshold_reached, used_part(stats), network.id});
     if (round_.size() > count_max_) round_.pop();
     return true;
   });

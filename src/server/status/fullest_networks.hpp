@@ -22,19 +22,19 @@ class FullestNetworks {
 
   // Looks at some more networks, all of them where there are per_look_max at most, and says which
   // were the fullest of the last round that is finished: first those that have reached their
-  // threshold, then by the part of their usable addresses that is allocated.
+  // threshold, then by the part of their usable addresses that is no longer free.
   const std::vector<ipam::NetworkId>& look(const ipam::StateMachine& plan);
 
  private:
   struct Candidate {
     bool threshold_reached = false;
-    double allocated_part = 0;
+    double used_part = 0;
     ipam::NetworkId id;
 
     // The emptiest is on top of the heap, of equal ones the youngest.
     bool operator<(const Candidate& other) const {
-      return std::tie(other.threshold_reached, other.allocated_part, id) <
-             std::tie(threshold_reached, allocated_part, other.id);
+      return std::tie(other.threshold_reached, other.used_part, id) <
+             std::tie(threshold_reached, used_part, other.id);
     }
   };
   void finish_round();
@@ -48,5 +48,6 @@ class FullestNetworks {
 
 // 0 to 1.
 double allocated_part(const ipam::NetworkStats& stats);
+double used_part(const ipam::NetworkStats& stats);
 
 }  // namespace server

@@ -224,6 +224,12 @@ void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks&
   for (const Row& row : rows)
     page.sample(allocated_part(row.stats),
                 {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
+  page.family("ipam_network_used_ratio", Type::gauge,
+              "Fraction of usable addresses that are no longer free; only for the fullest "
+              "networks");
+  for (const Row& row : rows)
+    page.sample(used_part(row.stats),
+                {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
   page.family("ipam_network_threshold_reached", Type::gauge,
               "1 if the network's utilization has reached its threshold_percent, otherwise 0");
   for (const Row& row : rows)

@@ -102,6 +102,20 @@ TEST_CASE("the fullest networks are found a few at a time, as if at once") {
   }
 }
 
+TEST_CASE("reserved addresses count for the fullest networks and their used ratio") {
+  Plan plan;
+  plan.add_network(0, 0);
+  plan.add_network(1, 200);
+  plan.apply(ipam::CreateReservation{ipam::NetworkId(1), *ipam::parse_address("10.0.0.1"),
+                                     *ipam::parse_address("10.0.0.254"), "DHCP"});
+  server::NodeMetrics metrics;
+  server::FullestNetworks fullest(1, 100);
+  const std::string page = server::metrics_page(metrics, readings_of(plan), fullest);
+  const std::string labels = R"({network="net-1",cidr="10.0.0.0/24",vrf="default"})";
+  CHECK(has_line(page, "ipam_network_used_ratio" + labels + " 1"));
+  CHECK(has_line(page, "ipam_network_utilization_ratio" + labels + " 0"));
+}
+
 TEST_CASE("a network that is gone is not on the page") {
   Plan plan;
   plan.add_network(0, 10);
