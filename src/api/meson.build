@@ -18,7 +18,8 @@ api_sources = files(
   'routes/export_rows.cpp',
   'catalog/catalog_json.cpp', 'catalog/catalog_reads.cpp', 'catalog/catalog_routes.cpp',
   'catalog/catalog_view.cpp', 'catalog/labels.cpp', 'catalog/metadata_fields.cpp',
-  'catalog/vlan_groups.cpp', 'catalog/vlans.cpp')
+  'catalog/vlan_groups.cpp', 'catalog/vlans.cpp',
+  'query/forecast.cpp', 'query/networks_by_cidr.cpp', 'routes/fullest.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

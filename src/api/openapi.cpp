@@ -12,6 +12,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/openapi_text.hpp"
+#include "api/query/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
 
 namespace api {
@@ -139,6 +140,7 @@ void write_parameters(JsonWriter& json, const Route& route) {
   }
   for (const std::string_view name : route.parameters)
     if (!name.empty()) write_parameter(json, route, "query", name, false);
+  if (has_vrf_for_cidr(route)) write_parameter(json, route, "query", "vrf", false);
   if (route.reads_data) write_parameter(json, route, "query", "consistency", false);
   if (route.reads_data) write_parameter(json, route, "header", "X-Ipam-Min-Revision", false);
   const OperationText* const text = text_of(route);

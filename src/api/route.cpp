@@ -12,6 +12,8 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/query/first_outcome.hpp"
+#include "api/query/networks_by_cidr.hpp"
+#include "api/routes/fullest.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {
@@ -81,6 +83,7 @@ constexpr Route routes[] = {
     {Method::get, "/labels/{id}", get_label, view, true, {"at"}},
     {Method::patch, "/labels/{id}", update_label, edit_all},
     {Method::delete_, "/labels/{id}", delete_label, edit_all},
+    {Method::get, "/stats/fullest", list_fullest, view, true, {"vrf", "limit"}},
     {Method::get, "/allocations", list_allocations, view, true,
      {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within", "q",
       "limit", "cursor", "sort", "at", "from", "count"},
@@ -358,23 +361,46 @@ std::optional<http::Response> refuse_compressed(const http::Request& request) {
   return response;
 }
 
-Body call_handler(const Route& route, const http::Request& request,
-                  const Placeholders& placeholders, const Caller& caller) {
-  std::array<std::string_view, std::tuple_size_v<decltype(route.parameters)> + 1> known;
+base::Result<Query, http::Response> read_query(const Route& route, const http::Request& request) {
+  std::array<std::string_view, std::tuple_size_v<decltype(route.parameters)> + 2> known;
   std::size_t known_count = 0;
   for (const std::string_view parameter : route.parameters)
     if (!parameter.empty()) known[known_count++] = parameter;
   if (route.reads_data) known[known_count++] = "consistency";
-  const auto query = Query::parse(request.query, std::span(known).first(known_count),
-                                  route.filters);
+  if (!request.query.empty() && has_vrf_for_cidr(route)) known[known_count++] = "vrf";
+  return Query::parse(request.query, std::span(known).first(known_count), route.filters);
+}
+
+// Calls the handler. If networks are given by CIDR, it is called again once their ids are known.
+Body call_with_ids(const Route& route, const Call& call) {
+  Body body = call.query.find("vrf") != nullptr && has_vrf_for_cidr(route)
+                  ? Answer{invalid_parameter("vrf can be used only if the network is given by its "
+                                             "CIDR, not by its id")}
+                  : route.handler(call);
+  const auto* const answer = std::get_if<Answer>(&body);
+  if (answer == nullptr || (answer->response.status != 400 && answer->response.status != 404))
+    return body;
+  const auto handle = [&route, consistency = call.consistency, caller = call.caller,
+                       inner_id = std::string(call.inner_id)](const http::Request& request,
+                                                              std::string_view id) -> Body {
+    const auto query = read_query(route, request);
+    if (!query) return Answer{query.error()};
+    return route.handler({request, id, *query, consistency, caller, inner_id});
+  };
+  return with_networks_by_cidr(route, call, handle).value_or(std::move(body));
+}
+
+Body call_handler(const Route& route, const http::Request& request,
+                  const Placeholders& placeholders, const Caller& caller) {
+  const auto query = read_query(route, request);
   if (!query) return Answer{query.error()};
   const auto consistency = query->consistency();
   if (!consistency) return Answer{consistency.error()};
   const auto conditions = Conditions::read(request);
   if (!conditions) return Answer{conditions.error()};
   if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
-  Body body = route.handler({request, placeholders.id, *query, *consistency, caller,
-                             placeholders.inner_id});
+  Body body = call_with_ids(route, {request, placeholders.id, *query, *consistency, caller,
+                                    placeholders.inner_id});
   set_caller(caller, body);
   if (conditions->are_given())
     body = route.method == Method::get ? with_conditions(route, *conditions, std::move(body))

@@ -129,7 +129,7 @@ def libraries_find_their_conventions(env):
             ('10.0.0.0%2F24', 400, '2 VRFs'), ('10.0.0.0%2F24?vrf=blue', 200, '"id":"net-3"'),
             (f'10.0.0.0%2F24?at={made[4].json()["revision"]}', 200, '"id":"net-2"'),
             ('10.0.0.0%2F25', 404, 'NETWORK_NOT_FOUND'), ('10.0.0.1%2F24', 400, 'host bits'),
-            ('10.0.0.0%2F16/stats', 404, 'requires a network id')):
+            ('10.0.0.0%2F16/stats', 200, '"network_id":"net-1"')):
         says(client.request('GET', '/networks/' + name), status, words)
     for number, (sent, prefix) in enumerate((('/ipam/', '/ipam'), ('//a.example', ''), ('/>', ''))):
         proxy = {'X-Forwarded-Prefix': sent}

@@ -280,6 +280,8 @@ void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_
   json.count("delegated_ips", stats.delegated);
   json.key("utilization_percent");
   json.raw(utilization_percent(stats.allocated_within, stats.total_within));
+  json.key("used_percent");
+  json.raw(utilization_percent(stats.used(), stats.total));
   if (stats.threshold_percent > 0) {
     json.count("threshold_percent", stats.threshold_percent);
     json.boolean("threshold_reached", stats.threshold_reached);

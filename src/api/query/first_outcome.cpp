@@ -110,6 +110,7 @@ void keep_refusals(Write& write) {
     std::optional<http::Response> refusal = prepare(state, version, command);
     // A 503 asks the client to try again, so it must not become the outcome of the key.
     if (!refusal || refusal->status >= 500) return refusal;
+    command.precondition.reset();  // A refusal is not about an object.
     command.body = ipam::RecordRefusal{pack_refusal(*refusal)};
     if (version < refusals_are_recorded || ipam::check_limits(command.body, version)) {
       command.body = ipam::Transaction();

@@ -1,6 +1,7 @@
 // Gives a retry with an Idempotency-Key its first response on the routes that look at the address
-// plan outside the state machine (Write::prepare): imports and NetBox's writes. On all other routes
-// the outcome that the state machine stores is enough. Pure.
+// plan outside the state machine (Write::prepare): imports, NetBox's writes and writes that give
+// a network by its CIDR. On all other routes, the outcome that the state machine stores is enough.
+// Pure.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// Finds the network for GET /networks/{id}, by its id or by its CIDR and an optional `vrf`. Pure.
+// Finds a network by its id, or by its CIDR and an optional VRF. Pure.
 #pragma once
 
 #include <optional>
@@ -10,9 +10,15 @@ namespace api {
 // Errors are the answer.
 class NetworkName {
  public:
+  NetworkName() = default;
+  NetworkName(Caller caller, const ipam::Prefix& prefix, std::optional<ipam::VrfReference> vrf)
+      : caller_(std::move(caller)), prefix_(prefix), vrf_(std::move(vrf)) {}
   static base::Result<NetworkName, http::Response> read(const Call& call);
-  // Among those that the caller may see.
-  base::Result<const ipam::Network*, http::Response> find(const ipam::StateMachine& plan) const;
+  // Among those that the caller may see. An error names `vrf_source` as the way to choose a VRF,
+  // and the operation of a transaction if there is one.
+  base::Result<const ipam::Network*, http::Response> find(
+      const ipam::StateMachine& plan, std::string_view vrf_source = "?vrf=",
+      std::optional<std::uint32_t> operation = std::nullopt) const;
 
  private:
   Caller caller_;

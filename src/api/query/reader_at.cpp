@@ -17,10 +17,13 @@ base::Result<std::optional<Moment>, http::Response> read_moment(const Query& que
   if (revision && *revision <= ipam::number_max)
     return std::optional<Moment>(ipam::Revision(*revision));
   if (const auto time = parse_query_time(*text)) return std::optional<Moment>(*time);
+  // A date means the end of that day, so that the result includes the changes of that day.
+  if (const auto time = ipam::parse_rfc3339(*text + "T23:59:59.999Z"))
+    return std::optional<Moment>(*time);
   return base::fail(
       problem(Problem::invalid_parameter,
               fmt::format("the at parameter must be a revision or a time such as "
-                          "2024-01-15T10:30:00Z, not {}",
+                          "2024-01-15T10:30:00Z or 2024-01-15, not {}",
                           quoted(*text))));
 }
 

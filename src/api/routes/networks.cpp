@@ -124,10 +124,8 @@ http::Response render_created_networks(const ipam::Outcome& outcome) {
 }
 
 http::Response network_not_found(std::string_view id) {
-  std::string detail = "network not found: " + std::string(id.substr(0, quoted_bytes_max));
-  if (parse_cidr(id)) detail += "; this endpoint requires a network id, which GET /networks/CIDR "
-                                "returns";
-  return problem(Problem::network_not_found, detail);
+  return problem(Problem::network_not_found,
+                 "network not found: " + std::string(id.substr(0, quoted_bytes_max)));
 }
 
 http::Response invalid_cidr(std::string_view detail) {

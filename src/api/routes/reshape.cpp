@@ -22,11 +22,13 @@ Body split_network(const Call& call) {
 }
 
 Body merge_networks(const Call& call) {
-  auto fields = Fields::read(call, {"ids", "dry_run"});
+  auto fields = Fields::read(call, {"ids", "vrf", "dry_run"});
   if (!fields) return Answer{std::move(fields.error())};
   const auto texts = fields->texts("ids", ipam::subnets_max);
   if (texts.empty())
     fields->complain(Problem::invalid_field, "ids is required: list the networks to merge");
+  if (fields->has("vrf"))  // networks_by_cidr.cpp removes it together with the CIDRs.
+    fields->complain(Problem::invalid_field, "vrf can be used only if ids contains a CIDR");
   const bool dry_run = fields->boolean("dry_run").value_or(false);
   if (fields->problem()) return Answer{*fields->problem()};
   ipam::MergeNetworks command;

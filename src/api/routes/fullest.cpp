@@ -1,0 +1,233 @@
+#include "api/routes/fullest.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "api/core/field_parsers.hpp"
+#include "api/core/render.hpp"
+#include "api/query/forecast.hpp"
+#include "api/query/pinned_reader.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::uint64_t fullest_limit_default = 20;
+constexpr std::uint64_t fullest_limit_max = 250;
+// These bound the allocations that are read for the forecasts of one network and of one request.
+constexpr std::size_t forecast_records_per_network_max = 100'000;
+constexpr std::size_t forecast_records_max = 500'000;
+constexpr ipam::TimeMs forecast_day_ms = 86'400'000;
+
+struct FullNetwork {
+  ipam::Network network;
+  std::string vrf;
+  ipam::NetworkStats stats;
+  double share = 0;
+  std::optional<Forecast> forecast = {};
+};
+
+// Finds the fullest networks, and then responds with 204.
+class FullestRanking : public PinnedReader {
+ public:
+  FullestRanking(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit)
+      : caller_(std::move(caller)), vrf_(std::move(vrf)), limit_(limit) {}
+
+  std::vector<FullNetwork> take_networks() { return std::move(fullest_); }
+
+ protected:
+  Step step(const ipam::PinnedView& plan) override {
+    if (vrf_ && !vrf_id_) {
+      const ipam::Vrf* const vrf = plan.current().vrf(*vrf_);
+      if (vrf == nullptr || !caller_.may_see(vrf->id)) return vrf_not_found(*vrf_);
+      vrf_id_ = vrf->id;
+    }
+    visits_ = 0;
+    bool at_end = true;
+    plan.visit_networks(position_, [&](const ipam::Network& network) {
+      position_ = network.id;
+      at_end = visits_++ < list_visits_max;
+      if (at_end && caller_.may_see(network.vrf) && (!vrf_id_ || network.vrf == vrf_id_))
+        consider(plan, network);
+      return at_end;
+    });
+    if (at_end) return no_content();
+    return Yield{};
+  }
+
+ private:
+  // The pinned figures take a visit to each subnet. If there are too many, current ones are used.
+  ipam::NetworkStats stats_of(const ipam::PinnedView& plan, const ipam::Network& network) {
+    const std::size_t within = plan.current().network_count_within(network.vrf, network.prefix);
+    if (within > list_visits_max && plan.current().network(network.id) != nullptr)
+      return plan.current().stats(network.id);
+    visits_ += within;
+    return plan.stats_within(network.id);
+  }
+
+  void consider(const ipam::PinnedView& plan, const ipam::Network& network) {
+    const ipam::NetworkStats stats = stats_of(plan, network);
+    if (stats.used() == 0) return;
+    const double share = static_cast<double>(stats.used()) / static_cast<double>(stats.total);
+    if (fullest_.size() == limit_ && share <= fullest_.back().share) return;
+    const auto place = std::ranges::partition_point(
+        fullest_, [share](const FullNetwork& other) { return other.share >= share; });
+    fullest_.insert(place, {network, plan.vrf(network.vrf)->name, stats, share});
+    if (fullest_.size() > limit_) fullest_.pop_back();
+  }
+
+  const Caller caller_;
+  const std::optional<ipam::VrfReference> vrf_;
+  const std::size_t limit_;
+  ipam::VrfId vrf_id_;
+  ipam::NetworkId position_{1};
+  std::size_t visits_ = 0;
+  std::vector<FullNetwork> fullest_;
+};
+
+void write_full_network(JsonWriter& json, const FullNetwork& one, ipam::TimeMs now) {
+  json.begin_object();
+  json.id("network_id", one.network.id);
+  json.prefix("cidr", one.network.prefix);
+  json.text("vrf", one.vrf);
+  json.text("description", one.network.description);
+  json.key("metadata");
+  json.begin_object();
+  if (one.network.extras)
+    for (const auto& [key, value] : one.network.extras->metadata) {
+      json.text_key(key);
+      json.text(value);
+    }
+  json.end_object();
+  json.count("total_ips", one.stats.total);
+  json.count("available_ips", one.stats.available);
+  json.key("used_percent");
+  json.raw(utilization_percent(one.stats.used(), one.stats.total));
+  json.boolean("threshold_reached", one.stats.threshold_reached);
+  if (one.forecast) {
+    json.key("growth_per_day");
+    json.raw(fmt::format("{:.2f}", one.forecast->growth_per_day));
+    const auto left = static_cast<ipam::TimeMs>(one.forecast->days_left * forecast_day_ms);
+    const std::string time = ipam::to_rfc3339(now + left);
+    json.text("exhaustion_date", time.substr(0, time.find('T')));
+  } else {
+    json.null("growth_per_day");
+    json.null("exhaustion_date");
+  }
+  json.end_object();
+}
+
+// Ranks the networks, and then reads the allocations of each ranked network from state.db. Ended
+// allocations are included, because short leases would otherwise look like rapid growth.
+class FullestList : public ListReader {
+ public:
+  FullestList(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit)
+      : ranking_(std::move(caller), std::move(vrf), limit) {}
+
+  Step next(const View& view) override {
+    if (!is_ranked_) {
+      Step step = ranking_.next(view);
+      const auto* const response = std::get_if<http::Response>(&step);
+      if (response == nullptr || response->status != 204) return step;
+      is_ranked_ = true;
+      networks_ = ranking_.take_networks();
+      now_ = view.state.counters().now;
+      history_asked_ = revision();
+    }
+    while (at_ < networks_.size() && !can_forecast(networks_[at_])) ++at_;
+    if (at_ == networks_.size()) return render();
+    if (!history_since_) return Ask{ipam::RevisionQuery{history_asked_}};
+    ipam::AtQuery<ipam::Allocation> query;
+    query.at = revision();
+    query.from = from_;
+    query.network_id = networks_[at_].network.id;
+    return Ask{query};
+  }
+
+  void take(const ipam::HistoryAnswer& answer) override {
+    if (const auto* const known = std::get_if<ipam::KnownRevision>(&answer)) {
+      // The first response names the oldest revision that is kept, and the second gives its time.
+      if (known->oldest == ipam::Revision()) history_since_ = 0;
+      else if (known->oldest == history_asked_) history_since_ = known->time;
+      history_asked_ = known->oldest;
+      return;
+    }
+    const auto& piece = std::get<ipam::PieceAt<ipam::Allocation>>(answer);
+    for (const ipam::Allocation& allocation : piece.objects) count(allocation);
+    records_ += piece.objects.size();
+    network_records_ += piece.objects.size();
+    from_ = piece.next;
+    const bool is_complete = from_.value() == ipam::number_max;
+    if (is_complete) estimate(networks_[at_]);
+    if (!is_complete && network_records_ < forecast_records_per_network_max) return;
+    ++at_;
+    from_ = ipam::AllocationId(1);
+    network_records_ = 0;
+    std::ranges::fill(changes_, 0);
+  }
+
+  ipam::Revision revision() const override { return ranking_.revision(); }
+
+ private:
+  bool can_forecast(const FullNetwork& one) const {
+    return one.stats.available > 0 && one.stats.allocated > 0 && records_ < forecast_records_max;
+  }
+
+  std::size_t days_since(ipam::TimeMs time) const {
+    return static_cast<std::size_t>(std::max<ipam::TimeMs>(0, now_ - time) / forecast_day_ms);
+  }
+
+  void count(const ipam::Allocation& allocation) {
+    const double size = static_cast<double>(allocation.last.value - allocation.first.value) + 1;
+    const auto add = [this](ipam::TimeMs time, double change) {
+      if (const std::size_t age = days_since(time); age < changes_.size())
+        changes_[changes_.size() - 1 - age] += change;
+    };
+    add(allocation.allocated_at, size);
+    if (allocation.released_at) add(*allocation.released_at, -size);
+  }
+
+  void estimate(FullNetwork& one) const {
+    const std::size_t days = std::min({changes_.size(), days_since(history_since_.value_or(0)),
+                                       days_since(one.network.created_at) + 1});
+    one.forecast = forecast_exhaustion(std::span(changes_).last(days),
+                                       static_cast<double>(one.stats.available));
+  }
+
+  http::Response render() const {
+    http::Response response = list_head(revision());
+    std::string body;
+    JsonWriter json(body);
+    json.begin_array();
+    for (const FullNetwork& one : networks_) write_full_network(json, one, now_);
+    json.end_array();
+    response.body = std::move(body);
+    return response;
+  }
+
+  FullestRanking ranking_;
+  bool is_ranked_ = false;
+  std::vector<FullNetwork> networks_;
+  ipam::TimeMs now_ = 0;
+  ipam::Revision history_asked_;
+  std::optional<ipam::TimeMs> history_since_;  // Allocations that ended earlier may be deleted.
+  std::size_t records_ = 0;
+  // These belong to the network whose allocations are being read.
+  std::size_t at_ = 0;
+  ipam::AllocationId from_{1};
+  std::size_t network_records_ = 0;
+  std::vector<double> changes_ = std::vector<double>(forecast_window_days);
+};
+
+}  // namespace
+
+Body list_fullest(const Call& call) {
+  const auto limit = call.query.whole_number("limit", fullest_limit_max, fullest_limit_default);
+  if (!limit) return Answer{limit.error()};
+  std::optional<ipam::VrfReference> vrf;
+  if (const std::string* const name = call.query.find("vrf")) vrf = parse_vrf(*name);
+  return ReadList{call.consistency, std::make_shared<FullestList>(call.caller, vrf, *limit)};
+}
+
+}  // namespace api

@@ -1,0 +1,85 @@
+// The list of the fullest networks, and the estimate of when they run out of addresses.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "api/query/forecast.hpp"
+#include "harness.hpp"
+
+namespace fullest_test {
+
+using namespace api_test;
+
+constexpr ipam::TimeMs one_day = 86'400'000;
+
+double days_left(const std::vector<double>& changes, double available = 100) {
+  const auto forecast = api::forecast_exhaustion(changes, available);
+  return forecast ? forecast->days_left : -1;
+}
+
+TEST_CASE("steady growth gives a forecast, and a single import does not distort it") {
+  CHECK(days_left({2, 2, 2, 2}) == 50);
+  CHECK(days_left({4, 0, 4, 0, 4, 0}) == 50);
+  CHECK(days_left({500, 5, 5, 5, 5}) == 25);
+}
+
+TEST_CASE("there is no forecast without a lasting trend") {
+  CHECK(days_left({}) == -1);
+  CHECK(days_left({9, 9}) == -1);
+  CHECK(days_left({0, 0, 0, 0}) == -1);
+  CHECK(days_left({0, 0, 0, 90, 0}) == -1);
+  CHECK(days_left({5, -5, 5, -5, 5, -5, 5, -4}) == -1);
+  CHECK(days_left({5, 5, 5, 0, 0, 0}) == -1);
+  CHECK(days_left({-3, -3, -3, -3}) == -1);
+  CHECK(days_left({2, 2, 2, 2}, 0) == -1);
+  CHECK(days_left({2, 2, 2, 2}, 1e19) == -1);
+}
+
+TEST_CASE("the fullest networks include reservations, and only growth gives a date") {
+  World world;
+  for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/24", "10.0.3.0/28", "10.0.4.0/24"})
+    add_network(world, cidr);
+  world.perform(post("networks/net-3/reservations", R"({"start":"10.0.3.1","end":"10.0.3.14"})"));
+  std::string lease;
+  for (int day = 0; day < 10; ++day) {
+    if (day > 0) world.now += one_day;
+    world.perform(post("allocations", R"({"network_id":"net-2","count":10})"));
+    if (day > 0) world.perform(post("allocations/" + lease + "/release"));
+    lease = text_at(world.perform(post("allocations", R"({"network_id":"net-1","count":50})")),
+                    "id");
+  }
+  const auto list = parsed(world.perform(get("stats/fullest"))).as_array();
+  REQUIRE(list.size() == 3);
+  CHECK(list[0].at("cidr") == "10.0.3.0/28");
+  CHECK(list[0].at("used_percent") == 100);
+  CHECK(list[1].at("growth_per_day") == 10.0);
+  CHECK(list[1].at("exhaustion_date") == "2024-02-08");  // 154 addresses last 15.4 days.
+  CHECK(list[2].at("network_id") == "net-1");
+  CHECK(list[2].at("exhaustion_date").is_null());
+  CHECK(text_at(world.perform(get("networks/net-3/stats")), "used_percent") == "100");
+
+  world.oldest_known = ipam::Revision(world.revision().value() - 3);
+  CHECK(parsed(world.perform(get("stats/fullest"))).at(1).at("exhaustion_date").is_null());
+}
+
+TEST_CASE("the fullest networks are ranked in steps and within the caller's VRFs") {
+  World world;
+  world.perform(post("vrfs", R"({"name":"blue"})"));
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/8"})"));
+  for (int round = 0; round < 2; ++round)
+    world.perform(post("networks/net-1/subnets", R"({"prefix_length":24,"count":600})"));
+  world.perform(post("allocations", R"({"network_id":"net-1200","count":254})"));
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/24","vrf":"blue","gateway":"10.0.0.1"})"));
+  int steps = 0;
+  world.between_steps = [&steps] { ++steps; };
+  const auto top = parsed(world.perform(get("stats/fullest?limit=1"))).as_array();
+  REQUIRE(top.size() == 1);
+  CHECK(top[0].at("network_id") == "net-1200");
+  CHECK(steps > 0);
+  const api::Caller blue{.vrfs = {ipam::VrfId(2)}};
+  const auto own = parsed(world.perform(api::route(get("stats/fullest"), blue))).as_array();
+  REQUIRE(own.size() == 1);
+  CHECK(own[0].at("vrf") == "blue");
+  CHECK(world.perform(api::route(get("stats/fullest?vrf=default"), blue)).status == 404);
+}
+
+}  // namespace fullest_test
