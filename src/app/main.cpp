@@ -89,6 +89,7 @@ int main(int argc, char** argv) {
   };
   const bool is_terminal = ::isatty(STDOUT_FILENO) != 0;
   cli::Io io{std::cout, std::cerr, is_terminal ? terminal_width() : 0};
+  io.is_terminal = is_terminal;
   io.has_colors = is_terminal && cli::wants_colors(environment);
   io.has_user = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
   cli::Hooks hooks;

@@ -64,7 +64,7 @@ std::vector<Command> plan_commands();
 
 // Prints a body as --output json promises: as it came, and a newline.
 void print_json(Io& io, const std::string& body);
-// Prints rows as table or csv. REQUIRES: the format is not json.
+// Prints rows as table or csv, and applies --sort and --columns. REQUIRES: the format is not json.
 void print_rows(Context& context, const std::vector<Column>& columns,
                 const boost::json::array& rows);
 // `key: value` for stdout; nothing where the value is empty.
@@ -92,6 +92,10 @@ class Input {
 };
 
 // The id of the network that the user named by net-N or its CIDR, as of --at where that is given.
-base::Result<std::string, CommandError> find_network(Context& context, const std::string& name);
+// `vrf_option` is the option that chooses among networks with the same CIDR.
+base::Result<std::string, CommandError> find_network(Context& context, const std::string& name,
+                                                     const std::string& vrf_option = "vrf");
+// The optional NETWORK argument, which is another way to give --network-id.
+PositionalSpec network_argument();
 
 }  // namespace cli

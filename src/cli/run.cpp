@@ -7,7 +7,9 @@
 
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "cli/commands/utilization.hpp"
 #include "cli/reference_commands.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/target.hpp"
 
 namespace cli {
@@ -23,13 +25,29 @@ void print_json(Io& io, const std::string& body) {
 void print_rows(Context& context, const std::vector<Column>& columns,
                 const boost::json::array& rows) {
   ASSERT(context.format != OutputFormat::json);
-  context.io.out << (context.format == OutputFormat::csv
-                         ? render_csv(columns, rows)
-                         : render_table(columns, rows, context.io.width));
+  const auto print = [&context](const std::vector<Column>& shown, const boost::json::array& list) {
+    context.io.out << (context.format == OutputFormat::csv
+                           ? render_csv(shown, list)
+                           : render_table(shown, list, context.io.width));
+  };
+  if (!is_arranged(context.arguments)) return print(columns, rows);
+  std::vector<Column> chosen = columns;
+  boost::json::array sorted = rows;
+  arrange(context, chosen, sorted);
+  print(chosen, sorted);
+}
+
+PositionalSpec network_argument() {
+  return {.name = "NETWORK",
+          .help = "the network's CIDR or id (net-1), instead of --network-id",
+          .is_optional = true,
+          .option = "network-id"};
 }
 
 OptionSpec at_option() {
-  return {"at", 0, "WHEN", "show the data as it was at this revision number or time (RFC 3339)"};
+  return {"at", 0, "WHEN",
+          "show the data as it was at this revision number or time (RFC 3339), or at the end of "
+          "this date (UTC)"};
 }
 
 void add_at(const Arguments& arguments, Query& query) {
@@ -48,7 +66,8 @@ base::Result<std::string, CommandError> get_list(Context& context, std::string_v
                                                  Query query) {
   add_at(context.arguments, query);
   const auto text = context.arguments.get("limit");
-  if (!text) return context.client.get(path, query);
+  // With --sort, the limit applies after the complete list has been sorted.
+  if (!text || context.arguments.has("sort")) return context.client.get(path, query);
   return context.client.get_first(path, query,
                                   *parse_number("--limit", *text, 1, list_limit_max));
 }
@@ -115,12 +134,13 @@ std::vector<CommandSpec> all_specs(const CommandTable& table, const Hooks& hooks
 CommandTable make_table(const Hooks& hooks, Io& io) {
   CommandTable table;
   for (auto commands :
-       {vrf_commands(), network_commands(), plan_commands(), vlan_commands(), label_commands(),
-        allocation_commands(),
+       {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
+        vlan_commands(), label_commands(), allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
+  for (Command& command : table.own) add_shared_options(command.spec);
   table.foreign = {
       {"server", "Run a standalone server or a cluster node.", hooks.run_server},
       {"cluster init", "Write the configuration of a cluster's first node.", hooks.cluster_init},
@@ -232,6 +252,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (!arguments) return fail_with(io, usage(arguments.error()));
   const auto format = choose_format(*arguments);
   if (!format) return fail_with(io, format.error());
+  if (const auto checked = check_shared_options(command.spec, *arguments); !checked)
+    return fail_with(io, checked.error());
   if (command.check != nullptr) {
     if (const auto checked = command.check(*arguments); !checked)
       return fail_with(io, checked.error());
@@ -247,7 +269,10 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (token->empty()) *token = std::move(target->token);
   Client client(*target->connection, target->name, std::move(*token));
   Context context{*arguments, client, *format, io, hooks};
-  if (const auto done = command.perform(context); !done) return fail_with(io, done.error());
+  const auto done = *format == OutputFormat::json && is_arranged(*arguments)
+                        ? perform_arranged_json(command, context)
+                        : command.perform(context);
+  if (!done) return fail_with(io, done.error());
   for (const std::string& warning : client.warnings())
     io.err << "Warning: " << printable(warning) << '\n';
   io.out.flush();

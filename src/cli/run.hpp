@@ -36,6 +36,7 @@ struct Io {
   std::function<void()> pause = [] { std::this_thread::sleep_for(retry_pause); };
   bool has_colors = false;  // drawings may have some
   bool has_user = false;    // who can be asked: a terminal for both `in` and `err`
+  bool is_terminal = false;  // `out` is a terminal
 };
 
 // What the CLI wants to know of a cluster.json.

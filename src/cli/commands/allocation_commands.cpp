@@ -11,10 +11,11 @@ CommandResult check_allocate(const Arguments& arguments) {
   if (arguments.has("network-id") == arguments.has("cidr")) {
     return base::fail(usage(arguments.has("cidr")
                                 ? "--network-id and --cidr cannot be combined"
-                                : "'ipam allocate' needs --network-id or --cidr"));
+                                : "'ipam allocate' needs a network, such as 10.0.0.0/24 or net-1"));
   }
-  if (arguments.has("vrf") && !arguments.has("cidr"))
-    return base::fail(usage("--vrf requires --cidr"));
+  if (arguments.has("vrf") && !arguments.has("cidr") &&
+      arguments.get("network-id").value_or("").find('/') == std::string::npos)
+    return base::fail(usage("--vrf requires a network that is given by its CIDR"));
   if (const auto count = arguments.get("count")) {
     const bool negative = count->starts_with('-') && count->size() > 1 &&
                           count->find_first_not_of("0123456789", 1) == std::string::npos;
@@ -111,12 +112,16 @@ CommandResult allocate(Context& context) {
 
 CommandResult check_list(const Arguments& arguments) {
   if (auto checked = check_network_option(arguments); !checked) return checked;
+  if (arguments.has("network-id") && arguments.has("cidr"))
+    return base::fail(usage("--network-id and --cidr cannot be combined"));
+  if (arguments.get("cidr") == "") return base::fail(usage("--cidr must not be empty"));
   return check_limit(arguments);
 }
 
 CommandResult list_allocations(Context& context) {
   Query query;
-  if (const auto name = context.arguments.get("network-id")) {
+  if (const auto name =
+          context.arguments.get(context.arguments.has("cidr") ? "cidr" : "network-id")) {
     auto id = find_network(context, *name);
     if (!id) return base::fail(id.error());
     query.emplace_back("network_id", *id);
@@ -147,17 +152,19 @@ std::vector<Command> allocation_commands() {
   return {
       {{"allocate",
         "Allocate the next free address in a network, or a block of consecutive addresses.",
-        {},
+        {network_argument()},
         with_attribute_options({
          {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
-         {"vrf", 0, "VRF", "VRF in which to look up --cidr (default: the VRF named 'default')"},
+         {"vrf", 0, "VRF",
+          "VRF of a network that is given by its CIDR (--cidr uses 'default' without it)"},
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},
          {"description", 'd', "TEXT", "description of the allocation"},
          {"hostname", 'H', "NAME", "hostname to record for the address"},
          {"tags", 't', "A,B", "tags, separated by commas"},
-         {"ttl", 'T', "SECONDS", "release the allocation automatically after this many seconds"},
+         {"ttl", 'T', "SECONDS",
+          "release the allocation automatically after this time, such as 90, 15m, 2h or 30d"},
          {"ip", 0, "IP", "allocate this specific address; with --count, the block starts at this "
                          "address"},
          {"force", 0, "",
@@ -175,15 +182,16 @@ std::vector<Command> allocation_commands() {
           {"first", "last", "random", "sparse", "sticky"}},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}}),
-        {"ipam allocate -n net-1 -H web-01 -t production",
+        {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
          "ipam allocate -n net-1 --ip 192.168.1.20 --owner team-web --metadata rack=7"}},
        check_allocate,
        allocate},
       {{"list",
         "List allocations.",
-        {},
+        {network_argument()},
         {{"network-id", 'n', "ID", "list only allocations in this network"},
+         {"cidr", 'c', "CIDR", "list only allocations in the network with this CIDR"},
          {"all", 'a', "", "include released and expired allocations"},
          {"hostname", 'H', "NAME", "list only allocations with this hostname"},
          {"owner", 0, "NAME", "list only allocations with this owner"},
@@ -195,7 +203,8 @@ std::vector<Command> allocation_commands() {
          {"query", 'q', "TEXT", "list only allocations that contain this text in any field"},
          {"limit", 0, "N", "maximum number of allocations to list"},
          at_option()},
-        {"ipam list -n net-1", "ipam list --within 10.0.0.0/8 --owner team-web",
+        {"ipam list 192.168.1.0/24 --sort hostname --columns ip,hostname,rack",
+         "ipam list -n net-1", "ipam list --within 10.0.0.0/8 --owner team-web",
          "ipam list --all --output json", "ipam list --at 2026-01-15T10:30:00Z"}},
        check_list,
        list_allocations},

@@ -3,6 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/shared_options.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -115,6 +116,7 @@ CommandResult show(Context& context) {
   add_at(context.arguments, query);
   auto answer = context.client.get("/allocations/" + *id, query);
   if (!answer) return base::fail(answer.error());
+  if (is_for_terminal(context)) return print_all_fields(context, *answer);
   return print_allocation(context, *answer);
 }
 
@@ -173,7 +175,7 @@ CommandResult renew(Context& context) {
 
 std::vector<Command> lease_commands() {
   const OptionSpec network = {"network-id", 'n', "ID",
-                              "id of the network, if the address is allocated in several networks"};
+                              "id or CIDR of the network, if several networks have the address"};
   const OptionSpec fence = {"fence", 0, "N", "fail unless the allocation's fencing token (shown as "
                                              "Fence) is N"};
   return {
@@ -214,9 +216,10 @@ std::vector<Command> lease_commands() {
        check_allocation_edit,
        edit},
       {{"lease renew",
-        "Renew a lease so that it expires --ttl seconds from now.",
+        "Renew a lease so that it expires after --ttl, counted from now.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
-        {{"ttl", 'T', "SECONDS", "seconds from now until the lease expires"}, network, fence},
+        {{"ttl", 'T', "SECONDS", "time until the lease expires, such as 90, 15m, 2h or 30d"},
+         network, fence},
         {"ipam lease renew alloc-7 -T 3600", "ipam lease renew 192.168.1.1 -T 60 --fence 7"}},
        check_renew,
        renew},

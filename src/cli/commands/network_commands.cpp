@@ -4,6 +4,9 @@
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
 #include "cli/commands/place_options.hpp"
+#include "cli/commands/utilization.hpp"
+#include "cli/common/table.hpp"
+#include "cli/shared_options.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -85,7 +88,8 @@ std::vector<OptionSpec> attribute_options() {
        "how free addresses are chosen: first, last, random, sparse (middle of the longest free "
        "range) or sticky (the address that the same owner last released)",
        {"first", "last", "random", "sparse", "sticky"}},
-      {"quarantine", 0, "SECONDS", "seconds before a released address can be allocated again"},
+      {"quarantine", 0, "SECONDS",
+       "time before a released address can be allocated again, such as 90, 15m or 30d"},
       {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
                                   "percentage"},
       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
@@ -161,6 +165,7 @@ CommandResult network_list(Context& context) {
   for (const char* filter : {"vrf", "within", "contains", "family", "tag", "status"})
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
+  add_stats_parameter(context, query);
   auto answer = get_list(context, "/networks", std::move(query));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
@@ -171,6 +176,8 @@ CommandResult network_list(Context& context) {
   if (!networks) return base::fail(networks.error());
   if (networks->empty() && context.format == OutputFormat::table) {
     context.io.out << "No networks found\n";
+  } else if (is_for_terminal(context)) {
+    print_network_overview(context, *std::move(networks));
   } else {
     print_rows(context, network_columns(), *networks);
   }
@@ -187,6 +194,8 @@ CommandResult print_networks(Context& context, const std::string& answer,
   if (!networks) return base::fail(networks.error());
   if (networks->empty() && context.format == OutputFormat::table)
     context.io.out << where_none << '\n';
+  else if (is_for_terminal(context))
+    print_network_overview(context, *std::move(networks));
   else
     print_rows(context, network_columns(), *networks);
   return base::Ok{};
@@ -195,7 +204,9 @@ CommandResult print_networks(Context& context, const std::string& answer,
 CommandResult network_children(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  auto answer = context.client.get("/networks/" + *id + "/children");
+  Query query;
+  add_stats_parameter(context, query);
+  auto answer = context.client.get("/networks/" + *id + "/children", query);
   if (!answer) return base::fail(answer.error());
   return print_networks(context, *answer, "No networks found");
 }
@@ -214,7 +225,7 @@ CommandResult network_edit(Context& context) {
   boost::json::object body = attributes_of(context.arguments, true);
   for (const char* option : {"cidr", "vrf"})
     if (const auto text = context.arguments.get(option)) body[option] = *text;
-  auto id = find_network(context, context.arguments.positional(0));
+  auto id = find_network(context, context.arguments.positional(0), "from-vrf");
   if (!id) return base::fail(id.error());
   auto answer = context.client.patch("/networks/" + *id, body);
   if (!answer) return base::fail(answer.error());
@@ -322,6 +333,7 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
                      "undo --pool, so that the first and last addresses are excluded again"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
+  options.push_back({"from-vrf", 0, "VRF", "current VRF of a network that is given by its CIDR"});
   return options;
 }
 
@@ -332,7 +344,18 @@ CommandResult network_show(Context& context) {
   add_at(context.arguments, query);
   auto answer = context.client.get("/networks/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer, "");
+  if (!is_for_terminal(context)) return print_network(context, *answer, "");
+  auto network = context.client.object(*answer);
+  if (!network) return base::fail(network.error());
+  if (!context.arguments.has("at")) {
+    const auto response = context.client.get("/networks/" + *id + "/stats");
+    if (!response) return base::fail(response.error());
+    const auto stats = context.client.object(*response);
+    if (!stats) return base::fail(stats.error());
+    (*network)["utilization"] = used_share(*stats);
+  }
+  context.io.out << render_fields(*network);
+  return base::Ok{};
 }
 
 CommandResult network_delete(Context& context) {
@@ -348,12 +371,14 @@ CommandResult network_delete(Context& context) {
 
 }  // namespace
 
-base::Result<std::string, CommandError> find_network(Context& context, const std::string& name) {
+base::Result<std::string, CommandError> find_network(Context& context, const std::string& name,
+                                                     const std::string& vrf_option) {
   if (name.find('/') == std::string::npos) return name;  // an id: the server knows it or not
   const auto prefix = ipam::parse_prefix(name);
   if (!prefix) return base::fail(failed(prefix.error()));
   const std::string cidr = ipam::to_string(*prefix);
   Query query = {{"cidr", cidr}};
+  if (const auto vrf = context.arguments.get(vrf_option)) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
   auto answer = context.client.get("/networks", query);
   if (!answer) return base::fail(answer.error());
@@ -366,8 +391,9 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
       ids.push_back(text_of(network.as_object(), "id"));
   if (ids.empty()) return base::fail(failed("network not found: " + cidr));
   if (ids.size() > 1)
-    return base::fail(failed(fmt::format("{} exists in several VRFs; use the network's id ({})",
-                                         cidr, fmt::join(ids, ", "))));
+    return base::fail(failed(
+        fmt::format("{} exists in several VRFs; use the network's id ({}) or --{}", cidr,
+                    fmt::join(ids, ", "), vrf_option)));
   context.client.remember_network(ids.front(), cidr);
   return ids.front();
 }
@@ -398,6 +424,7 @@ std::vector<Command> network_commands() {
          {"limit", 0, "N", "maximum number of networks to list"},
          at_option()},
         {"ipam network list", "ipam network list --contains 10.1.2.3",
+         "ipam network list --sort -utilization --columns cidr,site,utilization",
          "ipam network list --output csv > networks.csv"}},
        check_limit,
        network_list},

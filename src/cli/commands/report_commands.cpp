@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/common/table.hpp"
+#include "cli/shared_options.hpp"
 
 namespace cli {
 
@@ -12,15 +14,15 @@ std::string utilization(const boost::json::object& stats) {
   return fmt::format("{:.1f}%", value->to_number<double>());
 }
 
-// The contract's columns, in its order.
-std::vector<Column> stats_columns() {
+// The contract's columns, in its order. Output to a pipe keeps the allocated share.
+std::vector<Column> stats_columns(bool for_terminal) {
   return {
       {"Network", field("cidr")},
       {"Total IPs", field("total_ips"), Shown::always, false, true},
       {"Allocated", field("allocated_ips"), Shown::always, false, true},
       {"Available", field("available_ips"), Shown::always, false, true},
       {"Reserved", field("reserved_ips"), Shown::always, false, true},
-      {"Utilization", utilization, Shown::always, false, true},
+      {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
       {"Network ID", field("network_id"), Shown::csv_only},
   };
 }
@@ -64,7 +66,13 @@ CommandResult stats(Context& context) {
   if (rows.empty() && context.format == OutputFormat::table) {
     context.io.out << "No networks found\n";
   } else {
-    print_rows(context, stats_columns(), rows);
+    print_rows(context, stats_columns(is_for_terminal(context)), rows);
+  }
+  const bool is_piped_table = context.format == OutputFormat::table && !is_for_terminal(context);
+  if (is_piped_table && rows.size() == 1 && !is_arranged(context.arguments)) {
+    const boost::json::object& row = rows.front().as_object();
+    if (used_share(row) != utilization(row))
+      print_field(context.io, "Used (allocated or reserved)", used_share(row));
   }
   return base::Ok{};
 }
@@ -136,9 +144,9 @@ std::vector<Command> report_commands() {
   return {
       {{"stats",
         "Show the utilization of each network.",
-        {},
+        {network_argument()},
         {{"network-id", 'n', "ID", "show only this network"}},
-        {"ipam stats", "ipam stats -n net-1"}},
+        {"ipam stats", "ipam stats 192.168.1.0/24", "ipam stats --sort -utilization"}},
        check_stats,
        stats},
       {{"audit",

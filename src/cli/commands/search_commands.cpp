@@ -3,6 +3,8 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/common/table.hpp"
+#include "cli/shared_options.hpp"
 
 namespace cli {
 
@@ -13,6 +15,28 @@ std::string reserved_text(const boost::json::object& reservation) {
   const std::string start = text_of(reservation, "start");
   const std::string end = text_of(reservation, "end");
   return start == end ? start : fmt::format("{} - {}", start, end);
+}
+
+// Prints every field of the address, and then its holders with the period of each.
+void print_address_with_periods(Context& context, boost::json::object address,
+                                const boost::json::array& holders) {
+  address.erase("history");
+  if (const auto* network = address.if_contains("network"); network && network->is_object())
+    address["network"] = fmt::format("{} ({})", text_of(network->as_object(), "cidr"),
+                                     text_of(network->as_object(), "id"));
+  context.io.out << render_fields(address);
+  if (holders.empty()) return;
+  const auto until = [](const boost::json::object& holder) {
+    return text_of(holder, text_of(holder, "released_at").empty() ? "expires_at" : "released_at");
+  };
+  context.io.out << '\n';
+  print_rows(context,
+             {{"ID", field("id")},
+              {"Hostname", host_text, Shown::always, true},
+              {"Status", field("status")},
+              {"From", field("allocated_at")},
+              {"Until", until}},
+             holders);
 }
 
 CommandResult address_show(Context& context) {
@@ -35,6 +59,10 @@ CommandResult address_show(Context& context) {
       if (ended.is_object()) holders.push_back(ended);
   if (context.format == OutputFormat::csv) {
     print_rows(context, allocation_columns(), holders);
+    return base::Ok{};
+  }
+  if (is_for_terminal(context)) {
+    print_address_with_periods(context, *address, holders);
     return base::Ok{};
   }
   print_field(context.io, "IP", text_of(*address, "ip"));
@@ -69,6 +97,7 @@ boost::json::object row_of(const boost::json::object& result) {
   const auto* value = result.if_contains(text_of(result, "type"));
   if (value == nullptr || !value->is_object()) return row;
   const boost::json::object& object = value->as_object();
+  for (const auto& member : object) row.emplace(member.key(), member.value());  // for --columns
   row["id"] = text_of(object, "id");
   row["address"] = object.contains("cidr") ? text_of(object, "cidr") : address_text(object);
   if (object.contains("start")) row["address"] = reserved_text(object);

@@ -119,7 +119,7 @@ std::vector<Command> token_commands() {
         {{"role", 0, "ROLE",
           "role of the token: viewer, editor or admin", {"viewer", "editor", "admin"}},
          {"vrf", 0, "A,B", "restrict the token to these VRFs"},
-         {"ttl", 'T', "SECONDS", "seconds until the token expires"},
+         {"ttl", 'T', "SECONDS", "time until the token expires, such as 90, 15m, 2h or 30d"},
          {"expires", 0, "TIME", "time at which the token expires (RFC 3339)"}},
         {"ipam token create ci --role editor --ttl 86400",
          "ipam token create blue-team --role editor --vrf blue"}},

@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/shared_options.hpp"
 
 namespace cli {
 
@@ -52,6 +53,11 @@ CommandResult vrf_list(Context& context) {
   }
   auto vrfs = context.client.list(*answer);
   if (!vrfs) return base::fail(vrfs.error());
+  // The default VRF has no creation time, which the API reports as the start of 1970.
+  if (is_for_terminal(context))
+    for (boost::json::value& vrf : *vrfs)
+      for (const char* time : {"created_at", "updated_at"})
+        if (text_of(vrf.as_object(), time).starts_with("1970-01-01")) vrf.as_object().erase(time);
   print_rows(context, vrf_columns(), *vrfs);
   return base::Ok{};
 }

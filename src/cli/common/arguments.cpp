@@ -8,6 +8,7 @@
 #include <numeric>
 
 #include "base/ascii.hpp"
+#include "cli/common/duration.hpp"
 
 namespace cli {
 
@@ -144,6 +145,21 @@ base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
   }
   if (arguments.has("help")) return arguments;  // whatever is missing
   if (const auto wrong = check_positionals(spec, arguments.positionals_)) return base::fail(*wrong);
+  for (std::size_t i = 0; i < std::min(spec.positionals.size(), arguments.positionals_.size());
+       ++i) {
+    const PositionalSpec& positional = spec.positionals[i];
+    if (!positional.option.empty() &&
+        !arguments.options_.emplace(positional.option, arguments.positionals_[i]).second)
+      return base::fail(UsageError{
+          fmt::format("{} and --{} cannot be combined", positional.name, positional.option)});
+  }
+  for (const OptionSpec& option : spec.options) {
+    const auto given = arguments.options_.find(option.name);
+    if (given == arguments.options_.end()) continue;
+    auto converted = convert_duration("--" + option.name, option.value_name, given->second);
+    if (!converted) return base::fail(converted.error());
+    given->second = *std::move(converted);
+  }
   return arguments;
 }
 
@@ -205,6 +221,11 @@ std::string nearest(std::string_view word, const std::vector<std::string>& candi
         row[j + 1] = std::min({substituted, row[j] + 1, row[j + 1] + 1});
       }
     }
+    // Two edits turn a short word into an unrelated one, unless they only swap letters.
+    constexpr std::size_t short_word_max = 4;
+    if (word.size() <= short_word_max && row.back() > 1 &&
+        !std::ranges::is_permutation(word, candidate))
+      continue;
     const bool better = best.empty() ? row.back() <= best_distance : row.back() < best_distance;
     if (better) {
       best_distance = row.back();

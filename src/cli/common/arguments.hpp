@@ -37,6 +37,7 @@ struct PositionalSpec {
   bool is_optional = false;  // only behind those that are not
   bool repeats = false;  // the last one alone: once or more
   std::vector<std::string> choices = {};
+  std::string option = {};  // If this is set, the argument is another way to give that option.
 };
 
 struct CommandSpec {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "cli/common/duration.hpp"
 #include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
 #include "ipam/model/address.hpp"
@@ -358,7 +359,9 @@ const Setting& server_setting(std::string_view option) {
 Step apply_setting(const Setting& setting, std::string_view name, const std::string& text,
                    ServerOptions& options) {
   if (const auto* kind = std::get_if<NumberKind>(&setting.kind)) {
-    const auto value = cli::parse_number(name, text, kind->minimum, kind->maximum);
+    const auto number = cli::convert_duration(name, setting.value_name, text);
+    if (!number) return base::fail(usage(number.error()));
+    const auto value = cli::parse_number(name, *number, kind->minimum, kind->maximum);
     if (!value) return base::fail(usage(value.error()));
     kind->set(options, *value);
     return base::Ok{};

@@ -163,8 +163,8 @@ TEST_CASE("network add and list know VRFs and filters") {
   check_failure({{"network", "delete", "192.168.1.0/24"},
                  {{200, "[" + network + "," + blue + "]"}},
                  {"GET /api/v1/networks?cidr=192.168.1.0%2F24"},
-                 "192.168.1.0/24 exists in several VRFs; use the network's id (net-1, net-1)"},
-                1);
+                 "192.168.1.0/24 exists in several VRFs; use the network's id (net-1, net-1) or "
+                 "--vrf"}, 1);
 }
 
 TEST_CASE("network show, edit, children, free and carve") {
@@ -480,7 +480,7 @@ TEST_CASE("allocate reports what the server refuses") {
 
 TEST_CASE("wrong usage of allocate never reaches a server") {
   const std::pair<std::vector<std::string>, std::string> rows[] = {
-      {{}, "'ipam allocate' needs --network-id or --cidr"},
+      {{}, "'ipam allocate' needs a network, such as 10.0.0.0/24 or net-1"},
       {{"-n", "net-1", "-c", "10.0.0.0/8"}, "--network-id and --cidr cannot be combined"},
       {{"-n", "net-1", "-k", "0"}, "count must be at least 1"},
       {{"-n", "net-1", "-k", "-1"}, "count must be at least 1"},
@@ -493,7 +493,7 @@ TEST_CASE("wrong usage of allocate never reaches a server") {
        "--ttl (seconds) must be a whole number from 1 to 9007199254740992, not '0'"},
       {{"-n", ""}, "--network-id must not be empty"},
       {{"-c", ""}, "--cidr must not be empty"},
-      {{"-n", "net-1", "extra"},
+      {{"net-1", "extra"},
        "unexpected argument 'extra' for 'ipam allocate' (see 'ipam allocate --help')"},
   };
   for (auto [args, message] : rows) {

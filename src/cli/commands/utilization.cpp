@@ -1,0 +1,88 @@
+#include "cli/commands/utilization.hpp"
+
+#include "cli/common/table.hpp"
+#include "cli/shared_options.hpp"
+
+namespace cli {
+namespace {
+
+Column metadata_column(const std::string& title) {
+  return {title, column_named({}, "metadata." + title).text, Shown::always, true};
+}
+
+std::string exhaustion_text(const boost::json::object& network) {
+  return text_of(network, "available_ips") == "0" ? "now" : text_of(network, "exhaustion_date");
+}
+
+CommandResult network_fullest(Context& context) {
+  Query query;
+  for (const char* option : {"vrf", "limit"})
+    if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
+  const auto response = context.client.get("/stats/fullest", query);
+  if (!response) return base::fail(response.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, *response);
+    return base::Ok{};
+  }
+  const auto networks = context.client.list(*response);
+  if (!networks) return base::fail(networks.error());
+  if (networks->empty() && context.format == OutputFormat::table) {
+    context.io.out << "No networks with used addresses found\n";
+    return base::Ok{};
+  }
+  print_rows(context,
+             {{"ID", field("network_id")},
+              {"CIDR", field("cidr")},
+              {"VRF", field("vrf")},
+              {"Utilization", used_share, Shown::always, false, true},
+              {"Available", field("available_ips"), Shown::always, false, true},
+              {"Growth per day", field("growth_per_day"), Shown::always, false, true, true},
+              {"Full by", exhaustion_text, Shown::table_only},
+              {"Full by", field("exhaustion_date"), Shown::csv_only},
+              {"Description", field("description"), Shown::always, true, false, true}},
+             *networks);
+  return base::Ok{};
+}
+
+}  // namespace
+
+void add_stats_parameter(const Context& context, Query& query) {
+  if (context.arguments.has("at")) return;  // Statistics have no history.
+  if (is_for_terminal(context) || is_arranged(context.arguments))
+    query.emplace_back("stats", "true");
+}
+
+void print_network_overview(Context& context, boost::json::array networks) {
+  const auto unusual_status = [](const boost::json::object& network) {
+    const std::string status = text_of(network, "status");
+    return status == "active" ? "" : status;
+  };
+  const std::vector<Column> columns = {
+      {"ID", field("id")},
+      {"CIDR", field("cidr")},
+      {"VRF", field("vrf"), Shown::always, true},
+      metadata_column("VLAN"),
+      metadata_column("Site"),
+      {"Utilization", used_share, Shown::always, false, true, true},
+      {"Status", unusual_status, Shown::table_only, false, false, true},
+      {"Status", field("status"), Shown::csv_only},
+      {"Description", field("description"), Shown::always, true},
+      {"Tags", field("tags"), Shown::always, true, false, true},
+      {"Created", field("created_at"), Shown::csv_only},
+      {"Updated", field("updated_at"), Shown::csv_only}};
+  sort_rows(networks, columns, {"cidr", "vrf"});
+  print_rows(context, columns, networks);
+}
+
+std::vector<Command> utilization_commands() {
+  return {{{"network fullest",
+            "List the fullest networks, and estimate when they will run out of addresses.",
+            {},
+            {{"vrf", 0, "VRF", "list only networks in this VRF"},
+             {"limit", 0, "N", "maximum number of networks to list (default 20)"}},
+            {"ipam network fullest", "ipam network fullest --limit 5 --output json"}},
+           check_limit,
+           network_fullest}};
+}
+
+}  // namespace cli

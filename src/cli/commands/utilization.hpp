@@ -1,0 +1,17 @@
+// Shows how full networks are: in lists on a terminal, and in `ipam network fullest`.
+#pragma once
+
+#include <vector>
+
+#include "cli/commands.hpp"
+
+namespace cli {
+
+// Requests the statistics of each listed network if the output may need them.
+void add_stats_parameter(const Context& context, Query& query);
+// Prints networks sorted by address, with their VRF, VLAN, site and utilization.
+void print_network_overview(Context& context, boost::json::array networks);
+
+std::vector<Command> utilization_commands();
+
+}  // namespace cli

@@ -1,0 +1,62 @@
+#include "cli/common/duration.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace cli {
+namespace {
+
+struct DurationUnit {
+  std::string_view suffix;
+  std::uint64_t ms;
+  std::string_view value_name = {};  // of the options that count in this unit
+  std::string_view plural = {};
+};
+constexpr std::array<DurationUnit, 6> duration_units = {{{"ms", 1, "MS", "milliseconds"},
+                                                         {"s", 1000, "SECONDS", "seconds"},
+                                                         {"m", 60'000},
+                                                         {"h", 3'600'000},
+                                                         {"d", 86'400'000, "DAYS", "days"},
+                                                         {"w", 604'800'000}}};
+
+std::optional<std::uint64_t> parse_duration_ms(std::string_view text) {
+  std::uint64_t total = 0;
+  while (!text.empty()) {
+    std::uint64_t count = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+    if (error != std::errc()) return std::nullopt;
+    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    const std::string_view suffix = text.substr(0, text.find_first_of("0123456789"));
+    text.remove_prefix(suffix.size());
+    const auto* const unit = std::ranges::find(duration_units, suffix, &DurationUnit::suffix);
+    if (unit == duration_units.end() || count > (UINT64_MAX - total) / unit->ms)
+      return std::nullopt;
+    total += count * unit->ms;
+  }
+  return total;
+}
+
+}  // namespace
+
+base::Result<std::string, UsageError> convert_duration(std::string_view name,
+                                                       std::string_view value_name,
+                                                       std::string_view text) {
+  const auto* const unit = std::ranges::find(duration_units, value_name, &DurationUnit::value_name);
+  const bool has_units = !text.empty() && text.front() >= '0' && text.front() <= '9' &&
+                         text.find_first_not_of("0123456789.") != std::string_view::npos;
+  if (value_name.empty() || unit == duration_units.end() || !has_units) return std::string(text);
+  const auto ms = parse_duration_ms(text);
+  if (!ms)
+    return base::fail(UsageError{fmt::format(
+        "{} must be a number of {} or a duration such as 90s, 15m, 2h or 30d, not '{}'", name,
+        unit->plural, text)});
+  if (*ms % unit->ms != 0)
+    return base::fail(UsageError{
+        fmt::format("{} must be a whole number of {}, not '{}'", name, unit->plural, text)});
+  return std::to_string(*ms / unit->ms);
+}
+
+}  // namespace cli
