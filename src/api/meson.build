@@ -19,7 +19,9 @@ api_sources = files(
   'catalog/catalog_json.cpp', 'catalog/catalog_reads.cpp', 'catalog/catalog_routes.cpp',
   'catalog/catalog_view.cpp', 'catalog/labels.cpp', 'catalog/metadata_fields.cpp',
   'catalog/vlan_groups.cpp', 'catalog/vlans.cpp',
-  'query/forecast.cpp', 'query/networks_by_cidr.cpp', 'routes/fullest.cpp')
+  'query/forecast.cpp', 'query/networks_by_cidr.cpp', 'routes/fullest.cpp',
+  'filter/candidates.cpp', 'filter/filter.cpp', 'filter/where.cpp', 'query/search_terms.cpp',
+  'routes/bulk.cpp', 'routes/fields.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

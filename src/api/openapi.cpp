@@ -82,8 +82,8 @@ constexpr OperationGroup operation_groups[] = {
     {"vlans", "/vlans /vlan-groups"},
     {"labels", "/labels"},
     {"allocations", "/allocations /addresses"},
-    {"search", "/search"},
-    {"bulk", "/transactions /import /export"},
+    {"search", "/search /fields"},
+    {"bulk", "/transactions /bulk /import /export"},
     {"changes", "/audit /watch"},
     {"tokens", "/tokens /whoami"},
     {"cluster", "/cluster"},
@@ -146,7 +146,7 @@ void write_parameters(JsonWriter& json, const Route& route) {
   const OperationText* const text = text_of(route);
   if (text && can_answer(*text, Problem::idempotency_key_reused))
     write_parameter(json, route, "header", "Idempotency-Key", false);
-  if (text && can_answer(*text, Problem::precondition_failed))
+  if (text && can_answer(*text, Problem::precondition_failed) && route.handler != change_in_bulk)
     write_parameter(json, route, "header", "If-Match", false);
   if (can_be_not_modified(route))
     write_parameter(json, route, "header", "If-None-Match", false);

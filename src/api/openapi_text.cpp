@@ -18,7 +18,7 @@ std::string with_attributes(std::string text, std::string_view before = " ",
 
 const std::string allocate_fields = with_attributes(
     "network_id+ cidr count hostname description tags ttl ttl_hours ip force range_start "
-    "range_end exclude align contiguous strategy unique_hostname metadata mac vrf expires_at "
+    "range_end exclude align contiguous strategy unique_hostname metadata mac vrf expires_at where "
     "dry_run");
 const std::string allocation_patch_fields =
     with_attributes("hostname+ description tags metadata mac expires_at unique_hostname fence");
@@ -69,8 +69,13 @@ const OperationText operations[] = {
     {Method::get, "/networks/{id}/free", "List the free blocks of a network, sorted by address", "",
      200, "[]FreeBlock", "NETWORK_NOT_FOUND INVALID_PARAMETER"},
     {Method::post, "/networks/{id}/subnets", "Create subnets in the free space of a network",
-     "prefix_length! count strategy description tags metadata vlan gateway", 201, "[]Network",
+     "prefix_length! count strategy description tags metadata vlan gateway where", 201, "[]Network",
      "INVALID_FIELD INVALID_ARGUMENT NETWORK_NOT_FOUND NETWORK_NOT_ACTIVE NETWORK_FULL "
+     "IDEMPOTENCY_KEY_REUSED"},
+    {Method::post, "/networks/subnets",
+     "Create subnets in the first network that matches a filter and has room",
+     "prefix_length! count strategy description tags metadata vlan gateway where!", 201, "[]Network",
+     "INVALID_FIELD INVALID_ARGUMENT VRF_NOT_FOUND NETWORK_NOT_FOUND NETWORK_FULL "
      "IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/networks/{id}/reservations",
      "List the reservations of a network, sorted by address", "", 200, "[]Reservation",
@@ -160,11 +165,18 @@ const OperationText operations[] = {
      "[]TransactionResult",
      "INVALID_FIELD UNKNOWN_FIELD INVALID_ARGUMENT BODY_TOO_LARGE NETWORK_NOT_FOUND "
      "ALLOCATION_NOT_FOUND NETWORK_EXISTS NETWORK_FULL IDEMPOTENCY_KEY_REUSED"},
+    {Method::post, "/bulk", "Update, release or delete everything that matches a filter",
+     "op! where+ ids set add_tags+ remove_tags expected_count dry_run", 200, "BulkReport",
+     "INVALID_FIELD UNKNOWN_FIELD INVALID_PARAMETER INVALID_ARGUMENT NETWORK_NOT_FOUND "
+     "ALLOCATION_NOT_FOUND RESERVATION_NOT_FOUND VLAN_NOT_FOUND TOO_MUCH_TO_MOVE "
+     "PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/addresses/{id}", "Get the current and previous holders of an address", "", 200,
      "AddressInfo", "INVALID_PARAMETER VRF_NOT_FOUND REVISION_COMPACTED"},
     {Method::get, "/search",
-     "Search networks, reservations and active allocations by address, CIDR, ID or text", "", 200,
-     "SearchResults", "INVALID_PARAMETER"},
+     "Search VLANs, networks, reservations and active allocations by address, ID, text or filter",
+     "", 200, "SearchResults", "INVALID_PARAMETER"},
+    {Method::get, "/fields", "List the tags, metadata keys and values in use, with counts", "", 200,
+     "FieldsInUse", "INVALID_PARAMETER"},
     {Method::post, "/import", "Import networks, allocations, VLANs and other objects from a file",
      "@text/plain text/csv application/json application/x-ndjson", 200, "ImportReport",
      "INVALID_PARAMETER INVALID_ARGUMENT BODY_TOO_LARGE NETWORK_EXISTS ADDRESS_IN_USE "
@@ -253,9 +265,28 @@ constexpr FieldText fields[] = {
     {"mac", R"({"type":["string","null"]})",
      "The MAC address in any common notation. It is stored in metadata.mac, in lower case with "
      "colons", R"("00:1c:c4:78:ec:46")"},
-    {"ids", R"({"type":"array","minItems":2,"maxItems":1000,"items":{"type":"string"}})",
-     "The IDs of networks that together form one CIDR block. The merged network inherits the "
-     "attributes of the first one", R"(["net-2","net-3"])"},
+    {"ids", R"({"type":"array","minItems":1,"maxItems":10000,"items":{"type":"string"}})",
+     "The IDs of the objects. A merge takes 2 to 1,000 networks that form one CIDR block, and the "
+     "merged network inherits the attributes of the first one", R"(["net-2","net-3"])"},
+    {"where",
+     R"({"type":["object","null"],"minProperties":1,"additionalProperties":)"
+     R"({"type":["string","integer","array"],"items":{"type":["string","integer"]}}})",
+     "Filters with the names that the lists use, such as site, tag or metadata.rack. All of them "
+     "must match", R"({"within":"192.168.1.0/24"})"},
+    {"op",
+     R"({"type":"string","enum":["network.update","network.delete","allocation.update",)"
+     R"("allocation.release","reservation.update","reservation.delete","vlan.update",)"
+     R"("vlan.delete"]})",
+     "The operation to apply to each object", R"("allocation.update")"},
+    {"set", R"({"type":["object","null"]})",
+     "The fields to change, as in the PATCH request for one object. null clears a field",
+     R"({"description":"Retired"})"},
+    {"add_tags", R"({"type":["array","null"],"maxItems":64,"items":{"type":"string"}})",
+     "The tags to add to each object", R"(["audited"])"},
+    {"remove_tags", R"({"type":["array","null"],"maxItems":64,"items":{"type":"string"}})",
+     "The tags to remove from each object", R"(["staging"])"},
+    {"expected_count", R"({"type":["integer","null"],"minimum":1,"maximum":10000})",
+     "Change nothing unless exactly this many objects match", "1"},
     {"ip", address_schema, "The address to allocate, or the first address of the block",
      R"("192.168.1.20")"},
     {"start", R"({"type":"string"})", "The first address to reserve", R"("192.168.1.100")"},
@@ -486,6 +517,31 @@ constexpr FieldText parameters[] = {
      "Return only results with this status. allocated, released and expired apply to "
      "allocations, and the other values apply to networks", ""},
     {"tag", R"({"type":"string"})", "Return only results with this tag", R"("production")"},
+    {"site", R"({"type":"string"})", "Return only results at this site", R"("London")"},
+    {"tenant", R"({"type":"string"})", "Return only results of this tenant", R"("Acme")"},
+    {"role", R"({"type":"string"})", "Return only results with this role", R"("servers")"},
+    {"vlan", R"({"type":"string"})", "Return only results with this VID", R"("120")"},
+    {"vlan_group", R"({"type":"string"})", "Return only results in this VLAN group", R"("Campus")"},
+    {"vlan_id", R"({"type":"string"})", "Return only results in the VLAN with this ID",
+     R"("vlan-1")"},
+    {"mac", R"({"type":"string"})", "Return only results with this MAC address, in any notation",
+     R"("00:1c:c4:78:ec:46")"},
+    {"metadata.KEY", R"({"type":"string"})",
+     "Return only results whose own metadata has this value. Replace KEY with the key, as in "
+     "metadata.rack=7", ""},
+    {"description", R"({"type":"string"})", "Return only results with exactly this description",
+     ""},
+    {"name", R"({"type":"string"})", "Return only results with exactly this name", ""},
+    {"reason", R"({"type":"string"})", "Return only reservations with exactly this reason", ""},
+    {"type",
+     R"({"type":"string","enum":["network","allocation","reservation","vlan"],)"
+     R"("default":"network"})", "The type of the objects to examine", R"("network")"},
+    {"key", R"({"type":"string"})",
+     "Return only the values of this metadata key. Use tag for the tags", R"("site")"},
+    {"prefix", R"({"type":"string"})",
+     "Count only values that start with this text, ignoring case", R"("lon")"},
+    {"/fields limit", R"({"type":"integer","minimum":1,"maximum":1000,"default":100})",
+     "The maximum number of values for each key", "20"},
     {"until", R"({"type":"string","format":"date-time"})", "Return only entries before this time",
      R"("2999-12-31T00:00:00Z")"},
     {"X-Ipam-Min-Revision", R"({"type":"integer","minimum":0})",
@@ -645,11 +701,23 @@ const SchemaText schemas[] = {
 "history":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}}})"},
     {"SearchResults", R"({"type":"object","required":["results","next_cursor"],"properties":{
 "results":{"type":"array","items":{"type":"object","required":["type"],"properties":{
-"type":{"type":"string","enum":["network","reservation","allocation"]},
+"type":{"type":"string","enum":["network","reservation","allocation","vlan"]},
+"vlan":{"$ref":"#/components/schemas/Vlan"},
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "network":{"$ref":"#/components/schemas/Network"},
 "allocation":{"$ref":"#/components/schemas/Allocation"}}}},
 "next_cursor":{"type":["string","null"]}}})"},
+    {"FieldsInUse", R"({"type":"object","required":["complete","tags","metadata"],"properties":{
+"complete":{"type":"boolean"},"tags":{"$ref":"#/components/schemas/FieldValues"},
+"metadata":{"type":"array","items":{"$ref":"#/components/schemas/FieldValues"}}}})"},
+    {"FieldValues", R"({"type":"object","required":["count","truncated","values"],"properties":{
+"key":{"type":"string"},"count":{"type":"integer"},"truncated":{"type":"boolean"},
+"values":{"type":"array","items":{"type":"object","required":["value","count"],"properties":{
+"value":{"type":"string"},"count":{"type":"integer"}}}}}})"},
+    {"BulkReport", R"({"type":"object","required":["count","revision"],"properties":{
+"count":{"type":"integer","minimum":0},"revision":{"type":["integer","null"]},
+"ids":{"description":"The matching objects, in a dry run","type":"array",
+"items":{"type":"string"}}}})"},
     {"AuditEntry", R"({"type":"object",
 "required":["id","timestamp","action","resource","details","user","revision","previous_hash",
 "hash"],"properties":{
@@ -744,7 +812,7 @@ const SchemaText schemas[] = {
 "type":{"type":"string"},"title":{"type":"string"},"status":{"type":["integer","string"]},
 "detail":{"type":"string"},"error":{"type":"string"},"code":{"type":"integer"},
 "reason":{"type":"string"},"operation":{"type":"integer","minimum":0},
-"current_etag":{"type":"string"},
+"current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
 "position":{"type":"integer","minimum":0},
 "errors":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
 "detail":{"type":"string"}}}}}})"},

@@ -33,6 +33,21 @@ constexpr Access edit{ipam::Role::editor, true};
 constexpr Access edit_all{ipam::Role::editor, false};
 constexpr Access administer{ipam::Role::admin, false};
 
+// The filters of filter/filter.hpp that every type of object has, besides `tag`.
+constexpr std::string_view metadata_filters[] = {"site",       "tenant",  "role", "vlan",
+                                                 "vlan_group", "vlan_id", "mac",  metadata_filter};
+
+// Adds these filters and `more` to the parameters of the route.
+constexpr Route filtered(Route route, std::initializer_list<std::string_view> more) {
+  const auto add = [&route](std::string_view name) {
+    *std::ranges::find(route.parameters, std::string_view()) = name;
+    *std::ranges::find(route.filters, std::string_view()) = name;
+  };
+  for (const std::string_view name : metadata_filters) add(name);
+  for (const std::string_view name : more) add(name);
+  return route;
+}
+
 constexpr Route routes[] = {
     {Method::get, "", get_index, view},
     {Method::get, "/openapi.json", get_openapi, view},
@@ -41,13 +56,13 @@ constexpr Route routes[] = {
     {Method::get, "/vrfs/{id}", get_vrf, view, true},
     {Method::patch, "/vrfs/{id}", update_vrf, edit_all},
     {Method::delete_, "/vrfs/{id}", delete_vrf, edit_all},
-    {Method::get,
+    filtered({Method::get,
      "/networks",
      list_networks, view,
      true,
      {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q", "limit", "cursor",
       "sort", "at", "parent", "from", "stats", "count"},
-     {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q"}},
+     {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q"}}, {"description"}),
     {Method::post, "/networks", create_network, edit},
     {Method::get, "/networks/{id}", get_network, view, true, {"at", "vrf"}},
     {Method::patch, "/networks/{id}", update_network, edit},
@@ -57,7 +72,9 @@ constexpr Route routes[] = {
     {Method::get, "/networks/{id}/map", get_network_map, view, true, {"first", "last", "cells"}},
     {Method::get, "/networks/{id}/free", list_free_blocks, view, true, {"prefix_length", "limit"}},
     {Method::post, "/networks/{id}/subnets", carve_networks, edit},
-    {Method::get, "/networks/{id}/reservations", list_reservations, view, true},
+    {Method::post, "/networks/subnets", carve_networks, edit},
+    filtered({Method::get, "/networks/{id}/reservations", list_reservations, view, true},
+             {"tag", "reason"}),
     {Method::post, "/networks/{id}/reservations", create_reservation, edit},
     {Method::get, "/networks/{id}/reservations/{reservation_id}", get_reservation, view, true},
     {Method::patch, "/networks/{id}/reservations/{reservation_id}", update_reservation, edit},
@@ -84,22 +101,28 @@ constexpr Route routes[] = {
     {Method::patch, "/labels/{id}", update_label, edit_all},
     {Method::delete_, "/labels/{id}", delete_label, edit_all},
     {Method::get, "/stats/fullest", list_fullest, view, true, {"vrf", "limit"}},
-    {Method::get, "/allocations", list_allocations, view, true,
+    filtered({Method::get, "/allocations", list_allocations, view, true,
      {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within", "q",
       "limit", "cursor", "sort", "at", "from", "count"},
      {"network_id", "ip", "hostname", "owner", "tag", "status", "within", "q"}},
+     {"vrf", "name", "description"}),
     {Method::post, "/allocations", create_allocation, edit},
     {Method::get, "/allocations/{id}", get_allocation, view, true, {"at"}},
     {Method::patch, "/allocations/{id}", update_allocation, edit},
     {Method::post, "/allocations/{id}/renew", renew_allocation, edit},
     {Method::post, "/allocations/{id}/release", release_allocation, edit},
     {Method::post, "/transactions", create_transaction, edit},
+    {Method::post, "/bulk", change_in_bulk, edit},
     {Method::get, "/addresses/{id}", get_address, view, true, {"limit", "vrf", "at"}},
-    {Method::get, "/search", search, view, true, {"q", "limit", "cursor"}},
+    filtered({Method::get, "/search", search, view, true, {"q", "limit", "cursor"}},
+             {"tag", "status", "hostname", "owner", "name", "description", "reason", "vrf",
+              "network_id", "within"}),
+    {Method::get, "/fields", list_fields, view, true, {"type", "key", "prefix", "limit"}},
     {Method::post, "/import", import_rows, edit, false,
      {"format", "on_conflict", "encoding", "clear_empty", "dry_run"}},
-    {Method::get, "/export", export_rows, view, true,
+    filtered({Method::get, "/export", export_rows, view, true,
      {"format", "vrf", "network_id", "within", "zone", "name_server", "domain", "raw", "at"}},
+     {"tag", "status", "hostname", "owner", "name", "description", "reason"}),
     {Method::get, "/audit", list_audit, view_all, true,
      {"limit", "cursor", "resource", "actor", "action", "since", "until"},
      {"resource", "actor", "action"}},

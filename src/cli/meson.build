@@ -12,7 +12,8 @@ cli_sources = files(
   'reference_commands.cpp', 'run.cpp', 'target.cpp',
   'commands/label_commands.cpp', 'commands/place_options.cpp', 'commands/records.cpp',
   'commands/vlan_commands.cpp',
-  'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp')
+  'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
+  'commands/where_option.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

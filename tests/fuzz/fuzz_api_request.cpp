@@ -74,6 +74,7 @@ struct Perform {
   }
   http::Response operator()(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
+    if (dry_run.survey) ASSERT((*this)(api::ReadList{{}, dry_run.survey}).status == 204);
     if (dry_run.prepare)
       if (auto refusal = dry_run.prepare(state, version, dry_run.command))
         return *std::move(refusal);

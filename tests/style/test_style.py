@@ -43,7 +43,7 @@ LAYERS = {
 # The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
 SUBFOLDERS = {
     'ipam': ('model', 'index', 'rules'),
-    'api': ('core', 'auth', 'query', 'catalog', 'watch', 'routes'),
+    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'watch', 'routes'),
     'cli': ('common', 'client', 'commands'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }

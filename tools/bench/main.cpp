@@ -52,6 +52,7 @@ std::string what_help() {
   return out +
          "      all        all of these\n"
          "      guard      cost of an allocation and a read; exits with 1 if it is too high\n"
+         "      filters    filtered lists with --networks and --records, without a server\n"
          "      engine     in-memory components, without starting servers";
 }
 
@@ -70,9 +71,9 @@ const cli::CommandSpec& spec() {
        {"rounds", 0, "N", "rounds per measurement, alternating with etcd (default 3)"},
        {"tries", 0, "N", "number of failovers to measure (default 20)"},
        {"server-options", 0, "TEXT", "space-separated options for `ipam server`"},
-       {"records", 0, "N", "number of allocations for engine, memory, snapshot and growth "
-                           "(default 10000000)"},
-       {"networks", 0, "N", "number of networks for growth (default 1000000)"},
+       {"records", 0, "N", "number of allocations for engine, filters, memory, snapshot and "
+                           "growth (default 10000000)"},
+       {"networks", 0, "N", "number of networks for growth and filters (default 1000000)"},
        {"entries", 0, "N", "log entries that the follower misses in catchup (default 1000000)"},
        {"minutes", 0, "N", "duration of steady (default 30)"},
        {"file", 0, "FILE", "prefix file for import (default: a generated file)"},
@@ -155,6 +156,7 @@ int run(const cli::Arguments& arguments, const std::string& command) {
         number(arguments, "records", 10'000'000, records_min, 1'000'000'000),
         number(arguments, "probes", 1'000'000, 1, 1'000'000'000));
   const bench::Settings settings = settings_of(arguments);
+  if (what == "filters") return bench::measure_filters(settings.networks, settings.records);
   const std::string json = arguments.get("json").value_or("");
   bench::Report report(json, json.empty() ? boost::json::object()
                                           : about(arguments, command, settings));

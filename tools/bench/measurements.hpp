@@ -71,6 +71,9 @@ void measure_import(const Settings& settings, Report& report);
 // answer costs in the same run. False: one of them is above its bound.
 bool keeps_its_cost(const Settings& settings, Report& report);
 
+// `bench filters`: filtered lists, and the memory of tags.
+int measure_filters(std::uint64_t networks, std::uint64_t records);
+
 // `bench engine`: the pure parts.
 int measure_engine(std::uint64_t records, std::uint64_t probes);
 // The part of it that no number of records changes: each kind of entry of the log, `count` times.

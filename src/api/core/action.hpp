@@ -64,6 +64,8 @@ struct Write {
   // May be empty. If the outcome is a replay and this returns a reader, that reader produces the
   // response instead of `render` (first_outcome.hpp).
   std::function<std::shared_ptr<ListReader>(const ipam::Outcome&)> replay = {};
+  // May be empty. It gets the revision of the command before `replay` and `render` are called.
+  std::function<void(ipam::Revision)> on_applied = {};
 };
 // A Write of a CreateToken for which the shell makes a secret: its hash goes into the command, and
 // it itself into the answer, which is the only one that ever has it.
@@ -76,6 +78,7 @@ struct DryRun {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&)> render;
   Prepare prepare = {};  // may be empty
+  std::shared_ptr<ListReader> survey = {};  // as in Write
 };
 struct Read {
   Consistency consistency = Consistency::linearizable;

@@ -80,6 +80,10 @@ Body release_network(const Call& call);
 Body get_address(const Call& call);
 Body search(const Call& call);
 
+// fields.cpp, bulk.cpp
+Body list_fields(const Call& call);
+Body change_in_bulk(const Call& call);
+
 // transactions.cpp
 Body create_transaction(const Call& call);
 

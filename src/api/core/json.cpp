@@ -495,6 +495,14 @@ json::array* Fields::array(std::string_view name) {
   return nullptr;
 }
 
+const json::object* Fields::object(std::string_view name) {
+  const json::value* const value = find(name);
+  if (value && !value->is_object())
+    complain(Problem::invalid_field,
+             fmt::format("\"{}\" must be an object, not {}", name, kind_name(*value)));
+  return value ? value->if_object() : nullptr;
+}
+
 std::optional<bool> Fields::boolean(std::string_view name) {
   const json::value* value = find(name);
   if (!value) return std::nullopt;

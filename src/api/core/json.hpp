@@ -75,6 +75,7 @@ class Fields {
   std::optional<bool> boolean(std::string_view name);
   // nullptr where it is left out. The caller's to change; valid as long as these fields are.
   boost::json::array* array(std::string_view name);
+  const boost::json::object* object(std::string_view name);  // nullptr if it is left out
   // Of any content: for values that have a parser of their own.
   std::optional<std::string> unchecked_text(std::string_view name);
   // From 1 to `max`, as a JSON number or as a decimal string (for those beyond 2^53).

@@ -14,6 +14,16 @@ http::Response invalid_parameter(std::string_view detail) {
   return problem(Problem::invalid_parameter, detail);
 }
 
+std::optional<std::string_view> metadata_key_of(std::string_view name) {
+  constexpr std::string_view prefix = "metadata.";
+  if (!name.starts_with(prefix) || name == prefix) return std::nullopt;
+  return name.substr(prefix.size());
+}
+
+bool is_among(std::string_view name, std::span<const std::string_view> names) {
+  return std::ranges::find(names, metadata_key_of(name) ? metadata_filter : name) != names.end();
+}
+
 base::Result<Query, http::Response> Query::parse(std::string_view raw,
                                                  std::span<const std::string_view> known,
                                                  std::span<const std::string_view> filters) {
@@ -27,16 +37,13 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
     const std::string& name = query.pairs_[i].first;
-    constexpr std::string_view any_key = "metadata.";
-    const bool has_key = name.starts_with(any_key) && name.size() > any_key.size();
-    const std::string_view listed = has_key ? std::string_view("metadata.KEY") : name;
-    if (std::find(known.begin(), known.end(), listed) == known.end()) {
+    if (!is_among(name, known)) {
       const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
       return base::fail(problem(
           Problem::unknown_parameter,
           fmt::format("unknown query parameter {}; known parameters: {}", quoted(name), names)));
     }
-    if (std::find(filters.begin(), filters.end(), listed) != filters.end()) continue;
+    if (is_among(name, filters)) continue;
     for (std::size_t j = 0; j < i; ++j)
       if (query.pairs_[j].first == name)
         return base::fail(invalid_parameter(fmt::format("{} is given twice", name)));

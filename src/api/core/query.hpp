@@ -20,14 +20,27 @@ std::optional<ipam::TimeMs> parse_query_time(std::string_view text);
 
 http::Response invalid_parameter(std::string_view detail);  // 400
 
+// In a list of known parameters, this stands for every name such as "metadata.site".
+inline constexpr std::string_view metadata_filter = "metadata.KEY";
+// Returns "site" for "metadata.site", and nullopt for a name of another form.
+std::optional<std::string_view> metadata_key_of(std::string_view name);
+// Whether the name is one of these, or is covered by metadata_filter.
+bool is_among(std::string_view name, std::span<const std::string_view> names);
+
 class Query {
  public:
+  using Pairs = std::vector<std::pair<std::string, std::string>>;
+
+  Query() = default;
+  explicit Query(Pairs pairs) : pairs_(std::move(pairs)) {}
+
   // The error is a 400 that names the parameter and those that are known. Only `filters` may be
   // given several times.
   static base::Result<Query, http::Response> parse(std::string_view raw,
                                                    std::span<const std::string_view> known,
                                                    std::span<const std::string_view> filters = {});
 
+  const Pairs& pairs() const { return pairs_; }
   // nullptr where it is not given.
   const std::string* find(std::string_view name) const;
   std::optional<std::string> text(std::string_view name) const;  // a copy of the same
@@ -43,7 +56,7 @@ class Query {
   base::Result<Consistency, http::Response> consistency() const;
 
  private:
-  std::vector<std::pair<std::string, std::string>> pairs_;
+  Pairs pairs_;
 };
 
 }  // namespace api

@@ -30,8 +30,8 @@ struct Route {
   Handler* handler;
   Access access;
   bool reads_data = false;
-  std::array<std::string_view, 20> parameters{};
-  std::array<std::string_view, 12> filters{};  // the parameters that may be given several times
+  std::array<std::string_view, 32> parameters{};
+  std::array<std::string_view, 24> filters{};  // the parameters that may be given several times
 };
 
 std::span<const Route> route_table();

@@ -8,7 +8,6 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
-#include "base/ascii.hpp"
 
 namespace api {
 
@@ -57,35 +56,30 @@ base::Result<AllocationFilter, http::Response> AllocationFilter::read(const Quer
           invalid_parameter("status must be allocated, released or expired, not " + quoted(text)));
     filter.statuses.push_back(known->second);
   }
-  for (const std::string& hostname : query.all("hostname"))
-    filter.hostnames.emplace_back(without_root(hostname));
-  filter.owners = query.all("owner");
-  filter.tags = query.all("tag");
+  auto attributes = Filter::read(query.pairs(), {"network_id", "within", "status"});
+  if (!attributes) return base::fail(attributes.error());
+  filter.attributes = *std::move(attributes);
   for (const std::string& text : query.all("q")) filter.texts.emplace_back(text);
   return filter;
 }
 
-bool AllocationFilter::admits(const ipam::Allocation& allocation) const {
+bool AllocationFilter::admits(const ipam::Allocation& allocation,
+                              const ipam::Network* network) const {
   const auto holds = [&](const ipam::Address& one) {
     return allocation.first <= one && one <= allocation.last;
   };
   const auto lies_in = [&](const ipam::Prefix& one) {
     return one.contains(allocation.first) && one.contains(allocation.last);
   };
-  const auto is_called = [&](const std::string& one) {
-    return base::equal_ignoring_case(allocation.hostname, one);
-  };
   return among(network_ids, allocation.network_id) && any(ips, holds) &&
          (!from || *from <= allocation.first) && any(within, lies_in) &&
-         any(hostnames, is_called) &&
-         among(owners, allocation.extras ? std::string_view(allocation.extras->owner) : "") &&
-         among(statuses, allocation.status) && has_tags(tags, allocation.tags) &&
+         among(statuses, allocation.status) && attributes.admits(allocation, network) &&
          any(texts, [&](const TextMatch& text) { return text.in(allocation); });
 }
 
 bool AllocationFilter::admits_all() const {
-  return network_ids.empty() && ips.empty() && within.empty() && hostnames.empty() &&
-         owners.empty() && tags.empty() && statuses.empty() && texts.empty();
+  return network_ids.empty() && ips.empty() && within.empty() && attributes.is_empty() &&
+         statuses.empty() && texts.empty();
 }
 
 }  // namespace api

@@ -21,15 +21,6 @@ ipam::AllocationId id_of(ipam::U128 key) {
   return ipam::AllocationId(static_cast<std::uint64_t>(key));
 }
 
-std::uint64_t first_active_from(const ipam::StateMachine& state, std::uint64_t id) {
-  std::uint64_t first = ipam::number_max;
-  state.visit_allocations(ipam::AllocationId(id), [&first](const ipam::Allocation& found) {
-    first = found.id.value();
-    return false;
-  });
-  return first;
-}
-
 }  // namespace
 
 AllocationList::AllocationList(AllocationFilter filter, Caller caller, bool has_ended,
@@ -51,6 +42,8 @@ http::Response AllocationList::in_future(ipam::Revision wanted, ipam::Revision a
 // ---- steps ----
 
 ListReader::Step AllocationList::go_on(const View& view) {
+  if (auto step = prepare_filter(view)) return *std::move(step);
+  if (const auto answer = std::exchange(answer_, std::nullopt)) take_answer(*answer);
   if (!begun_) {
     if (auto refusal = begin(view)) return *std::move(refusal);
     begun_ = true;
@@ -66,6 +59,23 @@ ListReader::Step AllocationList::go_on(const View& view) {
   gathered_ = false;
   const bool has_room = show_found();
   return body_.step(has_room && ended_);
+}
+
+// Returns a step if the filter needs something from state.db first.
+std::optional<ListReader::Step> AllocationList::prepare_filter(const View& view) {
+  Filter& attributes = filter_.attributes;
+  if (pinned_ && !pinned_->is_valid()) pinned_.reset();
+  networks_ = &view.state;
+  if (!pinned_ && attributes.needs_network()) networks_ = plan_.state(view, revision());
+  if (networks_ == nullptr) return plan_.step();
+  if (begun_) return std::nullopt;
+  if (auto question = attributes.resolve_at(*networks_, view, revision()))
+    return Ask{*std::move(question)};
+  candidates_ = Candidates(ipam::Table::allocations, attributes);
+  if (from_memory_ && view.applied == revision() &&
+      (candidates_.is_selective() || attributes.needs_network()))
+    pinned_ = std::make_shared<const ipam::PinnedView>(view.state);
+  return std::nullopt;
 }
 
 std::optional<http::Response> AllocationList::begin(const View& view) {
@@ -119,7 +129,18 @@ void AllocationList::gather(const View& view) {
   }
 }
 
+void AllocationList::visit_active(const View& view, Key first,
+                                  const ipam::PinnedView::Visit<ipam::Allocation>& visit) const {
+  const auto visit_in = [&](const auto& plan) {
+    if (by_address_) plan.visit_allocations_in(*filter_.network_id, first, visit);
+    else candidates_.visit<ipam::Allocation>(view.state, plan, id_of(first).value(), visit);
+  };
+  if (pinned_) visit_in(*pinned_);
+  else visit_in(view.state);
+}
+
 void AllocationList::gather_active(const View& view) {
+  if (!by_address_) candidates_.gather(view.state, *networks_);
   std::size_t visits = 0;
   window_end_.reset();
   const bool descending = body_.page().descending;
@@ -137,12 +158,16 @@ void AllocationList::gather_active(const View& view) {
     find(allocation);
     return true;
   };
-  if (by_address_)
-    view.state.visit_allocations_in(*filter_.network_id, first, visit);
-  else
-    view.state.visit_allocations(id_of(first), visit);
-  if (view.applied == seen_) {
-    const auto first_from = [&view](std::uint64_t id) { return first_active_from(view.state, id); };
+  visit_active(view, first, visit);
+  if (pinned_ || view.applied == seen_) {
+    const auto first_from = [&](std::uint64_t id) {
+      std::uint64_t lowest = ipam::number_max;
+      visit_active(view, id, [&lowest](const ipam::Allocation& found) {
+        lowest = found.id.value();
+        return false;
+      });
+      return lowest;
+    };
     if (descending) window_begin_ = skip_unused_ids(id_of(window_begin_).value(), first_from);
     return;
   }
@@ -189,6 +214,11 @@ void AllocationList::ask_for_holders(const View& view) {
 // ---- answers ----
 
 void AllocationList::accept(const ipam::HistoryAnswer& answer) {
+  if (!filter_.attributes.needs_network()) return take_answer(answer);
+  if (!filter_.attributes.take(answer) && !plan_.take(answer)) answer_ = answer;
+}
+
+void AllocationList::take_answer(const ipam::HistoryAnswer& answer) {
   if (const auto* holders = std::get_if<std::vector<ipam::Allocation>>(&answer))
     return take_holders(*holders);
   const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer);
@@ -229,9 +259,12 @@ void AllocationList::take_holders(const std::vector<ipam::Allocation>& holders) 
 // Keeps it if it is one of the list: as it was, and not shown yet.
 void AllocationList::find(const ipam::Allocation& allocation) {
   const bool is_active = allocation.status == ipam::AllocationStatus::allocated;
-  if (allocation.revision > revision() || !(is_active || has_ended_) ||
-      !filter_.admits(allocation))
-    return;
+  if (allocation.revision > revision() || !(is_active || has_ended_)) return;
+  const ipam::Network* network = nullptr;
+  if (filter_.attributes.needs_network())
+    network = pinned_ ? pinned_->network(allocation.network_id)
+                      : networks_->network(allocation.network_id);
+  if (!filter_.admits(allocation, network)) return;
   const Key key = key_of(allocation);
   const bool is_ahead = body_.page().descending ? key < position_ : key >= position_;
   if (!is_ahead) return;

@@ -6,8 +6,10 @@
 #include <string>
 
 #include "api/core/caller.hpp"
+#include "api/filter/candidates.hpp"
 #include "api/query/allocation_filter.hpp"
 #include "api/query/pages.hpp"
+#include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 
 namespace api {
@@ -29,7 +31,11 @@ class AllocationList : public ReaderAt {
   using Key = ipam::U128;  // the number of the id, or the first address
 
   std::optional<http::Response> begin(const View& view);
+  std::optional<Step> prepare_filter(const View& view);
   bool read_cursor();
+  void visit_active(const View& view, Key first,
+                    const ipam::PinnedView::Visit<ipam::Allocation>& visit) const;
+  void take_answer(const ipam::HistoryAnswer& answer);
   void gather(const View& view);
   void gather_active(const View& view);
   void ask_for_history();
@@ -41,7 +47,15 @@ class AllocationList : public ReaderAt {
   std::string text_of(Key key) const;
   bool show_found();
 
-  const AllocationFilter filter_;
+  AllocationFilter filter_;
+  Candidates candidates_;
+  // A filtered list of the current revision reads this view, so that concurrent writes do not send
+  // it to state.db for the many ids that it skips. If the view is lost, it continues without it.
+  std::shared_ptr<const ipam::PinnedView> pinned_;
+  // Without that view, these have the networks of the list's revision if the filter needs them.
+  PlanAt plan_;
+  const ipam::StateMachine* networks_ = nullptr;  // valid during one step
+  std::optional<ipam::HistoryAnswer> answer_;     // waits for the networks of the next step
   const Caller caller_;
   const bool has_ended_;
   const bool from_memory_;  // what is there still; only what changed since comes from state.db

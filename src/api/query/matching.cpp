@@ -77,6 +77,16 @@ bool TextMatch::in(const ipam::Reservation& reservation) const {
   return in(ipam::to_string(reservation.first)) || in(ipam::to_string(reservation.last));
 }
 
+bool TextMatch::in(const ipam::Vlan& vlan) const {
+  if (in(vlan.name) || in(vlan.group) || in(vlan.description)) return true;
+  for (const std::string& tag : vlan.tags)
+    if (in(tag)) return true;
+  for (const auto& [key, value] : vlan.metadata)
+    if (in(value)) return true;
+  return wanted_ == "vlan" || wanted_ == std::to_string(vlan.vid) ||
+         wanted_ == ipam::to_string(vlan.id);
+}
+
 bool TextMatch::in(const ipam::Allocation& allocation) const {
   if (in(allocation.hostname) || in(allocation.description)) return true;
   for (const std::string& tag : allocation.tags)

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ipam/model/model.hpp"
+#include "ipam/model/vlan.hpp"
 
 namespace api {
 
@@ -35,6 +35,8 @@ class TextMatch {
   bool in(const ipam::Reservation& reservation) const;
   // In its addresses, one of its texts, a tag, or a value of its metadata.
   bool in(const ipam::Allocation& allocation) const;
+  // In its name, group, description, a tag or a value of its metadata, or equal to its id or VID.
+  bool in(const ipam::Vlan& vlan) const;
 
  private:
   std::string wanted_;  // in lower case

@@ -40,7 +40,6 @@ base::Result<NetworkFilter, http::Response> NetworkFilter::read(const Query& que
       return base::fail(invalid_parameter("family must be 4 or 6, not " + quoted(family)));
     filter.families.push_back(family == "4" ? ipam::Family::ipv4 : ipam::Family::ipv6);
   }
-  filter.tags = query.all("tag");
   for (const std::string& text : query.all("status")) {
     const auto status = ipam::parse_network_status(text);
     if (!status)
@@ -49,6 +48,9 @@ base::Result<NetworkFilter, http::Response> NetworkFilter::read(const Query& que
     filter.statuses.push_back(*status);
   }
   for (const std::string& text : query.all("q")) filter.texts.emplace_back(text);
+  auto attributes = Filter::read(query.pairs(), {"within", "status"});
+  if (!attributes) return base::fail(attributes.error());
+  filter.attributes = *std::move(attributes);
   return filter;
 }
 
@@ -59,14 +61,13 @@ bool NetworkFilter::matches(const ipam::Vrf& vrf) const {
   });
 }
 
-bool NetworkFilter::matches(const ipam::StateMachine& state, const ipam::Network& network) const {
+bool NetworkFilter::matches(const ipam::Network& network) const {
   const ipam::Prefix& own = network.prefix;
-  return caller.may_see(network.vrf) && (vrfs.empty() || matches(*state.vrf(network.vrf))) &&
-         among(cidrs, own) &&
+  return caller.may_see(network.vrf) && among(cidrs, own) &&
          any(within, [&](const ipam::Prefix& one) { return one.contains(own); }) &&
          any(contains, [&](const ipam::Prefix& one) { return own.contains(one); }) &&
          among(families, own.base.family) && among(statuses, network.status()) &&
-         has_tags(tags, network.tags) &&
+         attributes.admits(network) &&
          any(texts, [&](const TextMatch& text) { return text.in(network); });
 }
 
@@ -76,7 +77,7 @@ std::optional<std::vector<const ipam::Network*>> NetworkFilter::find(
   std::size_t visits = 0;
   std::size_t lookups = 0;
   const auto collect = [&](const ipam::Network& network) {
-    if (matches(state, network)) found.push_back(&network);
+    if (matches(network)) found.push_back(&network);
     return ++visits <= max;
   };
   state.for_each_vrf([&](const ipam::Vrf& vrf) {

@@ -62,6 +62,7 @@ ListReader::Step PlanList::go_on(const View& view) {
   applied_ = &view.state;
   if (!plan) return plan_.step();
   if (!begun_) {
+    if (auto question = look_up(*plan, view)) return Ask{*std::move(question)};
     if (!begin(view)) return body_.page().refuse_cursor();
     if (auto refusal = refuse(*plan)) return *std::move(refusal);
     begun_ = true;
@@ -104,6 +105,7 @@ bool PlanList::show(std::uint64_t id, const std::string& json) {
 // ---- networks ----
 
 std::optional<http::Response> NetworkList::refuse(const ipam::StateMachine& plan) {
+  candidates_ = Candidates(ipam::Table::networks, filter_.attributes);
   is_wide_ = !filter_.has_prefix() || !filter_.find(plan, tree_visits_max);
   for (const ipam::VrfReference& named : filter_.vrfs) {
     const ipam::Vrf* const vrf = plan.vrf(named);
@@ -133,9 +135,9 @@ std::optional<std::uint64_t> NetworkList::look(const ipam::StateMachine& plan, s
     return std::nullopt;
   }
   Walk walk(*this, end);
-  plan.visit_networks(ipam::NetworkId(first), [&](const ipam::Network& network) {
+  candidates_.visit<ipam::Network>(plan, plan, first, [&](const ipam::Network& network) {
     if (!walk.goes_on_at(network.id.value())) return false;
-    if (filter_.matches(plan, network)) show(network);
+    if (filter_.matches(network)) show(network);
     return true;
   });
   return walk.next();
@@ -147,7 +149,7 @@ std::uint64_t NetworkList::window_before(std::uint64_t position) {
 
 std::uint64_t NetworkList::first_from(const ipam::StateMachine& plan, std::uint64_t id) const {
   std::uint64_t first = ipam::number_max;
-  plan.visit_networks(ipam::NetworkId(id), [&first](const ipam::Network& found) {
+  candidates_.visit<ipam::Network>(plan, plan, id, [&first](const ipam::Network& found) {
     first = found.id.value();
     return false;
   });

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/filter/candidates.hpp"
 #include "api/query/network_filter.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
@@ -23,6 +24,10 @@ class PlanList : public ReaderAt {
   ListBody& body() { return body_; }
 
  protected:
+  // Called before the list begins, until it has no further question for state.db.
+  virtual std::optional<ipam::HistoryQuery> look_up(const ipam::StateMachine&, const View&) {
+    return std::nullopt;
+  }
   // Once, before all else: why the list cannot be made, if so.
   virtual std::optional<http::Response> refuse(const ipam::StateMachine& plan);
   // Calls find() for what the list has from `first` on and before `end`, in the order of ids, and
@@ -85,6 +90,13 @@ class NetworkList : public PlanList {
       : PlanList(std::move(page), moment), filter_(std::move(filter)), has_stats_(has_stats) {}
 
  protected:
+  std::optional<ipam::HistoryQuery> look_up(const ipam::StateMachine& plan,
+                                            const View& view) override {
+    return filter_.attributes.resolve_at(plan, view, revision());
+  }
+  void accept(const ipam::HistoryAnswer& answer) override {
+    if (!filter_.attributes.take(answer)) PlanList::accept(answer);
+  }
   std::optional<http::Response> refuse(const ipam::StateMachine& plan) override;
   std::optional<std::uint64_t> look(const ipam::StateMachine& plan, std::uint64_t first,
                                     std::uint64_t end) override;
@@ -96,7 +108,8 @@ class NetworkList : public PlanList {
   std::uint64_t window_before(std::uint64_t position) override;
 
  private:
-  const NetworkFilter filter_;
+  NetworkFilter filter_;
+  Candidates candidates_;
   const bool has_stats_;
   bool is_wide_ = true;  // so many that all networks are looked at, one by one
 };

@@ -8,6 +8,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/where.hpp"
 
 namespace api {
 
@@ -31,18 +32,23 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
                          allocation->revision);
 }
 
-// The network of "network_id" or "cidr": exactly one. An id that cannot exist is a 404 like one
-// that does not.
+// The network of "network_id", "cidr" or "where": exactly one. An id that cannot exist is a 404
+// like one that does not.
 void read_network(Fields& fields, ipam::Allocate& command) {
   // Clients that always send both leave the other one empty.
   const std::string id_text = fields.unchecked_text("network_id").value_or("");
   const std::string cidr = fields.unchecked_text("cidr").value_or("");
-  if (fields.problem()) return;
+  command.where = read_network_selector(fields);
+  if (command.where && (!id_text.empty() || !cidr.empty() || fields.has("vrf")))
+    fields.complain(Problem::invalid_field, "where cannot be combined with network_id, cidr or "
+                                            "vrf. To limit it to a VRF, put vrf inside where");
+  if (fields.problem() || command.where) return;
   if (!id_text.empty() && !cidr.empty())
     return fields.complain(Problem::invalid_field, "give either network_id or cidr, not both");
   if (id_text.empty() && cidr.empty())
     return fields.complain(Problem::invalid_field,
-        "either network_id or cidr is required to select the network to allocate from");
+        "either network_id or cidr is required to select the network to allocate from. To "
+        "select it by its attributes, use where");
   if (!cidr.empty()) {
     const auto prefix = parse_cidr(cidr);
     if (!prefix) return fields.complain(Problem::invalid_cidr, prefix.error());
@@ -116,7 +122,7 @@ Body create_allocation(const Call& call) {
       call, {"network_id", "cidr", "count", "hostname", "description", "tags", "ttl",
              "ttl_hours", "ip", "force", "range_start", "range_end", "exclude", "align",
              "contiguous", "strategy", "unique_hostname", "metadata", "mac", "vrf", "expires_at",
-             "dry_run"}, json_body_bytes_max, ipam::attributes);
+             "where", "dry_run"}, json_body_bytes_max, ipam::attributes);
   if (!fields) return Answer{std::move(fields.error())};
   ipam::Allocate command;
   command.count = fields->whole_number("count", count_max).value_or(1);

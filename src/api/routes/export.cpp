@@ -12,6 +12,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/filter/filter.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 #include "api/routes/export_rows.hpp"
@@ -34,9 +35,11 @@ struct Selection {
   std::optional<ipam::VrfId> vrf;
   std::optional<ipam::NetworkId> network;
   std::optional<ipam::Prefix> within;
+  Filter filter;
 
   bool admits(const ipam::Network& candidate) const {
-    return has(candidate) && (!within || within->contains(candidate.prefix));
+    return has(candidate) && (!within || within->contains(candidate.prefix)) &&
+           filter.admits(candidate);
   }
   // Whether some of its allocations may be wanted.
   bool touches(const ipam::Network& candidate) const {
@@ -48,10 +51,13 @@ struct Selection {
            (!network || candidate.id == *network);
   }
   // VLANs and labels belong to no VRF, so only an export of everything has rows for them.
-  bool has_catalog() const { return !caller.is_limited() && !vrf && !network && !within; }
+  bool has_catalog() const {
+    return !caller.is_limited() && !vrf && !network && !within && filter.is_empty();
+  }
   // An allocation or a reservation.
-  bool admits(const auto& range) const {
-    return !within || (within->contains(range.first) && within->contains(range.last));
+  bool admits(const auto& range, const ipam::Network& home) const {
+    return (!within || (within->contains(range.first) && within->contains(range.last))) &&
+           filter.admits(range, &home);
   }
 };
 
@@ -140,7 +146,7 @@ class ExportSource final : public http::BodySource {
         return false;
       }
       --left;
-      if (selection_.admits(allocation))
+      if (selection_.admits(allocation, network))
         write(out, export_row(vrf_of(network), network, allocation));
       return !selection_.within || selection_.within->contains(allocation.first);
     });
@@ -159,7 +165,8 @@ class ExportSource final : public http::BodySource {
         return false;
       }
       --left;
-      if (selection_.admits(reservation)) write(out, export_row(vrf_of(network), reservation));
+      if (selection_.admits(reservation, network))
+        write(out, export_row(vrf_of(network), reservation));
       return !selection_.within || selection_.within->contains(reservation.first);
     });
     return !next_reservation_;
@@ -186,6 +193,7 @@ struct WantedExport {
   std::optional<ipam::VrfReference> vrf;
   std::optional<ipam::NetworkId> network;
   std::optional<ipam::Prefix> within;
+  Filter filter;
   transfer::ZoneOptions zone;
   transfer::ForWhom readers = transfer::ForWhom::people;
 };
@@ -209,7 +217,8 @@ bool knows_vrfs(transfer::ExportFormat format) {
 
 base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
                                                      const Caller& caller, WantedExport wanted) {
-  Selection selection{caller, std::nullopt, wanted.network, wanted.within};
+  Selection selection{caller, std::nullopt, wanted.network, wanted.within, wanted.filter};
+  selection.filter.resolve(state);
   if (wanted.network && !caller.network(state, *wanted.network))
     return base::fail(network_not_found(ipam::to_string(*wanted.network)));
   // Who has one VRF means that one.
@@ -442,8 +451,14 @@ Body export_rows(const Call& call) {
     if (!prefix) return Answer{invalid_cidr(prefix.error())};
     wanted.within = *prefix;
   }
+  auto filter = Filter::read(call.query.pairs(), {"vrf", "network_id", "within"});
+  if (!filter) return Answer{filter.error()};
+  wanted.filter = *std::move(filter);
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
+  if (*moment && !wanted.filter.vlan_ids.empty())
+    return Answer{invalid_parameter("vlan_id cannot be combined with at in an export. Filter by "
+                                    "vlan and site instead")};
   if (const std::optional<Moment>& at = *moment)
     return ReadList{call.consistency, std::make_shared<PastExport>(*at, call.caller, wanted)};
   return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {

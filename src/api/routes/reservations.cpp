@@ -8,6 +8,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/filter.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/pinned_reader.hpp"
 
@@ -73,12 +74,13 @@ http::Response render_deleted_reservation(const ipam::Outcome& outcome) {
 // a later page could be read.
 class ReservationList : public PinnedReader {
  public:
-  ReservationList(ipam::NetworkId network, Caller caller)
-      : network_(network), caller_(std::move(caller)) {}
+  ReservationList(ipam::NetworkId network, Caller caller, Filter filter)
+      : network_(network), caller_(std::move(caller)), filter_(std::move(filter)) {}
 
  protected:
   Step step(const ipam::PinnedView& plan) override {
     if (!caller_.network(plan, network_)) return network_not_found(ipam::to_string(network_));
+    if (!std::exchange(has_begun_, true)) filter_.resolve(plan.current());
     body_.begin(revision());
     std::size_t visits = 0;
     bool at_end = true;
@@ -86,6 +88,7 @@ class ReservationList : public PinnedReader {
       position_ = one.first.value;
       at_end = visits++ < list_objects_max;
       if (!at_end) return false;
+      if (!filter_.admits_in(plan, one)) return true;
       (void)body_.add({}, reservation_json(one));  // never full: it has no limit
       return true;
     });
@@ -95,6 +98,8 @@ class ReservationList : public PinnedReader {
  private:
   const ipam::NetworkId network_;
   const Caller caller_;
+  Filter filter_;
+  bool has_begun_ = false;
   ListBody body_{PageRequest()};
   ipam::U128 position_ = 0;
 };
@@ -104,7 +109,9 @@ class ReservationList : public PinnedReader {
 Body list_reservations(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  return ReadList{call.consistency, std::make_shared<ReservationList>(*id, call.caller)};
+  const auto filter = Filter::read(call.query.pairs());
+  if (!filter) return Answer{filter.error()};
+  return ReadList{call.consistency, std::make_shared<ReservationList>(*id, call.caller, *filter)};
 }
 
 Body create_reservation(const Call& call) {

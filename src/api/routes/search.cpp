@@ -1,14 +1,16 @@
-// GET /search?q=: networks, reservations and active allocations that an address, a CIDR, an id or a
-// text finds.
+// GET /search: the VLANs, networks, reservations and active allocations that an address, a CIDR, an
+// id, words or filters find.
 #include <fmt/format.h>
 
 #include <utility>
 
+#include "api/catalog/catalog_json.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/candidates.hpp"
 #include "api/query/pinned_reader.hpp"
+#include "api/query/search_terms.hpp"
 
 namespace api {
 
@@ -28,8 +30,10 @@ struct WantedSearch {
   std::string text;
   std::uint64_t limit = search_limit_default;
   Caller caller = {};
-  // Where to go on: of an address at this VRF, else at this network, reservation or allocation,
-  // then at all of the kinds behind it.
+  Filter filter = {};
+  // Where to go on: of an address at this VRF, else at this VLAN, network, reservation or
+  // allocation, then at all of the kinds behind it.
+  std::optional<ipam::VlanId> vlan;
   std::optional<ipam::VrfId> vrf;
   std::optional<ipam::NetworkId> network;
   std::optional<ipam::ReservationId> reservation;
@@ -38,17 +42,19 @@ struct WantedSearch {
   // False: it is no id.
   bool go_on_at(std::string_view id) {
     vrf = ipam::parse_vrf_id(id);
+    vlan = ipam::parse_vlan_id(id);
     network = ipam::parse_network_id(id);
     reservation = ipam::parse_reservation_id(id);
     allocation = ipam::parse_allocation_id(id);
-    return vrf || network || reservation || allocation;
+    return vrf || vlan || network || reservation || allocation;
   }
 };
 
 // One answer in the making. What the caller may not see takes steps, and counts for nothing else.
 class Search : public PinnedReader {
  public:
-  explicit Search(WantedSearch wanted) : wanted_(std::move(wanted)), left_(wanted_.limit) {
+  explicit Search(WantedSearch wanted)
+      : wanted_(std::move(wanted)), terms_(wanted_.text), left_(wanted_.limit) {
     json_.begin_object();
     json_.key("results");
     json_.begin_array();
@@ -56,7 +62,7 @@ class Search : public PinnedReader {
 
   // False, and the cursor stands before the object, where no more may be looked at in this step.
   bool may_visit(const auto& object) {
-    const bool is_seen = may_see(object);
+    const bool is_seen = is_counted(object);
     is_full_ = is_seen &&
                (left_ == 0 || visits_ >= search_visits_max || body_.size() >= search_answer_bytes);
     if (is_full_ || step_visits_ >= search_step_visits) {
@@ -71,20 +77,36 @@ class Search : public PinnedReader {
     return true;
   }
 
+  // Visits the objects from this id on that can pass the filter.
+  template <class Object>
+  void visit_candidates(ipam::Table table, std::uint64_t from,
+                        const std::function<bool(const Object&)>& visit) {
+    Candidates& candidates = candidates_.at(static_cast<std::size_t>(table));
+    candidates.gather(plan_->current(), plan_->current());
+    candidates.visit<Object>(plan_->current(), *plan_, from, visit);
+  }
+  const SearchTerms& terms() const { return terms_; }
+
+  void found(const ipam::Vlan& vlan) {
+    if (!is_counted(vlan)) return;
+    begin("vlan");
+    write_vlan(json_, vlan);
+    json_.end_object();
+  }
   void found(const ipam::Network& network) {
-    if (!may_see(network)) return;
+    if (!is_wanted(network)) return;
     begin("network");
     write_network(json_, network, plan_->context(network));
     json_.end_object();
   }
   void found(const ipam::Reservation& reservation) {
-    if (!may_see(reservation)) return;
+    if (!is_wanted(reservation)) return;
     begin("reservation");
     write_reservation(json_, reservation);
     json_.end_object();
   }
   void found(const ipam::Allocation& allocation) {
-    if (!may_see(allocation)) return;
+    if (!is_wanted(allocation)) return;
     begin("allocation");
     write_allocation(json_, allocation);
     json_.end_object();
@@ -112,13 +134,40 @@ class Search : public PinnedReader {
     json_.key(type);
   }
 
-  bool may_see(const ipam::Vrf& vrf) const { return wanted_.caller.may_see(vrf.id); }
+  bool is_wanted(const auto& object) const {
+    return wanted_.filter.admits_in(*plan_, object) && may_see(object);
+  }
+
+  // Whether the object counts toward the limits of the response. Which objects the index skips
+  // depends on other teams, so only those that pass the filter count if it is used.
+  bool is_counted(const ipam::Vrf& vrf) const { return wanted_.caller.may_see(vrf.id); }
+  bool is_counted(const ipam::Vlan& vlan) const {
+    return !vlan.is_implicit && terms_.matches(*plan_, vlan) && is_wanted(vlan);
+  }
+  bool is_counted(const auto& object) const {
+    return candidates_.back().is_selective() ? is_wanted(object) : may_see(object);
+  }
+
+  // A limited token knows a VLAN only through its own networks.
+  bool may_see(const ipam::Vlan& vlan) const {
+    bool is_seen = !wanted_.caller.is_limited();
+    const ipam::TermIndex& index = plan_->current().catalog().terms(ipam::Table::networks);
+    index.visit(ipam::Term::link(vlan.place()), 0, [&](std::uint64_t id) {
+      const ipam::Network* const network = wanted_.caller.network(*plan_, ipam::NetworkId(id));
+      if (network && ipam::vlan_place_of(ipam::metadata_of(*network)) == vlan.place())
+        is_seen = true;
+      return !is_seen;
+    });
+    return is_seen;
+  }
   bool may_see(const ipam::Network& network) const { return wanted_.caller.may_see(network.vrf); }
   bool may_see(const auto& held) const {
     return !wanted_.caller.is_limited() || wanted_.caller.network(*plan_, held.network_id);
   }
 
   WantedSearch wanted_;
+  SearchTerms terms_;
+  std::array<Candidates, 3> candidates_;  // by ipam::Table, without VLANs
   const ipam::PinnedView* plan_ = nullptr;
   std::uint64_t step_visits_ = 0;
   bool is_full_ = false;
@@ -145,8 +194,8 @@ void search_address(Search& search, const ipam::PinnedView& plan, const WantedSe
   });
 }
 
-// Everything that `matches` in the order of ids, networks first, then reservations.
-template <class Matches>
+// Everything that `matches` in the order of ids: VLANs, networks, reservations, allocations.
+template <bool has_vlans, class Matches>
 void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
                 const Matches& matches) {
   const auto visit = [&](const auto& object) {
@@ -154,12 +203,18 @@ void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch
     if (matches(object)) search.found(object);
     return true;
   };
-  if (!wanted.allocation && !wanted.reservation)
-    plan.visit_networks(wanted.network.value_or(ipam::NetworkId(1)), visit);
+  const auto from = [](const auto& id) { return id ? id->value() : 1; };
+  if constexpr (has_vlans)
+    if (!wanted.allocation && !wanted.reservation && !wanted.network)
+      plan.visit_vlans(ipam::VlanId(from(wanted.vlan)), visit);
+  if (!wanted.allocation && !wanted.reservation && search.is_at_end())
+    search.visit_candidates<ipam::Network>(ipam::Table::networks, from(wanted.network), visit);
   if (!wanted.allocation && search.is_at_end())
-    plan.visit_reservations(wanted.reservation.value_or(ipam::ReservationId(1)), visit);
+    search.visit_candidates<ipam::Reservation>(ipam::Table::reservations, from(wanted.reservation),
+                                               visit);
   if (search.is_at_end())
-    plan.visit_allocations(wanted.allocation.value_or(ipam::AllocationId(1)), visit);
+    search.visit_candidates<ipam::Allocation>(ipam::Table::allocations, from(wanted.allocation),
+                                              visit);
 }
 
 void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted) {
@@ -174,7 +229,7 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
         return object.first.family == prefix->base.family && object.first <= prefix->last() &&
                prefix->base <= object.last;
     };
-    search_all(search, plan, wanted, is_within);
+    search_all<false>(search, plan, wanted, is_within);
   } else if (const auto network_id = ipam::parse_network_id(wanted.text)) {
     if (const ipam::Network* network = state.network(*network_id)) search.found(*network);
   } else if (const auto reservation_id = ipam::parse_reservation_id(wanted.text)) {
@@ -182,13 +237,18 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
   } else if (const auto allocation_id = ipam::parse_allocation_id(wanted.text)) {
     if (const auto held = state.allocation(*allocation_id)) search.found(*held);
   } else {
-    const TextMatch match(wanted.text);
-    search_all(search, plan, wanted, [&](const auto& object) { return match.in(object); });
+    search_all<true>(search, plan, wanted,
+                     [&](const auto& object) { return search.terms().matches(plan, object); });
   }
 }
 
 ListReader::Step Search::step(const ipam::PinnedView& plan) {
-  plan_ = &plan;
+  if (std::exchange(plan_, &plan) == nullptr) {
+    wanted_.filter.resolve(plan.current());
+    terms_.resolve(plan.current());
+    for (std::size_t i = 0; i < candidates_.size(); ++i)
+      candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter);
+  }
   step_visits_ = 0;
   search_step(*this, plan, wanted_);
   if (is_full_ || is_at_end()) return response();
@@ -203,11 +263,14 @@ Body search(const Call& call) {
     return Answer{problem(Problem::invalid_parameter, detail)};
   };
   WantedSearch wanted;
-  const std::string* text = call.query.find("q");
-  if (!text || text->empty()) return invalid("q is required: give the text to search for");
-  if (text->size() > search_bytes_max)
+  auto filter = Filter::read(call.query.pairs());
+  if (!filter) return Answer{filter.error()};
+  wanted.filter = *std::move(filter);
+  wanted.text = call.query.text("q").value_or("");
+  if (wanted.text.empty() && wanted.filter.is_empty())
+    return invalid("q is required: give the text to search for, or a filter");
+  if (wanted.text.size() > search_bytes_max)
     return invalid(fmt::format("q must be at most {} bytes long", search_bytes_max));
-  wanted.text = *text;
   const auto limit = call.query.whole_number("limit", search_limit_max, search_limit_default);
   if (!limit) return Answer{limit.error()};
   wanted.limit = *limit;

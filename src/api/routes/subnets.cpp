@@ -6,6 +6,7 @@
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/where.hpp"
 #include "api/query/level_list.hpp"
 
 namespace api {
@@ -86,13 +87,17 @@ Body list_free_blocks(const Call& call) {
 }
 
 Body carve_networks(const Call& call) {
-  const auto id = ipam::parse_network_id(call.id);
+  const auto id = call.id.empty() ? ipam::NetworkId() : ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
   auto fields = Fields::read(call, {"prefix_length", "count", "strategy", "description", "tags",
-                                    "metadata", "vlan", "gateway"});
+                                    "metadata", "vlan", "gateway", "where"});
   if (!fields) return Answer{std::move(fields.error())};
   ipam::CarveNetworks command;
   command.parent = *id;
+  command.where = read_network_selector(*fields);
+  if (fields->has("where") != call.id.empty())
+    fields->complain(Problem::invalid_field,
+                     "select the parent either by its id or with where in POST /networks/subnets");
   const auto length = fields->whole_number("prefix_length", prefix_length_max);
   if (!length) fields->complain(Problem::invalid_field, "prefix_length is required");
   command.count = fields->whole_number("count", ipam::subnets_max).value_or(1);

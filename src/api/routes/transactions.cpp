@@ -1,6 +1,8 @@
 // POST /transactions: each operation is read by the handler of the route that does the same alone,
 // so that it has the same fields, checks and errors. References to earlier results are taken out
 // first: the handler sees a valid value in their place, and the state machine puts in the real one.
+#include "api/routes/transactions.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -118,7 +120,8 @@ base::Result<ipam::Reference, std::string> parse_reference(std::string_view text
 
 class OperationReader {
  public:
-  explicit OperationReader(std::size_t index) : index_(index) {}
+  // An operation without an index is not part of a list, so its errors name none.
+  explicit OperationReader(std::optional<std::uint32_t> index) : index_(index) {}
 
   // Takes the fields out of it.
   base::Result<ipam::Operation, http::Response> read(json::value& value) {
@@ -135,7 +138,9 @@ class OperationReader {
     if (auto error = take_references(*kind, object, operation.references))
       return fail(Problem::invalid_field, *error);
     std::string id;
-    if (!kind->example_id.empty()) {
+    const bool chooses_parent =
+        kind->handler == carve_networks && object.contains("where") && !object.contains("id");
+    if (!kind->example_id.empty() && !chooses_parent) {
       const json::value* text = object.if_contains({kind->id_field.data(), kind->id_field.size()});
       if (!text || !text->is_string() || text->get_string().empty())
         return fail(Problem::invalid_field,
@@ -179,7 +184,7 @@ class OperationReader {
       json::value* value = object.if_contains({field.name.data(), field.name.size()});
       const json::string* text = value ? value->if_string() : nullptr;
       if (!text || !text->starts_with('$')) continue;
-      auto reference = parse_reference({text->data(), text->size()}, index_);
+      auto reference = parse_reference({text->data(), text->size()}, index_.value_or(0));
       if (!reference) return reference.error();
       reference->into = field.into;
       references.push_back(*reference);
@@ -190,7 +195,7 @@ class OperationReader {
   }
 
   decltype(base::fail(http::Response())) fail(Problem problem, std::string_view detail) const {
-    return base::fail(api::problem(problem, detail, static_cast<std::uint32_t>(index_)));
+    return base::fail(api::problem(problem, detail, index_));
   }
 
   // The handler's own problem, with the number of the operation.
@@ -204,7 +209,7 @@ class OperationReader {
     UNREACHABLE();
   }
 
-  std::size_t index_;
+  std::optional<std::uint32_t> index_;
 };
 
 // ---- the body that the same request alone is answered with; null where it has none ----
@@ -254,6 +259,10 @@ http::Response render_transaction(const ipam::Outcome& outcome) {
 
 }  // namespace
 
+base::Result<ipam::Operation, http::Response> read_operation(json::value& value) {
+  return OperationReader(std::nullopt).read(value);
+}
+
 Body write_or_dry_run(bool dry_run, Write write) {
   if (!dry_run) return write;
   return DryRun{std::move(write.command),
@@ -265,7 +274,7 @@ Body write_or_dry_run(bool dry_run, Write write) {
                   });
                   return response;
                 },
-                std::move(write.prepare)};
+                std::move(write.prepare), std::move(write.survey)};
 }
 
 Body create_transaction(const Call& call) {
@@ -285,7 +294,7 @@ Body create_transaction(const Call& call) {
   ipam::Transaction transaction;
   transaction.operations.reserve(operations->size());
   for (std::size_t i = 0; i < operations->size(); ++i) {
-    auto operation = OperationReader(i).read((*operations)[i]);
+    auto operation = OperationReader(static_cast<std::uint32_t>(i)).read((*operations)[i]);
     if (!operation) return Answer{std::move(operation.error())};
     transaction.operations.push_back(*std::move(operation));
   }

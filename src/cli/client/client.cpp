@@ -40,7 +40,7 @@ http::Request make_get(std::string_view path, const Query& query) {
   http::Request request = make_request(http::Method::get, path);
   for (const auto& [name, value] : query) {
     if (!request.query.empty()) request.query += "&";
-    request.query += name + "=" + percent_encode(value);
+    request.query += percent_encode(name) + "=" + percent_encode(value);
   }
   return request;
 }

@@ -2,18 +2,22 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/commands/where_option.hpp"
 
 namespace cli {
 
 namespace {
 
 CommandResult check_allocate(const Arguments& arguments) {
-  if (arguments.has("network-id") == arguments.has("cidr")) {
+  const bool has_where = arguments.has("where");
+  if (has_where && (arguments.has("network-id") || arguments.has("cidr")))
+    return base::fail(usage("--where cannot be combined with --network-id or --cidr"));
+  if (!has_where && arguments.has("network-id") == arguments.has("cidr")) {
     return base::fail(usage(arguments.has("cidr")
                                 ? "--network-id and --cidr cannot be combined"
                                 : "'ipam allocate' needs a network, such as 10.0.0.0/24 or net-1"));
   }
-  if (arguments.has("vrf") && !arguments.has("cidr") &&
+  if (arguments.has("vrf") && !arguments.has("cidr") && !has_where &&
       arguments.get("network-id").value_or("").find('/') == std::string::npos)
     return base::fail(usage("--vrf requires a network that is given by its CIDR"));
   if (const auto count = arguments.get("count")) {
@@ -38,7 +42,9 @@ CommandResult check_allocate(const Arguments& arguments) {
 base::Result<boost::json::object, CommandError> allocation_body(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body;
-  if (const auto cidr = arguments.get("cidr")) {
+  if (arguments.has("where")) {
+    if (auto put = put_where(arguments, body); !put) return base::fail(put.error());
+  } else if (const auto cidr = arguments.get("cidr")) {
     body["cidr"] = *cidr;
     if (const auto vrf = arguments.get("vrf")) body["vrf"] = *vrf;
   } else {
@@ -130,6 +136,7 @@ CommandResult list_allocations(Context& context) {
   for (const char* option : {"hostname", "owner", "tag", "status", "within"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
   if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
+  if (auto added = add_where(context.arguments, query); !added) return added;
   auto answer = get_list(context, "/allocations", std::move(query));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
@@ -158,6 +165,7 @@ std::vector<Command> allocation_commands() {
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
           "VRF of a network that is given by its CIDR (--cidr uses 'default' without it)"},
+         where_option("allocate from the first network with room among those"),
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},
          {"description", 'd', "TEXT", "description of the allocation"},
@@ -183,6 +191,7 @@ std::vector<Command> allocation_commands() {
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}}),
         {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
+         "ipam allocate --where site=London --where role=servers -H web-02",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
          "ipam allocate -n net-1 --ip 192.168.1.20 --owner team-web --metadata rack=7"}},
        check_allocate,
@@ -201,6 +210,7 @@ std::vector<Command> allocation_commands() {
           {"allocated", "released", "expired"}},
          {"within", 0, "CIDR", "list only allocations inside this CIDR"},
          {"query", 'q', "TEXT", "list only allocations that contain this text in any field"},
+         where_option("list only allocations"),
          {"limit", 0, "N", "maximum number of allocations to list"},
          at_option()},
         {"ipam list 192.168.1.0/24 --sort hostname --columns ip,hostname,rack",

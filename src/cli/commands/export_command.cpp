@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/commands.hpp"
+#include "cli/commands/where_option.hpp"
 #include "transfer/writer.hpp"
 
 namespace cli {
@@ -55,6 +56,7 @@ CommandResult export_rows(Context& context) {
     if (const auto value = arguments.get(option)) query.emplace_back(parameter, *value);
   if (arguments.has("raw")) query.emplace_back("raw", "true");
   add_at(arguments, query);
+  if (auto added = add_where(context.arguments, query); !added) return added;
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {
@@ -87,6 +89,7 @@ std::vector<Command> export_commands() {
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          at_option(),
+         where_option("export only networks, reservations and allocations"),
          {"zone", 0, "NAME",
           "with --format zone: the zone name, such as example.com, 2.0.192.in-addr.arpa or "
           "64/26.2.0.192.in-addr.arpa"},

@@ -3,6 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/commands/where_option.hpp"
 #include "cli/shared_options.hpp"
 #include "ipam/model/address.hpp"
 
@@ -24,6 +25,8 @@ boost::json::object fence_body(const Arguments& arguments) {
 }
 
 CommandResult release(Context& context) {
+  if (context.arguments.has("where"))
+    return change_matching(context, "allocation.release", fence_body(context.arguments));
   auto found = find_holder(context, context.arguments.positional(0));
   if (!found) return base::fail(found.error());
   const boost::json::object& holder = *found;
@@ -124,7 +127,8 @@ CommandResult check_allocation_edit(const Arguments& arguments) {
   if (auto checked = check_release(arguments); !checked) return checked;
   boost::json::object attributes;
   if (!put_attributes(arguments, attributes) && !arguments.has("hostname") &&
-      !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata"))
+      !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata") &&
+      !changes_tags(arguments))
     return base::fail(usage("'ipam allocation edit' needs something to change, such as "
                             "--hostname, --description or --tags"));
   if (const auto pairs = arguments.get("metadata"))
@@ -145,8 +149,10 @@ CommandResult edit(Context& context) {
     body["metadata"] = *std::move(metadata);
   }
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
+  if (arguments.has("where")) return change_matching(context, "allocation.update", body);
   auto id = find_allocation(context);
   if (!id) return base::fail(id.error());
+  if (changes_tags(arguments)) return change_tags(context, "allocation.update", *id, body);
   auto answer = context.client.patch("/allocations/" + *id, body);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
@@ -182,8 +188,9 @@ std::vector<Command> lease_commands() {
       {{"release",
         "Release an address, or an entire block by its first address.",
         {{"IP", "the address to release"}},
-        {network, fence},
-        {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2"}},
+        with_bulk_options({network, fence}, "instead of IP: release all allocations"),
+        {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2",
+         "ipam release --where tag=staging --dry-run"}},
        check_release,
        release},
       {{"network release",
@@ -203,14 +210,14 @@ std::vector<Command> lease_commands() {
       {{"allocation edit",
         "Edit an allocation. An empty value clears a field.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
-        with_attribute_options({
+        with_bulk_edit_options(with_attribute_options({
          {"hostname", 'H', "NAME", "new hostname"},
          {"description", 'd', "TEXT", "new description"},
          {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
          {"metadata", 0, "K=V,K", "key-value pairs to set; a key without = is removed"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
-         fence}, "new "),
+         fence}, "new "), "instead of ID: edit all allocations"),
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,

@@ -5,6 +5,7 @@
 #include "cli/commands/allocation_options.hpp"
 #include "cli/commands/place_options.hpp"
 #include "cli/commands/utilization.hpp"
+#include "cli/commands/where_option.hpp"
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
 #include "ipam/model/address.hpp"
@@ -166,6 +167,7 @@ CommandResult network_list(Context& context) {
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
   add_stats_parameter(context, query);
+  if (auto added = add_where(context.arguments, query); !added) return added;
   auto answer = get_list(context, "/networks", std::move(query));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
@@ -214,7 +216,7 @@ CommandResult network_children(Context& context) {
 CommandResult check_network_edit(const Arguments& arguments) {
   if (arguments.has("pool") && arguments.has("no-pool"))
     return base::fail(usage("--pool and --no-pool cannot be combined"));
-  for (const char* option : {"cidr", "vrf", "no-pool"})
+  for (const char* option : {"cidr", "vrf", "no-pool", "add-tag", "remove-tag"})
     if (arguments.has(option)) return check_attributes(arguments, true);
   for (const OptionSpec& option : attribute_options())
     if (arguments.has(option.name)) return check_attributes(arguments, true);
@@ -225,8 +227,10 @@ CommandResult network_edit(Context& context) {
   boost::json::object body = attributes_of(context.arguments, true);
   for (const char* option : {"cidr", "vrf"})
     if (const auto text = context.arguments.get(option)) body[option] = *text;
+  if (context.arguments.has("where")) return change_matching(context, "network.update", body);
   auto id = find_network(context, context.arguments.positional(0), "from-vrf");
   if (!id) return base::fail(id.error());
+  if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
   auto answer = context.client.patch("/networks/" + *id, body);
   if (!answer) return base::fail(answer.error());
   return print_network(context, *answer, "Network updated successfully");
@@ -281,9 +285,15 @@ CommandResult network_carve(Context& context) {
     if (const auto text = context.arguments.get(option)) body[name] = std::stoull(*text);
   if (const auto strategy = context.arguments.get("strategy")) body["strategy"] = *strategy;
   for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
-  auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
-  auto answer = context.client.post("/networks/" + *id + "/subnets", body);
+  std::string path = "/networks/subnets";
+  if (context.arguments.has("where")) {
+    if (auto put = put_where(context.arguments, body); !put) return put;
+  } else {
+    auto id = find_network(context, context.arguments.positional(0));
+    if (!id) return base::fail(id.error());
+    path = "/networks/" + *id + "/subnets";
+  }
+  auto answer = context.client.post(path, body);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table) context.io.out << "Networks added successfully\n";
   return print_networks(context, *answer, "");
@@ -359,6 +369,11 @@ CommandResult network_show(Context& context) {
 }
 
 CommandResult network_delete(Context& context) {
+  if (context.arguments.has("where")) {
+    boost::json::object fields;
+    if (context.arguments.has("keep-allocations")) fields["allocations"] = "to_parent";
+    return change_matching(context, "network.delete", fields);
+  }
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
   Query query;
@@ -399,6 +414,8 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
 }
 
 std::vector<Command> network_commands() {
+  OptionSpec parent = where_option("instead of ID: use the first network with room among those");
+  parent.replaces_positionals = true;
   return {
       {{"network add",
         "Add a network.",
@@ -421,6 +438,7 @@ std::vector<Command> network_commands() {
           "deprecated", statuses()},
          {"search", 'q', "TEXT",
           "list only networks with this text in their CIDR, description or tags"},
+         where_option("list only networks"),
          {"limit", 0, "N", "maximum number of networks to list"},
          at_option()},
         {"ipam network list", "ipam network list --contains 10.1.2.3",
@@ -438,8 +456,9 @@ std::vector<Command> network_commands() {
       {{"network edit",
         "Edit or resize a network. An empty value or 0 clears a field.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        with_place(attribute_options()),
+        with_bulk_edit_options(with_place(attribute_options()), "instead of ID: edit all networks"),
         {"ipam network edit net-1 -d \"Old office\" --status deprecated",
+         "ipam network edit --where site=London --add-tag audited --dry-run",
          "ipam network edit 10.0.0.0/24 --cidr 10.0.0.0/23",
          "ipam network edit 10.0.0.0/24 --gateway 10.0.0.1 --threshold 80"}},
        check_network_edit,
@@ -465,6 +484,7 @@ std::vector<Command> network_commands() {
         {{"ID", "the network's id (net-1) or CIDR"}},
         with_place_options({
          {"prefix-length", 'p', "N", "prefix length of the new subnets"},
+         parent,
          {"count", 'k', "N", "number of subnets to create (default 1)"},
          {"strategy", 0, "first|best",
           "where to place the subnets: 'first' uses the lowest free blocks, and 'best' uses the "
@@ -501,7 +521,9 @@ std::vector<Command> network_commands() {
       {{"network delete",
         "Delete a network that has no active allocations.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"keep-allocations", 0, "", "move the network's allocations to its parent network"}},
+        with_bulk_options(
+            {{"keep-allocations", 0, "", "move the network's allocations to its parent network"}},
+            "instead of ID: delete all networks"),
         {"ipam network delete net-1", "ipam network delete 192.168.1.0/24 --keep-allocations"}},
        nullptr,
        network_delete},

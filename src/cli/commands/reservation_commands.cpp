@@ -1,5 +1,6 @@
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/commands/where_option.hpp"
 
 namespace cli {
 
@@ -86,7 +87,9 @@ CommandResult reservation_add(Context& context) {
 CommandResult reservation_list(Context& context) {
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
-  auto answer = context.client.get(*path);
+  Query query;
+  if (auto added = add_where(context.arguments, query); !added) return added;
+  auto answer = context.client.get(*path, query);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
@@ -103,13 +106,23 @@ CommandResult reservation_list(Context& context) {
 
 CommandResult check_reservation_edit(const Arguments& arguments) {
   for (const OptionSpec& option : text_options())
-    if (arguments.has(option.name)) return check_texts(arguments, true);
+    if (arguments.has(option.name) || changes_tags(arguments)) return check_texts(arguments, true);
   return base::fail(usage("'ipam reservation edit' needs --reason, --tags or --metadata"));
 }
 
 CommandResult reservation_edit(Context& context) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("where"))
+    return change_matching(context, "reservation.update", texts_of(arguments, true));
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
+  if (changes_tags(arguments)) {
+    // The bulk request names no network, so this request checks it.
+    if (auto found = context.client.get(*path + "/" + arguments.positional(1)); !found)
+      return base::fail(found.error());
+    return change_tags(context, "reservation.update", arguments.positional(1),
+                       texts_of(arguments, true));
+  }
   auto answer = context.client.patch(*path + "/" + context.arguments.positional(1),
                                      texts_of(context.arguments, true));
   if (!answer) return base::fail(answer.error());
@@ -117,6 +130,7 @@ CommandResult reservation_edit(Context& context) {
 }
 
 CommandResult reservation_delete(Context& context) {
+  if (context.arguments.has("where")) return change_matching(context, "reservation.delete", {});
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
   auto answer = context.client.remove(*path + "/" + context.arguments.positional(1));
@@ -145,21 +159,21 @@ std::vector<Command> reservation_commands() {
       {{"reservation list",
         "List the reservations of a network in address order.",
         {network},
-        {},
+        {where_option("list only reservations")},
         {"ipam reservation list 192.168.1.0/24", "ipam reservation list net-1 --output json"}},
        nullptr,
        reservation_list},
       {{"reservation edit",
         "Edit a reservation. An empty value clears a field.",
         {network, id},
-        text_options(),
+        with_bulk_edit_options(text_options(), "instead of NETWORK and ID: edit all reservations"),
         {"ipam reservation edit net-1 res-1 -r \"old DHCP pool\""}},
        check_reservation_edit,
        reservation_edit},
       {{"reservation delete",
         "Delete a reservation so that its addresses can be allocated again.",
         {network, id},
-        {},
+        with_bulk_options({}, "instead of NETWORK and ID: delete all reservations"),
         {"ipam reservation delete net-1 res-1"}},
        nullptr,
        reservation_delete},

@@ -3,6 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/allocation_options.hpp"
+#include "cli/commands/where_option.hpp"
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
 
@@ -84,6 +85,8 @@ CommandResult address_show(Context& context) {
 constexpr std::uint64_t search_limit_max = 1000;
 
 CommandResult check_search(const Arguments& arguments) {
+  if (arguments.positionals().empty() && !arguments.has("where"))
+    return base::fail(usage("'ipam search' needs WHAT or --where (see 'ipam search --help')"));
   const auto limit =
       parse_number("--limit", arguments.get("limit").value_or("100"), 1, search_limit_max);
   if (!limit) return base::fail(usage(limit.error()));
@@ -102,15 +105,35 @@ boost::json::object row_of(const boost::json::object& result) {
   row["address"] = object.contains("cidr") ? text_of(object, "cidr") : address_text(object);
   if (object.contains("start")) row["address"] = reserved_text(object);
   row["name"] = host_text(object);
+  if (object.contains("vid")) {
+    row["address"] = "VLAN " + text_of(object, "vid");
+    row["name"] = text_of(object, "name");
+  }
   row["description"] = text_of(object, object.contains("reason") ? "reason" : "description");
   row["tags"] = text_of(object, "tags");
   return row;
 }
 
+// The shell has removed the quotes of arguments that contain spaces, so they are added again.
+std::string search_text(const std::vector<std::string>& words) {
+  if (words.size() == 1) return words.front();
+  std::string text;
+  for (std::string word : words) {
+    if (word.find(' ') != std::string::npos && word.find('"') == std::string::npos) {
+      const std::size_t equals = word.find('=');
+      word.insert(equals < word.find(' ') ? equals + 1 : 0, 1, '"');
+      word += '"';
+    }
+    text += (text.empty() ? "" : " ") + word;
+  }
+  return text;
+}
+
 CommandResult search(Context& context) {
-  Query query = {{"q", context.arguments.positional(0)},
+  Query query = {{"q", search_text(context.arguments.positionals())},
                  {"limit", context.arguments.get("limit").value_or("100")}};
   if (const auto cursor = context.arguments.get("cursor")) query.emplace_back("cursor", *cursor);
+  if (auto added = add_where(context.arguments, query); !added) return added;
   auto answer = context.client.get("/search", query);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
@@ -146,13 +169,15 @@ CommandResult search(Context& context) {
 std::vector<Command> search_commands() {
   return {
       {{"search",
-        "Find networks, reservations and allocations by address, CIDR, id or text.",
+        "Find VLANs, networks, reservations and allocations by address, CIDR, id or text.",
         {{"WHAT",
-          "what to find: 10.0.0.5, 10.0.0.0/8, alloc-7, or part of a hostname, tag or "
-          "description"}},
-        {{"limit", 0, "N", "maximum number of results (default 100)"},
+          "what to find: 10.0.0.5, 10.0.0.0/8, alloc-7, or words and KEY=VALUE terms that must "
+          "all match", true, true}},
+        {where_option("find only objects"),
+         {"limit", 0, "N", "maximum number of results (default 100)"},
          {"cursor", 0, "CURSOR", "continue an earlier search from the cursor that it printed"}},
-        {"ipam search web-01", "ipam search 10.0.0.5 --output json"}},
+        {"ipam search web-01", "ipam search 10.0.0.5 --output json",
+         "ipam search printer --where site=London"}},
        check_search,
        search},
       {{"address show",

@@ -38,7 +38,12 @@ const std::vector<OptionSpec>& global_options() {
 std::optional<std::string> Arguments::get(const std::string& option) const {
   const auto found = options_.find(option);
   if (found == options_.end()) return std::nullopt;
-  return found->second;
+  return found->second.front();
+}
+
+std::vector<std::string> Arguments::all(const std::string& option) const {
+  const auto found = options_.find(option);
+  return found == options_.end() ? std::vector<std::string>() : found->second;
 }
 
 const std::string& Arguments::positional(std::size_t position) const {
@@ -111,6 +116,21 @@ std::optional<UsageError> check_positionals(const CommandSpec& spec,
   return std::nullopt;
 }
 
+// Why the options and the positionals do not fit together, or nullopt.
+std::optional<UsageError> check_combination(const CommandSpec& spec, const Arguments& arguments) {
+  bool has_positionals = true;
+  for (const OptionSpec& option : spec.options) {
+    if (!arguments.has(option.name)) continue;
+    if (!option.needs.empty() && !arguments.has(option.needs))
+      return UsageError{fmt::format("--{} requires --{}", option.name, option.needs)};
+    if (option.replaces_positionals && !arguments.positionals().empty())
+      return UsageError{fmt::format("--{} cannot be combined with the argument '{}'", option.name,
+                                    arguments.positional(0))};
+    if (option.replaces_positionals) has_positionals = false;
+  }
+  return has_positionals ? check_positionals(spec, arguments.positionals()) : std::nullopt;
+}
+
 }  // namespace
 
 base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
@@ -129,7 +149,10 @@ base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
         continue;
       }
       const std::string value = option.value.empty() ? "" : option.value.front();
-      if (!arguments.options_.emplace(option.string_key, value).second)
+      std::vector<std::string>& values = arguments.options_[option.string_key];
+      values.push_back(value);
+      const auto known = std::ranges::find(options, option.string_key, &OptionSpec::name);
+      if (values.size() > 1 && !known->repeats)
         return base::fail(UsageError{fmt::format("--{} is given twice", option.string_key)});
     }
   } catch (const po::unknown_option& error) {
@@ -144,21 +167,22 @@ base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
     return base::fail(UsageError{error.what() + see_help(spec)});
   }
   if (arguments.has("help")) return arguments;  // whatever is missing
-  if (const auto wrong = check_positionals(spec, arguments.positionals_)) return base::fail(*wrong);
+  if (const auto wrong = check_combination(spec, arguments)) return base::fail(*wrong);
   for (std::size_t i = 0; i < std::min(spec.positionals.size(), arguments.positionals_.size());
        ++i) {
     const PositionalSpec& positional = spec.positionals[i];
     if (!positional.option.empty() &&
-        !arguments.options_.emplace(positional.option, arguments.positionals_[i]).second)
+        !arguments.options_.emplace(positional.option, std::vector{arguments.positionals_[i]})
+             .second)
       return base::fail(UsageError{
           fmt::format("{} and --{} cannot be combined", positional.name, positional.option)});
   }
   for (const OptionSpec& option : spec.options) {
     const auto given = arguments.options_.find(option.name);
     if (given == arguments.options_.end()) continue;
-    auto converted = convert_duration("--" + option.name, option.value_name, given->second);
+    auto converted = convert_duration("--" + option.name, option.value_name, given->second.front());
     if (!converted) return base::fail(converted.error());
-    given->second = *std::move(converted);
+    given->second.front() = *std::move(converted);
   }
   return arguments;
 }

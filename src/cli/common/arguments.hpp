@@ -29,6 +29,9 @@ struct OptionSpec {
   std::vector<std::string> choices = {};  // what the value may be; empty: anything
   std::string fallback = {};              // what holds without it
   std::string variable = {};              // of the environment, which says the same
+  bool repeats = false;                   // It may be given several times.
+  bool replaces_positionals = false;      // The command takes either this option or them.
+  std::string needs = {};                 // another option that must be given with it
 };
 
 struct PositionalSpec {
@@ -61,6 +64,7 @@ class Arguments {
  public:
   bool has(const std::string& option) const { return options_.contains(option); }
   std::optional<std::string> get(const std::string& option) const;
+  std::vector<std::string> all(const std::string& option) const;  // in the order given
   // REQUIRES: `position` is one of the command's positionals, and below positionals().size().
   const std::string& positional(std::size_t position) const;
   const std::vector<std::string>& positionals() const { return positionals_; }
@@ -68,7 +72,7 @@ class Arguments {
  private:
   friend base::Result<Arguments, UsageError> parse_arguments(const CommandSpec&,
                                                              const std::vector<std::string>&);
-  std::map<std::string, std::string> options_;
+  std::map<std::string, std::vector<std::string>> options_;
   std::vector<std::string> positionals_;
 };
 

@@ -305,7 +305,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   changes = std::move(applied.changes);
   if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
     events_.on_write_elsewhere(logged->command.actor);
-  complete(entry.id, Decided{std::move(applied.outcome), applied.replayed});
+  complete(entry.id, Decided{std::move(applied.outcome), applied.replayed,
+                             ipam::Revision(entry.position.index.value())});
   return logged->version;
 }
 

@@ -36,6 +36,7 @@ enum class WriteFailure : std::uint8_t {
 struct Decided {
   ipam::Outcome outcome;
   bool replayed = false;  // ipam::Applied
+  ipam::Revision revision = {};  // of the log entry
 };
 using WriteResult = std::variant<Decided, WriteFailure>;
 

@@ -253,8 +253,9 @@ void Executor::prepare(Action&& action, Reply&& reply) {
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(then));
 }
 
-void Executor::survey(api::Write&& write, Reply&& reply) {
-  auto start = [this, write = std::move(write)](Reply answered) mutable {
+template <class Action>
+void Executor::survey(Action&& write, Reply&& reply) {
+  auto start = [this, write = std::forward<Action>(write)](Reply answered) mutable {
     const auto reader = std::exchange(write.survey, nullptr);
     const http::Client client = answered.client();
     auto then = [this, write = std::move(write),
@@ -277,11 +278,13 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
   const bool is_allocate = std::holds_alternative<ipam::Allocate>(write.command.body);
   auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
                    render = std::move(write.render), replay = std::move(write.replay),
+                   on_applied = std::move(write.on_applied),
                    reply = std::move(reply)](WriteResult result) mutable {
     metrics_.on_write(is_allocate, result, seconds_since(began));
     if (const auto* failure = std::get_if<WriteFailure>(&result))
       return reply(problem_of(*failure));
     const auto& decided = std::get<Decided>(result);
+    if (on_applied) on_applied(decided.revision);
     if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
       const http::Client client = reply.client();
       return lists_.perform(std::move(reader), client, shared(std::move(reply)));
@@ -303,6 +306,7 @@ void Executor::perform(api::IssueToken&& issue, Reply&& reply) {
 }
 
 void Executor::perform(api::DryRun&& dry_run, Reply&& reply) {
+  if (dry_run.survey) return survey(std::move(dry_run), std::move(reply));
   if (dry_run.prepare) return prepare(std::move(dry_run), std::move(reply));
   auto answer = [this, dry_run = std::move(dry_run)](Reply answered) {
     answered(dry_run.render(replica_.preview(dry_run.command)));

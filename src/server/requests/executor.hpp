@@ -99,7 +99,8 @@ class Executor {
   static void line_up(std::size_t records, Reply&& reply, Then then);
   template <class Action>
   void prepare(Action&& action, Reply&& reply);
-  void survey(api::Write&& write, Reply&& reply);
+  template <class Action>
+  void survey(Action&& write, Reply&& reply);
   void keep_until_stored(http::Burden burden);
   void deliver(Done done, http::Response response);
   http::Response problem_of(WriteFailure failure) const;

@@ -128,6 +128,7 @@ class World {
     if (!decoded || !(decoded->command == write.command))
       throw std::runtime_error("codec lost a command");
     const ipam::Applied applied = apply(decoded->command);
+    if (write.on_applied) write.on_applied(revision_);
     if (auto reader = applied.replayed && write.replay ? write.replay(applied.outcome) : nullptr)
       return run(api::ReadList{{}, std::move(reader)});
     return api::rendered(write.render, applied.outcome, applied.replayed);
@@ -140,6 +141,10 @@ class World {
   }
   http::Response run(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
+    if (dry_run.survey) {
+      http::Response surveyed = run(api::ReadList{{}, dry_run.survey});
+      if (surveyed.status != 204) return surveyed;
+    }
     if (dry_run.prepare)
       if (auto refusal = dry_run.prepare(state, version, dry_run.command))
         return *std::move(refusal);

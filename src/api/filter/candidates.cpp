@@ -1,0 +1,156 @@
+#include "api/filter/candidates.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include "ipam/index/superseded.hpp"
+
+namespace api {
+namespace {
+
+// The networks and their contents that one step gathers, which takes about a millisecond.
+constexpr std::size_t gather_visits_max = 4000;
+constexpr std::uint64_t ids_per_gathered_block = 64;
+// Beyond this (about 12 MB), the gathering stops and the walk visits every id.
+constexpr std::size_t gathered_blocks_max = 200'000;
+
+std::uint64_t next_with_term(const ipam::TermIndex& index, const std::vector<ipam::Term>& terms,
+                             std::uint64_t from) {
+  std::uint64_t lowest = ipam::number_max;
+  for (const ipam::Term term : terms)
+    index.visit(term, from, [&lowest](std::uint64_t id) {
+      lowest = std::min(lowest, id);
+      return false;
+    });
+  return lowest;
+}
+
+template <class Stored>
+std::uint64_t next_superseded(const ipam::StateMachine& state, std::uint64_t from) {
+  const auto& versions = state.superseded()->versions<Stored>().by_id;
+  const auto it = versions.lower_bound({decltype(Stored::id)(from), 0});
+  return it != versions.end() ? it->second.id.value() : ipam::number_max;
+}
+
+bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& terms) {
+  const auto is_wanted = [&terms](const std::optional<ipam::Term>& term) {
+    return term && std::ranges::find(terms, term->hash(), &ipam::Term::hash) != terms.end();
+  };
+  const ipam::Metadata& metadata = ipam::metadata_of(network);
+  for (const auto& [key, value] : metadata)
+    if (is_wanted(ipam::Term::metadata(key, value))) return true;
+  const auto place = ipam::vlan_place_of(metadata);
+  return place && is_wanted(ipam::Term::link(*place));
+}
+
+// Whether the network has one of the terms in a version that an open view sees.
+bool had_one_of(const ipam::StateMachine& state, ipam::NetworkId id,
+                const std::vector<ipam::Term>& terms) {
+  const auto& versions = state.superseded()->versions<ipam::NetworkVersion>().by_id;
+  for (auto it = versions.lower_bound({id, 0}); it != versions.end() && it->second.id == id; ++it)
+    if (has_one_of(it->second, terms)) return true;
+  return false;
+}
+
+// Returns no terms if the index cannot find the objects that meet the condition.
+std::vector<ipam::Term> terms_of(const Filter::Condition& condition) {
+  std::vector<ipam::Term> terms;
+  for (const std::string& value : condition.values) {
+    const auto term = ipam::Term::metadata(condition.name, value);
+    if (!term || value.empty()) return {};
+    terms.push_back(*term);
+  }
+  return terms;
+}
+
+}  // namespace
+
+Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) {
+  const bool is_in_network = table != ipam::Table::networks;
+  constexpr Group::Stage gathering = Group::Stage::gathering;
+  for (const std::string& tag : filter.tags) groups_.push_back({{ipam::Term::tag(tag)}});
+  for (const Filter::Condition& condition : filter.metadata) {
+    const std::vector<ipam::Term> terms = terms_of(condition);
+    if (terms.empty()) continue;
+    const bool is_inherited = is_in_network && condition.looks_at_network();
+    groups_.push_back(is_inherited ? Group{terms, terms, {}, gathering} : Group{terms});
+  }
+  if (!filter.vlan_ids.empty()) {
+    std::vector<ipam::Term> links;
+    for (const ipam::VlanPlace& place : filter.vlan_places)
+      links.push_back(ipam::Term::link(place));
+    groups_.push_back(is_in_network ? Group{{}, links, {}, gathering} : Group{links});
+  }
+  if (is_in_network && !filter.network_ids.empty())
+    groups_.push_back({{}, {}, filter.network_ids, gathering});
+}
+
+void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {
+  const auto open = std::ranges::count(groups_, Group::Stage::gathering, &Group::stage);
+  for (Group& group : groups_)
+    if (group.stage == Group::Stage::gathering)
+      gather_group(group, state, networks, gather_visits_max / static_cast<std::size_t>(open));
+}
+
+void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
+                              const ipam::StateMachine& networks, std::size_t visits) const {
+  const ipam::TermIndex& index = networks.catalog().terms(ipam::Table::networks);
+  bool is_paused = false;
+  const auto add = [&](const auto& object) {
+    group.address = object.first.value;
+    is_paused = visits == 0;
+    if (is_paused) return false;
+    --visits;
+    const std::uint64_t id = object.id.value();
+    group.blocks[id / ids_per_gathered_block] |= std::uint64_t{1} << id % ids_per_gathered_block;
+    return true;
+  };
+  while (visits > 0) {
+    --visits;
+    std::uint64_t wanted = next_with_term(index, group.network_terms, group.network);
+    for (const ipam::NetworkId id : group.network_ids)
+      if (id.value() >= group.network) wanted = std::min(wanted, id.value());
+    const ipam::NetworkId id(
+        std::min(wanted, next_superseded<ipam::NetworkVersion>(state, group.network)));
+    if (id.value() == ipam::number_max) {
+      group.stage = Group::Stage::complete;
+      return;
+    }
+    if (id.value() != group.network) group.address = 0;
+    group.network = id.value();
+    if (id.value() == wanted || had_one_of(state, id, group.network_terms)) {
+      if (table_ == ipam::Table::allocations) state.visit_allocations_in(id, group.address, add);
+      else state.visit_reservations_in(id, group.address, add);
+    }
+    if (is_paused) break;
+    ++group.network;
+    group.address = 0;
+  }
+  if (group.blocks.size() > gathered_blocks_max) group = {.stage = Group::Stage::abandoned};
+}
+
+std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) {
+  const std::uint64_t first = from / ids_per_gathered_block;
+  for (auto it = group.blocks.lower_bound(first); it != group.blocks.end(); ++it) {
+    const std::uint64_t skipped = it->first == first ? from % ids_per_gathered_block : 0;
+    if (const std::uint64_t bits = it->second >> skipped << skipped)
+      return it->first * ids_per_gathered_block + static_cast<unsigned>(std::countr_zero(bits));
+  }
+  return ipam::number_max;
+}
+
+std::uint64_t Candidates::next(const ipam::StateMachine& state, std::uint64_t from) const {
+  std::uint64_t id = from;
+  for (const Group& group : groups_)
+    if (group.stage == Group::Stage::complete && id < ipam::number_max)
+      id = std::min(next_with_term(state.catalog().terms(table_), group.own_terms, id),
+                    next_gathered(group, id));
+  if (id == from) return id;
+  if (table_ == ipam::Table::networks)
+    return std::min(id, next_superseded<ipam::NetworkVersion>(state, from));
+  return std::min(id, table_ == ipam::Table::allocations
+                          ? next_superseded<ipam::Allocation>(state, from)
+                          : next_superseded<ipam::Reservation>(state, from));
+}
+
+}  // namespace api

@@ -1,0 +1,86 @@
+// Skips the ids that cannot match a Filter, by means of the term index. It only narrows a walk by
+// id: the caller still checks every object that it visits. Pure.
+//
+// The index describes the current state, so every object that has changed since a PinnedView was
+// opened is a candidate too. An allocation that matches through its network is in no index. Such
+// ids are gathered network by network while the walk proceeds. If many objects match, the walk
+// fills a page before the gathering ends. If few match, the gathering ends first.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <type_traits>
+#include <vector>
+
+#include "api/filter/filter.hpp"
+#include "ipam/index/catalog.hpp"
+
+namespace api {
+
+// Visits the objects of a StateMachine or a PinnedView from this id on.
+template <class Object, class Plan>
+void visit_by_id(const Plan& plan, std::uint64_t from,
+                 const std::function<bool(const Object&)>& visit) {
+  const decltype(Object::id) id(from);
+  if constexpr (std::is_same_v<Object, ipam::Network>) plan.visit_networks(id, visit);
+  else if constexpr (std::is_same_v<Object, ipam::Allocation>) plan.visit_allocations(id, visit);
+  else if constexpr (std::is_same_v<Object, ipam::Vlan>) plan.visit_vlans(id, visit);
+  else plan.visit_reservations(id, visit);
+}
+
+class Candidates {
+ public:
+  Candidates() = default;  // Every id is a candidate.
+  // REQUIRES: the filter is resolved, and the table is not that of VLANs.
+  Candidates(ipam::Table table, const Filter& filter);
+
+  // Whether the filter has a condition that lets the walk skip ids.
+  bool is_selective() const { return !groups_.empty(); }
+
+  // Performs one short step of the gathering. `networks` differs from `state` only in a read of an
+  // earlier revision, for which it has the networks of that revision.
+  void gather(const ipam::StateMachine& state, const ipam::StateMachine& networks);
+
+  // No id from `from` up to the result can match. Returns ipam::number_max if none is left.
+  std::uint64_t next(const ipam::StateMachine& state, std::uint64_t from) const;
+
+  // As visit_by_id(), without most of the objects that cannot match. `plan` is `state` or a view.
+  template <class Object, class Plan>
+  void visit(const ipam::StateMachine& state, const Plan& plan, std::uint64_t from,
+             const std::function<bool(const Object&)>& take) const {
+    if (!is_selective()) return visit_by_id<Object>(plan, from, take);
+    for (from = next(state, from); from < ipam::number_max;)
+      visit_by_id<Object>(plan, std::exchange(from, ipam::number_max), [&](const Object& object) {
+        if (!take(object)) return false;
+        const std::uint64_t following = next(state, object.id.value() + 1);
+        if (following == object.id.value() + 1) return true;
+        from = following;
+        return false;
+      });
+  }
+
+ private:
+  // The ids that can meet one condition of the filter.
+  struct Group {
+    enum class Stage : std::uint8_t { gathering, complete, abandoned };
+
+    std::vector<ipam::Term> own_terms = {};
+    // The contents of the networks that have one of these terms or ids are gathered.
+    std::vector<ipam::Term> network_terms = {};
+    std::vector<ipam::NetworkId> network_ids = {};
+    Stage stage = Stage::complete;
+    std::uint64_t network = 1;  // The gathering continues in this network, at this address.
+    ipam::U128 address = 0;
+    std::map<std::uint64_t, std::uint64_t> blocks = {};  // One bit for each gathered id.
+  };
+
+  void gather_group(Group& group, const ipam::StateMachine& state,
+                    const ipam::StateMachine& networks, std::size_t visits) const;
+  static std::uint64_t next_gathered(const Group& group, std::uint64_t from);
+
+  ipam::Table table_ = ipam::Table::networks;
+  std::vector<Group> groups_;
+};
+
+}  // namespace api

@@ -1,0 +1,360 @@
+// POST /bulk: applies one operation to every object that matches a filter or is in a list of ids.
+//
+// A survey finds the objects in short steps. Immediately before the command is proposed, each of
+// them is checked again and becomes an operation of one transaction. Each operation requires the
+// revision that was checked, so an object that changes in between fails the whole request.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <set>
+
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
+#include "api/filter/candidates.hpp"
+#include "api/filter/where.hpp"
+#include "api/query/allocation_filter.hpp"
+#include "api/query/network_filter.hpp"
+#include "api/query/pinned_reader.hpp"
+#include "api/routes/transactions.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operations_max ids
+// Every operation holds a copy of the new values. All copies must fit into one log entry.
+constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
+
+// What a request selects and changes, and what has been found so far.
+struct BulkChange {
+  Caller caller;
+  Filter filter;
+  NetworkFilter networks;        // only the filters that `filter` lacks
+  AllocationFilter allocations;  // likewise
+  bool has_ids = false;
+  std::set<std::uint64_t> ids;  // from the request or from the survey
+  ipam::Operation operation;    // It has a placeholder for the id.
+  std::size_t operation_bytes = 0;
+  std::vector<std::string> added_tags;
+  std::vector<std::string> removed_tags;
+  std::optional<std::uint64_t> expected_count;
+  std::vector<std::string> matched;  // the ids in the transaction
+
+  // The revision of the change, and what is needed to look it up for a retry.
+  ipam::Revision revision;
+  const ipam::StateMachine* state = nullptr;
+  ipam::CommandVersion version = 0;
+  ipam::Command key;
+
+  template <class Plan, class Object>
+  bool selects(const Plan& plan, const Object& object) const {
+    if constexpr (std::is_same_v<Object, ipam::Network>)
+      if (!networks.matches(object)) return false;
+    if constexpr (std::is_same_v<Object, ipam::Allocation>)
+      if (!allocations.admits(object, nullptr)) return false;
+    if constexpr (requires { object.network_id; })
+      if (caller.is_limited() && !caller.network(plan, object.network_id)) return false;
+    return filter.admits_in(plan, object);
+  }
+};
+
+template <class Object>
+class BulkSurvey : public PinnedReader {
+ public:
+  BulkSurvey(std::shared_ptr<BulkChange> change, ipam::Table table)
+      : change_(std::move(change)), table_(table) {}
+
+ private:
+  Step step(const ipam::PinnedView& plan) override {
+    if (!std::exchange(has_begun_, true)) {
+      change_->filter.resolve(plan.current());
+      candidates_ = Candidates(table_, change_->filter);
+    }
+    candidates_.gather(plan.current(), plan.current());
+    std::size_t visits = 0;
+    bool is_paused = false;
+    candidates_.visit<Object>(plan.current(), plan, position_, [&](const Object& object) {
+      position_ = object.id.value();
+      is_paused = visits++ == list_visits_max;
+      if (!is_paused && change_->selects(plan, object)) change_->ids.insert(position_);
+      return !is_paused && change_->ids.size() <= ipam::operations_max;
+    });
+    if (is_paused) return Yield{};
+    return no_content();
+  }
+
+  const std::shared_ptr<BulkChange> change_;
+  const ipam::Table table_;
+  Candidates candidates_;
+  bool has_begun_ = false;
+  std::uint64_t position_ = 1;
+};
+
+// Each returns a pointer or an optional, which is empty if there is no such object.
+auto bulk_object(const ipam::StateMachine& state, ipam::NetworkId id) { return state.network(id); }
+auto bulk_object(const ipam::StateMachine& state, ipam::AllocationId id) {
+  return state.allocation(id);
+}
+auto bulk_object(const ipam::StateMachine& state, ipam::ReservationId id) {
+  return state.reservation(id);
+}
+auto bulk_object(const ipam::StateMachine& state, ipam::VlanId id) {
+  return state.catalog().vlan(id);
+}
+
+std::vector<std::string> retagged(std::vector<std::string> tags, const BulkChange& change) {
+  for (const std::string& tag : change.removed_tags) std::erase(tags, tag);
+  for (const std::string& tag : change.added_tags)
+    if (std::ranges::find(tags, tag) == tags.end()) tags.push_back(tag);
+  return tags;
+}
+
+template <class Object>
+ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
+  ipam::Operation operation = change.operation;
+  operation.if_revision = object.revision;
+  const auto complete = [&](auto& command) {
+    if constexpr (requires { command.id = object.id; }) command.id = object.id;
+    if constexpr (requires { command.tags.has_value(); })
+      if (!change.added_tags.empty() || !change.removed_tags.empty())
+        command.tags = retagged(command.tags.value_or(object.tags), change);
+  };
+  std::visit(complete, operation.body);
+  return operation;
+}
+
+// Fills in the operations, and returns the first listed id that does not exist.
+template <class Object>
+std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::StateMachine& state,
+                                               ipam::Transaction& transaction) {
+  for (const std::uint64_t number : change.ids) {
+    const decltype(Object::id) id(number);
+    const auto object = bulk_object(state, id);
+    if (object && change.selects(state, *object)) {
+      transaction.operations.push_back(bulk_operation(change, *object));
+      change.matched.push_back(ipam::to_string(id));
+    } else if (change.has_ids) {
+      return ipam::to_string(id);
+    }
+  }
+  return std::nullopt;
+}
+
+template <class Object>
+std::shared_ptr<ListReader> make_bulk_survey(std::shared_ptr<BulkChange> change,
+                                             ipam::Table table) {
+  return std::make_shared<BulkSurvey<Object>>(std::move(change), table);
+}
+
+struct BulkType {
+  std::string_view name;
+  std::string_view ending;  // the operation besides "update"
+  std::string_view id_prefix;
+  ipam::Table table;
+  Problem not_found;
+  Handler* list;  // `where` has the filters of this route. It is null if ids are required.
+  decltype(&make_bulk_survey<ipam::Network>) survey;
+  decltype(&add_bulk_operations<ipam::Network>) add_operations;
+};
+
+constexpr BulkType bulk_types[] = {
+    {"network", "delete", "net-", ipam::Table::networks, Problem::network_not_found, list_networks,
+     make_bulk_survey<ipam::Network>, add_bulk_operations<ipam::Network>},
+    {"allocation", "release", "alloc-", ipam::Table::allocations, Problem::allocation_not_found,
+     list_allocations, make_bulk_survey<ipam::Allocation>, add_bulk_operations<ipam::Allocation>},
+    {"reservation", "delete", "res-", ipam::Table::reservations, Problem::reservation_not_found,
+     list_reservations, make_bulk_survey<ipam::Reservation>,
+     add_bulk_operations<ipam::Reservation>},
+    {"vlan", "delete", "vlan-", ipam::Table::vlans, Problem::vlan_not_found, nullptr, nullptr,
+     add_bulk_operations<ipam::Vlan>},
+};
+
+const BulkType* read_bulk_type(Fields& fields, const std::string& op) {
+  std::vector<std::string> known;
+  for (const BulkType& type : bulk_types)
+    for (const std::string_view verb : {std::string_view("update"), type.ending})
+      if (op == known.emplace_back(fmt::format("{}.{}", type.name, verb))) return &type;
+  fields.complain(Problem::invalid_field,
+                  fmt::format("\"op\" must be one of: {}", fmt::join(known, ", ")));
+  return nullptr;
+}
+
+void read_bulk_ids(Fields& fields, const BulkType& type, BulkChange& change) {
+  change.has_ids = true;
+  for (const std::string& text : fields.texts("ids", ipam::operations_max)) {
+    const auto number = text.starts_with(type.id_prefix)
+                            ? parse_whole_number(text.substr(type.id_prefix.size()))
+                            : std::nullopt;
+    if (number)
+      change.ids.insert(*number);
+    else
+      fields.complain(Problem::invalid_field,
+                      fmt::format("ids must have {} ids such as {}1, not {}", type.name,
+                                  type.id_prefix, quoted(text)));
+  }
+  if (change.ids.empty()) fields.complain(Problem::invalid_field, "ids must not be empty");
+}
+
+// The error is the response.
+std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& type,
+                                               BulkChange& change) {
+  std::vector<std::string_view> known;
+  if (type.table == ipam::Table::reservations) known = {"network_id", "vrf", "within"};
+  for (const Route& route : route_table())
+    for (const std::string_view name : route.filters)
+      if (route.handler == type.list && !name.empty()) known.push_back(name);
+  const Query query(read_where(fields, known));
+  if (fields.problem()) return fields.problem();
+  if (type.table == ipam::Table::networks) {
+    auto networks = NetworkFilter::read(query);
+    if (!networks) return networks.error();
+    change.networks = *std::move(networks);
+    change.networks.attributes = Filter();
+  } else if (type.table == ipam::Table::allocations) {
+    auto allocations = AllocationFilter::read(query);
+    if (!allocations) return allocations.error();
+    change.allocations = *std::move(allocations);
+    change.allocations.attributes = Filter();
+  }
+  auto filter = Filter::read(query.pairs());
+  if (!filter) return filter.error();
+  change.filter = *std::move(filter);
+  return std::nullopt;
+}
+
+// The error is the response.
+std::optional<http::Response> read_bulk_operation(Fields& fields, const std::string& op,
+                                                  const BulkType& type, BulkChange& change) {
+  change.added_tags = fields.tags("add_tags");
+  change.removed_tags = fields.tags("remove_tags");
+  const boost::json::object* const set = fields.object("set");
+  boost::json::object object = set != nullptr ? *set : boost::json::object();
+  for (const char* const name : {"op", "id", "fence", "cidr", "vrf", "where"})
+    if (object.contains(name))
+      fields.complain(Problem::invalid_field,
+                      fmt::format("{} cannot be set in a bulk change", name));
+  const bool changes_tags = !change.added_tags.empty() || !change.removed_tags.empty();
+  if (op.ends_with(".update") && object.empty() && !changes_tags)
+    fields.complain(Problem::invalid_field, op + " needs set, add_tags or remove_tags");
+  if (!op.ends_with(".update") && changes_tags)
+    fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
+  if (fields.problem()) return fields.problem();
+  change.operation_bytes = boost::json::serialize(object).size();
+  object["op"] = op;
+  object["id"] = fmt::format("{}1", type.id_prefix);
+  boost::json::value value(std::move(object));
+  auto operation = read_operation(value);
+  if (!operation) return operation.error();
+  change.operation = *std::move(operation);
+  return std::nullopt;
+}
+
+http::Response bulk_report(const BulkChange& change, std::size_t count, bool dry_run) {
+  std::string body;
+  JsonWriter json(body);
+  json.begin_object();
+  json.count("count", count);
+  if (dry_run || count == 0) json.null("revision");
+  else json.count("revision", change.revision.value());
+  if (dry_run) {
+    json.key("ids");
+    json.begin_array();
+    for (const std::string& id : change.matched) json.text(id);
+    json.end_array();
+  }
+  json.end_object();
+  return json_response(200, std::move(body));
+}
+
+// Returns the response if there is nothing to propose.
+std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
+                                           const ipam::StateMachine& state,
+                                           ipam::Command& command) {
+  const std::size_t count_max =
+      std::min(ipam::operations_max, bulk_copies_bytes_max / change.operation_bytes);
+  if (change.ids.size() > count_max)
+    return problem(Problem::too_much_to_move,
+                   fmt::format("more than {} {}s match, which is more than one transaction can "
+                               "change. Nothing was changed. Use a narrower filter, such as "
+                               "within, and send several requests", count_max, type.name));
+  ipam::Transaction transaction;
+  if (const auto missing = type.add_operations(change, state, transaction))
+    return problem(type.not_found, fmt::format("{} not found: {}. Nothing was changed", type.name,
+                                               *missing));
+  const std::size_t count = transaction.operations.size();
+  if (change.expected_count && *change.expected_count != count)
+    return problem_with(Problem::precondition_failed,
+                        fmt::format("the number of matching {}s is {}, not {} as expected. Nothing "
+                                    "was changed. Check the filter and try again",
+                                    type.name, count, *change.expected_count),
+                        "count", count);
+  if (count == 0) return bulk_report(change, 0, dry_run);
+  command.body = std::move(transaction);
+  return std::nullopt;
+}
+
+// A retry may match other objects than the first request, so this relies on the outcome.
+http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::Outcome& outcome) {
+  if (const auto* const outcomes = std::get_if<ipam::Outcomes>(&outcome))
+    return bulk_report(change, outcomes->of_operations.size(), dry_run);
+  ipam::Error error = std::get<ipam::Error>(outcome);
+  if (error.code == ipam::ErrorCode::precondition_failed)
+    return problem(Problem::precondition_failed,
+                   "another client changed one of the objects at the same time. Nothing was "
+                   "changed. Try again");
+  error.operation.reset();
+  return problem(error);
+}
+
+Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type, bool dry_run) {
+  Write write{{.body = ipam::Transaction()}, [change, dry_run](const ipam::Outcome& outcome) {
+                return render_bulk(*change, dry_run, outcome);
+              }};
+  write.prepare = [change, type, dry_run](const ipam::StateMachine& state,
+                                          ipam::CommandVersion version, ipam::Command& command) {
+    change->state = &state;
+    change->version = version;
+    change->key = {command.actor, {}, command.idempotency, {}, command.token};
+    return prepare_bulk(*change, *type, dry_run, state, command);
+  };
+  if (!change->has_ids) write.survey = type->survey(change, type->table);
+  write.on_applied = [change](ipam::Revision revision) { change->revision = revision; };
+  write.replay = [change](const ipam::Outcome&) -> std::shared_ptr<ListReader> {
+    if (const auto* const kept = change->state->kept_outcome(change->key, change->version))
+      change->revision = kept->revision;
+    return nullptr;
+  };
+  return write;
+}
+
+}  // namespace
+
+Body change_in_bulk(const Call& call) {
+  auto fields = Fields::read(call, {"op", "where", "ids", "set", "add_tags", "remove_tags",
+                                    "expected_count", "dry_run"}, bulk_body_bytes_max);
+  if (!fields) return Answer{std::move(fields.error())};
+  const auto change = std::make_shared<BulkChange>();
+  change->caller = call.caller;
+  change->expected_count = fields->whole_number("expected_count", ipam::operations_max);
+  const bool dry_run = fields->boolean("dry_run").value_or(false);
+  const std::string op = fields->unchecked_text("op").value_or("");
+  const BulkType* const type = read_bulk_type(*fields, op);
+  if (fields->has("where") == fields->has("ids"))
+    fields->complain(Problem::invalid_field, "give either where or ids to select the objects");
+  if (type != nullptr && type->list == nullptr) {
+    if (fields->has("where")) fields->complain(Problem::invalid_field, "select VLANs with ids");
+    if (call.caller.is_limited())
+      fields->complain(Problem::forbidden, "a token that is limited to VRFs cannot change VLANs");
+  }
+  if (const auto& refusal = fields->problem()) return Answer{*refusal};
+  ASSERT(type != nullptr);
+  if (fields->has("ids")) read_bulk_ids(*fields, *type, *change);
+  else if (auto refusal = read_bulk_filter(*fields, *type, *change)) return Answer{*refusal};
+  if (auto refusal = read_bulk_operation(*fields, op, *type, *change)) return Answer{*refusal};
+  change->networks.caller = call.caller;
+  return write_or_dry_run(dry_run, bulk_write(change, type, dry_run));
+}
+
+}  // namespace api

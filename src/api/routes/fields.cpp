@@ -1,0 +1,222 @@
+// GET /fields: the tags, metadata keys and metadata values that one type of object uses, with
+// counts. Forms take their suggestions from it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "api/core/render.hpp"
+#include "api/filter/candidates.hpp"
+#include "api/query/pinned_reader.hpp"
+#include "base/ascii.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::uint64_t field_values_default = 100;
+constexpr std::uint64_t field_values_max = 1000;  // for each key in the response
+// These bound the time and the memory of one request. Beyond them, the response is incomplete.
+constexpr std::uint64_t field_objects_max = 100'000;
+constexpr std::size_t field_counters_max = 20'000;  // distinct keys and values
+constexpr std::size_t field_step_entries = 4000;    // objects, tags and values in one step
+
+constexpr std::pair<std::string_view, ipam::Table> field_types[] = {
+    {"network", ipam::Table::networks},
+    {"allocation", ipam::Table::allocations},
+    {"reservation", ipam::Table::reservations},
+    {"vlan", ipam::Table::vlans}};
+
+struct WantedFields {
+  Caller caller;
+  ipam::Table table = ipam::Table::networks;
+  bool has_tags = true;
+  bool has_metadata = true;
+  std::optional<std::string> key = {};  // of the metadata
+  std::string prefix = {};
+  std::uint64_t limit = field_values_default;
+};
+
+struct FieldUse {
+  std::uint64_t count = 0;  // the sum for all values
+  std::map<std::string, std::uint64_t> values;
+  bool lacks_values = false;
+};
+
+class FieldCounter : public PinnedReader {
+ public:
+  explicit FieldCounter(WantedFields wanted) : wanted_(std::move(wanted)) {}
+
+ private:
+  Step step(const ipam::PinnedView& plan) override {
+    if (position_ == 0) label_kind_ = label_kind_to_read(plan.current());
+    entries_ = 0;
+    is_paused_ = false;
+    if (label_kind_) count_labels(plan.current().catalog(), *label_kind_);
+    else if (wanted_.table == ipam::Table::networks) count_objects<ipam::Network>(plan);
+    else if (wanted_.table == ipam::Table::allocations) count_objects<ipam::Allocation>(plan);
+    else if (wanted_.table == ipam::Table::vlans) count_objects<ipam::Vlan>(plan);
+    else count_objects<ipam::Reservation>(plan);
+    if (is_paused_) return Yield{};
+    return response();
+  }
+
+  // If there are too many objects to examine, the labels and the index still have the values of
+  // one documented key. They cover all VRFs, so a limited token cannot use them.
+  std::optional<ipam::LabelKind> label_kind_to_read(const ipam::StateMachine& state) const {
+    std::size_t objects = 0;
+    if (wanted_.table == ipam::Table::networks) objects = state.network_count();
+    if (wanted_.table == ipam::Table::allocations) objects = state.allocation_count();
+    if (objects <= field_objects_max || wanted_.caller.is_limited()) return std::nullopt;
+    if (!wanted_.has_metadata) return ipam::LabelKind::tag;
+    const auto kind = ipam::parse_label_kind(wanted_.key.value_or(""));
+    if (!kind || *kind == ipam::LabelKind::tag || !ipam::uses_labels(wanted_.table, *kind))
+      return std::nullopt;
+    return kind;
+  }
+
+  // Returns false if the step or the request must end before the object with this id.
+  bool goes_on_at(std::uint64_t id, bool is_counted) {
+    position_ = id;
+    is_paused_ = entries_++ >= field_step_entries;
+    if (is_paused_) return false;
+    if (!is_counted || examined_++ < field_objects_max) return true;
+    is_complete_ = false;
+    return false;
+  }
+
+  void count_labels(const ipam::Catalog& catalog, ipam::LabelKind kind) {
+    constexpr std::uint64_t ids_per_entry = 200;  // Counting them costs as much as one entry.
+    catalog.labels().visit(kind, ipam::LabelId(position_), [&](const ipam::Label& label) {
+      if (!goes_on_at(label.id.value(), true)) return false;
+      if (!has_prefix(label.name)) return true;
+      const auto uses = catalog.terms(wanted_.table).count(ipam::Term::label(kind, label.name));
+      entries_ += uses / ids_per_entry;
+      if (uses > 0) add(wanted_.key ? keys_[*wanted_.key] : tags_, label.name, uses);
+      return true;
+    });
+  }
+
+  template <class Object>
+  void count_objects(const ipam::PinnedView& plan) {
+    visit_by_id<Object>(plan, position_, [&](const Object& object) {
+      const bool is_seen = this->may_see(plan, object);
+      if (!goes_on_at(object.id.value(), is_seen)) return false;
+      if (is_seen) count(object.tags, ipam::metadata_of(object));
+      return true;
+    });
+  }
+
+  bool may_see(const ipam::PinnedView&, const ipam::Network& network) const {
+    return wanted_.caller.may_see(network.vrf);
+  }
+  bool may_see(const ipam::PinnedView&, const ipam::Vlan& vlan) const {
+    return !vlan.is_implicit && !wanted_.caller.is_limited();
+  }
+  bool may_see(const ipam::PinnedView& plan, const auto& range) const {
+    return !wanted_.caller.is_limited() || wanted_.caller.network(plan, range.network_id);
+  }
+
+  bool has_prefix(std::string_view value) const {
+    return base::equal_ignoring_case(value.substr(0, wanted_.prefix.size()), wanted_.prefix);
+  }
+
+  void count(const std::vector<std::string>& tags, const ipam::Metadata& metadata) {
+    entries_ += tags.size() + metadata.size();
+    for (const std::string& tag : tags)
+      if (wanted_.has_tags && has_prefix(tag)) add(tags_, tag, 1);
+    for (const auto& [key, value] : metadata) {
+      if (!wanted_.has_metadata || (wanted_.key && key != *wanted_.key) || !has_prefix(value))
+        continue;
+      if (keys_.contains(key) || keys_.size() < field_values_max) add(keys_[key], value, 1);
+      else is_complete_ = false;
+    }
+  }
+
+  void add(FieldUse& use, const std::string& value, std::uint64_t uses) {
+    use.count += uses;
+    if (const auto known = use.values.find(value); known != use.values.end()) {
+      known->second += uses;
+    } else if (counters_ < field_counters_max) {
+      ++counters_;
+      use.values.emplace(value, uses);
+    } else {
+      use.lacks_values = true;
+    }
+  }
+
+  void write_use(JsonWriter& json, const FieldUse& use) const {
+    std::vector<std::pair<std::string_view, std::uint64_t>> values(use.values.begin(),
+                                                                   use.values.end());
+    std::ranges::stable_sort(values, [](auto& a, auto& b) { return a.second > b.second; });
+    json.count("count", use.count);
+    json.boolean("truncated", use.lacks_values || values.size() > wanted_.limit);
+    values.resize(std::min<std::size_t>(values.size(), wanted_.limit));
+    json.key("values");
+    json.begin_array();
+    for (const auto& [value, uses] : values) {
+      json.begin_object();
+      json.text("value", value);
+      json.count("count", uses);
+      json.end_object();
+    }
+    json.end_array();
+  }
+
+  http::Response response() const {
+    http::Response answer = list_head(revision());
+    JsonWriter json(answer.body);
+    json.begin_object();
+    json.boolean("complete", is_complete_);
+    json.key("tags");
+    json.begin_object();
+    write_use(json, tags_);
+    json.end_object();
+    json.key("metadata");
+    json.begin_array();
+    for (const auto& [key, use] : keys_) {
+      json.begin_object();
+      json.text("key", key);
+      write_use(json, use);
+      json.end_object();
+    }
+    json.end_array();
+    json.end_object();
+    return answer;
+  }
+
+  const WantedFields wanted_;
+  std::optional<ipam::LabelKind> label_kind_;
+  std::uint64_t position_ = 0;
+  std::uint64_t examined_ = 0;
+  std::size_t entries_ = 0;  // in this step
+  std::size_t counters_ = 0;
+  bool is_paused_ = false;
+  bool is_complete_ = true;
+  FieldUse tags_;
+  std::map<std::string, FieldUse> keys_;
+};
+
+}  // namespace
+
+Body list_fields(const Call& call) {
+  WantedFields wanted{call.caller};
+  const std::string type = call.query.text("type").value_or("network");
+  const auto* const known = std::find_if(std::begin(field_types), std::end(field_types),
+                                         [&](const auto& one) { return one.first == type; });
+  if (known == std::end(field_types))
+    return Answer{invalid_parameter("type must be network, allocation, reservation or vlan, not " +
+                                    quoted(type))};
+  wanted.table = known->second;
+  if (const std::string* const key = call.query.find("key")) {
+    wanted.has_tags = *key == "tag";
+    wanted.has_metadata = !wanted.has_tags;
+    if (wanted.has_metadata) wanted.key = std::string(metadata_key_of(*key).value_or(*key));
+  }
+  wanted.prefix = call.query.text("prefix").value_or("");
+  const auto limit = call.query.whole_number("limit", field_values_max, field_values_default);
+  if (!limit) return Answer{limit.error()};
+  wanted.limit = *limit;
+  return ReadList{call.consistency, std::make_shared<FieldCounter>(std::move(wanted))};
+}
+
+}  // namespace api

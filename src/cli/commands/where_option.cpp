@@ -1,0 +1,189 @@
+#include "cli/commands/where_option.hpp"
+
+#include <fmt/format.h>
+
+#include "api/filter/filter_names.hpp"
+
+namespace cli {
+namespace {
+
+boost::json::object where_object(const Query& filters) {
+  boost::json::object where;
+  for (const auto& [name, value] : filters) {
+    boost::json::value& values = where[name];
+    (values.is_array() ? values.get_array() : values.emplace_array()).emplace_back(value);
+  }
+  return where;
+}
+
+boost::json::object bulk_body(const Arguments& arguments, std::string_view op,
+                              boost::json::object fields) {
+  boost::json::object body;
+  body["op"] = std::string(op);
+  if (!fields.empty()) body["set"] = std::move(fields);
+  for (const auto& [option, name] :
+       {std::pair{"add-tag", "add_tags"}, {"remove-tag", "remove_tags"}}) {
+    const std::vector<std::string> tags = arguments.all(option);
+    if (!tags.empty()) body[name] = boost::json::array(tags.begin(), tags.end());
+  }
+  return body;
+}
+
+// The words for an operation such as "allocation.release".
+struct BulkWords {
+  explicit BulkWords(std::string_view op)
+      : noun(op.substr(0, op.find('.'))), verb(op.substr(op.find('.') + 1)) {}
+
+  std::string objects(const std::string& count) const {
+    return fmt::format("{} {}{}", count, noun, count == "1" ? "" : "s");
+  }
+
+  std::string_view noun;
+  std::string_view verb;
+};
+
+CommandResult print_bulk_report(Context& context, const BulkWords& words,
+                                const std::string& answer) {
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, answer);
+    return base::Ok{};
+  }
+  auto report = context.client.object(answer);
+  if (!report) return base::fail(report.error());
+  const std::string count = text_of(*report, "count");
+  const std::string revision = text_of(*report, "revision");
+  if (context.format == OutputFormat::csv) {
+    print_rows(context, {{"Count", field("count")}, {"Revision", field("revision")}}, {*report});
+  } else if (count == "0") {
+    context.io.out << fmt::format("No {}s match, so nothing was changed\n", words.noun);
+  } else if (revision.empty()) {
+    context.io.out << fmt::format("Nothing was changed; {} would be {}d\n", words.objects(count),
+                                  words.verb);
+    print_field(context.io, "IDs", text_of(*report, "ids"));
+  } else {
+    context.io.out << fmt::format("{} {}d successfully\nTo reverse this, run: ipam undo {}\n",
+                                  words.objects(count), words.verb, revision);
+  }
+  return base::Ok{};
+}
+
+CommandResult send_bulk(Context& context, const BulkWords& words,
+                        const boost::json::object& body) {
+  auto answer = context.client.post("/bulk", body);
+  if (!answer) return base::fail(answer.error());
+  return print_bulk_report(context, words, *answer);
+}
+
+// The change is sent with the count that the user confirmed, so it cannot affect more objects.
+CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
+  body["dry_run"] = true;
+  auto answer = context.client.post("/bulk", body);
+  if (!answer) return base::fail(answer.error());
+  auto report = context.client.object(*answer);
+  if (!report) return base::fail(report.error());
+  const std::string count = text_of(*report, "count");
+  if (count == "0") return print_bulk_report(context, words, *answer);
+  if (!context.io.has_user)
+    return base::fail(usage(
+        fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
+                    words.verb, words.objects(count))));
+  context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
+                                words.objects(count))
+                 << std::flush;
+  std::string reply;
+  std::getline(*context.io.in, reply);
+  if (reply != "y" && reply != "Y" && reply != "yes")
+    return base::fail(failed("nothing was changed"));
+  body.erase("dry_run");
+  body["expected_count"] = (*report)["count"];
+  return send_bulk(context, words, body);
+}
+
+}  // namespace
+
+OptionSpec where_option(std::string_view purpose) {
+  return {.name = "where",
+          .value_name = "KEY=VALUE",
+          .help = fmt::format("{} that match this filter, such as site=London; repeat the option "
+                              "to combine filters", purpose),
+          .repeats = true};
+}
+
+CommandResult add_where(const Arguments& arguments, Query& query) {
+  for (const std::string& filter : arguments.all("where")) {
+    const std::size_t equals = filter.find('=');
+    if (equals == 0 || equals == std::string::npos)
+      return base::fail(usage(
+          fmt::format("--where must be KEY=VALUE, such as site=London, not '{}'", filter)));
+    const std::string name = filter.substr(0, equals);
+    query.emplace_back(api::is_filter_name(name) ? name : "metadata." + name,
+                       filter.substr(equals + 1));
+  }
+  return base::Ok{};
+}
+
+CommandResult put_where(const Arguments& arguments, boost::json::object& body) {
+  Query filters;
+  if (auto added = add_where(arguments, filters); !added) return added;
+  for (const char* const option : {"vrf", "from-vrf"})
+    if (const auto vrf = arguments.get(option)) filters.emplace_back("vrf", *vrf);
+  body["where"] = where_object(filters);
+  return base::Ok{};
+}
+
+std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
+                                          std::string_view purpose) {
+  options.push_back(where_option(purpose));
+  options.back().replaces_positionals = true;
+  options.push_back({.name = "dry-run",
+                     .help = "with --where: show what matches without changing anything",
+                     .needs = "where"});
+  options.push_back({.name = "yes",
+                     .short_name = 'y',
+                     .help = "with --where: do not ask for confirmation",
+                     .needs = "where"});
+  return options;
+}
+
+std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
+                                               std::string_view purpose) {
+  for (const std::string verb : {"add", "remove"})
+    options.push_back({.name = verb + "-tag",
+                       .value_name = "TAG",
+                       .help = verb + " this tag and keep the others; can be repeated",
+                       .repeats = true});
+  return with_bulk_options(std::move(options), purpose);
+}
+
+bool changes_tags(const Arguments& arguments) {
+  return arguments.has("add-tag") || arguments.has("remove-tag");
+}
+
+CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields) {
+  const Arguments& arguments = context.arguments;
+  boost::json::object body = bulk_body(arguments, op, std::move(fields));
+  if (auto put = put_where(arguments, body); !put) return put;
+  if (const auto name = arguments.get("network-id")) {
+    auto id = find_network(context, *name);
+    if (!id) return base::fail(id.error());
+    if (!body["where"].as_object().emplace("network_id", *id).second)
+      return base::fail(usage("--network-id and --where network_id cannot be combined"));
+  }
+  if (arguments.has("dry-run")) body["dry_run"] = true;
+  if (arguments.has("dry-run") || arguments.has("yes"))
+    return send_bulk(context, BulkWords(op), body);
+  return confirm_and_send(context, BulkWords(op), std::move(body));
+}
+
+CommandResult change_tags(Context& context, std::string_view op, const std::string& id,
+                          boost::json::object fields) {
+  for (const char* const option : {"fence", "cidr", "vrf"})
+    if (fields.contains(option))
+      return base::fail(
+          usage(fmt::format("--{} cannot be combined with --add-tag or --remove-tag", option)));
+  boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
+  body["ids"].emplace_array().emplace_back(id);
+  return send_bulk(context, BulkWords(op), body);
+}
+
+}  // namespace cli

@@ -1,0 +1,34 @@
+// The --where option: filters for lists, the choice of a network, and bulk changes.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/commands.hpp"
+
+namespace cli {
+
+// `purpose` completes "… that match this filter", as in "list only networks".
+OptionSpec where_option(std::string_view purpose);
+// Appends the filters of --where. A name that is not a filter of the API is a metadata key.
+CommandResult add_where(const Arguments& arguments, Query& query);
+// Puts the filters of --where, and --vrf if it is given, into the body as `where`.
+CommandResult put_where(const Arguments& arguments, boost::json::object& body);
+
+// Appends --where, which replaces the command's arguments, --dry-run and --yes.
+std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
+                                          std::string_view purpose);
+// The same for an edit command, which also gets --add-tag and --remove-tag.
+std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
+                                               std::string_view purpose);
+bool changes_tags(const Arguments& arguments);
+
+// Applies an operation such as "network.update" to everything that matches --where. It shows the
+// number of objects and asks first, unless --yes is given.
+CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields);
+// Updates one object with the fields, --add-tag and --remove-tag.
+CommandResult change_tags(Context& context, std::string_view op, const std::string& id,
+                          boost::json::object fields);
+
+}  // namespace cli
