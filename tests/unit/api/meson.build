@@ -9,6 +9,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'tokens_test.cpp', 'transactions_test.cpp', 'two_teams_test.cpp', 'vrfs_test.cpp', 'watch_hub_test.cpp',
   'vlans_test.cpp',
   'fullest_test.cpp', 'networks_by_cidr_test.cpp',
+  'filters_test.cpp',
   dependencies: [calm, unit, api]), timeout: 120, priority: 1)
 
 # These tests use NetBox's routes as well.

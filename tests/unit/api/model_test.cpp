@@ -60,7 +60,8 @@ class WriteGenerator {
   http::Request next() {
     if (random_.chance(15)) return catalog_write();
     const std::uint64_t kind = random_.below(100);
-    if (kind < 35) return network_write();
+    if (kind < 10) return filtered_write();
+    if (kind < 40) return network_write();
     if (kind < 70) return allocation_write();
     if (kind < 85) return netbox_write();
     return other_write();
@@ -161,6 +162,22 @@ class WriteGenerator {
         return patch_json("allocations/" + id_in(lists_.allocations),
                           {{"mac", "001c.c478.ec46"}, {"metadata", site}});
       default: return patch_json(network, {{"vlan", vid}, {"metadata", site}});
+    }
+  }
+
+  http::Request filtered_write() {
+    const json::object site = {{"site", one_of(random_, {"north", "south"})}};
+    switch (random_.below(7)) {
+      case 0: return post_json("allocations", {{"where", site}});
+      case 1: return post_json("networks/subnets", {{"where", site}, {"prefix_length", length()}});
+      case 2: return post_json("bulk", {{"op", "allocation.release"}, {"where", site}});
+      case 3:
+        return post_json("bulk", {{"op", "allocation.update"}, {"where", site},
+                                  {"add_tags", json::array(1, json::value("marked"))}});
+      default:
+        return post_json("bulk", {{"op", "network.update"},
+                                  {"where", json::object{{"within", cidr()}}},
+                                  {"set", json::object{{"metadata", site}}}});
     }
   }
 
@@ -379,6 +396,8 @@ class Recording {
         address_text_(succeed(world, get(address_target_))) {
     std::vector<std::string> targets = {"networks?sort=-id", "networks?parent=none",
                                         "allocations?sort=id", "allocations?all=true",
+                                        "networks?site=north", "allocations?site=north",
+                                        "allocations?site=south&sort=-id", "allocations?tag=marked",
                                         "allocations?ip=" + ipam::to_string(address_)};
     if (!lists.networks.empty()) {
       const std::string id = generator.id_in(lists.networks);

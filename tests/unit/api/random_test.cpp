@@ -17,7 +17,8 @@ const char* const names[] = {"cidr", "network_id", "count", "hostname", "descrip
                              "ttl", "ttl_hours", "node_id", "addr", "foo", "ip", "force",
                              "range_start", "range_end", "exclude", "align", "contiguous",
                              "strategy", "unique_hostname", "owner", "metadata", "fence", "dry_run",
-                             "operations", "op", "id", "vrf", "name", "prefix_length"};
+                             "operations", "op", "id", "vrf", "name", "prefix_length",
+                             "where", "ids", "set", "add_tags"};
 const char* const values[] = {"\"10.0.0.0/24\"", "\"10.0.0.0/25\"", "\"2001:db8::/32\"",
                               "\"net-1\"", "\"net-2\"", "1", "0", "-1", "1.5", "1e30", "300",
                               "18446744073709551615", "null", "true", "[]", "[\"a\",\"b\"]",
@@ -37,7 +38,8 @@ const char* const targets[] = {"networks", "networks/net-1", "networks/net-1/sta
                                "networks/net-1/free?prefix_length=26", "networks/net-1/free",
                                "networks/net-1/subnets", "vrfs", "vrfs/blue", "vrfs/vrf-1",
                                "networks?vrf=blue&q=1", "networks?within=10.0.0.0/8",
-                               "networks?contains=10.0.0.1&family=4", "nope", "/"};
+                               "networks?contains=10.0.0.1&family=4", "nope", "/",
+                               "bulk", "networks/subnets", "fields", "allocations?site=a"};
 
 template <class T, std::size_t size>
 T pick(base::Random& random, T const (&from)[size]) {
@@ -90,6 +92,8 @@ const std::map<std::string, Strings> edge_fields = {
     {"networks/{id}",
      {"|", "cidr", "pool", "vrf", "gateway", "threshold_percent", "quarantine_seconds", "vlan"}},
     {"subnets", {"prefix_length", "|", "count", "strategy", "vlan", "gateway"}},
+    {"networks/subnets", {"where"}},
+    {"bulk", {"op", "where", "|", "expected_count", "dry_run"}},
     {"split", {"prefix_length", "|", "dry_run"}},
     {"merge", {"ids", "|", "dry_run"}},
     {"reservations", {"start", "|", "end", "dry_run"}},
@@ -190,6 +194,7 @@ class EdgeRequests {
         {"vid", {"0", "1", "4094", "4095"}}, {"vlan", {"1", "4094", "4095", "vlan-1"}},
         {"vid_ranges", {"1-1", "4094-4094", "1-4095"}}, {"group", {"", "blue"}},
         {"kind", {"site", "vlan_group", "tag"}}, {"mac", {"ff:ff:ff:ff:ff:ff", "0:0:0:0:0:0", ":"}},
+        {"op", {"allocation.release", "network.delete", "reservation.delete", "vlan.delete"}},
         {"family", {"4", "6"}}, {"addr", {"node:65535", "node:0"}}};
     return one_of(random_, words.contains(name) ? words.at(name) : edge_numbers);
   }
@@ -199,6 +204,7 @@ class EdgeRequests {
       const std::string first = network_id();
       return fmt::format(R"(["{}","{}"])", first, network_id());
     }
+    if (name == "where") return fmt::format(R"({{"within":"{}"}})", value_of("within"));
     if (name == "exclude") {
       const std::string first = value_of("ip");
       return fmt::format(R"(["{}-{}"])", first, value_of("ip"));

@@ -97,6 +97,12 @@ class Teams {
           if (parameter == "vrf") queries.insert(queries.end(), {"vrf=blue", "vrf=red"});
           if (parameter == "q" && route.pattern == "/search")
             queries.insert(queries.end(), {"q=web&limit=1", "q=10.0.0.1&limit=1"});
+          if (parameter == "site")
+            for (const std::string filter : {"site=London", "tag=t&vlan=7", "metadata.team=red"})
+              queries.insert(queries.end(), {filter, filter + "&limit=1",
+                                             filter + "&network_id=" + any("net-", 12)});
+          if (parameter == "type")
+            queries.insert(queries.end(), {"type=allocation", "type=reservation", "type=vlan"});
           if (parameter == "since") queries.push_back("since=0");
           for (const char* name : {"stats", "free", "count"})
             if (parameter == name) queries.push_back(std::string(name) + "=true");
@@ -309,7 +315,7 @@ class Teams {
                    fmt::format(R"({{"vlan":{0},"metadata":{{"site":"s","tenant":"of {1}",)"
                                R"("vlan_name":"of {1}"}}}})",
                                random_.between(1, 2), vrf));
-    switch (random_.below(26)) {
+    switch (random_.below(33)) {
       case 0:
       case 1:
       case 2:
@@ -359,6 +365,23 @@ class Teams {
                        fmt::format("cidr,vrf,description\n{0},blue,new\n{0},red,new\n",
                                    cidrs[random_.below(std::size(cidrs))]),
                        "text/csv");
+      case 25:
+      case 26:
+        return patch("networks/" + network,
+                     fmt::format(R"({{"metadata":{{"site":"London","vlan":"7","team":"{}"}}}})",
+                                 vrf));
+      case 27: return post("allocations", R"({"where":{"site":"London"},"tags":["t"]})");
+      case 28:
+        return post("networks/subnets", R"({"where":{"within":"10.0.0.0/8"},"prefix_length":30})");
+      case 29:
+        return post("bulk", fmt::format(R"({{"op":"allocation.update","where":{{"vlan":7}},)"
+                                        R"("add_tags":["t","{}"],"dry_run":{}}})",
+                                        vrf, random_.chance(50)));
+      case 30:
+        return post("bulk",
+                    fmt::format(R"({{"op":"allocation.release","ids":["{}"]}})", allocation));
+      case 31:
+        return post("bulk", R"({"op":"network.update","where":{"vrf":"red"},"add_tags":["t"]})");
       default:
         return request(http::Method::patch, "networks/" + network,
                        fmt::format(R"({{"description":"of {}"}})", vrf));

@@ -1,0 +1,48 @@
+// The requests that --where sends for lists, allocations and bulk changes.
+#include <doctest/doctest.h>
+
+#include "world.hpp"
+
+TEST_CASE("--where can be repeated, and an unknown name is a metadata key") {
+  World world;
+  world.answer(200, "[]");
+  CHECK(world.run({"network", "list", "--where", "site=New York", "--where", "rack no=7"}) == 0);
+  CHECK(world.requests.at(0) == "GET /api/v1/networks?site=New%20York&metadata.rack%20no=7");
+  CHECK(world.run({"list", "--where", "London"}) == 2);
+  world.answer(201, "{}");
+  CHECK(world.run({"allocate", "--where", "site=London", "--vrf", "blue"}) == 0);
+  CHECK(world.requests.at(1) ==
+        R"(POST /api/v1/allocations {"where":{"site":["London"],"vrf":["blue"]}})");
+}
+
+TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") {
+  const std::vector<std::string> release = {"release", "--where", "tag=old"};
+  const std::string preview = R"({"count":2,"revision":null,"ids":["alloc-1","alloc-2"]})";
+  World world;
+  world.answer(200, preview);
+  CHECK(world.run(release) == 2);  // There is no terminal.
+  world.has_user = true;
+  world.in = "n\n";
+  world.answer(200, preview);
+  CHECK(world.run(release) == 1);
+  CHECK(world.requests.size() == 2);
+  world.in = "y\n";
+  world.answer(200, preview);
+  world.answer(200, R"({"count":2,"revision":9})");
+  CHECK(world.run(release) == 0);
+  CHECK(world.err == "This will release 2 allocations. Continue? [y/N] ");
+  CHECK(world.requests.back() == R"(POST /api/v1/bulk {"op":"allocation.release",)"
+                                 R"("where":{"tag":["old"]},"expected_count":2})");
+  CHECK(world.out == "2 allocations released successfully\nTo reverse this, run: ipam undo 9\n");
+}
+
+TEST_CASE("the options of a bulk change are not ignored for one object") {
+  World world;
+  CHECK(world.run({"release", "10.0.0.1", "--dry-run"}) == 2);
+  CHECK(world.run({"network", "delete", "net-1", "--where", "site=London"}) == 2);
+  CHECK(world.requests.empty());
+  world.answer(200, R"({"count":1,"revision":9})");
+  CHECK(world.run({"network", "edit", "net-1", "--add-tag", "a, b"}) == 0);
+  CHECK(world.requests.at(0) ==
+        R"(POST /api/v1/bulk {"op":"network.update","add_tags":["a, b"],"ids":["net-1"]})");
+}
