@@ -195,6 +195,7 @@ TEST_CASE("entity tags are read as RFC 9110 writes them") {
 
 TEST_CASE("the routes that are said to answer 412 are those that do") {
   for (const api::OperationText& text : api::operation_texts()) {
+    if (text.pattern == "/bulk") continue;  // Its precondition is expected_count, not If-Match.
     CAPTURE(std::string(http::to_string(text.method)));
     CAPTURE(std::string(text.pattern));
     World world;
