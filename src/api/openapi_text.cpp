@@ -74,7 +74,8 @@ const OperationText operations[] = {
      "IDEMPOTENCY_KEY_REUSED"},
     {Method::post, "/networks/subnets",
      "Create subnets in the first network that matches a filter and has room",
-     "prefix_length! count strategy description tags metadata vlan gateway where!", 201, "[]Network",
+     "prefix_length! count strategy description tags metadata vlan gateway where!", 201,
+     "[]Network",
      "INVALID_FIELD INVALID_ARGUMENT VRF_NOT_FOUND NETWORK_NOT_FOUND NETWORK_FULL "
      "IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/networks/{id}/reservations",
@@ -517,21 +518,14 @@ constexpr FieldText parameters[] = {
      "Return only results with this status. allocated, released and expired apply to "
      "allocations, and the other values apply to networks", ""},
     {"tag", R"({"type":"string"})", "Return only results with this tag", R"("production")"},
-    {"site", R"({"type":"string"})", "Return only results at this site", R"("London")"},
-    {"tenant", R"({"type":"string"})", "Return only results of this tenant", R"("Acme")"},
-    {"role", R"({"type":"string"})", "Return only results with this role", R"("servers")"},
     {"vlan", R"({"type":"string"})", "Return only results with this VID", R"("120")"},
     {"vlan_group", R"({"type":"string"})", "Return only results in this VLAN group", R"("Campus")"},
     {"vlan_id", R"({"type":"string"})", "Return only results in the VLAN with this ID",
      R"("vlan-1")"},
     {"mac", R"({"type":"string"})", "Return only results with this MAC address, in any notation",
      R"("00:1c:c4:78:ec:46")"},
-    {"metadata.KEY", R"({"type":"string"})",
-     "Return only results whose own metadata has this value. Replace KEY with the key, as in "
-     "metadata.rack=7", ""},
     {"description", R"({"type":"string"})", "Return only results with exactly this description",
      ""},
-    {"name", R"({"type":"string"})", "Return only results with exactly this name", ""},
     {"reason", R"({"type":"string"})", "Return only reservations with exactly this reason", ""},
     {"type",
      R"({"type":"string","enum":["network","allocation","reservation","vlan"],)"

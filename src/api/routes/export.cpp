@@ -55,9 +55,11 @@ struct Selection {
     return !caller.is_limited() && !vrf && !network && !within && filter.is_empty();
   }
   // An allocation or a reservation.
+  bool covers(const auto& range) const {
+    return !within || (within->contains(range.first) && within->contains(range.last));
+  }
   bool admits(const auto& range, const ipam::Network& home) const {
-    return (!within || (within->contains(range.first) && within->contains(range.last))) &&
-           filter.admits(range, &home);
+    return covers(range) && filter.admits(range, &home);
   }
 };
 
@@ -325,7 +327,8 @@ class PastExport final : public ReaderAt {
     auto reservation = reservations_.lower_bound({network.id, 0});
     while (reservation != reservations_.end() && reservation->first.first == network.id) {
       if (out_.size() >= list_piece_bytes) return Yield{};
-      output.file.write(out_, export_row(vrf, reservation->second));
+      if (output.selection.admits(reservation->second, network))
+        output.file.write(out_, export_row(vrf, reservation->second));
       reservation = reservations_.erase(reservation);
     }
     if (allocations_.empty()) is_run_complete_ = false;
@@ -335,7 +338,8 @@ class PastExport final : public ReaderAt {
     }
     for (; !allocations_.empty(); allocations_.erase(allocations_.begin())) {
       if (out_.size() >= list_piece_bytes) return Yield{};
-      output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
+      if (output.selection.admits(allocations_.begin()->second, network))
+        output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
     }
     if (is_read(allocation_query_)) network_.reset();
     return Yield{};
@@ -354,14 +358,14 @@ class PastExport final : public ReaderAt {
     write_records(std::get_if<ipam::PieceAt<ipam::Vlan>>(&answer), vlan_query_);
     if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Reservation>>(&answer)) {
       for (const ipam::Reservation& one : piece->objects)
-        if (output.selection.admits(one))
+        if (output.selection.covers(one))
           reservations_.emplace(std::pair(one.network_id, one.first.value), one);
       reservation_query_.from = piece->next;
       lacks_reservations_ = lacks_reservations_ || piece->oldest > revision();
     }
     if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer)) {
       for (const ipam::Allocation& one : piece->objects)
-        if (one.status == ipam::AllocationStatus::allocated && output.selection.admits(one))
+        if (one.status == ipam::AllocationStatus::allocated && output.selection.covers(one))
           allocations_.emplace(one.first.value, one);
       allocation_query_.from = piece->next;
       is_run_complete_ = allocations_.size() >= sorted_allocations_max;
