@@ -21,7 +21,8 @@ api_sources = files(
   'catalog/vlan_groups.cpp', 'catalog/vlans.cpp',
   'query/forecast.cpp', 'query/networks_by_cidr.cpp', 'routes/fullest.cpp',
   'filter/candidates.cpp', 'filter/filter.cpp', 'filter/where.cpp', 'query/search_terms.cpp',
-  'routes/bulk.cpp', 'routes/fields.cpp')
+  'routes/bulk.cpp', 'routes/fields.cpp',
+  'query/object_changes.cpp', 'routes/history.cpp', 'routes/undo.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

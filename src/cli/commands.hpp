@@ -51,6 +51,7 @@ std::vector<Command> lease_commands();
 std::vector<Command> reservation_commands();
 std::vector<Command> search_commands();
 std::vector<Command> report_commands();
+std::vector<Command> history_commands();
 std::vector<Command> transaction_commands();
 std::vector<Command> import_commands();
 std::vector<Command> export_commands();

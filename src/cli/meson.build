@@ -13,7 +13,8 @@ cli_sources = files(
   'commands/label_commands.cpp', 'commands/place_options.cpp', 'commands/records.cpp',
   'commands/vlan_commands.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
-  'commands/where_option.cpp')
+  'commands/where_option.cpp',
+  'commands/history_commands.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

@@ -137,6 +137,7 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
        {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
         vlan_commands(), label_commands(), allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
+        history_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
@@ -246,6 +247,16 @@ base::Result<OutputFormat, CommandError> choose_format(const Arguments& argument
   return base::fail(usage(fmt::format("--output must be table, json or csv, not '{}'", name)));
 }
 
+void print_undo_hint(Io& io, const Client& client) {
+  const std::vector<std::string>& revisions = client.written_revisions();
+  if (revisions.size() == 1)
+    io.err << "To reverse this change, run: ipam undo " << revisions.front() << '\n';
+  else if (!revisions.empty())
+    io.err << fmt::format("This took {} writes, from revision {} to {}. To reverse them, run `ipam "
+                          "undo` for each one, newest first.\n",
+                          revisions.size(), revisions.front(), revisions.back());
+}
+
 int run_command(const Command& command, const std::vector<std::string>& rest,
                 const Environment& environment, const Hooks& hooks, Io& io) {
   const auto arguments = parse_arguments(command.spec, rest);
@@ -276,6 +287,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   for (const std::string& warning : client.warnings())
     io.err << "Warning: " << printable(warning) << '\n';
   io.out.flush();
+  if (io.has_user && *format == OutputFormat::table) print_undo_hint(io, client);
   // A full disk behind a redirection must not look like success.
   return io.out.good() ? 0 : fail_with(io, failed("cannot write the output"));
 }

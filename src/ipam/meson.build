@@ -13,6 +13,7 @@ ipam_sources = files(
   'rules/reservation_decisions.cpp', 'rules/reshape_decisions.cpp', 'rules/scope.cpp',
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
-  'rules/vid_ranges.cpp')
+  'rules/vid_ranges.cpp',
+  'model/plan_object.cpp', 'rules/undo_decisions.cpp', 'rules/undo_networks.cpp')
 ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

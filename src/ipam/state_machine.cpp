@@ -121,6 +121,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   }
   if (known != nullptr) {
     applied.replayed = known->request_hash == idempotency.request_hash;
+    if (applied.replayed) applied.first_revision = known->revision;
     applied.outcome = applied.replayed
                           ? stored_outcome(*known)
                           : Outcome(key_reused(command.idempotency.key, known->revision));

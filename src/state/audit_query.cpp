@@ -93,15 +93,27 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
   if (query.resource) sql += " AND resource = ?3 AND action <> 'ip_allocated'";
   if (query.actor) sql += " AND user = ?4";
   if (query.action) sql += " AND action = ?5";
-  sql += " ORDER BY id DESC LIMIT ?6";
+  // The details begin with a verb and the address, or with two addresses and a hyphen.
+  if (!query.address_text.empty())
+    sql += " AND (resource NOT GLOB 'alloc-*' OR instr(details, ?6) OR "
+           "instr(substr(details, 1, instr(details || ' in ', ' in ')), '-'))";
+  sql += " ORDER BY id DESC LIMIT ?7";
   std::int64_t end = most;
   if (query.before)
     end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));
   if (query.until) end = std::min(end, first_entry_since(connection, *query.until));
   auto begin = static_cast<std::int64_t>(std::min<std::uint64_t>(query.from.value(), most));
   if (query.since) begin = std::max(begin, first_entry_since(connection, *query.since));
+  if (query.revision) {
+    const auto first_entry = [&](std::string_view is_before) {
+      return first_entry_not(connection, is_before, query.revision->value(),
+                             all_entries(connection));
+    };
+    begin = std::max(begin, first_entry("SELECT 1 FROM audit WHERE id=? AND revision < ?"));
+    end = std::min(end, first_entry("SELECT 1 FROM audit WHERE id=? AND revision <= ?"));
+  }
   sqlite::Statement rows = connection.prepare(sql);
-  rows.start(begin, end, query.resource, query.actor, query.action,
+  rows.start(begin, end, query.resource, query.actor, query.action, query.address_text,
              std::min<std::uint64_t>(query.limit, most));
   std::vector<ipam::AuditEntry> entries;
   while (rows.step()) entries.push_back(read_audit(rows));

@@ -10,6 +10,7 @@
 #include "sqlite/database.hpp"
 #include "sqlite/files.hpp"
 #include "state/audit_query.hpp"
+#include "state/object_versions.hpp"
 #include "state/rows.hpp"
 #include "state/verification.hpp"
 
@@ -236,6 +237,12 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     return catalog_at(&CatalogTables::vlans, *at);
   if (const auto* at = std::get_if<ipam::AtQuery<ipam::Label>>(&query))
     return catalog_at(&CatalogTables::labels, *at);
+  ObjectVersions versions{connection_, vrf_versions_, network_versions_, allocation_versions_,
+                          catalog_ ? &*catalog_ : nullptr, oldest_known_};
+  if (const auto* changes = std::get_if<ipam::ChangesQuery>(&query))
+    return versions.query(*changes);
+  if (const auto* superseded = std::get_if<ipam::SupersededQuery>(&query))
+    return versions.query(*superseded);
   const auto with_oldest = [this](auto piece) {
     piece.oldest = oldest_known_;
     return piece;

@@ -187,6 +187,21 @@ std::optional<Object> Versions<Object>::as_of(Object object, ipam::Revision at) 
 }
 
 template <class Object>
+std::optional<Object> Versions<Object>::find(std::uint64_t id, ipam::Revision at) {
+  std::optional<Object> found;
+  seek_.start(id, at.value());
+  if (seek_.step() && seek_.number(0) == id) found = read(seek_);
+  seek_.reset();
+  if (!found) {
+    select_rows_.start(id, id + 1, std::uint64_t{1});
+    if (select_rows_.step()) found = Versioned<Object>::read(select_rows_);
+    select_rows_.reset();
+  }
+  if (found && found->revision > at) found.reset();
+  return found;
+}
+
+template <class Object>
 void Versions<Object>::add_recent(const Query& query, Piece& piece) {
   select_recent_.start(query.at.value());
   while (select_recent_.step()) {

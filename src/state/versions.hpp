@@ -79,6 +79,9 @@ class Versions {
   // What the object, which NAME has now, was then; nothing where it was not there.
   std::optional<Object> as_of(Object object, ipam::Revision at);
 
+  // Returns the object with this id as it was then, also if it has been deleted since.
+  std::optional<Object> find(std::uint64_t id, ipam::Revision at);
+
   // Deletes what ended by `oldest`, which nobody asks for any more, at most so many rows; and the
   // rows of NAME that stay when all else is over (of allocations that have ended). True: there may
   // be more.

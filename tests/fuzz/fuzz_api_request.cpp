@@ -46,6 +46,12 @@ struct EmptyHistory {
     const auto* const revision = std::get_if<ipam::Revision>(&query.at);
     return ipam::KnownRevision{revision ? *revision : ipam::Revision(7), 1, ipam::Revision(3)};
   }
+  ipam::HistoryAnswer operator()(const ipam::AuditQuery&) const {
+    return std::vector<ipam::AuditEntry>();
+  }
+  ipam::HistoryAnswer operator()(const ipam::SupersededQuery&) const {
+    return std::vector<ipam::ObjectId>();
+  }
   template <class Query>
   ipam::HistoryAnswer operator()(const Query&) const {
     return std::vector<ipam::Allocation>();

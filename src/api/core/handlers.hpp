@@ -95,6 +95,10 @@ Body export_rows(const Call& call);
 Body list_audit(const Call& call);
 Body verify_audit(const Call& call);
 
+// history.cpp, undo.cpp
+Body list_history(const Call& call);
+Body undo_revision(const Call& call);
+
 // watch.cpp
 Body watch(const Call& call);
 

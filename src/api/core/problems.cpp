@@ -67,6 +67,7 @@ constexpr std::array table{
     ProblemRow{P::label_not_found, 404, "LABEL_NOT_FOUND", "Label not found"},
     ProblemRow{P::label_exists, 409, "LABEL_EXISTS", "Label already exists"},
     ProblemRow{P::label_in_use, 409, "LABEL_IN_USE", "Label is in use"},
+    ProblemRow{P::undo_conflict, 409, "UNDO_CONFLICT", "Later changes conflict with the undo"},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token"},
     ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token"},
 
@@ -87,6 +88,8 @@ constexpr std::array table{
     ProblemRow{P::not_a_cluster, 404, "NOT_A_CLUSTER", "Not a cluster"},
 
     ProblemRow{P::revision_compacted, 410, "REVISION_COMPACTED", "Revision is no longer kept"},
+    ProblemRow{P::write_not_found, 404, "WRITE_NOT_FOUND", "No write has this revision"},
+    ProblemRow{P::not_undoable, 409, "NOT_UNDOABLE", "This kind of change cannot be undone"},
 
     ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
@@ -214,6 +217,16 @@ http::Response problem_with_file(Problem problem, const std::vector<Misfit>& err
       });
 }
 
+http::Response problem_with_conflicts(std::string_view detail,
+                                      const std::vector<std::string>& conflicts) {
+  return problem_response(P::undo_conflict, detail, [&conflicts](JsonWriter& json) {
+    json.key("conflicts");
+    json.begin_array();
+    for (const std::string& conflict : conflicts) json.text(conflict);
+    json.end_array();
+  });
+}
+
 http::Response problem_precondition_failed(std::string_view detail, ipam::Revision current) {
   const std::string tag = entity_tag(current);
   return with_entity_tag(
@@ -264,6 +277,7 @@ Problem problem_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::label_not_found: return P::label_not_found;
     case ipam::ErrorCode::label_exists: return P::label_exists;
     case ipam::ErrorCode::label_in_use: return P::label_in_use;
+    case ipam::ErrorCode::undo_conflict: return P::undo_conflict;
     case ipam::ErrorCode::unauthenticated: return P::unauthenticated;
     case ipam::ErrorCode::forbidden: return P::forbidden;
   }

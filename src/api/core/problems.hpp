@@ -59,6 +59,7 @@ enum class Problem : std::uint8_t {
   label_not_found,
   label_exists,
   label_in_use,
+  undo_conflict,
   unauthenticated,
   forbidden,
   // The request is wrong in itself.
@@ -78,6 +79,9 @@ enum class Problem : std::uint8_t {
   not_a_cluster,
   // What was is no longer known.
   revision_compacted,
+  // There is nothing to undo.
+  write_not_found,
+  not_undoable,
   // Who guesses secrets waits.
   too_many_attempts,
   too_many_requests,
@@ -131,6 +135,9 @@ struct Misfit {
   std::string detail;
 };
 http::Response problem_with_file(Problem problem, const std::vector<Misfit>& errors);
+// 409 UNDO_CONFLICT with the member `conflicts`.
+http::Response problem_with_conflicts(std::string_view detail,
+                                      const std::vector<std::string>& conflicts);
 // 412 with the entity tag of now, in the header and as current_etag.
 http::Response problem_precondition_failed(std::string_view detail, ipam::Revision current);
 

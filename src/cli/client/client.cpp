@@ -83,6 +83,7 @@ base::Result<http::Response, CommandError> Client::post_exactly_once(
     auto answer = connection_.perform(request);
     is_unknown = is_unknown || (answer ? is_in_doubt(*answer)
                                        : answer.error().kind == ConnectionError::Kind::no_answer);
+    if (answer) note_write(request, *answer);
     const bool is_known = answer && answer->status != 503 && !is_in_doubt(*answer);
     const bool is_last = is_known && !is_held_up(*answer);
     if (is_last && !(is_unknown && is_about_sender(*answer))) return std::move(*answer);
@@ -206,12 +207,24 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
     }
     return base::fail(failed(fmt::format("{}{}", error.message, doubt)));
   }
+  if (is_write) note_write(request, *answer);
   if (answer->status >= 200 && answer->status <= 299) return std::move(*answer);
   CommandError error = refused(*answer);
   // ipam's own 504 says what to do.
   if (is_in_doubt(*answer) && !answer->content_type.starts_with("application/problem+json"))
     error.message += doubt;
   return base::fail(std::move(error));
+}
+
+void Client::note_write(const http::Request& request, const http::Response& response) {
+  const bool is_dry_run = request.query.find("dry_run=true") != std::string::npos ||
+                          request.body.find(R"("dry_run":true)") != std::string::npos;
+  if (response.status >= 300 || is_dry_run || request.path.starts_with("/api/v1/cluster") ||
+      request.path.starts_with("/api/v1/tokens"))
+    return;
+  const std::string* revision = response.header("X-Ipam-Original-Revision");
+  if (revision == nullptr) revision = response.header("X-Ipam-Revision");
+  if (revision != nullptr) written_revisions_.push_back(printable(*revision));
 }
 
 CommandError Client::refused(const http::Response& response) const {

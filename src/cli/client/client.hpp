@@ -66,17 +66,22 @@ class Client {
   // The texts of the Warning headers of all successful responses so far.
   const std::vector<std::string>& warnings() const { return warnings_; }
 
+  // The revisions of the successful writes to the address plan, oldest first.
+  const std::vector<std::string>& written_revisions() const { return written_revisions_; }
+
  private:
   using Wait = Connection::Wait;
   base::Result<http::Response, CommandError> exchange(
       http::Request request, const Connection::TakeBytes& take = nullptr, Wait wait = Wait::usual);
   base::Result<std::string, CommandError> send(http::Request request);
   CommandError not_ipam() const;
+  void note_write(const http::Request& request, const http::Response& response);
 
   Connection& connection_;
   const std::string server_;
   const std::string token_;
   std::vector<std::string> warnings_;
+  std::vector<std::string> written_revisions_;
   std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.
 };
 

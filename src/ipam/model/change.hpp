@@ -10,6 +10,7 @@
 #include "ipam/model/errors.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/plan_object.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
@@ -170,6 +171,29 @@ struct ReleaseReport {
   friend bool operator==(const ReleaseReport&, const ReleaseReport&) = default;
 };
 
+// Values are written to disk: never reuse one.
+enum class UndoAction : std::uint8_t { restored = 1, reverted = 2, removed = 3 };
+constexpr bool is_valid(UndoAction action) {
+  return action >= UndoAction::restored && action <= UndoAction::removed;
+}
+struct UndoneObject {
+  UndoAction action = UndoAction::reverted;
+  ObjectId id;
+  std::uint64_t former_number = 0;  // differs from that of `id` if the object was restored
+  std::string name;
+
+  static void fields(auto& it, auto visit) { visit(it.action, it.id, it.former_number, it.name); }
+  friend bool operator==(const UndoneObject&, const UndoneObject&) = default;
+};
+struct UndoReport {
+  Revision undone;
+  Revision revision;  // of the undo
+  std::vector<UndoneObject> objects;
+
+  static void fields(auto& it, auto visit) { visit(it.undone, it.revision, it.objects); }
+  friend bool operator==(const UndoReport&, const UndoReport&) = default;
+};
+
 // The result for the client. A command that creates or updates an object returns that object.
 // CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork and Import
 // return a report, and a transaction returns the outcomes of its operations. Every other command
@@ -189,7 +213,7 @@ struct ImportReport {
 using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
                               std::vector<Allocation>, Outcomes, ImportReport, VrfView,
                               std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan,
-                              Label>;
+                              Label, UndoReport>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 
@@ -201,6 +225,7 @@ struct Applied {
   // Where the outcome is an Error, at most what concerns the idempotency key.
   std::vector<Change> changes;
   bool replayed = false;  // the outcome is that of an earlier command with the same key
+  Revision first_revision = {};  // of that earlier command
   friend bool operator==(const Applied&, const Applied&) = default;
 };
 

@@ -140,6 +140,28 @@ void get(base::Decoder& in, Reference& reference) {
   if (reference.operation >= operations_max || !is_known_in(in.version(), reference)) in.fail();
 }
 
+// The earlier version is of the kind of the id.
+void put(base::Encoder& out, const Reversal& reversal) {
+  put(out, reversal.id);
+  put(out, reversal.if_revision);
+  out.boolean(reversal.earlier.has_value());
+  if (!reversal.earlier) return;
+  if (object_id_of(*reversal.earlier).kind != reversal.id.kind) out.fail();
+  put_alternative(out, *reversal.earlier);
+}
+void get(base::Decoder& in, std::vector<Reversal>& reversals) {
+  const std::size_t count = in.count(4);
+  if (count > undo_objects_max) return in.fail();
+  for (std::size_t left = count; left > 0 && in.ok(); --left) {
+    Reversal& reversal = reversals.emplace_back();
+    get(in, reversal.id);
+    get(in, reversal.if_revision);
+    if (in.boolean())
+      get_alternative(in, static_cast<std::size_t>(reversal.id.kind) - 1,
+                      reversal.earlier.emplace());
+  }
+}
+
 void put(base::Encoder& out, const Operation& operation) {
   out.u8(kind_of(operation.body));
   put_alternative(out, operation.body);
@@ -178,7 +200,7 @@ Metadata patched(Metadata metadata, const MetadataPatch& patch) {
 bool may_be_operation(const CommandBody& body) {
   return !std::holds_alternative<ExpireLeases>(body) &&
          !std::holds_alternative<AdvanceClock>(body) && !std::holds_alternative<StepClock>(body) &&
-         !std::holds_alternative<RecordRefusal>(body) &&
+         !std::holds_alternative<RecordRefusal>(body) && !std::holds_alternative<Undo>(body) &&
          !std::holds_alternative<RecordEvent>(body) && !std::holds_alternative<Transaction>(body) &&
          !std::holds_alternative<Import>(body) && !std::holds_alternative<CreateToken>(body) &&
          !std::holds_alternative<RevokeToken>(body) && !std::holds_alternative<TouchTokens>(body);

@@ -14,6 +14,7 @@
 #include "ipam/model/boot_guard.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/plan_object.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
@@ -444,6 +445,32 @@ struct DeleteLabel {
   friend bool operator==(const DeleteLabel&, const DeleteLabel&) = default;
 };
 
+// Returns one object to the state that it had before a write.
+struct Reversal {
+  ObjectId id;
+  // The object must have this revision. If it is 0, the object must not exist, and it is restored
+  // under a new id.
+  Revision if_revision = {};
+  // Absent if the write created the object, which is then deleted or released. Its VRF or network
+  // may be the `id` of another reversal that restores it.
+  std::optional<PlanObject> earlier = {};
+
+  friend bool operator==(const Reversal&, const Reversal&) = default;
+};
+
+// Reverses one write completely or not at all. The node that receives the request reads the earlier
+// versions from its history.
+struct Undo {
+  Revision revision;
+  TimeMs time = 0;                       // of that write
+  std::vector<Reversal> reversals = {};  // 1 to undo_objects_max, each for another object
+
+  static void fields(auto& it, auto visit) { visit(it.revision, it.time, it.reversals); }
+  friend bool operator==(const Undo&, const Undo&) = default;
+};
+// A transaction may create transaction_records_max objects and move moves_max others.
+inline constexpr std::size_t undo_objects_max = 40'000;
+
 // Proposed by the leader when a lease is due; what has expired by the command's timestamp ends.
 struct ExpireLeases {
   static void fields(auto&, auto) {}
@@ -543,7 +570,7 @@ using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release
                                   SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
                                   TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
                                   RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
-                                  UpdateLabel, DeleteLabel>;
+                                  UpdateLabel, DeleteLabel, Undo>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t {
@@ -630,6 +657,8 @@ inline constexpr CommandVersion command_version_first = 1;
 inline constexpr CommandVersion command_version_with_boot_guard = 3;
 // The first version with VLANs and labels, and with thresholds on the share that is not free.
 inline constexpr CommandVersion command_version_with_vlans = 3;
+// The first version with Undo.
+inline constexpr CommandVersion command_version_with_undo = 3;
 // The latest that this program knows.
 inline constexpr CommandVersion command_version_latest = 3;
 

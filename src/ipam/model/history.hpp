@@ -4,14 +4,17 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/plan_object.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
@@ -30,6 +33,9 @@ struct AuditQuery {
   std::optional<std::string> action = std::nullopt;
   std::optional<TimeMs> since = std::nullopt;  // included
   std::optional<TimeMs> until = std::nullopt;  // not included
+  std::optional<Revision> revision = std::nullopt;
+  // An entry about a single allocated address may be left out if its details lack this text.
+  std::string address_text = {};
 };
 // Is what this node has on its disk what was written there?
 struct VerifyQuery {};
@@ -107,14 +113,40 @@ struct KnownRevision {
   bool is_in_gap = false;  // a restore or a recovery skipped the revision (gap.hpp)
 };
 
+// The ids of the objects that a revision replaced or deleted, in ascending order. Those that it
+// created are found by their audit entries.
+struct SupersededQuery {
+  Revision revision;
+  ObjectId after = {};
+  std::size_t limit = 1000;
+};
+
+// The versions of objects immediately before and after a revision, which is at least 1.
+struct ChangesQuery {
+  std::vector<std::pair<ObjectId, Revision>> objects = {};
+  bool with_latest_ids = false;
+};
+struct ObjectChange {
+  std::optional<PlanObject> before, after;  // absent if it did not exist
+  VrfId vrf_before, vrf_after;              // 0 unless it is a network or lies in one
+
+  friend bool operator==(const ObjectChange&, const ObjectChange&) = default;
+};
+struct ObjectChanges {
+  std::vector<ObjectChange> changes;  // in the order of the query
+  // For each object and its containers, the id under which undo last restored it, or else its own.
+  std::map<ObjectId, ObjectId> latest_ids;
+  Revision oldest, oldest_of_reservations;  // as PieceAt::oldest
+};
+
 using HistoryQuery =
     std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
                   AtQuery<Network>, AtQuery<Allocation>, RevisionQuery, AtQuery<Reservation>,
-                  AtQuery<Vlan>, AtQuery<Label>>;
+                  AtQuery<Vlan>, AtQuery<Label>, SupersededQuery, ChangesQuery>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
     std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
                   PieceAt<Network>, PieceAt<Allocation>, KnownRevision, PieceAt<Reservation>,
-                  PieceAt<Vlan>, PieceAt<Label>>;
+                  PieceAt<Vlan>, PieceAt<Label>, std::vector<ObjectId>, ObjectChanges>;
 
 }  // namespace ipam

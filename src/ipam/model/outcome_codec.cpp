@@ -24,6 +24,7 @@ enum class Kind : std::uint8_t {
   release_report = 14,
   vlan = 15,
   label = 16,
+  undo_report = 17,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -39,6 +40,7 @@ Kind kind_of(const Token&) { return Kind::token; }
 Kind kind_of(const ReleaseReport&) { return Kind::release_report; }
 Kind kind_of(const Vlan&) { return Kind::vlan; }
 Kind kind_of(const Label&) { return Kind::label; }
+Kind kind_of(const UndoReport&) { return Kind::undo_report; }
 
 struct Writer {
   base::Encoder& out;
@@ -116,7 +118,8 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
   const auto kind = static_cast<Kind>(in.u8());
   const bool is_whole =
       kind == Kind::outcomes || kind == Kind::error || kind == Kind::operation_error ||
-      kind == Kind::import_report || kind == Kind::import_update_report;
+      kind == Kind::import_report || kind == Kind::import_update_report ||
+      kind == Kind::undo_report;
   if (in_transaction && is_whole) in.fail();
   if (!in.ok()) return std::monostate();
   switch (kind) {
@@ -136,6 +139,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::release_report: return read<ReleaseReport>(in);
     case Kind::vlan: return read<Vlan>(in);
     case Kind::label: return read<Label>(in);
+    case Kind::undo_report: return read<UndoReport>(in);
   }
   in.fail();
   return std::monostate();

@@ -107,6 +107,7 @@ struct Decision {
   Outcome decide(const CreateLabel& command);
   Outcome decide(const UpdateLabel& command);
   Outcome decide(const DeleteLabel& command);
+  Outcome decide(const Undo& command);
 };
 
 // What a decision does from here on, until it is kept or undone: one of the two is called.

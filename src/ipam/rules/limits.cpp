@@ -384,6 +384,61 @@ struct BodyCheck {
     return check_ttl(command.ttl_seconds);
   }
 
+  // An earlier version must be an object that a command could have created.
+  std::optional<Error> check_earlier(const Vrf& vrf) {
+    return (*this)(CreateVrf{vrf.name, vrf.description});
+  }
+  std::optional<Error> check_earlier(const Network& one) {
+    if (const auto gateway = one.gateway(); gateway && !one.prefix.contains(*gateway))
+      return invalid("the gateway is not in the network");
+    return (*this)(CreateNetwork{one.prefix, one.description, one.tags, one.quarantine_seconds,
+                                 one.vrf, one.extras});
+  }
+  std::optional<Error> check_earlier(const Allocation& one) {
+    if (one.last < one.first || one.status != AllocationStatus::allocated || one.released_at)
+      return invalid("the allocation is not an active range of addresses");
+    AllocateOptions options;
+    static_cast<AllocationExtras&>(options) = one.extras.value_or_default();
+    options.expires_at = one.expires_at;
+    return (*this)(Allocate{one.network_id, 1, one.hostname, one.description, one.tags, {},
+                            std::move(options)});
+  }
+  std::optional<Error> check_earlier(const Reservation& one) {
+    return (*this)(CreateReservation{one.network_id, one.first, one.last, one.reason, one.tags,
+                                     one.metadata});
+  }
+  std::optional<Error> check_earlier(const Vlan& one) {
+    if (auto error = check_vid(one.vid)) return error;
+    return (*this)(CreateVlan{one.group, one.vid, {}, one.name, one.status, one.description,
+                              one.tags, one.metadata});
+  }
+  std::optional<Error> check_earlier(const Label& one) {
+    if (one.slug.empty()) return invalid("slug must not be empty");
+    return (*this)(CreateLabel{one.kind, one.name, one.slug, one.description, one.metadata});
+  }
+
+  std::optional<Error> operator()(const Undo& command) {
+    if (command.reversals.empty() || command.reversals.size() > undo_objects_max)
+      return invalid(fmt::format("an undo changes 1 to {} objects", undo_objects_max));
+    std::vector<ObjectId> ids;
+    for (const Reversal& reversal : command.reversals) {
+      ids.push_back(reversal.id);
+      const auto& earlier = reversal.earlier;
+      const auto* const vrf = earlier ? std::get_if<Vrf>(&*earlier) : nullptr;
+      if (reversal.id == ObjectId{ObjectKind::vrf, vrf_default.value()} &&
+          (vrf == nullptr || vrf->name != vrf_default_name))
+        return invalid("the VRF default cannot be renamed or deleted");
+      if (earlier ? object_id_of(*earlier).kind != reversal.id.kind : !reversal.if_revision)
+        return invalid("an undo has an invalid earlier version");
+      if (!earlier) continue;
+      if (auto error = std::visit([this](const auto& one) { return check_earlier(one); }, *earlier))
+        return error;
+    }
+    std::ranges::sort(ids);
+    if (std::ranges::adjacent_find(ids) == ids.end()) return std::nullopt;
+    return invalid("an undo names an object twice");
+  }
+
   std::optional<Error> operator()(const Import& command) {
     if (command.rows.size() > operations_max)
       return invalid(fmt::format("an import has at most {} rows at a time", operations_max));

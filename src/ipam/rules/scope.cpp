@@ -102,6 +102,13 @@ struct ScopeCheck {
   Result operator()(const RenewLease& command) const { return in(command.id); }
   Result operator()(const Transaction&) const { return std::nullopt; }
   Result operator()(const Import&) const { return std::nullopt; }
+  // The decision checks the VRF of each network and of its contents.
+  Result operator()(const Undo& command) const {
+    for (const Reversal& reversal : command.reversals)
+      if (reversal.id.kind == ObjectKind::vrf || reversal.id.kind >= ObjectKind::vlan)
+        return (*this)(reversal);
+    return std::nullopt;
+  }
   Result operator()(const RecordRefusal&) const { return std::nullopt; }
   template <class Other>
   Result operator()(const Other&) const {

@@ -306,7 +306,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
     events_.on_write_elsewhere(logged->command.actor);
   complete(entry.id, Decided{std::move(applied.outcome), applied.replayed,
-                             ipam::Revision(entry.position.index.value())});
+                             ipam::Revision(entry.position.index.value()),
+                             applied.first_revision});
   return logged->version;
 }
 

@@ -37,6 +37,7 @@ struct Decided {
   ipam::Outcome outcome;
   bool replayed = false;  // ipam::Applied
   ipam::Revision revision = {};  // of the log entry
+  ipam::Revision first_revision = {};  // ipam::Applied
 };
 using WriteResult = std::variant<Decided, WriteFailure>;
 

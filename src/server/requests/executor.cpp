@@ -63,6 +63,13 @@ std::function<void(http::Response)> shared(Reply reply) {
   };
 }
 
+// A replay has a revision of its own, but undo needs that of the first request.
+http::Response with_first_revision(http::Response response, ipam::Revision first) {
+  if (first)
+    response.headers.push_back({"X-Ipam-Original-Revision", std::to_string(first.value())});
+  return response;
+}
+
 double seconds_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
@@ -287,9 +294,14 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
     if (on_applied) on_applied(decided.revision);
     if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
       const http::Client client = reply.client();
-      return lists_.perform(std::move(reader), client, shared(std::move(reply)));
+      auto finish = [first = decided.first_revision,
+                     reply = std::move(reply)](http::Response response) mutable {
+        reply(with_first_revision(std::move(response), first));
+      };
+      return lists_.perform(std::move(reader), client, shared(std::move(finish)));
     }
-    reply(api::rendered(render, decided.outcome, decided.replayed));
+    reply(with_first_revision(api::rendered(render, decided.outcome, decided.replayed),
+                              decided.first_revision));
   };
   replica_.write(write.command, std::move(finished));
 }

@@ -17,6 +17,7 @@
 #include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
+#include "tests/unit/change_model.hpp"
 #include "tests/unit/history_model.hpp"
 
 namespace api_test {
@@ -108,6 +109,7 @@ class World {
   std::function<void()> between_steps;
   std::size_t largest_piece = 0;  // of a list
   ipam::Revision oldest_known;
+  ipam::Revision oldest_of_reservations;
   base::Result<api::Backup, api::BackupFailure> backup = api::Backup{
       7, 0xabc, 6, std::make_shared<FixedBody>("SQLite")};
   std::vector<api::MakeBackup> backups;
@@ -214,6 +216,7 @@ class World {
         audit_.push_back(appended->entry);
     }
     history_.take(revision_, applied.changes);
+    changes_.take(revision_, applied.changes);
     if (std::any_of(applied.changes.begin(), applied.changes.end(), ipam::changes_plan))
       plan_changed_ = revision_;
     hub->publish(revision_, ipam::share(applied.changes), state);
@@ -222,19 +225,27 @@ class World {
   }
 
   ipam::HistoryAnswer ask(const ipam::AuditQuery& query) {
-    if (!query.resource && (query.actor || query.action))  // which no index finds
+    if (!query.resource && !query.revision && (query.actor || query.action))  // with no index
       REQUIRE(query.before.value() - query.from <= 10000);
     std::vector<ipam::AuditEntry> newest(audit_.rbegin(), audit_.rend());
     std::erase_if(newest, [&](const ipam::AuditEntry& entry) {
       return (query.before && entry.id >= *query.before) || entry.id < query.from ||
              (query.resource && entry.resource != *query.resource) ||
              (query.actor && entry.user != *query.actor) ||
+             (query.revision && entry.revision != *query.revision) ||
              (query.action && entry.action != *query.action) ||
              (query.since && entry.timestamp < *query.since) ||
              (query.until && entry.timestamp >= *query.until);
     });
     newest.resize(std::min<std::size_t>(newest.size(), query.limit));
     return newest;
+  }
+  ipam::HistoryAnswer ask(const ipam::SupersededQuery& query) { return changes_.ask(query); }
+  ipam::HistoryAnswer ask(const ipam::ChangesQuery& query) {
+    ipam::ObjectChanges answer = changes_.ask(query);
+    answer.oldest = oldest_known;
+    answer.oldest_of_reservations = oldest_of_reservations;
+    return answer;
   }
   ipam::HistoryAnswer ask(const ipam::VerifyQuery&) {
     return ipam::Verification{true, "", audit_.size(), audit_.size(), state.counters().audit_hash};
@@ -306,6 +317,7 @@ class World {
   ipam::Revision plan_changed_;
   api::PastPlans past_plans_;
   unit::History history_;
+  unit::ChangeModel changes_;
   std::map<ipam::AllocationId, ipam::Allocation> allocations_;  // of every status, like state.db
   std::vector<ipam::AuditEntry> audit_;
 };

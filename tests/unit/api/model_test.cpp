@@ -5,12 +5,16 @@
 // - a client that follows /watch has the same objects as the lists;
 // - point-in-time reads, later pages and pinned views show what was read at their revision;
 // - a retry with an idempotency key gets its first response.
+// A second test checks that undoing the writes gives the earlier address plan.
 #include <deque>
 #include <set>
 
 #include "api/core/render.hpp"
 #include "both_apis.hpp"
+#include "ipam/index/catalog.hpp"
+#include "ipam/model/digest.hpp"
 #include "ipam/pinned_view.hpp"
+#include "tests/unit/catalog_commands.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace api_test;
@@ -479,7 +483,10 @@ void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
   for (int step = 0; step < steps; ++step) {
     world.now += 1000;
     if (random.chance(10)) world.expire_leases();
-    const http::Request write = with_key(generator.next(), std::to_string(step));
+    const std::uint64_t recent = world.revision().value() - random.below(8);
+    const http::Request undo = post(fmt::format("revisions/{}/undo", recent));
+    const http::Request write =
+        with_key(random.chance(10) ? undo : generator.next(), std::to_string(step));
     INFO("step ", step, ": ", http::to_string(write.method), " ", write.path, " ", write.body);
     const http::Response response = send(world, write);
     REQUIRE_MESSAGE(response.status < 500, response.body);
@@ -504,6 +511,86 @@ void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
     ++actions[string_in(entry.as_object(), "action")];
 }
 
+// One line for each object, with a digest of everything but its ids and times.
+std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
+  std::multiset<std::string> lines;
+  const auto place_of = [&](const ipam::Network& network) {
+    return state.vrf(network.vrf)->name + " " + ipam::to_string(network.prefix);
+  };
+  const auto add = [&](auto object) {
+    std::string line = ipam::display_name(object) + " ";
+    if constexpr (requires { object.vrf; }) line += place_of(object), object.vrf = {};
+    if constexpr (requires { object.network_id; })
+      line += place_of(*state.network(std::exchange(object.network_id, {})));
+    if constexpr (requires { object.updated_at; }) object.created_at = object.updated_at = 0;
+    if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
+    // The suffix of an implicit slug and the name of an implicit VLAN depend on the order of ids.
+    if constexpr (requires { object.is_implicit; })
+      if (object.is_implicit) return lines.insert(line + "implicit"), true;
+    object.id = {};
+    object.revision = {};
+    ipam::Digest digest;
+    digest.add(object);
+    return lines.insert(fmt::format("{} {:x}", line, digest.value())), true;
+  };
+  state.visit_vrfs({}, add);
+  state.visit_networks({}, add);
+  state.visit_allocations({}, add);
+  state.visit_reservations({}, add);
+  for (const auto& entry : state.catalog().vlans()) add(entry.second);
+  state.catalog().labels().visit({}, add);
+  return lines;
+}
+
+// Makes one to four writes, and undoes them in reverse order. It then usually undoes the
+// undos, so that the address plan grows. Returns the number of undos.
+int run_undo_model(std::uint64_t seed) {
+  base::Random random(seed);
+  World world;
+  Lists lists = Lists::read(world);
+  WriteGenerator generator(random, lists, seed % 2 ? ipam::Family::ipv4 : ipam::Family::ipv6);
+  using Stack = std::vector<std::pair<ipam::Revision, std::multiset<std::string>>>;
+  int undos = 0;
+  const auto undo_all = [&](Stack writes) {
+    Stack done;
+    for (; !writes.empty(); writes.pop_back(), ++undos) {
+      auto plan = plan_without_ids(world.state);
+      ++world.now;
+      const http::Response response =
+          send(world, post(fmt::format("revisions/{}/undo", writes.back().first.value())));
+      // The undo of a later allocation of the same address starts a quarantine of its own.
+      if (!done.empty() && response.body.find("is in quarantine") != std::string::npos) break;
+      REQUIRE_MESSAGE(response.status == 200, response.body);
+      REQUIRE_MESSAGE(plan_without_ids(world.state) == writes.back().second, response.body);
+      done.emplace_back(world.revision(), std::move(plan));
+    }
+    return done;
+  };
+  for (int round = 0; round < 60; ++round) {
+    CAPTURE(round);
+    Stack writes;
+    for (std::uint64_t left = random.between(1, 4); left > 0; --left) {
+      lists = Lists::read(world);
+      auto plan = plan_without_ids(world.state);
+      ++world.now;
+      if (random.chance(25)) {
+        const auto body = unit::random_catalog_command(random, world.state.counters());
+        const api::Write write{{.body = body},
+                               [](const ipam::Outcome&) { return http::Response(); }};
+        world.perform(api::Action{0, write});
+      } else {
+        send(world, generator.next());
+      }
+      if (plan_without_ids(world.state) != plan)
+        writes.emplace_back(world.revision(), std::move(plan));
+    }
+    Stack undone = undo_all(std::move(writes));
+    if (random.chance(70)) undo_all(std::move(undone));
+    check_holders_and_stats(world, Lists::read(world));
+  }
+  return undos;
+}
+
 }  // namespace
 
 TEST_CASE("random writes keep lists, statistics, history and watches consistent") {
@@ -521,4 +608,9 @@ TEST_CASE("random writes keep lists, statistics, history and watches consistent"
         "vlan_created", "vlan_updated", "vlan_deleted", "label_created", "label_updated",
         "label_deleted"})
     CHECK_MESSAGE(actions[action] > 0, action);
+}
+
+TEST_CASE("random writes followed by their undos give the earlier address plan") {
+  for_each_seed(unit::is_short ? 4 : 20,
+                [](std::uint64_t seed) { CHECK(run_undo_model(seed) > 20); });
 }

@@ -55,6 +55,7 @@ std::string target_of(std::string_view pattern) {
                                     : pattern.starts_with("/labels")      ? "label-1"
                                     : pattern.starts_with("/tokens")      ? "token-1"
                                     : pattern.starts_with("/allocations") ? "alloc-1"
+                                    : pattern.starts_with("/revisions")   ? "7"
                                     : pattern.starts_with("/addresses")   ? "192.168.1.1"
                                                                           : "2");
 }

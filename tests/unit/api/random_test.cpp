@@ -33,6 +33,7 @@ const char* const targets[] = {"networks", "networks/net-1", "networks/net-1/sta
                                "allocations/alloc-2/release", "allocations/alloc-1/release",
                                "transactions", "import", "import?format=prefixes&on_conflict=skip",
                                "audit", "health", "cluster/status", "cluster/nodes",
+                               "history", "revisions/2/undo",
                                "cluster/nodes/3", "networks?cidr=10.0.0.0/24",
                                "allocations?ip=10.0.0.1", "networks/net-1/children",
                                "networks/net-1/free?prefix_length=26", "networks/net-1/free",
@@ -106,6 +107,7 @@ const std::map<std::string, Strings> edge_fields = {
     {"vlans/{id}", {"|", "vid", "group", "name", "dry_run"}},
     {"labels", {"kind", "name", "|", "slug", "dry_run"}},
     {"labels/{id}", {"|", "name", "slug", "dry_run"}},
+    {"undo", {"|", "dry_run"}},
     {"tokens", {"name", "role", "|", "ttl", "ttl_hours", "expires_at"}},
     {"nodes", {"node_id", "addr"}},
     {"import", {"|", "cidr", "ip", "end_ip", "start", "end", "pool", "gateway", "expires_at"}},
@@ -159,6 +161,8 @@ class EdgeRequests {
     if (pattern.starts_with("/vlans")) replace("{id}", "vlan-" + number_below(counters.next_vlan));
     if (pattern.starts_with("/labels"))
       replace("{id}", "label-" + number_below(counters.next_label));
+    if (pattern.starts_with("/revisions"))
+      replace("{id}", number_below(world_.revision().value() + 1));
     if (pattern.starts_with("/networks")) replace("{id}", network_id());
     if (!is_netbox) replace("{id}", "alloc-" + number_below(counters.next_allocation));
     replace("{id}", number_below(counters.next_network));

@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::string_view id_kinds[] = {"net-", "alloc-", "res-"};
 // A fence, too, is of all of them.
-constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "at revision ",
-                                              "\nid: "};
+constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "revision ",
+                                              "\nid: ", "\"undone_revision\":", "revision-"};
 
 // Calls `change` for each id in the text, which may give another one.
 template <class Change>
@@ -61,7 +61,27 @@ class Teams {
     for (int i = 0; i < 3; ++i) note_revisions();
   }
 
+  // Undoes one of blue's last writes, or one of red's, which must look like no write at all.
+  void undo() {
+    const auto undo_request = [](const std::string& revision) {
+      return post("revisions/" + revision + "/undo");
+    };
+    std::size_t index = revisions_.size() - 1 - random_.below(3);
+    // A request that was refused before it reached the log has no revision of its own.
+    while (index > 0 && revisions_[index - 1].second == revisions_[index].second) --index;
+    const auto& [of_both, of_alone] = revisions_[index];
+    const bool is_of_red = of_both.size() > 1 && random_.chance(30) && of_both.back() != of_both[0];
+    const http::Request wanted = undo_request(is_of_red ? "99999" : of_alone);
+    const http::Response here =
+        both_.perform(api::route(undo_request(is_of_red ? of_both.back() : of_both[0]), blue_));
+    const http::Response there = alone_.perform(api::route(wanted, blue_));
+    if (there.status < 300) learn(here.body, there.body);
+    compare(wanted, here, there);
+    if (there.status != 404) note_revisions();
+  }
+
   void step() {
+    if (random_.chance(8)) undo();
     if (random_.chance(50)) {
       (void)both_.perform(api::route(draw_write("red", both_.state), red_));
       revisions_.back().first.push_back(revision_of(both_));

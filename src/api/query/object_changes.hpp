@@ -1,0 +1,30 @@
+// What history and undo both need to know about a change to one object. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "api/core/caller.hpp"
+#include "api/core/json_writer.hpp"
+#include "ipam/model/history.hpp"
+
+namespace api {
+
+// Whether undo reverses the writes whose audit entries have this action.
+bool is_undoable_action(std::string_view action);
+// A crossed threshold is a consequence of a write, and changes no object.
+bool is_threshold_action(std::string_view action);
+
+// A limited caller sees a change only if the object was in their VRFs both before and after it.
+bool may_see_change(const Caller& caller, const ipam::ObjectChange& change);
+
+// Whether the history still has both versions of the object that the entry is about.
+bool has_both_versions(const ipam::AuditEntry& entry, const ipam::ObjectChange& change,
+                       const ipam::ObjectChanges& answer);
+
+// The default VRF has no stored version until it is first changed. This adds that version.
+void add_default_vrf(ipam::ObjectChange& change);
+
+// Writes an array with the `field`, `old` and `new` of each field that differs.
+void write_changed_fields(JsonWriter& json, const ipam::ObjectChange& change);
+
+}  // namespace api

@@ -1,0 +1,258 @@
+// GET /history: the audit entries, newest first, with the old and new values of their objects.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+#include <memory>
+
+#include "api/core/field_parsers.hpp"
+#include "api/core/handlers.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/query/object_changes.hpp"
+#include "api/query/pages.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::uint64_t history_page_default = 100;
+constexpr std::uint64_t history_page_max = 1000;
+// One query looks at this many entries if no index helps, which takes a few milliseconds.
+constexpr std::uint64_t history_window = 10000;
+
+struct HistoryFilter {
+  std::optional<ipam::ObjectId> object;
+  std::optional<ipam::Prefix> prefix;  // An address is a prefix of full length.
+  std::optional<ipam::VrfReference> vrf;
+  std::optional<std::string> actor;
+  std::optional<ipam::Revision> revision;
+
+  bool is_of_network() const { return object && object->kind == ipam::ObjectKind::network; }
+};
+
+// The text with which every address in the prefix begins. It may be empty.
+std::string common_text(const ipam::Prefix& prefix) {
+  const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
+  const int width = ipam::bits_of(prefix.base.family), part_bits = is_ipv4 ? 8 : 16;
+  std::string text;
+  for (int end = part_bits; end <= prefix.length && end < width; end += part_bits) {
+    const auto part = static_cast<unsigned>(prefix.base.value >> (width - end)) &
+                      ((1u << part_bits) - 1);
+    if (!is_ipv4 && part == 0) break;  // Zero groups may be left out.
+    text += is_ipv4 ? fmt::format("{}.", part) : fmt::format("{:x}:", part);
+  }
+  return text;
+}
+
+bool touches_prefix(const ipam::PlanObject& object, const ipam::Prefix& prefix) {
+  return std::visit(
+      [&](const auto& one) {
+        if constexpr (requires { one.prefix; })
+          return prefix.contains(one.prefix);
+        else if constexpr (requires { one.first; })
+          return one.first <= prefix.last() && prefix.base <= one.last;
+        else
+          return false;
+      },
+      object);
+}
+
+// Audit entries and old versions never change, so the page is consistent while writes continue.
+class HistoryPage : public ListReader {
+ public:
+  HistoryPage(HistoryFilter filter, ipam::AuditId before, std::uint64_t limit, const Call& call)
+      : filter_(std::move(filter)),
+        before_(before),
+        limit_(limit),
+        request_(call.request),
+        caller_(call.caller) {}
+
+  Step next(const View& view) override {
+    if (!std::exchange(has_begun_, true))
+      if (auto refusal = begin(view)) return *std::move(refusal);
+    if (has_more_ || (entries_.empty() && before_ <= first_)) return page();
+    if (entries_.empty()) return Ask{next_entries()};
+    ipam::ChangesQuery query;
+    asked_ = std::min(entries_.size(), list_objects_max);
+    for (std::size_t i = 0; i < asked_; ++i)
+      if (const auto id = ipam::parse_object_id(entries_[i].resource))
+        query.objects.emplace_back(*id, entries_[i].revision);
+    return Ask{std::move(query)};
+  }
+
+  void take(const ipam::HistoryAnswer& answer) override {
+    if (const auto* entries = std::get_if<std::vector<ipam::AuditEntry>>(&answer)) {
+      entries_.assign(entries->begin(), entries->end());
+      before_ = entries->size() == list_objects_max ? entries->back().id : window_begin_;
+      return;
+    }
+    const auto& versions = std::get<ipam::ObjectChanges>(answer);
+    auto change = versions.changes.begin();
+    for (; asked_ > 0 && !entries_.empty(); --asked_) {
+      const ipam::AuditEntry entry = std::move(entries_.front());
+      entries_.pop_front();
+      const auto id = ipam::parse_object_id(entry.resource);
+      consider(entry, id, id ? *change++ : ipam::ObjectChange(), versions);
+    }
+  }
+
+  ipam::Revision revision() const override { return revision_; }
+
+ private:
+  std::optional<http::Response> begin(const View& view) {
+    revision_ = view.applied;
+    before_ = std::min(before_, ipam::AuditId(view.state.counters().next_audit));
+    if (filter_.prefix) address_text_ = common_text(*filter_.prefix);
+    if (filter_.object && filter_.is_of_network() &&
+        filter_.object->number >= view.state.counters().next_network)
+      before_ = first_;
+    if (!filter_.vrf) return std::nullopt;
+    const ipam::Vrf* const vrf = view.state.vrf(*filter_.vrf);
+    if (vrf == nullptr || !caller_.may_see(vrf->id)) return vrf_not_found(*filter_.vrf);
+    vrf_ = vrf->id;
+    return std::nullopt;
+  }
+
+  ipam::AuditQuery next_entries() {
+    ipam::AuditQuery query{.limit = list_objects_max, .before = before_, .actor = filter_.actor};
+    query.revision = filter_.revision;
+    query.address_text = address_text_;
+    if (filter_.object && !filter_.is_of_network()) query.resource = to_string(*filter_.object);
+    const bool has_index = query.resource || query.revision;
+    window_begin_ =
+        has_index || before_.value() <= history_window ? first_ : before_ - history_window;
+    query.from = window_begin_;
+    return query;
+  }
+
+  bool matches(const std::optional<ipam::ObjectId>& id, const ipam::ObjectChange& change) const {
+    const auto either = [&](const auto& holds) {
+      return (change.before && holds(*change.before)) || (change.after && holds(*change.after));
+    };
+    const auto is_in_network = [&](const ipam::PlanObject& object) {
+      return ipam::container_of(object) == filter_.object;
+    };
+    const auto is_in_prefix = [&](const ipam::PlanObject& object) {
+      return filter_.prefix && touches_prefix(object, *filter_.prefix);
+    };
+    return may_see_change(caller_, change) &&
+           (!vrf_ || change.vrf_before == vrf_ || change.vrf_after == vrf_) &&
+           (!filter_.object || id == filter_.object || either(is_in_network)) &&
+           (!filter_.prefix || either(is_in_prefix));
+  }
+
+  void consider(const ipam::AuditEntry& entry, const std::optional<ipam::ObjectId>& id,
+                ipam::ObjectChange change, const ipam::ObjectChanges& versions) {
+    if (has_more_) return;
+    if (matches(id, change)) {
+      has_more_ = count_ == limit_;
+      if (has_more_) return;
+      add_default_vrf(change);
+      add_item(entry, id, change, has_both_versions(entry, change, versions));
+    }
+    // Nothing happened in a network before it was created.
+    if (id == filter_.object && entry.action == "network_created") {
+      entries_.clear();
+      before_ = first_;
+    }
+  }
+
+  void add_item(const ipam::AuditEntry& entry, const std::optional<ipam::ObjectId>& id,
+                const ipam::ObjectChange& change, bool is_known) {
+    if (count_++ > 0) items_ += ',';
+    last_shown_ = entry.id;
+    JsonWriter json(items_);
+    json.begin_object();
+    json.count("revision", entry.revision.value());
+    json.moment("timestamp", entry.timestamp);
+    json.text("user", entry.user);
+    json.text("action", entry.action);
+    json.text("resource", entry.resource);
+    if (id) json.text("kind", to_string(id->kind));
+    if (const auto& object = change.after ? change.after : change.before)
+      json.text("name", ipam::display_name(*object));
+    // The sentence may name another VRF.
+    if (!caller_.is_limited()) json.text("details", entry.details);
+    json.key("changes");
+    if (!is_known)
+      json.null();
+    else if (is_threshold_action(entry.action) || entry.action == ipam::restored_action)
+      write_changed_fields(json, {});
+    else
+      write_changed_fields(json, change);
+    json.boolean("undoable", is_known && is_undoable_action(entry.action));
+    json.end_object();
+  }
+
+  http::Response page() const {
+    http::Response response = list_head(revision_);
+    response.body = "[" + items_ + "]";
+    if (has_more_)
+      response.headers.push_back(next_page_link(request_, ipam::to_string(last_shown_)));
+    return response;
+  }
+
+  static constexpr ipam::AuditId first_{1};
+  const HistoryFilter filter_;
+  ipam::AuditId before_;  // The entries from this one on have been read.
+  const std::uint64_t limit_;
+  const http::Request request_;
+  const Caller caller_;
+  bool has_begun_ = false, has_more_ = false;
+  ipam::Revision revision_;
+  ipam::VrfId vrf_;
+  std::string address_text_;
+  ipam::AuditId window_begin_, last_shown_;
+  std::deque<ipam::AuditEntry> entries_;  // whose objects are still to be read
+  std::size_t asked_ = 0;                 // how many of them the query in flight is about
+  std::uint64_t count_ = 0;
+  std::string items_;
+};
+
+base::Result<HistoryFilter, http::Response> read_history_filter(const Query& query) {
+  HistoryFilter filter;
+  filter.actor = query.text("actor");
+  if (const std::string* vrf = query.find("vrf")) filter.vrf = parse_vrf(*vrf);
+  if (const std::string* resource = query.find("resource")) {
+    filter.object = ipam::parse_object_id(*resource);
+    if (!filter.object || filter.object->number > ipam::number_max)
+      return base::fail(invalid_parameter(fmt::format(
+          "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource))));
+  }
+  if (const std::string* within = query.find("within")) {
+    const auto prefix = parse_cidr(*within);
+    if (!prefix) return base::fail(invalid_cidr(prefix.error()));
+    filter.prefix = *prefix;
+  }
+  if (const std::string* ip = query.find("ip")) {
+    const auto address = ipam::parse_address(*ip);
+    if (!address)
+      return base::fail(
+          invalid_parameter(fmt::format("ip must be an IP address, not {}", quoted(*ip))));
+    if (filter.prefix) return base::fail(invalid_parameter("give either ip or within, not both"));
+    filter.prefix = ipam::Prefix{*address, ipam::bits_of(address->family)};
+  }
+  const auto revision = query.whole_number("revision", ipam::number_max, 0);
+  if (!revision) return base::fail(revision.error());
+  if (*revision != 0) filter.revision = ipam::Revision(*revision);
+  return filter;
+}
+
+}  // namespace
+
+Body list_history(const Call& call) {
+  const auto limit = call.query.whole_number("limit", history_page_max, history_page_default);
+  if (!limit) return Answer{limit.error()};
+  auto filter = read_history_filter(call.query);
+  if (!filter) return Answer{filter.error()};
+  ipam::AuditId before(ipam::number_max);
+  if (const std::string* cursor = call.query.find("cursor")) {
+    const auto id = ipam::parse_audit_id(*cursor);
+    if (!id) return Answer{invalid_cursor(*cursor)};
+    before = *id;
+  }
+  return ReadList{call.consistency,
+                  std::make_shared<HistoryPage>(std::move(filter).value(), before, *limit, call)};
+}
+
+}  // namespace api

@@ -1,0 +1,274 @@
+// POST /revisions/{id}/undo. The state machine cannot read history, so this node reads what the
+// revision changed and proposes one command with the earlier versions. The state machine finds the
+// conflicts, because only it knows the address plan at the moment of the write.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <span>
+
+#include "api/core/handlers.hpp"
+#include "api/core/json.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/query/object_changes.hpp"
+#include "ipam/index/catalog.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::size_t conflicts_in_detail_max = 5;
+
+std::optional<ipam::PlanObject> current_object(const ipam::StateMachine& state,
+                                               const ipam::ObjectId& id) {
+  const auto copy = [](const auto& found) {
+    return found ? std::optional<ipam::PlanObject>(*found) : std::nullopt;
+  };
+  using Kind = ipam::ObjectKind;
+  switch (id.kind) {
+    case Kind::vrf: return copy(state.vrf(ipam::VrfId(id.number)));
+    case Kind::network: return copy(state.network(ipam::NetworkId(id.number)));
+    case Kind::allocation: return copy(state.allocation(ipam::AllocationId(id.number)));
+    case Kind::reservation: return copy(state.reservation(ipam::ReservationId(id.number)));
+    case Kind::vlan: return copy(state.catalog().vlan(ipam::VlanId(id.number)));
+    case Kind::label: return copy(state.catalog().labels().find(ipam::LabelId(id.number)));
+  }
+  return std::nullopt;
+}
+
+std::string_view why_not_undoable(std::string_view action) {
+  if (action == "ip_expired") return "it is the expiry of a lease. Allocate the address again";
+  if (action.starts_with("token_")) return "it changed a token. Create or revoke the token instead";
+  if (action.starts_with("clock_")) return "it is a correction of the clock";
+  return "it is an event of the cluster and not a change of the address plan";
+}
+
+// Reads the audit entries of the revision, then the ids of the objects that it replaced, and then
+// both versions of each object. Every object that a write creates has an audit entry.
+class UndoSurvey : public ListReader {
+ public:
+  UndoSurvey(ipam::Revision revision, Caller caller)
+      : caller_(std::move(caller)), undo_{revision, 0, {}} {}
+
+  Step next(const View& view) override {
+    if (answer_) add_reversals(view.state);
+    if (refusal_) return no_content();
+    if (audit_before_)
+      return Ask{ipam::AuditQuery{
+          .limit = list_visits_max, .before = audit_before_, .revision = undo_.revision}};
+    if (superseded_after_)
+      return Ask{ipam::SupersededQuery{undo_.revision, *superseded_after_, list_visits_max}};
+    if (objects_.empty()) return no_content();
+    ipam::ChangesQuery query{.with_latest_ids = true};
+    for (auto it = objects_.begin(); it != objects_.end(); ++it) {
+      if (query.objects.size() == list_objects_max) break;
+      query.objects.emplace_back(it->first, undo_.revision);
+    }
+    return Ask{std::move(query)};
+  }
+
+  void take(const ipam::HistoryAnswer& answer) override {
+    if (const auto* entries = std::get_if<std::vector<ipam::AuditEntry>>(&answer)) {
+      take_entries(*entries);
+    } else if (const auto* ids = std::get_if<std::vector<ipam::ObjectId>>(&answer)) {
+      for (const ipam::ObjectId& id : *ids) objects_.try_emplace(id);
+      superseded_after_ = ids->size() < list_visits_max ? std::nullopt : std::optional(ids->back());
+    } else {
+      answer_ = std::get<ipam::ObjectChanges>(answer);
+    }
+    // Each object may have an implicit label that ended with it.
+    if (objects_.size() > 4 * ipam::undo_objects_max) refuse_as_too_large();
+  }
+
+  ipam::Revision revision() const override { return undo_.revision; }
+
+  // A refusal is returned here and not by the survey, so that a retry gets its first outcome.
+  std::optional<http::Response> prepare(ipam::CommandVersion version, ipam::Command& command) {
+    if (version < ipam::command_version_with_undo) return problem_too_new();
+    if (refusal_) return refusal_;
+    if (undo_.reversals.empty()) return no_write();
+    command.body = std::move(undo_);
+    return std::nullopt;
+  }
+
+ private:
+  http::Response no_write() const {
+    return problem(Problem::write_not_found,
+                   fmt::format("nothing was undone, because revision {} is not a write that "
+                               "changed the address plan{}. The history lists the revisions",
+                               undo_.revision.value(),
+                               caller_.is_limited() ? " only within the VRFs of this token" : ""));
+  }
+  // Unless `is_own`, a limited caller must not learn what kind of write it was.
+  void refuse(Problem kind, std::string_view why, bool is_own = false) {
+    if (refusal_) return;
+    refusal_ = caller_.is_limited() && !is_own
+                   ? no_write()
+                   : problem(kind, fmt::format("revision {} cannot be undone, because {}",
+                                               undo_.revision.value(), why));
+  }
+  void refuse_as_too_large() {
+    refuse(Problem::too_much_to_move,
+           fmt::format("it changed more than {} objects or {} MiB", ipam::undo_objects_max,
+                       ipam::change_bytes_max >> 20));
+  }
+
+  void take_entries(const std::vector<ipam::AuditEntry>& entries) {
+    for (const ipam::AuditEntry& entry : entries) {
+      undo_.time = entry.timestamp;
+      if (is_threshold_action(entry.action) || entry.action == ipam::restored_action) continue;
+      const auto id = ipam::parse_object_id(entry.resource);
+      if (id)
+        objects_[*id] = entry;
+      else if (!is_undoable_action(entry.action))
+        refuse(Problem::not_undoable, why_not_undoable(entry.action));
+    }
+    audit_before_ =
+        entries.size() < list_visits_max ? std::nullopt : std::optional(entries.back().id);
+  }
+
+  void add_reversals(const ipam::StateMachine& state) {
+    auto answer = std::exchange(answer_, std::nullopt);
+    if (!answer) return;
+    if (undo_.revision <= answer->oldest)
+      return refuse(Problem::revision_compacted,
+                    fmt::format("the history up to revision {} is no longer kept (see "
+                                "--history-retention)", answer->oldest.value()));
+    for (ipam::ObjectChange& change : answer->changes) {
+      const auto object = objects_.extract(objects_.begin());
+      if (const auto& entry = object.mapped()) {
+        const bool is_own = may_see_change(caller_, change);
+        if (!is_undoable_action(entry->action))
+          refuse(Problem::not_undoable, why_not_undoable(entry->action), is_own);
+        if (!has_both_versions(*entry, change, *answer))
+          refuse(Problem::revision_compacted,
+                 fmt::format("the history of {} is missing: reservations had none before the "
+                             "upgrade. Restore it manually from its audit entry: {}",
+                             entry->resource, entry->details));
+      }
+      add_reversal(state, object.key(), std::move(change), answer->latest_ids);
+    }
+    if (undo_.reversals.size() > ipam::undo_objects_max || bytes_ > ipam::change_bytes_max)
+      refuse_as_too_large();
+  }
+
+  void add_reversal(const ipam::StateMachine& state, const ipam::ObjectId& id,
+                    ipam::ObjectChange change,
+                    const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids) {
+    add_default_vrf(change);
+    if (change.after && ipam::has_ended(*change.after)) change.after.reset();
+    const auto is_explicit = [](const auto& one) { return one && !ipam::is_implied(*one); };
+    if (!is_explicit(change.before) && !is_explicit(change.after)) return;
+    if (!may_see_change(caller_, change)) {
+      refusal_ = no_write();
+      return;
+    }
+    // An earlier undo may have restored the object or its container under a new id.
+    for (auto* const version : {&change.before, &change.after}) {
+      if (!*version) continue;
+      if (const auto container = ipam::container_of(**version))
+        ipam::set_container(**version, latest_ids.at(*container).number);
+    }
+    ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
+    if (change.after) {
+      // If the content differs, the precondition fails and the state machine names the conflict.
+      const auto now = current_object(state, reversal.id);
+      const bool is_as_left = now && ipam::has_same_content(*now, *change.after);
+      reversal.if_revision = is_as_left ? ipam::revision_of(*now) : undo_.revision;
+    }
+    if (reversal.earlier)
+      std::visit(
+          [this](const auto& one) {
+            if constexpr (requires { ipam::text_bytes(one); }) bytes_ += ipam::text_bytes(one);
+          },
+          *reversal.earlier);
+    undo_.reversals.push_back(std::move(reversal));
+  }
+
+  const Caller caller_;
+  ipam::Undo undo_;
+  // Each of these two is absent once its part has been read.
+  std::optional<ipam::AuditId> audit_before_ = ipam::AuditId(ipam::number_max);
+  std::optional<ipam::ObjectId> superseded_after_ = ipam::ObjectId();
+  // The objects whose versions are still to be read, each with its first audit entry.
+  std::map<ipam::ObjectId, std::optional<ipam::AuditEntry>> objects_;
+  std::optional<ipam::ObjectChanges> answer_;
+  std::size_t bytes_ = 0;
+  std::optional<http::Response> refusal_;
+};
+
+http::Response render_conflicts(std::string_view lines, ipam::Revision revision) {
+  std::vector<std::string> conflicts;
+  while (!lines.empty()) {
+    const std::string& line = conflicts.emplace_back(lines.substr(0, lines.find('\n')));
+    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+  }
+  const auto shown =
+      std::span(conflicts).first(std::min(conflicts.size(), conflicts_in_detail_max));
+  return problem_with_conflicts(
+      fmt::format("revision {} was not undone, and nothing was changed: {}{}. Undo the later "
+                  "writes first, or make the change manually",
+                  revision.value(), fmt::join(shown, "; "),
+                  shown.size() < conflicts.size() ? "; and there are more conflicts" : ""),
+      conflicts);
+}
+
+http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision, bool dry_run) {
+  if (const auto* error = std::get_if<ipam::Error>(&outcome))
+    return error->code == ipam::ErrorCode::undo_conflict ? render_conflicts(error->detail, revision)
+                                                         : problem(*error);
+  const auto& report = std::get<ipam::UndoReport>(outcome);
+  constexpr std::array<std::string_view, 3> actions = {"restored", "reverted", "removed"};
+  std::string body;
+  JsonWriter json(body);
+  json.begin_object();
+  json.count("undone_revision", report.undone.value());
+  if (dry_run)
+    json.null("revision");
+  else
+    json.count("revision", report.revision.value());
+  json.key("objects");
+  json.begin_array();
+  for (const ipam::UndoneObject& object : report.objects) {
+    json.begin_object();
+    json.text("action", actions.at(static_cast<std::size_t>(object.action) - 1));
+    json.text("kind", to_string(object.id.kind));
+    json.text("id", to_string(object.id));
+    if (object.action == ipam::UndoAction::restored)
+      json.text("former_id", to_string(ipam::ObjectId{object.id.kind, object.former_number}));
+    json.text("name", object.name);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  return json_response(200, std::move(body));
+}
+
+}  // namespace
+
+Body undo_revision(const Call& call) {
+  auto fields = Fields::read_or_empty(call, {"dry_run"});
+  if (!fields) return Answer{std::move(fields.error())};
+  const bool dry_run = fields->boolean("dry_run").value_or(false);
+  if (const auto& refusal = fields->problem()) return Answer{*refusal};
+  const auto number = parse_whole_number(call.id);
+  if (!number || *number == 0 || *number > ipam::number_max)
+    return Answer{problem(Problem::write_not_found,
+                          fmt::format("nothing was undone, because {} is not a revision number",
+                                      quoted(call.id)))};
+  const ipam::Revision revision(*number);
+  const auto survey = std::make_shared<UndoSurvey>(revision, call.caller);
+  Write write{{.body = ipam::Undo{revision, 0, {}}},
+              [revision, dry_run](const ipam::Outcome& outcome) {
+                return render_undo(outcome, revision, dry_run);
+              }};
+  write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion version,
+                           ipam::Command& command) { return survey->prepare(version, command); };
+  write.survey = survey;
+  return write_or_dry_run(dry_run, std::move(write));
+}
+
+}  // namespace api

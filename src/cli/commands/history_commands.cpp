@@ -1,0 +1,177 @@
+// `ipam history` and `ipam undo`.
+#include <fmt/format.h>
+
+#include "cli/commands.hpp"
+#include "ipam/model/history.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::uint64_t history_limit_default = 50;
+// A write can have entries that are not undoable, such as a crossed threshold.
+constexpr std::uint64_t entries_searched_for_last_write = 1000;
+constexpr std::size_t undo_rows_on_terminal_max = 20;
+
+// "hostname: web-1 -> web-2; tags: (none) -> prod"
+std::string changes_text(const boost::json::object& item) {
+  const boost::json::value* const changes = item.if_contains("changes");
+  if (changes == nullptr || !changes->is_array() || changes->get_array().empty())
+    return text_of(item, "details");
+  const std::string action = text_of(item, "action");
+  const bool is_new = action.ends_with("_created") || action == "ip_allocated";
+  std::string text;
+  for (const boost::json::value& value : changes->get_array()) {
+    if (!value.is_object()) continue;
+    const auto shown = [&](std::string_view key) {
+      const std::string one = text_of(value.get_object(), key);
+      return one.empty() ? "(none)" : one;
+    };
+    text += fmt::format("{}{}: ", text.empty() ? "" : "; ", shown("field"));
+    text += is_new                         ? shown("new")
+            : action.ends_with("_deleted") ? shown("old")
+                                           : shown("old") + " -> " + shown("new");
+  }
+  return text;
+}
+
+CommandResult show_history(Context& context) {
+  const Arguments& arguments = context.arguments;
+  Query query;
+  if (!arguments.positionals().empty()) {
+    const std::string& subject = arguments.positional(0);
+    const bool is_cidr = subject.find('/') != std::string::npos;
+    const bool is_address = subject.find_first_of(".:") != std::string::npos;
+    query.emplace_back(is_cidr ? "within" : is_address ? "ip" : "resource", subject);
+  }
+  for (const char* filter : {"vrf", "actor", "revision"})
+    if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
+  const auto limit = arguments.get("limit");
+  auto answer = context.client.get_first(
+      "/history", query,
+      limit ? *parse_number("--limit", *limit, 1, ipam::number_max) : history_limit_default);
+  if (!answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, *answer);
+    return base::Ok{};
+  }
+  const auto items = context.client.list(*answer);
+  if (!items) return base::fail(items.error());
+  if (items->empty() && context.format == OutputFormat::table) {
+    context.io.out << "No changes found\n";
+    return base::Ok{};
+  }
+  print_rows(context,
+             {{"Revision", field("revision"), Shown::always, false, true},
+              {"Time", field("timestamp")},
+              {"User", field("user")},
+              {"Action", field("action")},
+              {"ID", field("resource")},
+              {"Object", field("name")},
+              {"Changes", changes_text, Shown::always, true}},
+             *items);
+  return base::Ok{};
+}
+
+base::Result<std::string, CommandError> last_own_revision(Client& client) {
+  const auto whoami = client.get("/whoami");
+  if (!whoami) return base::fail(whoami.error());
+  const auto caller = client.object(*whoami);
+  if (!caller) return base::fail(caller.error());
+  const std::string user = text_of(*caller, "user");
+  const auto answer =
+      client.get_first("/history", {{"actor", user}}, entries_searched_for_last_write);
+  if (!answer) return base::fail(answer.error());
+  const auto items = client.list(*answer);
+  if (!items) return base::fail(items.error());
+  for (const boost::json::value& item : *items)
+    if (text_of(item.get_object(), "undoable") == "true")
+      return text_of(item.get_object(), "revision");
+  return base::fail(failed(fmt::format("nothing was undone, because {} has made no recent write; "
+                                       "`ipam history` lists the revisions",
+                                       printable(user))));
+}
+
+CommandResult send_undo(Context& context, const std::string& revision, bool dry_run) {
+  boost::json::object body;
+  if (dry_run) body["dry_run"] = true;
+  const auto answer = context.client.post("/revisions/" + revision + "/undo", body);
+  if (!answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, *answer);
+    return base::Ok{};
+  }
+  const auto report = context.client.object(*answer);
+  if (!report) return base::fail(report.error());
+  const boost::json::value* const objects = report->if_contains("objects");
+  auto rows = context.client.list(objects != nullptr ? boost::json::serialize(*objects) : "");
+  if (!rows) return base::fail(rows.error());
+  const std::size_t count = rows->size();
+  if (context.format == OutputFormat::table) {
+    context.io.out << fmt::format(
+        "{} revision {} {} {} object{}:\n", dry_run ? "Undoing" : "Undid", revision,
+        dry_run ? "would change" : "and changed", count, count == 1 ? "" : "s");
+    if (context.io.has_user && count > undo_rows_on_terminal_max)
+      rows->resize(undo_rows_on_terminal_max);
+  }
+  print_rows(context,
+             {{"Action", field("action")},
+              {"Kind", field("kind")},
+              {"Object", field("name")},
+              {"ID", field("id")},
+              {"Former ID", field("former_id"), Shown::always, false, false, true}},
+             *rows);
+  if (rows->size() < count) context.io.out << "and " << count - rows->size() << " more\n";
+  return base::Ok{};
+}
+
+CommandResult undo_write(Context& context) {
+  const bool dry_run = context.arguments.has("dry-run");
+  if (!context.arguments.positionals().empty())
+    return send_undo(context, context.arguments.positional(0), dry_run);
+  const auto revision = last_own_revision(context.client);
+  if (!revision) return base::fail(revision.error());
+  if (!dry_run && !context.io.has_user)
+    return base::fail(usage(fmt::format("REVISION is required without a terminal; to undo your "
+                                        "last write, run `ipam undo {}`", *revision)));
+  if (auto shown = send_undo(context, *revision, true); !shown || dry_run) return shown;
+  context.io.out.flush();
+  context.io.err << "Undo revision " << *revision << "? [y/N] " << std::flush;
+  std::string reply;
+  std::getline(*context.io.in, reply);
+  if (reply != "y" && reply != "Y" && reply != "yes")
+    return base::fail(failed("nothing was undone"));
+  return send_undo(context, *revision, false);
+}
+
+CommandResult check_undo(const Arguments& arguments) {
+  if (arguments.positionals().empty()) return base::Ok{};
+  const auto revision = parse_number("REVISION", arguments.positional(0), 1, ipam::number_max);
+  if (!revision) return base::fail(usage(revision.error()));
+  return base::Ok{};
+}
+
+}  // namespace
+
+std::vector<Command> history_commands() {
+  return {
+      {{"history",
+        "Show changes with their old and new values, newest first.",
+        {{"SUBJECT", "address, CIDR or ID, such as net-1; by default all changes are shown", true}},
+        {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
+         {"vrf", 0, "VRF", "show only changes in this VRF"},
+         {"actor", 0, "USER", "show only changes made by this user"},
+         {"revision", 0, "N", "show only the changes of this revision"}},
+        {"ipam history", "ipam history 192.168.1.0/24", "ipam history 192.168.1.7 --limit 10"}},
+       check_limit,
+       show_history},
+      {{"undo",
+        "Reverse one write, unless its objects have changed since.",
+        {{"REVISION", "revision of the write; by default your last write is offered", true}},
+        {{"dry-run", 0, "", "show what would change, and change nothing"}},
+        {"ipam undo 42 --dry-run", "ipam undo 42"}},
+       check_undo,
+       undo_write},
+  };
+}
+
+}  // namespace cli

@@ -1,0 +1,260 @@
+// Decides an Undo. Several objects may have swapped their names or places in the write that is
+// undone, so everything that moves is first taken out of the address plan and then put back.
+// Replaying inverse commands was rejected, because no order of them is valid for every transaction.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ipam/rules/undoing.hpp"
+
+namespace ipam {
+namespace {
+
+constexpr std::size_t conflicts_named_max = 100;
+
+}  // namespace
+
+std::optional<PlanObject> Undoing::find(const ObjectId& id) const {
+  switch (id.kind) {
+    case ObjectKind::vrf:
+      if (const VrfState* vrf = plan_.vrf(VrfId(id.number))) return vrf->vrf;
+      break;
+    case ObjectKind::network:
+      if (const NetworkState* state = plan_.network(NetworkId(id.number))) return state->network;
+      break;
+    case ObjectKind::allocation:
+      if (const auto held = plan_.allocation(AllocationId(id.number))) return held.unpacked();
+      break;
+    case ObjectKind::reservation:
+      if (const Reservation* one = plan_.reservation(ReservationId(id.number))) return *one;
+      break;
+    case ObjectKind::vlan:
+      if (const Vlan* vlan = plan_.catalog().vlan(VlanId(id.number))) return *vlan;
+      break;
+    case ObjectKind::label:
+      if (auto label = plan_.catalog().labels().find(LabelId(id.number))) return *std::move(label);
+      break;
+  }
+  return std::nullopt;
+}
+
+bool Undoing::may_use(VrfId vrf) const {
+  return decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf);
+}
+
+bool Undoing::may_see(const PlanObject& object) const {
+  if (decision_.vrfs.empty()) return true;
+  const auto container = container_of(object);
+  if (!container) return false;
+  if (container->kind == ObjectKind::vrf) return may_use(VrfId(container->number));
+  return may_use(plan_.network(NetworkId(container->number))->network.vrf);
+}
+
+void Undoing::conflict(const PlanObject& object, std::string_view text) {
+  if (++conflict_count_ > conflicts_named_max) return;
+  std::string line =
+      fmt::format("{} ({}) {}", to_string(object_id_of(object)), display_name(object), text);
+  std::ranges::replace(line, '\n', ' ');
+  conflicts_ += (conflicts_.empty() ? "" : "\n") + line;
+}
+
+void Undoing::check_preconditions() {
+  for (const Reversal& reversal : command_.reversals) {
+    const auto now = find(reversal.id);
+    const bool is_visible = now && may_see(*now);
+    if (!reversal.if_revision) {
+      if (is_visible) conflict(*now, "has already been restored");
+      else if (now && reversal.earlier) conflict(*reversal.earlier, "has already been restored");
+    } else if (!is_visible) {
+      if (++conflict_count_ > conflicts_named_max) continue;
+      conflicts_ += fmt::format("{}{} has since been {}", conflicts_.empty() ? "" : "\n",
+                                to_string(reversal.id),
+                                reversal.id.kind == ObjectKind::allocation
+                                    ? "released, or has expired" : "deleted");
+    } else if (revision_of(*now) != reversal.if_revision) {
+      conflict(*now, fmt::format("was changed again in revision {}", revision_of(*now).value()));
+    }
+    steps_.at(static_cast<std::size_t>(reversal.id.kind) - 1).push_back({&reversal, now});
+    listed_.insert(reversal.id);
+  }
+}
+
+void Undoing::record(const Step& step, const PlanObject& object) {
+  const ObjectId id = object_id_of(object);
+  const UndoAction action = !step.now               ? UndoAction::restored
+                            : step.reversal->earlier ? UndoAction::reverted
+                                                     : UndoAction::removed;
+  report_.objects.push_back({action, id, step.reversal->id.number, display_name(object)});
+  if (action != UndoAction::restored) return;
+  new_numbers_.emplace(step.reversal->id, id.number);
+  decision_.audit(std::string(restored_action), to_string(step.reversal->id),
+                  fmt::format("Restored {} as {}", display_name(object), to_string(id)));
+}
+
+void Undoing::audit(const Step& step, const PlanObject& object) {
+  const ObjectId id = object_id_of(object);
+  const bool is_removed = !step.reversal->earlier;
+  const std::string_view verb = !step.now ? "Created" : is_removed ? "Deleted" : "Reverted";
+  const std::string_view action = !step.now ? "created" : is_removed ? "deleted" : "updated";
+  decision_.audit(fmt::format("{}_{}", to_string(id.kind), action), to_string(id),
+                  fmt::format("{} {}", verb, display_name(object)));
+  record(step, object);
+}
+
+std::uint64_t Undoing::number_now(const ObjectId& id) const {
+  const auto it = new_numbers_.find(id);
+  return it == new_numbers_.end() ? id.number : it->second;
+}
+
+void Undoing::put_vrfs() {
+  // No VRF can have its id as its name, so this frees the names without a collision.
+  for (const Step& step : steps_of(ObjectKind::vrf)) {
+    const Vrf* const now = step.current<Vrf>();
+    if (now == nullptr || now->id == vrf_default) continue;
+    Vrf nameless = *now;
+    nameless.name = to_string(now->id);
+    plan_.put_vrf(std::move(nameless));
+  }
+  for (const Step& step : steps_of(ObjectKind::vrf)) {
+    if (step.earlier<Vrf>() == nullptr) continue;
+    Vrf vrf = *step.earlier<Vrf>();
+    const VrfState* const other = plan_.vrf(VrfReference(vrf.name));
+    if (other != nullptr && other->vrf.id.value() != step.reversal->id.number) {
+      conflict(vrf, "cannot have its name back, because " + to_string(other->vrf.id) + " has it");
+    } else if (!step.now && plan_.vrfs().size() >= vrfs_max) {
+      conflict(vrf, fmt::format("cannot be restored, because there are {} VRFs", vrfs_max));
+    } else {
+      vrf.id = VrfId(step.now ? step.reversal->id.number : decision_.counters.next_vrf++);
+      vrf.updated_at = decision_.counters.now;
+      vrf.revision = decision_.revision;
+      plan_.put_vrf(vrf);
+      decision_.changes.push_back(VrfPut{vrf});
+      audit(step, vrf);
+    }
+  }
+}
+
+void Undoing::remove_vrfs() {
+  for (const Step& step : steps_of(ObjectKind::vrf)) {
+    const Vrf* const vrf = step.current<Vrf>();
+    if (vrf == nullptr || step.reversal->earlier) continue;
+    if (plan_.vrf(vrf->id)->tree.size() > 0) {
+      conflict(*vrf, "has networks that were added later");
+      continue;
+    }
+    plan_.remove_vrf(vrf->id);
+    decision_.changes.push_back(VrfDeleted{vrf->id});
+    audit(step, *vrf);
+  }
+}
+
+// Returns false if another explicit record is in the way. An implicit one is replaced.
+bool Undoing::make_room_for(Vlan& vlan) {
+  const Vlan* const other = plan_.catalog().vlan(vlan.place());
+  if (other == nullptr) return true;
+  if (!other->is_implicit) {
+    conflict(vlan, "cannot have its VID back, because " + to_string(other->id) + " has it");
+    return false;
+  }
+  decision_.changes.push_back(VlanDeleted{plan_.remove_record(other->id).id, true});
+  return true;
+}
+
+bool Undoing::make_room_for(Label& label) {
+  const LabelTable& labels = plan_.catalog().labels();
+  auto other = labels.find_name(label.kind, label.name);
+  if (other && other->is_implicit) {
+    decision_.changes.push_back(LabelDeleted{plan_.remove_record(other->id).id, true});
+    other.reset();
+  }
+  if (!other && label.is_implicit && labels.find_slug(label.kind, label.slug))
+    label.slug = decision_.implied.free_slug(label.kind, label.name, label.id);
+  if (!other) other = labels.find_slug(label.kind, label.slug);
+  if (other)
+    conflict(label, "cannot have its name and slug back, because of " + to_string(other->id));
+  return !other;
+}
+
+template <class Record>
+void Undoing::put_records(ObjectKind kind) {
+  constexpr bool is_vlan = std::is_same_v<Record, Vlan>;
+  for (const Step& step : steps_of(kind))
+    if (const Record* const now = step.current<Record>()) plan_.remove_record(now->id);
+  for (const Step& step : steps_of(kind)) {
+    const Record* const now = step.current<Record>();
+    if (step.earlier<Record>() == nullptr) {
+      if (now == nullptr) continue;
+      using Deleted = std::conditional_t<is_vlan, VlanDeleted, LabelDeleted>;
+      decision_.changes.push_back(Deleted{now->id, false});
+      audit(step, *now);
+      continue;
+    }
+    Record earlier = *step.earlier<Record>();
+    if (!make_room_for(earlier)) continue;
+    if constexpr (is_vlan) {
+      earlier.id = now != nullptr ? now->id : decision_.implied.next_vlan_id();
+      decision_.put_vlan(earlier);
+      plan_.touch(earlier.place());
+    } else {
+      earlier.id = now != nullptr ? now->id : decision_.implied.next_label_id();
+      decision_.put_label(earlier);
+      plan_.touch(LabelName{earlier.kind, earlier.name});
+    }
+    audit(step, earlier);
+  }
+}
+
+// Later writes may have begun to use a VID or a name that the undo takes away.
+void Undoing::check_records_unused() {
+  const Catalog& catalog = plan_.catalog();
+  for (const Step& step : steps_of(ObjectKind::vlan)) {
+    const Vlan* const vlan = step.current<Vlan>();
+    if (vlan == nullptr || catalog.vlan(vlan->place()) != nullptr) continue;
+    if (const auto users = networks_of(plan_, vlan->place()); !users.empty())
+      conflict(*vlan, "is now used by " + name_of(plan_.network(users.front())->network));
+  }
+  for (const Step& step : steps_of(ObjectKind::label)) {
+    const Label* const label = step.current<Label>();
+    if (label == nullptr || catalog.labels().find_name(label->kind, label->name)) continue;
+    if (catalog.use_count(label->kind, label->name, 0) > 0)
+      conflict(*label, "is now used by other objects");
+  }
+}
+
+void Undoing::put_catalog() {
+  put_records<Label>(ObjectKind::label);
+  put_records<Vlan>(ObjectKind::vlan);
+}
+
+Outcome Undoing::run() {
+  // A phase relies on the success of those before it.
+  for (const auto phase : {&Undoing::check_preconditions, &Undoing::put_vrfs,
+                           &Undoing::take_out_ranges, &Undoing::take_out_networks,
+                           &Undoing::put_networks, &Undoing::put_ranges, &Undoing::remove_vrfs,
+                           &Undoing::put_catalog, &Undoing::check_records_unused}) {
+    (this->*phase)();
+    if (failure_) return *failure_;
+    if (conflict_count_ == 0) continue;
+    if (conflict_count_ > conflicts_named_max)
+      conflicts_ += fmt::format("\n{} more conflicts", conflict_count_ - conflicts_named_max);
+    return Error{ErrorCode::undo_conflict, conflicts_};
+  }
+  const std::uint64_t undone = command_.revision.value();
+  decision_.audit(std::string(undone_action), fmt::format("revision-{}", undone),
+                  fmt::format("Undid revision {}", undone));
+  report_.undone = command_.revision;
+  report_.revision = decision_.revision;
+  return std::move(report_);
+}
+
+Outcome Decision::decide(const Undo& command) {
+  Attempt attempt(*this);
+  Outcome outcome = Undoing(*this, command).run();
+  if (std::holds_alternative<Error>(outcome))
+    attempt.undo();
+  else
+    attempt.keep();
+  return outcome;
+}
+
+}  // namespace ipam
