@@ -4,11 +4,11 @@ api_sources = files(
   'core/error_wording.cpp', 'core/field_parsers.cpp',
   'query/first_outcome.cpp', 'core/forwarded.cpp', 'core/json.cpp', 'core/json_writer.cpp',
   'core/problems.cpp', 'core/query.cpp', 'core/render.cpp', 'core/text.cpp', 'openapi.cpp',
-  'openapi_text.cpp', 'query/allocation_filter.cpp', 'query/allocation_list.cpp',
+  'openapi_schemas.cpp', 'openapi_text.cpp', 'query/allocation_filter.cpp', 'query/allocation_list.cpp',
   'query/level_list.cpp', 'query/matching.cpp', 'query/network_filter.cpp',
   'query/network_name.cpp', 'query/object_at.cpp', 'query/pages.cpp', 'query/past_plan.cpp',
   'query/pinned_reader.cpp', 'query/plan_list.cpp', 'query/reader_at.cpp', 'route.cpp',
-  'routes/addresses.cpp', 'routes/allocations.cpp', 'routes/audit.cpp', 'routes/backup.cpp',
+  'routes/addresses.cpp', 'routes/allocations.cpp', 'history/audit.cpp', 'routes/backup.cpp',
   'routes/change_allocation.cpp', 'routes/create_allocation.cpp', 'routes/export.cpp',
   'routes/import.cpp', 'routes/import_plan.cpp', 'routes/import_rows.cpp', 'routes/map.cpp',
   'routes/networks.cpp', 'routes/reservations.cpp', 'routes/reshape.cpp', 'routes/search.cpp',
@@ -19,10 +19,10 @@ api_sources = files(
   'catalog/catalog_json.cpp', 'catalog/catalog_reads.cpp', 'catalog/catalog_routes.cpp',
   'catalog/catalog_view.cpp', 'catalog/labels.cpp', 'catalog/metadata_fields.cpp',
   'catalog/vlan_groups.cpp', 'catalog/vlans.cpp',
-  'query/forecast.cpp', 'query/networks_by_cidr.cpp', 'routes/fullest.cpp',
+  'history/forecast.cpp', 'query/networks_by_cidr.cpp', 'history/fullest.cpp',
   'filter/candidates.cpp', 'filter/filter.cpp', 'filter/where.cpp', 'query/search_terms.cpp',
   'routes/bulk.cpp', 'routes/fields.cpp',
-  'query/object_changes.cpp', 'routes/history.cpp', 'routes/undo.cpp')
+  'history/object_changes.cpp', 'history/history.cpp', 'history/undo.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

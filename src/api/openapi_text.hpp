@@ -3,6 +3,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "http/message.hpp"
@@ -33,6 +34,10 @@ struct SchemaText {
   std::string_view name;
   std::string_view schema;
 };
+
+// Appends the name of each attribute to `text`, between `before` and `after`.
+std::string with_attributes(std::string text, std::string_view before = " ",
+                            std::string_view after = "");
 
 std::span<const OperationText> operation_texts();
 std::span<const FieldText> field_texts();

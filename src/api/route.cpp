@@ -11,9 +11,9 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/history/fullest.hpp"
 #include "api/query/first_outcome.hpp"
 #include "api/query/networks_by_cidr.hpp"
-#include "api/routes/fullest.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {

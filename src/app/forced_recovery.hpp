@@ -1,5 +1,5 @@
 // Performs a forced recovery on the files of a stopped node: applies its whole log, writes the gap
-// (ipam/model/gap.hpp), and starts a new log in which the node is the only member.
+// (ipam/gap.hpp), and starts a new log in which the node is the only member.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The --gap option that `ipam restore` and `ipam cluster recover` share (ipam/model/gap.hpp).
+// The --gap option that `ipam restore` and `ipam cluster recover` share (ipam/gap.hpp).
 #pragma once
 
 #include <fmt/format.h>
@@ -8,7 +8,7 @@
 
 #include "cli/client/client.hpp"
 #include "cli/common/arguments.hpp"
-#include "ipam/model/gap.hpp"
+#include "ipam/gap.hpp"
 
 namespace server {
 

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "cli/commands/backup_stream.hpp"
+#include "cli/support/backup_stream.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "sqlite/files.hpp"
 #include "state/backup_file.hpp"

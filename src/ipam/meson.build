@@ -4,7 +4,7 @@ ipam_sources = files(
   'index/label_table.cpp', 'index/occupancy.cpp', 'index/packed_allocation.cpp',
   'index/superseded.cpp', 'index/term_index.cpp', 'index/token_table.cpp', 'index/withheld.cpp',
   'model/address.cpp', 'model/audit_chain.cpp', 'model/change.cpp', 'model/command.cpp',
-  'model/gap.cpp', 'model/label.cpp', 'model/mac.cpp', 'model/model.cpp', 'model/outcome_codec.cpp',
+  'gap.cpp', 'model/label.cpp', 'model/mac.cpp', 'model/model.cpp', 'model/outcome_codec.cpp',
   'model/timestamp.cpp', 'model/vlan.cpp',
   'pinned_view.cpp', 'rules/allocation_decisions.cpp', 'rules/clock_decisions.cpp',
   'rules/holdings.cpp', 'rules/implied_records.cpp', 'rules/import_decisions.cpp',
@@ -14,6 +14,6 @@ ipam_sources = files(
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
   'rules/vid_ranges.cpp',
-  'model/plan_object.cpp', 'rules/undo_decisions.cpp', 'rules/undo_networks.cpp')
+  'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp')
 ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

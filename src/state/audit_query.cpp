@@ -8,7 +8,7 @@
 #include <tuple>
 #include <utility>
 
-#include "ipam/model/gap.hpp"
+#include "ipam/gap.hpp"
 #include "state/rows.hpp"
 
 namespace state {

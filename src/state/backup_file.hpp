@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "ipam/model/gap.hpp"
+#include "ipam/gap.hpp"
 #include "ipam/model/history.hpp"
 #include "sqlite/file_system.hpp"
 #include "state/state_store.hpp"

@@ -12,8 +12,8 @@ template <class Value>
 Value readable(std::optional<Value> value, std::string_view table, const Row& row,
                std::string_view column) {
   if (value) return *std::move(value);
-  throw Damage(
-      fmt::format("row {} of table {}: its {} column cannot be read", row.number(0), table, column));
+  throw Damage(fmt::format("row {} of table {}: its {} column cannot be read", row.number(0), table,
+                           column));
 }
 
 template <class Enum>
@@ -54,7 +54,8 @@ ipam::Vlan read_vlan(const Row& row) {
 ipam::Label read_label(const Row& row) {
   check_row("labels", row, 8);
   return {.id = ipam::LabelId(row.number(0)),
-          .kind = readable(enum_up_to(ipam::label_kind_last, row.integer(1)), "labels", row, "kind"),
+          .kind =
+              readable(enum_up_to(ipam::label_kind_last, row.integer(1)), "labels", row, "kind"),
           .name = std::string(row.text(2)),
           .slug = std::string(row.text(3)),
           .description = std::string(row.text(4)),

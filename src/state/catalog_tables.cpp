@@ -15,7 +15,8 @@ CatalogTables::CatalogTables(sqlite::Connection& connection)
 
 void CatalogTables::read_meta(ipam::Counters& counters) {
   sqlite::Statement row = connection_.prepare("SELECT * FROM catalog_meta WHERE id=1");
-  if (!row.step()) throw Damage("the record that holds the counters of VLANs and labels is missing");
+  if (!row.step())
+    throw Damage("the record that holds the counters of VLANs and labels is missing");
   check_row("catalog_meta", row, 4);
   counters.next_vlan = next_vlan_ = row.number(1);
   counters.next_label = next_label_ = row.number(2);

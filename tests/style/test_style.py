@@ -42,9 +42,9 @@ LAYERS = {
 }
 # The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
 SUBFOLDERS = {
-    'ipam': ('model', 'index', 'rules'),
-    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'watch', 'routes'),
-    'cli': ('common', 'client', 'commands'),
+    'ipam': ('model', 'index', 'rules', 'undo'),
+    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'routes'),
+    'cli': ('common', 'client', 'support', 'commands'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
 FOLDER_FILES_MAX = 30

@@ -18,7 +18,8 @@ inline ipam::Metadata random_label_metadata(base::Random& random) {
   ipam::Metadata metadata;
   if (random.chance(60)) metadata["site"] = random_label_name(random);
   if (random.chance(60)) metadata["vlan"] = std::to_string(random.below(5));
-  if (random.chance(20)) metadata["vlan_group"] = random.chance(20) ? "" : random_label_name(random);
+  if (random.chance(20))
+    metadata["vlan_group"] = random.chance(20) ? "" : random_label_name(random);
   for (const char* key : {"tenant", "role", "vlan_name"})
     if (random.chance(20)) metadata[key] = random_label_name(random);
   return metadata;

@@ -59,7 +59,7 @@ class DescendingWindow {
   std::uint64_t size_ = 0;
 };
 
-// Moves `position` down over unused ids, of which a restore leaves millions (ipam/model/gap.hpp).
+// Moves `position` down over unused ids, of which a restore leaves millions (ipam/gap.hpp).
 // `first_from(id)` returns the lowest id in use that is not below `id`, or ipam::number_max.
 template <class FirstFrom>
 std::uint64_t skip_unused_ids(std::uint64_t position, const FirstFrom& first_from) {

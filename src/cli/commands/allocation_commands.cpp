@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
-#include "cli/commands/allocation_options.hpp"
-#include "cli/commands/where_option.hpp"
+#include "cli/support/allocation_options.hpp"
+#include "cli/support/where_option.hpp"
 
 namespace cli {
 

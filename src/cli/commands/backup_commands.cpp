@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 
 #include "cli/commands.hpp"
-#include "cli/commands/backup_stream.hpp"
 #include "cli/common/draft_file.hpp"
+#include "cli/support/backup_stream.hpp"
 
 namespace cli {
 

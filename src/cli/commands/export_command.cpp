@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "cli/commands.hpp"
-#include "cli/commands/where_option.hpp"
+#include "cli/support/where_option.hpp"
 #include "transfer/writer.hpp"
 
 namespace cli {

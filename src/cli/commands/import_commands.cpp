@@ -13,7 +13,7 @@
 #include "api/routes/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "cli/commands.hpp"
-#include "cli/commands/import_spool.hpp"
+#include "cli/support/import_spool.hpp"
 #include "transfer/reader.hpp"
 
 namespace cli {

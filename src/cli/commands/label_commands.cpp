@@ -1,8 +1,8 @@
 // ipam label add, list, show, edit, rename and delete.
 #include <fmt/format.h>
 
-#include "cli/commands/place_options.hpp"
-#include "cli/commands/records.hpp"
+#include "cli/support/place_options.hpp"
+#include "cli/support/records.hpp"
 #include "ipam/model/label.hpp"
 
 namespace cli {

@@ -2,12 +2,12 @@
 #include <fmt/ranges.h>
 
 #include "cli/commands.hpp"
-#include "cli/commands/allocation_options.hpp"
-#include "cli/commands/place_options.hpp"
 #include "cli/commands/utilization.hpp"
-#include "cli/commands/where_option.hpp"
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/allocation_options.hpp"
+#include "cli/support/place_options.hpp"
+#include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {

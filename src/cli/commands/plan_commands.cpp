@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "cli/commands.hpp"
-#include "cli/commands/drawing.hpp"
+#include "cli/support/drawing.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {

@@ -1,6 +1,6 @@
 #include "cli/commands.hpp"
-#include "cli/commands/allocation_options.hpp"
-#include "cli/commands/where_option.hpp"
+#include "cli/support/allocation_options.hpp"
+#include "cli/support/where_option.hpp"
 
 namespace cli {
 

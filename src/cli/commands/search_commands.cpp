@@ -2,10 +2,10 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
-#include "cli/commands/allocation_options.hpp"
-#include "cli/commands/where_option.hpp"
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/allocation_options.hpp"
+#include "cli/support/where_option.hpp"
 
 namespace cli {
 

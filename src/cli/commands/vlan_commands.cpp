@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/commands/place_options.hpp"
-#include "cli/commands/records.hpp"
+#include "cli/support/place_options.hpp"
+#include "cli/support/records.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace cli {

@@ -41,7 +41,8 @@ Term::Term(Space space, std::string_view first, std::string_view second) {
 Term Term::tag(std::string_view name) { return {Space::tag, name, {}}; }
 
 std::optional<Term> Term::metadata(std::string_view key, std::string_view value) {
-  if (key == mac_key) return Term(Space::metadata, key, parse_mac(value).value_or(std::string(value)));
+  if (key == mac_key)
+    return Term(Space::metadata, key, parse_mac(value).value_or(std::string(value)));
   if (key == site_key || key == tenant_key || key == role_key || key == vlan_key ||
       key == vlan_group_key)
     return Term(Space::metadata, key, value);

@@ -73,8 +73,8 @@ std::vector<NetworkId> networks_of(const AddressPlan& plan, const VlanPlace& pla
 
 bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan) {
   if (!vlan.is_implicit) return vlan.is_grouped_by_site();
-  const NetworkState* const oldest =
-      plan.network(NetworkId(plan.catalog().terms(Table::networks).first(Term::link(vlan.place()))));
+  const TermIndex& index = plan.catalog().terms(Table::networks);
+  const NetworkState* const oldest = plan.network(NetworkId(index.first(Term::link(vlan.place()))));
   return oldest != nullptr && !vlan.group.empty() &&
          find_value(metadata_of(oldest->network), vlan_group_key) == nullptr;
 }

@@ -1,5 +1,5 @@
 // Makes the data directory of a node from a backup. state.db is the backup followed by a gap
-// (ipam/model/gap.hpp). raft.db is a log that begins after the gap, whose first entry makes the
+// (ipam/gap.hpp). raft.db is a log that begins after the gap, whose first entry makes the
 // node the only member in a new epoch. The caller supplies the file system and the random numbers.
 #pragma once
 

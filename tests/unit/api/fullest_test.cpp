@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "api/query/forecast.hpp"
+#include "api/history/forecast.hpp"
 #include "harness.hpp"
 
 namespace fullest_test {

@@ -1,8 +1,8 @@
 // Checks the output of `ipam tree` and `ipam map` character by character.
 #include <doctest/doctest.h>
 
-#include "cli/commands/drawing.hpp"
 #include "cli/common/output.hpp"
+#include "cli/support/drawing.hpp"
 
 using cli::Canvas;
 using cli::Use;

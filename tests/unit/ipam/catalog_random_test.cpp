@@ -121,7 +121,8 @@ TEST_CASE("every name in use has one record, and a restarted node decides the sa
                           {.body = unit::random_catalog_command(random, counters)});
       const auto links = vlan_links(plan.machine);
       const Outcome outcome = plan.apply(command.body);
-      const Applied same = restarted.apply(Revision(plan.revision), plan.now, command, plan.version);
+      const Applied same =
+          restarted.apply(Revision(plan.revision), plan.now, command, plan.version);
       REQUIRE((same.outcome == outcome && same.changes == plan.changes));
       REQUIRE(restarted.digest() == plan.machine.digest());
       REQUIRE((!is_old || std::ranges::none_of(plan.changes, is_implicit)));

@@ -142,7 +142,8 @@ TEST_CASE("an imported row takes over an implicit record") {
 
 TEST_CASE("a MAC address is read in its common notations") {
   for (const char* text : {"00:1B:0c:0D:ee:ff", "00-1b-0c-0d-ee-ff", "001b.0c0d.eeff",
-                           "001B0C0DEEFF", "001b0c-0deeff", "0:1b:c:d:ee:ff", " 00 1b 0c 0d ee ff "})
+                           "001B0C0DEEFF", "001b0c-0deeff", "0:1b:c:d:ee:ff",
+                           " 00 1b 0c 0d ee ff "})
     CHECK(parse_mac(text) == "00:1b:0c:0d:ee:ff");
   for (const char* text : {"", "::", "00:1b:0c:0d:ee", "00:1b:0c:0d:ee:ff:00", "00:1b:0c:0d:ee:fg"})
     CHECK_FALSE(parse_mac(text));

@@ -41,7 +41,8 @@ TEST_CASE("a limited token chooses only among the networks and VLANs of its VRFs
   plan.network("10.0.0.0/24", {{"site", "London"}, {"tenant", "Secret"}, {"vlan", "5"}});
   const NetworkId own = plan.network("10.0.1.0/24", {{"site", "London"}}, blue);
   plan.token = plan.make<Token>(CreateToken{"team", Role::editor, {blue}}).id;
-  CHECK(plan.make<Allocation>(allocate_where({.metadata = {{"site", "London"}}})).network_id == own);
+  CHECK(plan.make<Allocation>(allocate_where({.metadata = {{"site", "London"}}})).network_id ==
+        own);
   CHECK(plan.apply(allocate_where({.metadata = {{"tenant", "Secret"}}})) ==
         plan.apply(allocate_where({.metadata = {{"tenant", "Nobody"}}})));
   CHECK(plan.refusal(UpdateNetwork{.id = own, .vlan = plan.vlan("London", 5)->id}) ==

@@ -62,7 +62,8 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 9", "newer");
+                "has format version 99, but this ipam binary supports only versions 8 to 9",
+                "newer");
   sql(directory.path(), "PRAGMA user_version=9");
   Loop loop;
   auto store = open(directory.path(), loop);

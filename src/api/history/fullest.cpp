@@ -1,4 +1,4 @@
-#include "api/routes/fullest.hpp"
+#include "api/history/fullest.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
-#include "api/query/forecast.hpp"
+#include "api/history/forecast.hpp"
 #include "api/query/pinned_reader.hpp"
 
 namespace api {

@@ -1,4 +1,4 @@
-#include "api/query/object_changes.hpp"
+#include "api/history/object_changes.hpp"
 
 #include <algorithm>
 #include <array>

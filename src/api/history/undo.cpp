@@ -14,7 +14,7 @@
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
-#include "api/query/object_changes.hpp"
+#include "api/history/object_changes.hpp"
 #include "ipam/index/catalog.hpp"
 
 namespace api {

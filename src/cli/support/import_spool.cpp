@@ -1,4 +1,4 @@
-#include "cli/commands/import_spool.hpp"
+#include "cli/support/import_spool.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "cli/commands/place_options.hpp"
+#include "cli/support/place_options.hpp"
 
 #include <fmt/format.h>
 

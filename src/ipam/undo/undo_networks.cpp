@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "ipam/rules/undoing.hpp"
+#include "ipam/undo/undoing.hpp"
 
 namespace ipam {
 namespace {

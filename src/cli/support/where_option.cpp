@@ -1,4 +1,4 @@
-#include "cli/commands/where_option.hpp"
+#include "cli/support/where_option.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "api/query/forecast.hpp"
+#include "api/history/forecast.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -9,7 +9,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
-#include "api/query/object_changes.hpp"
+#include "api/history/object_changes.hpp"
 #include "api/query/pages.hpp"
 
 namespace api {

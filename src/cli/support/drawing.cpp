@@ -1,4 +1,4 @@
-#include "cli/commands/drawing.hpp"
+#include "cli/support/drawing.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/commands/backup_stream.hpp"
+#include "cli/support/backup_stream.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

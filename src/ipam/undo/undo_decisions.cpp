@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "ipam/rules/undoing.hpp"
+#include "ipam/undo/undoing.hpp"
 
 namespace ipam {
 namespace {

@@ -1,6 +1,6 @@
-#include "cli/commands/records.hpp"
+#include "cli/support/records.hpp"
 
-#include "cli/commands/allocation_options.hpp"
+#include "cli/support/allocation_options.hpp"
 
 namespace cli {
 

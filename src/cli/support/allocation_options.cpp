@@ -1,4 +1,4 @@
-#include "cli/commands/allocation_options.hpp"
+#include "cli/support/allocation_options.hpp"
 
 #include <fmt/format.h>
 

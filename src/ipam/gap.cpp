@@ -1,4 +1,4 @@
-#include "ipam/model/gap.hpp"
+#include "ipam/gap.hpp"
 
 #include <fmt/format.h>
 
