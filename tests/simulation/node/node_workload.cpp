@@ -199,9 +199,22 @@ ipam::Command NodeWorkload::draw_command() {
   if (world_.oracle.version_in_force() >= 2 && second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_second_command()};
   if (world_.oracle.version_in_force() >= 3 && second_.chance(second_percent_))
-    command = {.actor = "client",
-               .body = unit::random_catalog_command(second_, world_.oracle.machine().counters())};
+    command = {.actor = "client", .body = draw_third_command()};
   return command;
+}
+
+ipam::CommandBody NodeWorkload::draw_third_command() {
+  const ipam::Counters& counters = world_.oracle.machine().counters();
+  const std::uint64_t age = 1 + second_.below(10);
+  if (age < counters.next_allocation && second_.chance(20)) {
+    ipam::Undo undo =
+        world_.oracle.undo_of_last_change(ipam::AllocationId(counters.next_allocation - age));
+    // The oracle identifies the allocation of an idempotency key by its hostname.
+    if (auto& earlier = undo.reversals.front().earlier)
+      std::get<ipam::Allocation>(*earlier).hostname = "restored";
+    return undo;
+  }
+  return unit::random_catalog_command(second_, counters);
 }
 
 ipam::CommandBody NodeWorkload::draw_second_command() {

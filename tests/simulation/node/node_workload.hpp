@@ -48,6 +48,8 @@ class NodeWorkload {
   // What came with version 2 of commands.
   ipam::CommandBody draw_second_command();
   ipam::Import draw_import();
+  // VLANs, labels and undo, which came with version 3.
+  ipam::CommandBody draw_third_command();
   static ipam::Prefix draw_prefix(base::Random& random);
   ipam::UpdateAllocation draw_update(ipam::AllocationId id);
   ipam::VrfReference draw_vrf();

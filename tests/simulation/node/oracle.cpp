@@ -107,6 +107,12 @@ void Oracle::apply_command(Index index, base::BytesView data) {
       const auto& [allocation, ends_at] = entry.second;
       return ends_at <= envelope->timestamp_ms && waits_until_.at(allocation.id) <= appending_;
     });
+  // An undo that restores an allocation overrides the quarantine of that allocation, and no other.
+  if (const auto* const undo = std::get_if<ipam::Undo>(&logged->command.body);
+      undo != nullptr && !std::holds_alternative<ipam::Error>(applied.outcome)) {
+    const ipam::AllocationId restored(undo->reversals.front().id.number);
+    std::erase_if(waits_, [&](const auto& entry) { return entry.second.first.id == restored; });
+  }
   follow_keys(applied.changes);
   note(index, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
@@ -181,6 +187,15 @@ void Oracle::apply_configuration(Index index, base::BytesView data) {
 
 ipam::CommandVersion Oracle::version_in_force() const {
   return static_cast<ipam::CommandVersion>(std::max(1u, configuration_.command_version()));
+}
+
+ipam::Undo Oracle::undo_of_last_change(ipam::AllocationId id) const {
+  const std::vector<ipam::Allocation>& versions = allocations_.at(id.value() - 1);
+  const ipam::Allocation& last = versions.back();
+  ipam::Reversal reversal{{ipam::ObjectKind::allocation, id.value()}};
+  if (last.status == ipam::AllocationStatus::allocated) reversal.if_revision = last.revision;
+  if (versions.size() > 1) reversal.earlier = versions[versions.size() - 2];
+  return {last.revision, last.released_at.value_or(last.allocated_at), {std::move(reversal)}};
 }
 
 void Oracle::record(Index index, const char* action, NodeId node, std::string details) {

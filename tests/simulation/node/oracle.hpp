@@ -74,6 +74,8 @@ class Oracle {
   bool has_own_record(const Oracle& other) const { return common_records(other) < records(); }
   bool has_own_client_write(const Oracle& other) const;
   ipam::CommandVersion version_in_force() const;  // of commands
+  // The command that reverses the last change of an allocation. REQUIRES: the id was assigned.
+  ipam::Undo undo_of_last_change(ipam::AllocationId id) const;
 
   // ---- checks; they throw Violation ----
   void check_digest(raft::NodeId node, raft::Index index, std::uint64_t digest) const;
