@@ -287,7 +287,7 @@ const SchemaText schemas[] = {
 "detail":{"type":"string"},"error":{"type":"string"},"code":{"type":"integer"},
 "reason":{"type":"string"},"operation":{"type":"integer","minimum":0},
 "current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
-"position":{"type":"integer","minimum":0},
+"position":{"type":"integer","minimum":0},"conflicts":{"type":"array","items":{"type":"string"}},
 "errors":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
 "detail":{"type":"string"}}}}}})"},
 };

@@ -45,6 +45,9 @@ class Known:
         except ValueError:  # one object a line
             return
         collection = [part for part in path.split('?')[0].split('/') if not part.startswith('{')][-1]
+        if answer.status == 201 and isinstance(value, dict) and 'revision' in value:
+            self.kinds['revisions'] = 'revision'  # only recent writes are likely to be undoable
+            self.ids['revision'] = [*self.ids.get('revision', [])[-2:], str(value['revision'])]
         for item in value if isinstance(value, list) else [value]:
             if isinstance(item, dict) and isinstance(item.get('id'), str):
                 kind = item['id'].split('-')[0]

@@ -117,7 +117,7 @@ def answers_outlive_restarts_and_are_those_of_all_nodes(env):
     cluster.wait_healthy()
     # Leases that end meanwhile and the election itself are news: all but those must be as it was.
     changed = {path for path, answer in answers_of(cluster.nodes[0], paths).items()
-               if answer != expected[path] and '/audit' not in path}
+               if answer != expected[path] and not path.startswith(('/audit', '/history'))}
     for path in changed:
         check('expires_at":"' in expected[path][1].decode() or 'stats' in path,
               f'--seed {env.seed}: GET {path} was {expected[path]}')
