@@ -61,8 +61,7 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
                                   words.verb);
     print_field(context.io, "IDs", text_of(*report, "ids"));
   } else {
-    context.io.out << fmt::format("{} {}d successfully\nTo reverse this, run: ipam undo {}\n",
-                                  words.objects(count), words.verb, revision);
+    context.io.out << fmt::format("{} {}d successfully\n", words.objects(count), words.verb);
   }
   return base::Ok{};
 }

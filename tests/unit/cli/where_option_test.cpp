@@ -33,7 +33,7 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
   CHECK(world.err == "This will release 2 allocations. Continue? [y/N] ");
   CHECK(world.requests.back() == R"(POST /api/v1/bulk {"op":"allocation.release",)"
                                  R"("where":{"tag":["old"]},"expected_count":2})");
-  CHECK(world.out == "2 allocations released successfully\nTo reverse this, run: ipam undo 9\n");
+  CHECK(world.out == "2 allocations released successfully\n");
 }
 
 TEST_CASE("the options of a bulk change are not ignored for one object") {
