@@ -22,7 +22,8 @@ api_sources = files(
   'history/forecast.cpp', 'query/networks_by_cidr.cpp', 'history/fullest.cpp',
   'filter/candidates.cpp', 'filter/filter.cpp', 'filter/where.cpp', 'query/search_terms.cpp',
   'routes/bulk.cpp', 'routes/fields.cpp',
-  'history/object_changes.cpp', 'history/history.cpp', 'history/undo.cpp')
+  'history/object_changes.cpp', 'history/history.cpp', 'history/undo.cpp',
+  'filter/search_text.cpp', 'routes/import_report.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

@@ -171,7 +171,8 @@ void write_texts(JsonWriter& json, std::string_view media_types) {
   for (const std::string_view media_type : words(media_types)) {
     json.key(media_type);
     // A client would put a string in quotes.
-    json.raw(media_type == "application/json"
+    json.raw(media_type == "application/octet-stream" ? "{}"
+             : media_type == "application/json"
                  ? R"({"schema":{"type":["object","array"],"items":{}},"example":[]})"
                  : R"({"schema":{"type":"string"},"example":""})");
   }

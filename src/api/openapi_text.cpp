@@ -1,6 +1,12 @@
 #include "api/openapi_text.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <string>
+
 #include "ipam/model/attributes.hpp"
+#include "transfer/detection.hpp"
 
 namespace api {
 
@@ -171,9 +177,10 @@ const OperationText operations[] = {
     {Method::get, "/fields", "List the tags, metadata keys and values in use, with counts", "", 200,
      "FieldsInUse", "INVALID_PARAMETER"},
     {Method::post, "/import", "Import networks, allocations, VLANs and other objects from a file",
-     "@text/plain text/csv application/json application/x-ndjson", 200, "ImportReport",
+     "@text/plain text/csv application/json application/x-ndjson application/octet-stream", 200,
+     "ImportReport",
      "INVALID_PARAMETER INVALID_ARGUMENT BODY_TOO_LARGE NETWORK_EXISTS ADDRESS_IN_USE "
-     "CHILD_HOLDS_ALLOCATIONS NETWORK_NOT_FOUND IDEMPOTENCY_KEY_REUSED"},
+     "CHILD_HOLDS_ALLOCATIONS NETWORK_NOT_FOUND VRF_NOT_FOUND IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/export", "Export data as CSV, JSON, a hosts file or a DNS zone file", "", 200,
      "@text/csv application/x-ndjson text/plain text/dns",
      "INVALID_PARAMETER INVALID_CIDR VRF_NOT_FOUND NETWORK_NOT_FOUND"},
@@ -367,7 +374,11 @@ constexpr FieldText fields[] = {
      "The ID or name of the VRF that the network belongs to", R"("default")"},
 };
 
-constexpr FieldText parameters[] = {
+const std::string import_format_schema =
+    fmt::format(R"({{"type":"string","default":"json","enum":["{}"]}})",
+                fmt::join(transfer::format_choices(), R"(",")"));
+
+const FieldText parameters[] = {
     {"Idempotency-Key", R"({"type":"string","minLength":1,"maxLength":255})",
      "A unique key that makes retries safe. A repeated request with the same key returns the "
      "original response and is not applied again", R"("order-17")"},
@@ -392,10 +403,17 @@ constexpr FieldText parameters[] = {
      R"("zone"]})",
      "The file format. Export supports csv, json, hosts and zone. Import supports every format "
      "except zone, and auto detects the format from the content", R"("json")"},
-    {"encoding",
-     R"({"type":"string",)"
-     R"("enum":["windows-1250","windows-1251","windows-1252","ibm850","macintosh"]})",
-     "The character encoding of a non-Unicode file, if it cannot be detected", R"("windows-1252")"},
+    {"encoding", R"({"type":"string"})",
+     "The character encoding of a non-Unicode file, by any name that iconv knows",
+     R"("windows-1252")"},
+    {"/import format", import_format_schema,
+     "The file format. auto detects the format from the content. Only the CLI reads xls",
+     R"("json")"},
+    {"column", R"({"type":"string"})",
+     "Read a column of a table as this field. Repeat the parameter for more columns",
+     R"("Notes=description")"},
+    {"/import vrf", R"({"type":"string"})", "The ID or name of the VRF for rows that name no VRF",
+     R"("default")"},
     {"zone", R"({"type":"string","maxLength":253})",
      "The name of the forward or reverse zone, for format=zone", R"("2.0.192.in-addr.arpa")"},
     {"name_server", R"({"type":"string","maxLength":253})",

@@ -119,7 +119,7 @@ constexpr Route routes[] = {
               "network_id", "within"}),
     {Method::get, "/fields", list_fields, view, true, {"type", "key", "prefix", "limit"}},
     {Method::post, "/import", import_rows, edit, false,
-     {"format", "on_conflict", "encoding", "clear_empty", "dry_run"}},
+     {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column", "vrf"}, {"column"}},
     filtered({Method::get, "/export", export_rows, view, true,
      {"format", "vrf", "network_id", "within", "zone", "name_server", "domain", "raw", "at"}},
      {"tag", "status", "hostname", "owner", "name", "description", "reason"}),
@@ -417,7 +417,8 @@ Body call_with_ids(const Route& route, const Call& call) {
 }
 
 Body call_handler(const Route& route, const http::Request& request,
-                  const Placeholders& placeholders, const Caller& caller) {
+                  const Placeholders& placeholders, const Caller& caller,
+                  std::optional<ipam::TimeMs> now) {
   const auto query = read_query(route, request);
   if (!query) return Answer{query.error()};
   const auto consistency = query->consistency();
@@ -426,7 +427,7 @@ Body call_handler(const Route& route, const http::Request& request,
   if (!conditions) return Answer{conditions.error()};
   if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
   Body body = call_with_ids(route, {request, placeholders.id, *query, *consistency, caller,
-                                    placeholders.inner_id});
+                                    placeholders.inner_id, nullptr, now});
   set_caller(caller, body);
   if (conditions->are_given())
     body = route.method == Method::get ? with_conditions(route, *conditions, std::move(body))
@@ -467,7 +468,8 @@ http::Response rendered(const std::function<http::Response(const ipam::Outcome&)
 
 const Route* find_route(const http::Request& request) { return find(request).route; }
 
-Action route(const http::Request& request, const Identity& identity) {
+Action route(const http::Request& request, const Identity& identity,
+             std::optional<ipam::TimeMs> now) {
   const auto [found, placeholders] = find(request);
   // 401 comes before all else, also for a route that does not exist.
   if (const auto* denial = std::get_if<Denial>(&identity))
@@ -479,15 +481,16 @@ Action route(const http::Request& request, const Identity& identity) {
   const auto path = below_prefix(request.path);
   if (!path) return {0, Answer{no_such_route(request)}};
   if (!found) return {0, Answer{answer_without_route(request, *path)}};
-  return action_of(*found, request, caller, placeholders.id, placeholders.inner_id);
+  return action_of(*found, request, caller, placeholders.id, placeholders.inner_id, now);
 }
 
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
-                 std::string_view id, std::string_view inner_id) {
+                 std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now) {
   if (auto refused = refusal(route, caller)) return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
-  return {*revision, call_handler(route, request, {id, inner_id}, caller), &route, caller.token};
+  return {*revision, call_handler(route, request, {id, inner_id}, caller, now), &route,
+          caller.token};
 }
 
 }  // namespace api

@@ -4,16 +4,18 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.hpp"
-
 namespace transfer {
 
 namespace {
 
 constexpr char16_t unknown = 0xfffd;
 
-// The bytes from 0x80 on.
-constexpr std::array<CodePage, 5> pages = {{
+struct CodePage {
+  std::string_view name;
+  std::u16string_view upper_half;  // the characters of the bytes from 0x80 on
+};
+
+constexpr std::array<CodePage, 3> pages = {{
     {"windows-1252",
      u"€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd"
      u"\ufffd‘’“”•–—˜™š›œ\ufffdžŸ"
@@ -41,27 +43,7 @@ constexpr std::array<CodePage, 5> pages = {{
      u"РСТУФХЦЧШЩЪЫЬЭЮЯ"
      u"абвгдежзийклмноп"
      u"рстуфхцчшщъыьэюя"},
-    {"ibm850",
-     u"ÇüéâäàåçêëèïîìÄÅ"
-     u"ÉæÆôöòûùÿÖÜø£Ø×ƒ"
-     u"áíóúñÑªº¿®¬½¼¡«»"
-     u"░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐"
-     u"└┴┬├─┼ãÃ╚╔╩╦╠═╬¤"
-     u"ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀"
-     u"ÓßÔÒõÕµþÞÚÛÙýÝ¯´"
-     u"\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0"},
-    {"macintosh",
-     u"ÄÅÇÉÑÖÜáàâäãåçéè"
-     u"êëíìîïñóòôöõúùûü"
-     u"†°¢£§•¶ß®©™´¨≠ÆØ"
-     u"∞±≤≥¥µ∂∑∏π∫ªºΩæø"
-     u"¿¡¬√ƒ≈∆«»…\u00a0ÀÃÕŒœ"
-     u"–—“”‘’÷◊ÿŸ⁄€‹›ﬁﬂ"
-     u"‡·‚„‰ÂÊÁËÈÍÎÏÌÓÔ"
-     u"\ufffdÒÚÛÙıˆ˜¯˘˙˚¸˝˛ˇ"},
 }};
-// Those that a program saves without saying so: a file is taken for one of them by itself.
-constexpr std::size_t guessed = 3;
 
 bool is_ascii_letter(char16_t c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -119,6 +101,12 @@ std::u16string decoded(const CodePage& page, std::string_view bytes) {
   return text;
 }
 
+std::string in_utf8(const CodePage& page, std::string_view bytes) {
+  std::string text;
+  for (const char16_t c : decoded(page, bytes)) append_utf8(text, c);
+  return text;
+}
+
 }  // namespace
 
 void append_utf8(std::string& text, char32_t c) {
@@ -140,37 +128,31 @@ void append_utf8(std::string& text, char32_t c) {
   }
 }
 
-const CodePage* find_code_page(std::string_view name) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> other_names = {{
-      {"cp1252", "windows-1252"},
-      {"iso-8859-1", "windows-1252"},
-      {"latin1", "windows-1252"},
-      {"cp1250", "windows-1250"},
-      {"cp1251", "windows-1251"},
-      {"cp850", "ibm850"},
-  }};
-  for (const auto& [other, page] : other_names)
-    if (base::equal_ignoring_case(other, name)) name = page;
-  const auto it = std::find_if(pages.begin(), pages.end(), [name](const CodePage& page) {
-    return base::equal_ignoring_case(page.name, name);
-  });
-  return it == pages.end() ? nullptr : &*it;
-}
+std::string decode_windows_1252(std::string_view bytes) { return in_utf8(pages.front(), bytes); }
 
-std::string decode(const CodePage& page, std::string_view bytes) {
-  std::string text;
-  for (const char16_t c : decoded(page, bytes)) append_utf8(text, c);
-  return text;
+bool has_only_accents(std::string_view bytes) {
+  constexpr std::size_t accents_in_a_row_max = 3;  // as in the Czech "příští"
+  const auto is_letter_at = [bytes](std::size_t at) {
+    return at < bytes.size() && is_ascii_letter(static_cast<unsigned char>(bytes[at]));
+  };
+  for (std::size_t begin = 0; begin < bytes.size();) {
+    std::size_t end = begin;
+    while (end < bytes.size() && (bytes[end] & 0x80) != 0) ++end;
+    const bool is_in_word = (begin > 0 && is_letter_at(begin - 1)) || is_letter_at(end);
+    if (end - begin > (is_in_word ? accents_in_a_row_max : 1)) return false;
+    begin = end + 1;
+  }
+  return true;
 }
 
 std::vector<PageReading> readings_of(std::string_view bytes) {
   std::vector<PageReading> readings;
-  for (std::size_t i = 0; i < guessed; ++i) {
+  for (std::size_t i = 0; i < pages.size(); ++i) {
     if (!is_likely(decoded(pages[i], bytes))) continue;
-    std::string text = decode(pages[i], bytes);
-    const bool is_new = std::none_of(readings.begin(), readings.end(),
-                                     [&](const auto& known) { return known.text == text; });
-    if (is_new) readings.push_back({pages[i].name, std::move(text)});
+    std::string text = in_utf8(pages[i], bytes);
+    auto known = std::ranges::find(readings, text, &PageReading::text);
+    if (known == readings.end()) known = readings.insert(known, {pages[i].name, std::move(text)});
+    known->pages |= static_cast<std::uint8_t>(1u << i);
   }
   return readings;
 }

@@ -1,29 +1,27 @@
-// Decodes single-byte code pages. A file does not declare its code page, but often only one of them
-// produces plausible words. Pure.
+// Guesses the Windows code page of a line that is not UTF-8. A file does not declare its code page,
+// but often only one of them produces plausible words. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace transfer {
 
-struct CodePage {
-  std::string_view name;            // of the IANA's list
-  std::u16string_view upper_half;  // the letters of the bytes from 0x80 on
-};
-
-const CodePage* find_code_page(std::string_view name);  // nullptr: not one of ours
-inline constexpr std::string_view code_page_names =  // for who named another
-    "windows-1250, windows-1251, windows-1252, ibm850 or macintosh";
-std::string decode(const CodePage& page, std::string_view bytes);  // as UTF-8
-
 struct PageReading {
-  std::string_view page;
-  std::string text;  // as UTF-8
+  std::string_view page;   // the first code page that gives this text
+  std::string text;        // as UTF-8
+  std::uint8_t pages = 0;  // one bit for each code page that gives it
 };
-// The different texts that the bytes may be by the code pages of Windows: none, one, or several.
+// The different plausible texts that the bytes may be: none, one, or several.
 std::vector<PageReading> readings_of(std::string_view bytes);
+
+// Whether the bytes beyond ASCII look like accented letters among Latin ones. Cyrillic, Greek,
+// Hebrew, Arabic and Chinese words are runs of the same bytes, so they cannot be told apart.
+bool has_only_accents(std::string_view bytes);
+
+std::string decode_windows_1252(std::string_view bytes);  // as UTF-8
 
 void append_utf8(std::string& text, char32_t c);
 

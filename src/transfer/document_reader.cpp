@@ -5,8 +5,11 @@
 #include <algorithm>
 #include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
+#include <new>
+#include <utility>
 
 #include "transfer/columns.hpp"
+#include "transfer/invisible.hpp"
 
 namespace transfer {
 
@@ -67,6 +70,18 @@ void DocumentReader::feed(std::string_view text, Findings& findings) {
 }
 
 void DocumentReader::finish(Findings& findings) {
+  const auto values = std::ranges::count_if(text_, [](char c) { return c == ',' || c == '{'; });
+  if (static_cast<std::size_t>(values) > document_values_max)
+    return findings.stop(0, fmt::format("the document has more than {} values: split the file",
+                                        document_values_max));
+  try {
+    parse(findings);
+  } catch (const std::bad_alloc&) {
+    findings.stop(0, "there is not enough memory to read the document: split the file");
+  }
+}
+
+void DocumentReader::parse(Findings& findings) {
   blank_comments(text_);
   // Pages of an answer, or one record a line.
   json::array documents;
@@ -118,13 +133,12 @@ void add_field(std::vector<Field>& fields, std::string name, const json::value& 
 }
 
 void JsonReader::feed(std::string_view text, Findings& findings) {
-  if (!has_room(text_, text, findings)) return;
   text_ += text;
   while (!findings.is_over()) {
     if (scanned_ == begin_) skip_between(findings);
     if (begin_ == text_.size() || text_[begin_] != '{') break;
     const auto end = end_of_object();
-    if (!end) break;
+    if (!end || !has_room_for(*end - begin_ - std::exchange(escapes_, 0), findings)) break;
     const std::string_view object = std::string_view(text_).substr(begin_, *end - begin_);
     read_object(object, findings);
     line_ += static_cast<std::uint64_t>(std::count(object.begin(), object.end(), '\n'));
@@ -133,6 +147,15 @@ void JsonReader::feed(std::string_view text, Findings& findings) {
   text_.erase(0, begin_);
   scanned_ -= begin_;
   begin_ = 0;
+  if (!findings.is_over()) has_room_for(text_.size() - escapes_, findings);
+}
+
+bool JsonReader::has_room_for(std::size_t bytes, Findings& findings) const {
+  if (bytes <= record_bytes_max) return true;
+  findings.stop(is_array_ ? object_ + 1 : line_,
+                fmt::format("the row is longer than {} KiB. Each row must be one JSON object that "
+                            "describes one network or address", record_bytes_max >> 10));
+  return false;
 }
 
 void JsonReader::finish(Findings& findings) {
@@ -142,7 +165,7 @@ void JsonReader::finish(Findings& findings) {
 }
 
 void JsonReader::skip_between(Findings& findings) {
-  for (; begin_ < text_.size() && text_[begin_] != '{'; ++begin_) {
+  for (; begin_ < text_.size() && text_[begin_] != '{' && !findings.is_over(); ++begin_) {
     const char c = text_[begin_];
     if (c == '\n') ++line_;
     if (c == '[' && !is_array_ && object_ == 0) {
@@ -150,9 +173,15 @@ void JsonReader::skip_between(Findings& findings) {
     } else if (c == ']' && is_array_) {
       is_closed_ = true;
     } else if (c != ' ' && c != '\t' && c != '\n' && c != ',') {
+      // Files that were concatenated have a byte order mark between their rows.
+      std::string_view rest = std::string_view(text_).substr(begin_);
+      if (is_invisible(take_code_point(rest))) {
+        begin_ = text_.size() - rest.size() - 1;
+        continue;
+      }
       // A comment, or what is no object: up to the end of its line, which may be still to come.
       const std::size_t end = text_.find('\n', begin_);
-      if (end == std::string::npos) break;
+      if (end == std::string::npos || !has_room_for(end - begin_, findings)) break;
       const bool is_comment = c == '#' || text_.compare(begin_, 2, "//") == 0;
       if (!is_comment) findings.refuse(is_array_ ? object_ + 1 : line_,
           "the row is not a JSON object");
@@ -168,6 +197,7 @@ std::optional<std::size_t> JsonReader::end_of_object() {
     if (in_string_) {
       if (!is_escaped_ && c == '"') in_string_ = false;
       is_escaped_ = !is_escaped_ && c == '\\';
+      if (is_escaped_) ++escapes_;
     } else if (c == '"') {
       in_string_ = true;
     } else if (c == '{' || c == '[') {

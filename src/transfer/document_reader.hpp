@@ -25,6 +25,8 @@ class DocumentReader : public FormatReader {
   virtual void document(const boost::json::value& document, Findings& findings) = 0;
 
  private:
+  void parse(Findings& findings);
+
   std::string text_;
 };
 
@@ -40,11 +42,14 @@ class JsonReader final : public FormatReader {
   void skip_between(Findings& findings);
   // Where the object that begins at begin_ ends; nullopt: further on.
   std::optional<std::size_t> end_of_object();
+  // Stops reading if a row or a comment of this size is too long.
+  bool has_room_for(std::size_t bytes, Findings& findings) const;
   void read_object(std::string_view text, Findings& findings);
 
   std::string text_;         // from a little before the object that is not complete yet
   std::size_t begin_ = 0;    // of that object
   std::size_t scanned_ = 0;  // up to here its end is not; begin_: no object has begun
+  std::size_t escapes_ = 0;  // in the object; the limit on its size does not count them
   int depth_ = 0;            // of brackets in the object
   bool in_string_ = false;
   bool is_escaped_ = false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "transfer/limits.hpp"
+#include "transfer/values.hpp"
 
 namespace transfer {
 namespace {
@@ -39,6 +40,17 @@ std::size_t string_bytes(const AnyRow& row) {
 
 }  // namespace
 
+base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
+  const std::size_t equals = text.rfind('=');
+  if (equals != std::string_view::npos) {
+    ColumnUse use{std::string(trimmed(text.substr(0, equals))),
+                  std::string(trimmed(text.substr(equals + 1)))};
+    if (!use.header.empty() && !use.field.empty()) return use;
+  }
+  return base::fail(fmt::format("must be a column name and a field, such as Notes=description, "
+                                "not {:?}", text));
+}
+
 void Findings::add(std::uint64_t position, Object object, std::vector<std::string> resets) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)
@@ -48,7 +60,8 @@ void Findings::add(std::uint64_t position, Object object, std::vector<std::strin
   if (has_too_many_bytes())
     return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
                                       "the file", bytes_max_));
-  rows_.push_back({position, std::move(object), std::move(resets)});
+  rows_.push_back({position, std::move(object), std::move(resets), source_});
+  ++row_count_;
 }
 
 void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
@@ -60,8 +73,8 @@ void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
 
 void Findings::refuse(std::uint64_t position, std::string text) {
   if (is_over_) return;
-  if (errors_.size() < errors_max) errors_.push_back({position, std::move(text)});
-  ++error_count_;
+  errors_.push_back({position, std::move(text), source_});
+  is_over_ = ++error_count_ == errors_max;
 }
 
 void Findings::stop(std::uint64_t position, std::string text) {
@@ -77,10 +90,29 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
 
 void Findings::warn(std::uint64_t position, std::string text) {
   if (warnings_.size() < errors_max && std::ranges::count(warnings_, text, &ReadError::text) == 0)
-    warnings_.push_back({position, std::move(text)});
+    warnings_.push_back({position, std::move(text), source_});
+}
+
+void Findings::set_source(std::string source) {
+  // Every row has a copy, so the name is cut at the start of a character.
+  constexpr std::size_t source_bytes_max = 256;
+  std::size_t end = std::min(source.size(), source_bytes_max);
+  while (end > 0 && end < source.size() && (source[end] & 0xc0) == 0x80) --end;
+  source.resize(end);
+  source_ = std::move(source);
+  source_order_.note(source_);
+}
+
+std::vector<ColumnUse> Findings::unused_corrections() const {
+  std::vector<ColumnUse> unused;
+  for (std::size_t i = 0; i < options_.columns.size(); ++i)
+    if (!used_corrections_.contains(i)) unused.push_back(options_.columns[i]);
+  return unused;
 }
 
 void Findings::note_column(ColumnUse use) {
+  for (std::size_t i = 0; i < options_.columns.size(); ++i)
+    if (word_of(options_.columns[i].header) == word_of(use.header)) used_corrections_.insert(i);
   if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
     columns_.push_back(std::move(use));
 }

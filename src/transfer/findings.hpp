@@ -5,7 +5,10 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
@@ -17,6 +20,7 @@ namespace transfer {
 struct ReadError {
   std::uint64_t position = 0;  // as in Row; 0: the file as a whole
   std::string text;            // a sentence without capital and full stop
+  std::string source = {};     // as in Row
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
@@ -37,6 +41,22 @@ struct ColumnUse {
   friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
 };
 
+// Parses a correction such as "Notes=description". The error says what the text must look like.
+base::Result<ColumnUse, std::string> parse_column_use(std::string_view text);
+
+// Compares things that have a source and a position by their order in the file.
+class SourceOrder {
+ public:
+  void note(const std::string& source) { numbers_.try_emplace(source, numbers_.size()); }
+  bool operator()(const auto& a, const auto& b) const {
+    if (a.source == b.source) return a.position < b.position;
+    return numbers_.at(a.source) < numbers_.at(b.source);
+  }
+
+ private:
+  std::map<std::string, std::size_t> numbers_ = {{"", 0}};
+};
+
 // What the caller knows beyond the file.
 struct ReadOptions {
   std::vector<ColumnUse> columns = {};  // the user's corrections
@@ -47,11 +67,13 @@ struct ReadOptions {
   // Returns the sorted paths of the files in an included directory. The server leaves it empty.
   std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
       list_include = {};
+  // The server reads the file on its io thread, so it accepts less than the CLI does.
+  bool is_upload = false;
 };
 
 class Findings {
  public:
-  static constexpr std::size_t errors_max = 100;        // those beyond are counted
+  static constexpr std::size_t errors_max = 100;        // Reading stops at this many errors.
   static constexpr std::size_t ignored_kinds_max = 200;  // those beyond are one kind
 
   // There are never more than `rows_max` rows at a time: short rows take many times their bytes.
@@ -73,13 +95,16 @@ class Findings {
   // Reports how a column was read. Equal uses in several tables are reported once.
   void note_column(ColumnUse use);
   // The following positions are in this sheet or included file. Empty means the file itself.
-  void set_source(std::string source) { source_ = std::move(source); }
+  void set_source(std::string source);
   const std::string& source() const { return source_; }
 
   ReadOptions& options() { return options_; }
   const ReadOptions& options() const { return options_; }
   const std::vector<ReadError>& warnings() const { return warnings_; }
   const std::vector<ColumnUse>& columns() const { return columns_; }
+  // The corrections of options() whose header no note_column() has named.
+  std::vector<ColumnUse> unused_corrections() const;
+  const SourceOrder& source_order() const { return source_order_; }
 
   bool is_over() const { return is_over_; }
   bool has_too_many_bytes() const {
@@ -88,6 +113,7 @@ class Findings {
   bool clears_empty() const { return clears_empty_; }
   const std::vector<Row>& rows() const { return rows_; }
   std::vector<Row> take_rows();
+  std::uint64_t row_count() const { return row_count_; }  // including the rows that were taken
   const std::vector<ReadError>& errors() const { return errors_; }
   std::uint64_t error_count() const { return error_count_; }
   std::vector<Ignored> ignored() const;
@@ -104,7 +130,10 @@ class Findings {
   std::vector<Row> rows_;
   std::vector<ReadError> errors_, warnings_;
   std::vector<ColumnUse> columns_;
+  std::set<std::size_t> used_corrections_;  // indexes of options_.columns
   std::string source_;
+  SourceOrder source_order_;
+  std::uint64_t row_count_ = 0;
   ReadOptions options_;
   std::uint64_t error_count_ = 0;
   std::map<std::string, std::uint64_t> ignored_;

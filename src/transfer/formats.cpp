@@ -2,6 +2,9 @@
 
 #include <array>
 
+#include "transfer/document_reader.hpp"
+#include "transfer/list_reader.hpp"
+#include "transfer/plan_formats.hpp"
 #include "transfer/table_reader.hpp"
 
 namespace transfer {
@@ -18,6 +21,9 @@ Match match_table(std::string_view head) {
 
 const auto format_table = std::to_array<FormatEntry>({
     // Address plans of ipam and of other IPAM products.
+    {Format::prefixes, "prefixes", match_prefix_list, make_default<PrefixReader>},
+    {Format::json, "json", match_own_json, make_default<JsonReader>},
+    {Format::netbox, "netbox", match_netbox_json, make_netbox_reader},
 
     // Tables.
     {Format::csv, "csv", match_table, make_default<TableReader>},

@@ -1,167 +1,164 @@
 #include "transfer/reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "base/assert.hpp"
-#include "transfer/dhcp_reader.hpp"
-#include "transfer/document_reader.hpp"
-#include "transfer/list_reader.hpp"
-#include "transfer/netbox_reader.hpp"
-#include "transfer/table_reader.hpp"
-#include "transfer/values.hpp"
 
 namespace transfer {
 
 namespace {
 
-constexpr std::array<std::pair<Format, std::string_view>, 10> format_words = {{
-    {Format::automatic, "auto"},
-    {Format::prefixes, "prefixes"},
-    {Format::csv, "csv"},
-    {Format::json, "json"},
-    {Format::netbox, "netbox"},
-    {Format::phpipam, "phpipam"},
-    {Format::hosts, "hosts"},
-    {Format::dnsmasq, "dnsmasq"},
-    {Format::dhcpd, "dhcpd"},
-    {Format::kea, "kea"},
-}};
+constexpr std::size_t listed_names_max = 20;  // in an error message
 
-// Configurations have comments above it.
-bool is_json(std::string_view head) {
-  while (true) {
-    head.remove_prefix(std::min(head.find_first_not_of(" \t\n"), head.size()));
-    const bool is_long = head.starts_with("/*");
-    if (!is_long && !head.starts_with("//") && !head.starts_with('#')) break;
-    head.remove_prefix(std::min(head.find(is_long ? "*/" : "\n"), head.size()));
-    if (is_long) head.remove_prefix(std::min<std::size_t>(2, head.size()));
-  }
-  return head.starts_with('{') || head.starts_with('[');
+// These formats hold free text that must arrive unchanged, for example from an export. Their
+// readers remove invisible characters only from addresses and keywords.
+bool has_verbatim_text(Format format) {
+  return format == Format::csv || format == Format::json || format == Format::netbox ||
+         format == Format::phpipam;
 }
 
-bool is_netbox(std::string_view head) {
-  for (const std::string_view key : {"\"results\"", "\"fields\"", "\"prefix\"", "\"start_address\"",
-                                     "\"dns_name\"", "\"nat_inside\""})
-    if (head.find(key) != std::string_view::npos) return true;
-  return false;
-}
-
-// A configuration by its first line that can be in no other file.
-std::optional<Format> configuration_of(std::string_view head) {
-  while (!head.empty()) {
-    const std::size_t end = std::min(head.find('\n'), head.size());
-    const std::string_view line = trimmed(head.substr(0, end));
-    head.remove_prefix(std::min(end + 1, head.size()));
-    if (line.starts_with("dhcp-host=") || line.starts_with("dhcp-range=")) return Format::dnsmasq;
-    // "subnet 10.0.0.0 netmask 255.255.255.0 {", "host printer { hardware …"
-    for (const std::string_view block : {"subnet ", "subnet6 ", "host ", "shared-network "})
-      if (line.starts_with(block) && line.find('{') != line.npos) return Format::dhcpd;
-  }
-  return std::nullopt;
-}
-
-std::unique_ptr<FormatReader> make_reader(Format format, std::string_view head) {
-  for (const FormatEntry& entry : formats())
-    if (entry.format == format) return entry.make(head);
-  switch (format) {
-    case Format::prefixes: return std::make_unique<PrefixReader>();
-    case Format::csv: return std::make_unique<TableReader>();
-    case Format::json: return std::make_unique<JsonReader>();
-    case Format::netbox:
-      if (is_json(head) || !TableReader::is_table(head)) return std::make_unique<NetboxReader>();
-      return std::make_unique<TableReader>(TableReader::Dialect::netbox);
-    case Format::phpipam: return std::make_unique<TableReader>(TableReader::Dialect::phpipam);
-    case Format::hosts: return std::make_unique<HostsReader>();
-    case Format::dnsmasq: return std::make_unique<DnsmasqReader>();
-    case Format::dhcpd: return std::make_unique<DhcpdReader>();
-    case Format::kea: return std::make_unique<KeaReader>();
-    default: break;
-  }
-  UNREACHABLE();
+template <class Item, class Describe>
+std::string first_items(const std::vector<Item>& items, Describe describe) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(items.size(), listed_names_max); ++i)
+    text += (i == 0 ? "" : ", ") + describe(items[i]);
+  return items.size() > listed_names_max ? text + " and others" : text;
 }
 
 }  // namespace
 
-std::string_view to_string(Format format) {
-  for (const auto& [known, name] : format_words)
-    if (known == format) return name;
-  for (const FormatEntry& entry : formats())
-    if (entry.format == format) return entry.name;
-  UNREACHABLE();
-}
-
-std::optional<Format> parse_format(std::string_view text) {
-  for (const auto& [format, name] : format_words)
-    if (name == text) return format;
-  for (const FormatEntry& entry : formats())
-    if (entry.name == text) return entry.format;
-  return std::nullopt;
-}
-
-Format recognise(std::string_view head) {
-  for (const FormatEntry& entry : formats())
-    if (!entry.is_binary && entry.match(head) == Match::certain) return entry.format;
-  if (is_json(head)) {
-    const bool is_kea = head.find("\"Dhcp4\"") != head.npos || head.find("\"Dhcp6\"") != head.npos;
-    return is_kea ? Format::kea : is_netbox(head) ? Format::netbox : Format::json;
-  }
-  if (const auto configuration = configuration_of(head)) return *configuration;
-  if (TableReader::is_table(head)) return Format::csv;
-  for (std::string_view rest = head; !rest.empty();) {
-    const std::size_t end = rest.find('\n');
-    const std::string_view line = trimmed(rest.substr(0, end));
-    rest.remove_prefix(end == rest.npos ? rest.size() : end + 1);
-    if (line.empty() || line.front() == '#' || line.front() == ';') continue;
-    if (line.starts_with("dhcp-") || line.find('=') != line.npos || DnsmasqReader::is_host(line))
-      return Format::dnsmasq;
-    const std::size_t blank = line.find_first_of(" \t");
-    const std::string_view name = blank == line.npos ? "" : trimmed(line.substr(blank));
-    const bool is_host = read_address(line.substr(0, blank)) && !name.empty() &&
-                         !read_network(line.substr(0, line.find('#')));
-    if (is_host) return Format::hosts;
-    // A table without names for its columns is told so.
-    const bool is_prefix = read_network(line.substr(0, line.find_first_of(",;\t"))) ||
-                           read_network(line.substr(0, blank));  // "10.0.0.0/24 Office"
-    return is_prefix || name.empty() ? Format::prefixes : Format::csv;
-  }
-  return Format::csv;
-}
-
-Reader::Reader(Format format, std::size_t rows_max, const CodePage* page, bool clears_empty)
-    : format_(format), findings_(rows_max, clears_empty), text_reader_(page) {}
+Reader::Reader(Format format, std::size_t rows_max, const Encoding* encoding, bool clears_empty,
+               FormatTable table)
+    : table_(table),
+      format_(format),
+      has_encoding_(encoding != nullptr),
+      findings_(rows_max, clears_empty),
+      text_reader_(encoding) {}
 
 void Reader::feed(std::string_view bytes) {
-  if (findings_.is_over()) return;
-  std::string text;
-  text_reader_.feed(bytes, text, findings_);
-  read(text);
+  while (!bytes.empty() && !findings_.is_over()) {
+    const bool is_head = input_ == Input::undecided;
+    const std::string_view piece =
+        bytes.substr(0, FormatReader::head_bytes - (is_head ? head_.size() : 0));
+    bytes.remove_prefix(piece.size());
+    if (!is_head) {
+      take_bytes(piece);
+      continue;
+    }
+    head_ += piece;
+    if (head_.size() == FormatReader::head_bytes) choose_input();
+  }
 }
 
 void Reader::finish() {
+  if (input_ == Input::undecided) choose_input();
+  if (input_ == Input::text && !findings_.is_over()) {
+    std::string text;
+    text_reader_.finish(text, findings_);
+    take_text(text);
+    if (!format_reader_ && !findings_.is_over()) begin_text();
+  }
+  if (findings_.is_over()) return;
+  format_reader_->finish(findings_);
+  findings_.set_source({});
+  if (findings_.error_count() == 0) check_result();
+}
+
+const FormatEntry& Reader::entry() const {
+  const auto found = std::ranges::find(table_, format_, &FormatEntry::format);
+  ASSERT(found != table_.end());
+  return *found;
+}
+
+void Reader::choose_input() {
+  const std::string head = std::exchange(head_, {});
+  input_ = Input::text;
+  if (std::string why = unsupported_file(head); !why.empty())
+    return findings_.stop(0, std::move(why));
+  if (format_ == Format::automatic || !entry().is_binary) {
+    const Candidates candidates = binary_candidates(head, table_);
+    if (candidates.size() > 1) return findings_.stop(0, undecided_format({}, candidates));
+    if (candidates.empty()) {
+      if (std::string why = unsupported_container(head); !why.empty())
+        return findings_.stop(0, std::move(why));
+      if (format_ == Format::automatic && !has_encoding_ && looks_binary(head))
+        return findings_.stop(0, "this is a binary file of a kind that cannot be imported: export "
+                                 "its data as CSV or .xlsx");
+      return take_bytes(head);
+    }
+    format_ = candidates.front()->format;
+  }
+  // FreeXL parses a complex legacy format in C, so the server never exposes it to uploads.
+  if (format_ == Format::xls && findings_.options().is_upload)
+    return findings_.stop(0, "the server does not read .xls workbooks: import the file with "
+                             "`ipam import`, or save it as .xlsx");
+  input_ = Input::bytes;
+  format_reader_ = entry().make(head);
+  take_bytes(head);
+}
+
+void Reader::take_bytes(std::string_view bytes) {
+  if (input_ == Input::bytes) return format_reader_->feed(bytes, findings_);
   std::string text;
-  text_reader_.finish(text, findings_);
-  read(text);
-  if (!format_reader_) begin();
-  if (!findings_.is_over()) format_reader_->finish(findings_);
+  text_reader_.feed(bytes, text, findings_);
+  take_text(text);
 }
 
-void Reader::read(std::string_view text) {
+void Reader::take_text(std::string_view text) {
+  if (format_reader_) return feed_text(text);
+  head_ += text;
+  if (head_.size() >= FormatReader::head_bytes && !findings_.is_over()) begin_text();
+}
+
+void Reader::begin_text() {
+  const std::string text = std::exchange(head_, {});
+  // The sample does not depend on the sizes of the pieces, and it ends with a whole character.
+  std::size_t end = std::min(text.size(), FormatReader::head_bytes);
+  while (end < text.size() && (text[end] & 0xc0) == 0x80) ++end;
+  const std::string_view head = std::string_view(text).substr(0, end);
+  const std::string sample = InvisibleFilter().clean(head);
+  const bool is_blank = text.size() < FormatReader::head_bytes && !has_content(sample);
+  if (format_ == Format::automatic) {
+    const Candidates candidates = text_candidates(sample, table_);
+    if (candidates.size() != 1 && !is_blank)
+      return findings_.stop(0, undecided_format(sample, candidates));
+    format_ = candidates.size() == 1 ? candidates.front()->format : Format::prefixes;
+  } else {
+    is_foreign_ = !is_blank && entry().match(sample) == Match::none &&
+                  !(has_verbatim_text(format_) && recognise(sample) == Format::csv);
+  }
+  format_reader_ = entry().make(sample);
+  feed_text(head);
+  feed_text(std::string_view(text).substr(end));
+}
+
+void Reader::feed_text(std::string_view text) {
   if (findings_.is_over() || text.empty()) return;
-  if (format_reader_) return format_reader_->feed(text, findings_);
-  // The format is told by just so much, whatever the pieces are.
-  const std::size_t missing = FormatReader::head_bytes - head_.size();
-  head_ += text.substr(0, missing);
-  if (head_.size() < FormatReader::head_bytes) return;
-  begin();
-  if (text.size() > missing) format_reader_->feed(text.substr(missing), findings_);
+  if (has_verbatim_text(format_)) return format_reader_->feed(text, findings_);
+  format_reader_->feed(filter_.clean(text), findings_);
 }
 
-void Reader::begin() {
-  if (format_ == Format::automatic) format_ = recognise(head_);
-  format_reader_ = make_reader(format_, head_);
-  format_reader_->feed(std::exchange(head_, {}), findings_);
+void Reader::check_result() {
+  const std::string columns = first_items(
+      findings_.columns(), [](const ColumnUse& use) { return fmt::format("{:?}", use.header); });
+  for (const ColumnUse& correction : findings_.unused_corrections())
+    findings_.refuse(0, fmt::format("the file has no column {:?}. {}", correction.header,
+                                    columns.empty() ? "Columns can be corrected only in a table"
+                                                    : "Its columns are " + columns));
+  if (findings_.error_count() > 0 || findings_.row_count() > 0) return;
+  const std::vector<Ignored> ignored = findings_.ignored();
+  // The hosts reader refuses what it does not understand, and a stock hosts file has no rows.
+  const bool has_skipped = format_ != Format::hosts && !ignored.empty();
+  if (!has_skipped && !is_foreign_ && (format_ == Format::hosts || findings_.warnings().empty()))
+    return;
+  const std::string kinds = first_items(
+      ignored, [](const Ignored& one) { return fmt::format("{} ({})", one.kind, one.count); });
+  findings_.refuse(0, fmt::format("the file was read as {}, but nothing in it can be imported: "
+                                  "check the file and its format{}{}",
+                                  entry().name, kinds.empty() ? "" : ". Ignored: ", kinds));
 }
 
 }  // namespace transfer

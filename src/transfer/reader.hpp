@@ -1,34 +1,26 @@
-// Files that people bring, as rows: bytes become text (text_reader), the text records by its format
-// (*_reader), their fields ours by the names that people and tools use (columns), and these rows.
-// A file comes in pieces of any size, so that one larger than memory can be read where its format
-// is made of lines. Pure; owned by who reads.
+// Reads a file into rows. The reader detects the format (detection), converts the bytes to text
+// unless the format is binary (text_reader), and passes them to the format's own reader. The file
+// arrives in pieces of any size, so a line-based file can be larger than memory. Pure.
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "transfer/formats.hpp"
+#include "transfer/detection.hpp"
+#include "transfer/invisible.hpp"
 #include "transfer/text_reader.hpp"
 
 namespace transfer {
 
-std::string_view to_string(Format format);
-std::optional<Format> parse_format(std::string_view text);
-inline constexpr std::string_view format_names =  // for who named another
-    "auto, prefixes, csv, json, netbox, phpipam, hosts, dnsmasq, dhcpd or kea";
-
-// The format that a text of this beginning has.
-Format recognise(std::string_view head);
-
 class Reader {
  public:
-  // `page`: of a file that is not Unicode; nullptr: what it says itself. `clears_empty`: Findings;
-  // tables and `json` alone know what they leave empty.
+  // `encoding` is nullptr unless the user named one. Findings explains `clears_empty`, which only
+  // tables and JSON support. A workbook is read as a workbook even if `format` is a text format.
   explicit Reader(Format format, std::size_t rows_max = std::vector<Row>().max_size(),
-                  const CodePage* page = nullptr, bool clears_empty = false);
+                  const Encoding* encoding = nullptr, bool clears_empty = false,
+                  FormatTable table = formats());
 
   // Reading stops when the strings of all rows together exceed this size.
   void limit_rows_to(std::size_t bytes) { findings_.limit_rows_to(bytes); }
@@ -39,17 +31,29 @@ class Reader {
   // So far. After an error the rows are of no use, but there may be more errors to tell.
   const Findings& findings() const { return findings_; }
   std::vector<Row> take_rows() { return findings_.take_rows(); }
-  Format format() const { return format_; }  // the one that was recognised
+  Format format() const { return format_; }  // `automatic` until one has been detected
 
  private:
-  void read(std::string_view text);
-  void begin();
+  enum class Input : std::uint8_t { undecided, bytes, text };
 
+  void choose_input();
+  void take_bytes(std::string_view bytes);
+  void take_text(std::string_view text);
+  void begin_text();
+  void feed_text(std::string_view text);
+  const FormatEntry& entry() const;
+  void check_result();
+
+  const FormatTable table_;
   Format format_;
+  const bool has_encoding_;
   Findings findings_;
   TextReader text_reader_;
-  std::string head_;  // the text, before there is enough of it to begin
+  InvisibleFilter filter_;
+  Input input_ = Input::undecided;
+  std::string head_;  // the first bytes, and then the first text, until there is enough to decide
   std::unique_ptr<FormatReader> format_reader_;
+  bool is_foreign_ = false;  // The text has content that does not resemble its format.
 };
 
 }  // namespace transfer

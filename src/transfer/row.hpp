@@ -108,6 +108,7 @@ struct Row {
   Object object;
   // Fields that the file gives although the object has nothing of them here: ipam::RowTerms.
   std::vector<std::string> resets = {};
+  std::string source = {};  // the sheet or included file of the position; empty for the file itself
 
   friend bool operator==(const Row&, const Row&) = default;
 };

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/utf8.hpp"
+#include "transfer/code_pages.hpp"
+#include "transfer/invisible.hpp"
 
 namespace transfer {
 
@@ -16,12 +18,7 @@ constexpr std::size_t piece_bytes_max = 64 * 1024;
 constexpr std::size_t word_bytes_max = 60;
 constexpr std::string_view fence = "```";
 
-// What is no text, by its first bytes, and what to do with it.
-constexpr std::pair<std::string_view, std::string_view> other_files[] = {
-    {"\xd0\xcf\x11", "this is an Excel workbook: open it, and save each sheet as CSV UTF-8"},
-    {"PK\x03", "this is a workbook, or another archive: open it, and save each sheet as CSV UTF-8"},
-    {"\x1f\x8b\x08", "this file is compressed with gzip: unpack it first, for example with gunzip"},
-};
+constexpr std::string_view utf32_mark("\xff\xfe\0\0", 4);
 
 bool is_ascii(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](char c) { return (c & 0x80) != 0; });
@@ -46,6 +43,11 @@ std::string not_utf8(std::string_view line) {
   const std::string_view word = around_wrong_byte(line);
   std::string text = "this is not UTF-8";
   const auto readings = readings_of(word);
+  if (!has_only_accents(word))
+    return text + ", and its encoding cannot be detected: save the file as UTF-8 (in Excel: CSV "
+                  "UTF-8), or specify the encoding (--encoding in the CLI, encoding in the API), "
+                  "such as windows-1251 for Cyrillic, windows-1253 for Greek, windows-1255 for "
+                  "Hebrew, gbk for Chinese or shift_jis for Japanese";
   for (const PageReading& reading : readings)
     text += fmt::format("{} \"{}\" by {}", &reading == readings.data() ? ", but" : " or",
                         reading.text, reading.page);
@@ -56,40 +58,54 @@ std::string not_utf8(std::string_view line) {
 }  // namespace
 
 void TextReader::feed(std::string_view bytes, std::string& text, Findings& findings) {
-  if (width_ == Width::unknown) {
-    start_ += bytes;
-    if (start_.size() < base::byte_order_mark.size()) return;
-    bytes = start_;
-    for (const auto& [mark, what] : other_files)
-      if (bytes.starts_with(mark)) {
-        start_.clear();
-        return findings.stop(0, std::string(what));
-      }
-    if (bytes.starts_with("\xff\xfe")) {
-      width_ = Width::utf16_le;
-      bytes.remove_prefix(2);
-    } else if (bytes.starts_with("\xfe\xff")) {
-      width_ = Width::utf16_be;
-      bytes.remove_prefix(2);
-    } else if (bytes[0] != '\0' && bytes[1] == '\0') {
-      width_ = Width::utf16_le;
-    } else if (bytes[0] == '\0' && bytes[1] != '\0') {
-      width_ = Width::utf16_be;
-    } else {
-      width_ = Width::bytes;
-      bytes = base::without_byte_order_mark(bytes);
-    }
+  if (width_ != Width::unknown) return take_encoded(bytes, text, findings);
+  start_ += bytes;
+  if (start_.size() >= utf32_mark.size()) begin(text, findings);
+}
+
+void TextReader::begin(std::string& text, Findings& findings) {
+  const std::string start = std::exchange(start_, {});
+  std::string_view bytes = start;
+  const bool is_detected = encoding_.name.empty();
+  width_ = Width::bytes;
+  if (bytes.starts_with(utf32_mark)) {
+    encoding_.name = "utf-32le";
+    bytes.remove_prefix(utf32_mark.size());
+  } else if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) {
+    encoding_ = {};
+    width_ = bytes.starts_with('\xff') ? Width::utf16_le : Width::utf16_be;
+    bytes.remove_prefix(2);
+  } else if (bytes.starts_with(base::byte_order_mark)) {
+    encoding_ = {};
+    bytes = base::without_byte_order_mark(bytes);
+  } else if (is_detected && bytes.size() > 1 && (bytes[0] == '\0') != (bytes[1] == '\0')) {
+    width_ = bytes[1] == '\0' ? Width::utf16_le : Width::utf16_be;
   }
-  if (width_ == Width::bytes)
-    take(bytes, text, findings);
-  else
-    take_utf16(bytes, text, findings);
-  start_.clear();
+  if (!encoding_.name.empty()) decoder_.emplace(encoding_);
+  take_encoded(bytes, text, findings);
+}
+
+void TextReader::take_encoded(std::string_view bytes, std::string& text, Findings& findings) {
+  if (width_ != Width::bytes) return take_utf16(bytes, text, findings);
+  if (!decoder_) return take(bytes, text, findings);
+  std::string decoded;
+  const bool is_valid = decoder_->feed(bytes, decoded);
+  take(decoded, text, findings);
+  if (!is_valid) stop_at_invalid_byte(findings);
+}
+
+void TextReader::stop_at_invalid_byte(Findings& findings) const {
+  findings.stop(line_, fmt::format("this line is not valid {}: check the encoding of the file",
+                                   encoding_.name));
 }
 
 void TextReader::finish(std::string& text, Findings& findings) {
-  const bool is_mark = start_ == "\xff\xfe" || start_ == "\xfe\xff";
-  if (width_ == Width::unknown && !is_mark) take(start_, text, findings);
+  if (width_ == Width::unknown) begin(text, findings);
+  if (decoder_) {
+    std::string rest;
+    if (!decoder_->finish(rest)) stop_at_invalid_byte(findings);
+    take(rest, text, findings);
+  }
   if (!odd_.empty() || high_surrogate_ != 0)
     findings.refuse(line_, "the file ends in the middle of a UTF-16 character; check whether it is "
                            "truncated");
@@ -127,7 +143,7 @@ void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings&
 }
 
 void TextReader::take(std::string_view bytes, std::string& text, Findings& findings) {
-  while (!bytes.empty()) {
+  while (!bytes.empty() && !findings.is_over()) {
     if (std::exchange(after_return_, false) && bytes.front() == '\n') {
       bytes.remove_prefix(1);
       continue;
@@ -165,7 +181,7 @@ void TextReader::end_line(std::string_view line, std::string& text, Findings& fi
   const bool is_fence = line.starts_with(fence) && (is_first || (is_fenced_ && line == fence));
   if (is_fence)
     is_fenced_ = true;
-  else
+  else if (line != "\x1a")  // DOS ends a file with this character.
     append(line, text, findings);
   text += '\n';
   ++line_;
@@ -174,10 +190,6 @@ void TextReader::end_line(std::string_view line, std::string& text, Findings& fi
 void TextReader::append(std::string_view piece, std::string& text, Findings& findings) {
   if (is_ascii(piece)) {
     text += piece;
-    return;
-  }
-  if (page_ != nullptr) {
-    text += decode(*page_, piece);
     return;
   }
   if (base::is_utf8(piece)) {
@@ -189,14 +201,35 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
     text += piece;
     return;
   }
+  // iconv lets code points beyond Unicode pass.
+  if (decoder_) return stop_at_invalid_byte(findings);
   const auto readings = readings_of(piece);
-  if (utf8_line_ != 0 || readings.size() != 1) {
+  if (utf8_line_ != 0 || readings.size() != 1 || (readings.front().pages & pages_) == 0 ||
+      !has_only_accents(piece)) {
     findings.refuse(line_, not_utf8(piece));
-    text += decode(*find_code_page("windows-1252"), piece);  // so that more errors are found
+    text += decode_windows_1252(piece);  // so that more errors are found
     return;
   }
+  if (page_line_ == 0)
+    findings.warn(line_, fmt::format("the file is not UTF-8, so its accented letters were read "
+                                     "with a Windows code page, {} in this line. If they are "
+                                     "wrong, specify the encoding (--encoding in the CLI, encoding "
+                                     "in the API)", readings.front().page));
   page_line_ = line_;
+  pages_ &= readings.front().pages;
   text += readings.front().text;
+}
+
+base::Result<std::string, std::string> decode_file(std::string_view bytes,
+                                                   const Encoding* encoding) {
+  TextReader reader(encoding);
+  Findings findings(0);
+  std::string text;
+  reader.feed(bytes, text, findings);
+  reader.finish(text, findings);
+  if (findings.errors().empty()) return InvisibleFilter().clean(text);
+  const ReadError& error = findings.errors().front();
+  return base::fail(fmt::format("line {}: {}", error.position, error.text));
 }
 
 }  // namespace transfer

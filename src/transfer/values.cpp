@@ -11,6 +11,7 @@
 #include "base/ascii.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/mac.hpp"
+#include "transfer/invisible.hpp"
 
 namespace transfer {
 
@@ -38,6 +39,8 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 std::string plain(std::string_view text) {
   if (std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; }))
     return std::string(text);
+  const std::string visible = without_invisible(text);
+  text = visible;
   std::string result;
   for (std::size_t at = 0; at < text.size();) {
     const std::string_view rest = text.substr(at);
@@ -50,10 +53,6 @@ std::string plain(std::string_view text) {
         at += 3;
         continue;
       }
-    }
-    if (rest.starts_with("\xe2\x80\x8b") || rest.starts_with("\xef\xbb\xbf")) {
-      at += 3;
-      continue;
     }
     result += text[at++];
   }
@@ -313,6 +312,7 @@ std::optional<std::string> read_mac(std::string_view text) {
 }
 
 std::optional<std::string> read_hostname(std::string_view text) {
+  if (text.find_first_of("\r\n") != std::string_view::npos) return std::nullopt;
   std::string name = plain(text);
   if (name.size() > 1 && name.ends_with('.')) name.pop_back();
   const bool is_hostname = std::all_of(name.begin(), name.end(), [](char c) {

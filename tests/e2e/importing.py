@@ -116,8 +116,8 @@ def repeated_import_goes_on_where_it_stopped(env):
         stopped = env.ipam('import', 'hosts.csv', expect=1).stderr
         check('10.0.30.7 already exists' in stopped and '6000' in stopped, stopped)
     env.ipam('release', '10.0.30.7')
-    check_equal(env.ipam('import', 'hosts.csv').stdout, '6000 created, 6000 skipped, 0 refused\n',
-                'the import that goes on')
+    check_equal(env.ipam('import', 'hosts.csv').stdout.splitlines()[0],
+                '6000 created, 6000 skipped, 0 refused', 'the import that goes on')
 
 
 @test(seconds_max=1800)

@@ -1,5 +1,5 @@
-// Files to import, in every format: the first byte chooses it, the second the size of the pieces.
-// Whole or in pieces, the rows are the same; every range is one.
+// Imported files in every format. A first line "#format NAME" selects the format, which is
+// otherwise detected. The rows must not depend on the size of the pieces, and must be valid.
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
@@ -41,10 +41,14 @@ struct Check {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  if (size < 2) return 0;
-  const auto format = static_cast<transfer::Format>(data[0] % 10);
-  const std::size_t piece = 1 + data[1];
-  const std::string_view text(reinterpret_cast<const char*>(data) + 2, size - 2);
+  std::string_view text(reinterpret_cast<const char*>(data), size);
+  transfer::Format format = transfer::Format::automatic;
+  constexpr std::string_view mark = "#format ";
+  if (const std::size_t end = text.find('\n'); text.starts_with(mark) && end != text.npos) {
+    format = transfer::parse_format(text.substr(mark.size(), end - mark.size())).value_or(format);
+    text.remove_prefix(end + 1);
+  }
+  const std::size_t piece = 1 + size % 256;
   auto rows = read(format, text, text.size() + 1);
   for (const transfer::Row& row : rows) std::visit(Check(), row.object);
   ASSERT(read(format, text, piece) == rows);

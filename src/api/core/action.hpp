@@ -151,6 +151,8 @@ http::Response rendered(const std::function<http::Response(const ipam::Outcome&)
 // Finds the route and checks everything that can be checked without the state. Never throws for
 // bad input: that gives an Answer with a problem.
 // By default whoever asks may do everything, as where nobody needs a token.
-Action route(const http::Request& request, const Identity& identity = Caller());
+// `now` is the time of the request, which an import needs to recognize leases that have ended.
+Action route(const http::Request& request, const Identity& identity = Caller(),
+             std::optional<ipam::TimeMs> now = {});
 
 }  // namespace api

@@ -22,6 +22,7 @@ struct Call {
   std::string_view inner_id = {};  // what stands for the second placeholder, where there is one
   // In place of the request's body, where that has been parsed; whoever reads it takes it.
   boost::json::object* object = nullptr;
+  std::optional<ipam::TimeMs> now = {};  // as given to route()
 };
 
 using Handler = Body(const Call&);

@@ -198,23 +198,9 @@ http::Response problem_with(Problem problem, std::string_view detail, std::strin
   });
 }
 
-http::Response problem_with_file(Problem problem, const std::vector<Misfit>& errors) {
-  ASSERT(!errors.empty());
-  const Misfit& first = errors.front();
-  return problem_response(
-      problem, fmt::format("nothing was imported: at {}: {}", first.position, first.detail),
-      [&errors](JsonWriter& json) {
-        json.count("position", errors.front().position);
-        json.key("errors");
-        json.begin_array();
-        for (const Misfit& error : errors) {
-          json.begin_object();
-          json.count("position", error.position);
-          json.text("detail", error.detail);
-          json.end_object();
-        }
-        json.end_array();
-      });
+http::Response problem_with_members(Problem problem, std::string_view detail,
+                                    const std::function<void(JsonWriter&)>& write_more) {
+  return problem_response(problem, detail, write_more);
 }
 
 http::Response problem_with_conflicts(std::string_view detail,

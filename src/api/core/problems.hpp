@@ -128,13 +128,10 @@ http::Response problem(Problem problem, std::string_view detail,
 // The same with one more member.
 http::Response problem_with(Problem problem, std::string_view detail, std::string_view member,
                             std::uint64_t value);
-// A file that cannot be imported: the first of what is wrong is the `detail` and has its
-// `position`, and `errors` lists all.
-struct Misfit {
-  std::uint64_t position = 0;  // the line, or the record of a JSON document; 0: the file as a whole
-  std::string detail;
-};
-http::Response problem_with_file(Problem problem, const std::vector<Misfit>& errors);
+// The same with the members that `write_more` adds.
+class JsonWriter;
+http::Response problem_with_members(Problem problem, std::string_view detail,
+                                    const std::function<void(JsonWriter&)>& write_more);
 // 409 UNDO_CONFLICT with the member `conflicts`.
 http::Response problem_with_conflicts(std::string_view detail,
                                       const std::vector<std::string>& conflicts);

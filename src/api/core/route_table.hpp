@@ -39,7 +39,8 @@ std::span<const Route> route_table();
 // What route() does once the route is found, also for one of another table: the role, the query,
 // the conditions, the handler, the idempotency key.
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
-                 std::string_view id, std::string_view inner_id = {});
+                 std::string_view id, std::string_view inner_id = {},
+                 std::optional<ipam::TimeMs> now = {});
 
 // nullptr: none has this method and path.
 const Route* find_route(const http::Request& request);

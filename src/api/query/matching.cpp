@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/filter/search_text.hpp"
 #include "base/ascii.hpp"
 
 namespace api {
@@ -49,13 +50,15 @@ bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::str
 }
 
 TextMatch::TextMatch(std::string_view wanted)
-    : wanted_(base::lower_case(wanted)), mac_(mac_of(wanted_)) {}
+    : wanted_(fold_case(wanted)), mac_(mac_of(wanted_)) {}
 
 bool TextMatch::in(std::string_view text) const {
   if (!mac_.empty()) return has_mac(text, mac_);
   const auto found = std::search(text.begin(), text.end(), wanted_.begin(), wanted_.end(),
                                  [](char a, char b) { return base::lower_case(a) == b; });
-  return found != text.end() || wanted_.empty();
+  if (found != text.end() || wanted_.empty()) return true;
+  return std::ranges::any_of(text, [](char c) { return (c & 0x80) != 0; }) &&
+         fold_case(text).find(wanted_) != std::string::npos;
 }
 
 bool TextMatch::in(const ipam::Network& network) const {

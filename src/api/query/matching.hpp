@@ -1,4 +1,4 @@
-// What a text that a client looks for means: found in whatever case of ASCII letters, anywhere in a
+// What a text that a client looks for means: found in whatever case of its letters, anywhere in a
 // text; a MAC address also where it is written otherwise (00:1c:c4:78:ec:46, 001c.c478.ec46). Pure.
 #pragma once
 

@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 
 #include "api/query/first_outcome.hpp"
-#include "api/core/error_wording.hpp"
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
-#include "api/core/render.hpp"
 #include "api/core/text.hpp"
-#include "api/routes/import_plan.hpp"
+#include "api/routes/import_report.hpp"
 #include "api/routes/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "transfer/plan.hpp"
@@ -28,101 +28,14 @@ constexpr std::size_t import_body_bytes_max = 8u << 20;  // as http::Limits::bod
 // of this size would not fit into a log entry, so reading stops there.
 constexpr std::size_t import_rows_bytes_max = 16u << 20;
 
-void write_changes(JsonWriter& json, const std::vector<ImportChange>& changes) {
-  json.key("changes");
-  json.begin_array();
-  for (const ImportChange& change : changes) {
-    json.begin_object();
-    json.count("position", change.position);
-    json.text("object", change.object);
-    json.text("action", change.action);
-    json.key("fields");
-    json.begin_object();
-    for (const ImportChange::Field& field : change.fields) {
-      json.text_key(field.name);
-      json.begin_array();
-      json.text(field.before);
-      json.text(field.after);
-      json.end_array();
-    }
-    json.end_object();
-    json.end_object();
-  }
-  json.end_array();
-}
-
 // What becomes of a file, from the request to the answer.
-struct Piece {
-  ImportPlan plan;
-  std::vector<ImportChange> changes;  // of a dry run
-  bool is_dry_run = false;
+struct Piece : ImportedFile {
   bool clears_empty = false;
-  ipam::OnConflict on_conflict = ipam::OnConflict::fail;
+  std::string vrf;  // for rows that name none; empty for the default VRF
   ipam::CommandVersion version = 0;  // in which the command is written
   // The rows before complete() changed them. They are kept only if the request may be a retry.
   std::optional<ImportPlan> as_read;
-
-  // Of a row of the command that was decided. Returns 0 if that command had other rows, which
-  // happens for a retry when the history no longer has the plan of the first request.
-  std::uint64_t position_of(const ipam::Error& error, std::uint64_t rows_decided) const {
-    const bool is_known = rows_decided == plan.rows.size() && *error.operation < rows_decided;
-    return is_known ? plan.rows[*error.operation].position : 0;
-  }
 };
-
-void write_report(JsonWriter& json, const ipam::ImportReport& report, const Piece& piece) {
-  const auto write_refused = [&json](std::uint64_t position, Problem problem,
-                                     std::string_view detail) {
-    json.begin_object();
-    json.count("position", position);
-    json.text("reason", row_of(problem).reason);
-    json.text("detail", detail);
-    json.end_object();
-  };
-  json.begin_object();
-  json.count("created", report.created);
-  json.count("updated", report.updated);
-  json.count("unchanged", report.unchanged);
-  json.count("skipped", report.skipped);
-  json.key("refused");
-  json.begin_array();
-  for (const ImportPlan::Refused& row : piece.plan.refused)
-    write_refused(row.position, row.problem, row.detail);
-  for (const ImportPlan::Refused& row : piece.plan.not_allowed)
-    write_refused(row.position, row.problem, row.detail);
-  const std::uint64_t rows_decided = report.created + report.updated + report.unchanged +
-                                     report.skipped + report.refused.size();
-  for (const ipam::Error& error : report.refused)
-    write_refused(piece.position_of(error, rows_decided), problem_of(error.code),
-                  detail_for_users(error));
-  json.end_array();
-  json.key("ignored");
-  json.begin_array();
-  for (const transfer::Ignored& ignored : piece.plan.ignored) {
-    json.begin_object();
-    json.text("kind", ignored.kind);
-    json.count("count", ignored.count);
-    json.end_object();
-  }
-  json.end_array();
-  if (piece.is_dry_run) write_changes(json, piece.changes);
-  json.end_object();
-}
-
-http::Response render_import(const ipam::Outcome& outcome, const Piece& piece) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
-    if (!error->operation) return problem(*error);
-    return problem_with_file(problem_of(error->code),
-                             {{piece.position_of(*error, piece.plan.rows.size()),
-                               detail_for_users(*error)}});
-  }
-  const auto* report = std::get_if<ipam::ImportReport>(&outcome);
-  ASSERT(report);
-  std::string body;
-  JsonWriter json(body);
-  write_report(json, *report, piece);
-  return json_response(200, std::move(body));
-}
 
 // Before the command is decided: the rows as the plan needs them.
 std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& state,
@@ -130,16 +43,18 @@ std::optional<http::Response> complete(Piece& piece, const ipam::StateMachine& s
   const ipam::CommandVersion version = piece.version;
   if (piece.clears_empty && version < rows_have_terms) return problem_too_new();
   const ipam::OnConflict on_conflict = piece.on_conflict;
+  if (!piece.vrf.empty() && !apply_default_vrf(piece.plan, piece.vrf, state, caller))
+    return vrf_not_found(parse_vrf(piece.vrf));
   withhold_catalog_rows(piece.plan, version, caller);
   settle_implied_catalog_rows(piece.plan, state, on_conflict);
   drop_known(piece.plan, state, caller);
   refuse_strays(piece.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !piece.plan.refused.empty()) {
-    std::vector<Misfit> errors;
+    std::vector<transfer::ReadError> errors;
     errors.reserve(piece.plan.refused.size());
     for (const ImportPlan::Refused& row : piece.plan.refused)
-      errors.push_back({row.position, row.detail});
-    return problem_with_file(piece.plan.refused.front().problem, errors);
+      errors.push_back({row.position, row.detail, row.source});
+    return problem_with_file(piece.plan.refused.front().problem, errors, piece);
   }
   add_missing_vrfs(piece.plan, state, caller);
   if (piece.plan.rows.size() > ipam::operations_max)
@@ -186,19 +101,26 @@ base::Result<transfer::Format, http::Response> format_of(const Query& query) {
   if (!text) return transfer::Format::json;
   if (const auto format = transfer::parse_format(*text)) return *format;
   return base::fail(problem(Problem::invalid_parameter,
-                            fmt::format("format must be {}, not {}", transfer::format_names,
+                            fmt::format("format must be {}, not {}", transfer::format_names(),
                                         quoted(*text))));
 }
 
-// nullptr: what the file says itself.
-base::Result<const transfer::CodePage*, http::Response> page_of(const Query& query) {
+base::Result<std::optional<transfer::Encoding>, http::Response> encoding_of(const Query& query) {
   const std::string* text = query.find("encoding");
-  if (!text) return nullptr;
-  if (const auto* page = transfer::find_code_page(*text)) return page;
-  return base::fail(
-      problem(Problem::invalid_parameter,
-              fmt::format("encoding must be {}, not {}", transfer::code_page_names,
-                          quoted(*text))));
+  if (!text) return std::optional<transfer::Encoding>();
+  if (auto encoding = transfer::find_encoding(*text)) return encoding;
+  return base::fail(invalid_parameter(
+      fmt::format("encoding must be {}, not {}", transfer::encoding_advice, quoted(*text))));
+}
+
+base::Result<transfer::ReadOptions, http::Response> read_options_of(const Call& call) {
+  transfer::ReadOptions options{.now = call.now, .is_upload = true};
+  for (const std::string& text : call.query.all("column")) {
+    auto column = transfer::parse_column_use(text);
+    if (!column) return base::fail(invalid_parameter("column " + column.error()));
+    options.columns.push_back(*std::move(column));
+  }
+  return options;
 }
 
 base::Result<ipam::OnConflict, http::Response> on_conflict_of(const Query& query) {
@@ -214,10 +136,44 @@ base::Result<ipam::OnConflict, http::Response> on_conflict_of(const Query& query
 // Without its line ends a file is one heading or one comment, in which its addresses stand.
 bool may_have_lost_line_ends(std::string_view body) {
   const std::size_t first = body.find_first_not_of(" \t");
-  return body.find_first_of("\r\n") == std::string_view::npos &&
+  return body.find_first_of(std::string_view("\r\n\0", 3)) == std::string_view::npos &&
          body.find_first_of("0123456789") != std::string_view::npos &&
          body.find_first_of(".:") != std::string_view::npos && body[first] != '{' &&
          body[first] != '[';
+}
+
+// Moves what the reader has found into the piece. Returns a response if the file has errors.
+std::optional<http::Response> take_file(transfer::Reader& reader, std::string_view body,
+                                        Piece& piece) {
+  const transfer::Findings& findings = reader.findings();
+  if (reader.format() != transfer::Format::automatic)
+    piece.format = transfer::to_string(reader.format());
+  piece.columns = findings.columns();
+  piece.warnings = findings.warnings();
+  piece.order = findings.source_order();
+  piece.plan.ignored = findings.ignored();
+  std::vector<transfer::ReadError> errors = findings.errors();
+  if (findings.row_count() == 0 && may_have_lost_line_ends(body)) {
+    if (errors.empty()) errors.push_back({1, "the body has only one line, which is not a data "
+                                             "row"});
+    errors.front().text += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
+  }
+  for (transfer::Row& row : reader.take_rows()) {
+    const std::vector<std::string> complaints = complaints_of(row.object);
+    if (complaints.empty())
+      piece.plan.rows.push_back(std::move(row));
+    else if (piece.on_conflict != ipam::OnConflict::fail)
+      piece.plan.refused.push_back(refused_row(row, Problem::invalid_argument, complaints.front()));
+    else
+      for (const std::string& text : complaints) errors.push_back({row.position, text, row.source});
+  }
+  if (errors.empty()) {
+    transfer::arrange(piece.plan.rows);
+    return std::nullopt;
+  }
+  base::stable_sort(errors, std::cref(piece.order));
+  errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
+  return problem_with_file(Problem::invalid_argument, errors, piece);
 }
 
 }  // namespace
@@ -227,8 +183,10 @@ Body import_rows(const Call& call) {
   if (!format) return Answer{format.error()};
   const auto on_conflict = on_conflict_of(call.query);
   if (!on_conflict) return Answer{on_conflict.error()};
-  const auto page = page_of(call.query);
-  if (!page) return Answer{page.error()};
+  const auto encoding = encoding_of(call.query);
+  if (!encoding) return Answer{encoding.error()};
+  auto options = read_options_of(call);
+  if (!options) return Answer{options.error()};
   const auto dry_run = call.query.boolean("dry_run");
   if (!dry_run) return Answer{dry_run.error()};
   const auto clears_empty = call.query.boolean("clear_empty");
@@ -240,7 +198,10 @@ Body import_rows(const Call& call) {
                           fmt::format("the body must be at most {} bytes long: split the file, or "
                                       "use `ipam import`, which sends it in pieces",
                                       import_body_bytes_max))};
-  transfer::Reader reader(*format, ipam::operations_max + 1, *page, *clears_empty);
+  const std::optional<transfer::Encoding>& named = *encoding;
+  transfer::Reader reader(*format, ipam::operations_max + 1, named ? &*named : nullptr,
+                          *clears_empty);
+  reader.options() = *std::move(options);
   reader.limit_rows_to(import_rows_bytes_max);
   reader.feed(call.request.body);
   if (!call.request.body.empty()) reader.finish();
@@ -250,45 +211,18 @@ Body import_rows(const Call& call) {
                                       "names, take more than {} bytes: split the file, or use "
                                       "`ipam import`, which sends it in pieces",
                                       import_rows_bytes_max))};
-  std::vector<transfer::Row> rows = reader.take_rows();
-  if (rows.size() > ipam::operations_max)
+  if (reader.findings().row_count() > ipam::operations_max)
     return Answer{problem(Problem::body_too_large,
                           fmt::format("the body has more than {} rows: split the file, or use "
                                       "`ipam import`, which sends it in pieces",
                                       ipam::operations_max))};
-  std::vector<Misfit> errors;
-  for (const transfer::ReadError& error : reader.findings().errors())
-    errors.push_back({error.position, error.text});
-  if (rows.empty() && may_have_lost_line_ends(call.request.body)) {
-    if (errors.empty()) errors.push_back({1, "the body has only one line, which is not a data "
-                                             "row"});
-    errors.front().detail += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
-  }
   auto piece = std::make_shared<Piece>();
   piece->is_dry_run = *dry_run;
   piece->clears_empty = *clears_empty;
   piece->on_conflict = *on_conflict;
-  piece->plan.ignored = reader.findings().ignored();
-  const bool is_all_or_nothing = *on_conflict == ipam::OnConflict::fail;
-  for (transfer::Row& row : rows) {
-    const std::vector<std::string> complaints = complaints_of(row.object);
-    for (const std::string& complaint : complaints)
-      if (is_all_or_nothing) errors.push_back({row.position, complaint});
-    if (complaints.empty())
-      piece->plan.rows.push_back(std::move(row));
-    else if (!is_all_or_nothing)
-      piece->plan.refused.push_back(
-          {row.position, Problem::invalid_argument, complaints.front()});
-  }
-  if (!errors.empty()) {
-    const auto by_position = [](const Misfit& a, const Misfit& b) {
-      return a.position < b.position;
-    };
-    base::stable_sort(errors, by_position);
-    errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
-    return Answer{problem_with_file(Problem::invalid_argument, errors)};
-  }
-  transfer::arrange(piece->plan.rows);
+  piece->vrf = call.query.text("vrf").value_or("");
+  if (auto refusal = take_file(reader, call.request.body, *piece))
+    return Answer{*std::move(refusal)};
   return write_or_dry_run(*dry_run, import_write(piece, call.caller));
 }
 

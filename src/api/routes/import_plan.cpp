@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <set>
 
+#include "api/core/field_parsers.hpp"
 #include "api/routes/import_rows.hpp"
 #include "ipam/index/catalog.hpp"
 #include "transfer/fields.hpp"
+#include "transfer/plan.hpp"
 
 namespace api {
 
@@ -36,11 +38,26 @@ const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& call
   return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
 }
 
+std::string vrf_suffix(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
+std::string range_title(const auto& row) {
+  return ipam::to_string(row.first) +
+         (row.last == row.first ? "" : "-" + ipam::to_string(row.last)) + vrf_suffix(row.vrf);
+}
+
+std::string row_title(const VrfRow& row) { return "vrf " + row.name; }
+std::string row_title(const NetworkRow& row) {
+  return "network " + ipam::to_string(row.prefix) + vrf_suffix(row.vrf);
+}
+std::string row_title(const AllocationRow& row) { return "allocation " + range_title(row); }
+std::string row_title(const ReservationRow& row) { return "reservation " + range_title(row); }
 std::string row_title(const VlanRow& row) {
   return ipam::to_string(ipam::VlanPlace{row.group, row.vid});
 }
 std::string row_title(const LabelRow& row) {
   return fmt::format("{} {}", ipam::noun_of(row.kind), row.name);
+}
+std::string object_title(const transfer::Object& object) {
+  return std::visit([](const auto& row) { return row_title(row); }, object);
 }
 
 // These two ignore an implicit record, because a row takes its place and counts as created.
@@ -102,14 +119,12 @@ struct Describe {
 
   // True: it is there, and its fields were compared.
   bool operator()(const VrfRow& row) const {
-    change.object = "vrf " + row.name;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
     if (vrf != nullptr)
       Comparison(change.fields, terms).text("description", vrf->description, row.description);
     return vrf != nullptr;
   }
   bool operator()(const NetworkRow& row) const {
-    change.object = "network " + ipam::to_string(row.prefix) + in_vrf(row.vrf);
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
     if (network == nullptr) return false;
@@ -133,7 +148,6 @@ struct Describe {
     return true;
   }
   bool operator()(const AllocationRow& row) const {
-    change.object = "allocation " + range_of(row.first, row.last) + in_vrf(row.vrf);
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
     if (!held) return false;
@@ -150,7 +164,6 @@ struct Describe {
     return true;
   }
   bool operator()(const ReservationRow& row) const {
-    change.object = "reservation " + range_of(row.first, row.last) + in_vrf(row.vrf);
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
     if (held == nullptr) return false;
@@ -161,7 +174,6 @@ struct Describe {
     return true;
   }
   bool operator()(const VlanRow& row) const {
-    change.object = row_title(row);
     const ipam::Vlan* const vlan = explicit_record(state, row);
     if (vlan == nullptr) return false;
     Comparison compare(change.fields, terms);
@@ -176,7 +188,6 @@ struct Describe {
     return true;
   }
   bool operator()(const LabelRow& row) const {
-    change.object = row_title(row);
     const auto label = explicit_record(state, row);
     if (!label) return false;
     Comparison compare(change.fields, terms);
@@ -184,11 +195,6 @@ struct Describe {
     compare.text("description", label->description, row.description);
     compare.metadata(label->metadata, row.metadata);
     return true;
-  }
-
-  static std::string in_vrf(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
-  static std::string range_of(const ipam::Address& first, const ipam::Address& last) {
-    return ipam::to_string(first) + (last == first ? "" : "-" + ipam::to_string(last));
   }
 };
 
@@ -210,15 +216,40 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
 
 }  // namespace
 
+ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
+  return {row.position, problem, std::move(detail), row.source, object_title(row.object)};
+}
+
+bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
+                       const Caller& caller) {
+  const ipam::Vrf* const known = state.vrf(parse_vrf(vrf));
+  const auto creates_it = [&vrf](const transfer::Row& row) {
+    const auto* const created = std::get_if<VrfRow>(&row.object);
+    return created != nullptr && created->name == vrf;
+  };
+  const bool is_visible = known != nullptr && caller.may_see(known->id);
+  if (!is_visible && std::ranges::none_of(plan.rows, creates_it)) return false;
+  if (is_visible && known->id == ipam::vrf_default) return true;
+  const std::string name = is_visible ? known->name : vrf;
+  const auto fill = [&name](auto& row) {
+    if constexpr (requires { row.vrf; })
+      if (row.vrf.empty()) row.vrf = name;
+  };
+  for (transfer::Row& row : plan.rows) std::visit(fill, row.object);
+  transfer::arrange(plan.rows);  // A range may now share its VRF with more networks.
+  return true;
+}
+
 void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller) {
   const bool is_supported = version >= ipam::command_version_with_vlans;
   if (is_supported && !caller.is_limited()) return;
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
     if (caller.is_limited())
-      plan.not_allowed.push_back({row.position, Problem::forbidden,
-                                  "a token that is limited to VRFs is not allowed to import VLANs "
-                                  "or labels. Import this row with a token for all VRFs"});
+      plan.not_allowed.push_back(
+          refused_row(row, Problem::forbidden,
+                      "a token that is limited to VRFs is not allowed to import VLANs or labels. "
+                      "Import this row with a token for all VRFs"));
     return true;
   });
   if (count > 0 && !caller.is_limited())
@@ -285,7 +316,7 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
   for (const transfer::Row& row : plan.rows) {
     const std::string name = vrf_named_by(row.object);
     if (there.insert(name).second && state.vrf(import_vrf_of(name)) == nullptr)
-      missing.push_back({row.position, VrfRow{name, {}}});
+      missing.push_back({row.position, VrfRow{name, {}}, {}, row.source});
   }
   plan.rows.insert(plan.rows.begin(), std::make_move_iterator(missing.begin()),
                    std::make_move_iterator(missing.end()));
@@ -312,11 +343,11 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     const ipam::Network* const network =
         vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
     if (network != nullptr && network->prefix.length >= allocation->network.length) return false;
-    plan.refused.push_back(
-        {row.position, Problem::network_not_found,
+    plan.refused.push_back(refused_row(
+        row, Problem::network_not_found,
          fmt::format("network not found: {}. The row for address {} refers to this network. Create "
                      "the network first, or add a row for it to the file",
-                     named, ipam::to_string(allocation->first))});
+                     named, ipam::to_string(allocation->first))));
     return true;
   });
 }
@@ -349,11 +380,10 @@ std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMa
   changes.reserve(plan.rows.size());
   for (const transfer::Row& row : plan.rows) {
     const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
-    ImportChange change{.position = row.position, .object = {}, .action = "create", .fields = {}};
+    ImportChange change{row.position, object_title(row.object), "create", {}, row.source};
     if (std::visit(Describe{state, caller, of_row, change}, row.object)) {
       const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
       change.action = is_update ? "update" : "keep";
-      if (!is_update) change.fields.clear();
     }
     changes.push_back(std::move(change));
   }

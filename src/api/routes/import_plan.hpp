@@ -23,6 +23,8 @@ struct ImportPlan {
     std::uint64_t position = 0;
     Problem problem = Problem::invalid_argument;
     std::string detail;
+    std::string source = {};
+    std::string object = {};  // as in ImportChange
   };
   std::vector<Refused> refused;  // rows that no command has
   std::vector<Refused> not_allowed;  // These rows do not stop the others in any conflict mode.
@@ -31,6 +33,12 @@ struct ImportPlan {
   std::set<std::pair<std::string, ipam::Prefix>> implied;
 };
 
+ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail);
+
+// Puts the rows that name no VRF into `vrf`, which is an id or a name. Returns false if neither the
+// file nor the VRFs that the caller may see have it.
+bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
+                       const Caller& caller);
 // Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
 // them. The network rows still imply the records that they need.
 void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller);
@@ -67,7 +75,8 @@ struct ImportChange {
     std::string before;
     std::string after;
   };
-  std::vector<Field> fields;  // of an update
+  std::vector<Field> fields;  // in which the row differs from the existing object
+  std::string source = {};
 };
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
                                      const Caller& caller, ipam::OnConflict on_conflict,

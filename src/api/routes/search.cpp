@@ -9,6 +9,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/search_text.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "api/query/search_terms.hpp"
 
@@ -271,6 +272,7 @@ Body search(const Call& call) {
     return invalid("q is required: give the text to search for, or a filter");
   if (wanted.text.size() > search_bytes_max)
     return invalid(fmt::format("q must be at most {} bytes long", search_bytes_max));
+  wanted.text = normalized_search(wanted.text);
   const auto limit = call.query.whole_number("limit", search_limit_max, search_limit_default);
   if (!limit) return Answer{limit.error()};
   wanted.limit = *limit;

@@ -7,12 +7,16 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <deque>
+#include <functional>
 #include <random>
 
 #include "api/routes/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "cli/commands.hpp"
+#include "cli/support/import_includes.hpp"
+#include "cli/support/import_output.hpp"
 #include "cli/support/import_spool.hpp"
 #include "transfer/reader.hpp"
 
@@ -29,38 +33,19 @@ constexpr std::size_t piece_bytes_max = 4u << 20;
 constexpr std::size_t read_bytes = 64u << 10;  // their rows take twenty times that
 constexpr std::uint64_t progress_rows = 100'000;
 
-struct Totals {
-  std::uint64_t rows = 0;
-  std::uint64_t created = 0;
-  std::uint64_t updated = 0;
-  std::uint64_t unchanged = 0;
-  std::uint64_t skipped = 0;
-  boost::json::array refused;
-  boost::json::array ignored;
-  boost::json::array changes;  // of a dry run
-};
-
-// `ipam import` has no --force, so advice to use it must name the command that has the option.
-std::string with_import_advice(std::string_view detail) {
-  for (const std::string_view advice : {"set force: true", "use --force"}) {
-    if (!detail.ends_with(advice)) continue;
-    detail.remove_suffix(advice.size());
-    return printable(detail) + "run `ipam allocate --cidr NETWORK --ip ADDRESS --force`";
-  }
-  return printable(detail);
-}
-
 class Importer {
  public:
-  Importer(Context& context, transfer::Format format, const transfer::CodePage* page)
+  Importer(Context& context, transfer::Format format, const transfer::Encoding* encoding)
       : context_(context),
         clears_empty_(context.arguments.has("clear-empty")),
-        reader_(format, std::vector<transfer::Row>().max_size(), page, clears_empty_),
+        reader_(format, std::vector<transfer::Row>().max_size(), encoding, clears_empty_),
+        includes_(context.arguments.positional(0), encoding),
         is_dry_run_(context.arguments.has("dry-run")),
         on_conflict_(context.arguments.get("on-conflict").value_or("fail")),
         key_(fmt::format("import-{:08x}{:08x}", device_(), device_())) {}
 
   CommandResult import(Input& input) {
+    set_options();
     if (auto read = read_file(input); !read) return read;
     for (const transfer::Ignored& ignored : reader_.findings().ignored())
       totals_.ignored.push_back({{"kind", ignored.kind}, {"count", ignored.count}});
@@ -68,14 +53,38 @@ class Importer {
     return send_rows();
   }
 
-  const Totals& totals() const { return totals_; }
+  const ImportTotals& totals() const { return totals_; }
+  const transfer::Reader& reader() const { return reader_; }
 
  private:
+  struct Place {
+    std::uint64_t position = 0;
+    std::string source = {};
+  };
+
+  void set_options() {
+    transfer::ReadOptions& options = reader_.options();
+    for (const std::string& text : context_.arguments.all("column"))
+      options.columns.push_back(*transfer::parse_column_use(text));
+    options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
+                      std::chrono::system_clock::now().time_since_epoch()).count();
+    options.read_include = [this](std::string_view path) {
+      return includes_.read(path, reader_.findings().source());
+    };
+    options.list_include = [this](std::string_view path) {
+      return includes_.list(path, reader_.findings().source());
+    };
+  }
+
+  bool has_too_many_errors() const {
+    return errors_.size() + reader_.findings().errors().size() >= transfer::Findings::errors_max;
+  }
+
   // Checks all of it; what is wrong is told line by line.
   CommandResult read_file(Input& input) {
     std::istream& stream = input.stream();
     std::string bytes(read_bytes, '\0');
-    while (stream && !reader_.findings().is_over()) {
+    while (stream && !reader_.findings().is_over() && !has_too_many_errors()) {
       stream.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
       const std::uint64_t before = spool_.count();
       reader_.feed(std::string_view(bytes).substr(0, static_cast<std::size_t>(stream.gcount())));
@@ -85,41 +94,32 @@ class Importer {
                                        spool_.count());
     }
     if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
-    reader_.finish();
+    if (!has_too_many_errors()) reader_.finish();
     if (auto kept = keep_rows(); !kept) return kept;
     const transfer::Findings& findings = reader_.findings();
-    error_count_ += findings.error_count();
+    const bool is_incomplete = has_too_many_errors();
     errors_.insert(errors_.end(), findings.errors().begin(), findings.errors().end());
-    if (error_count_ == 0) return base::Ok{};
-    base::stable_sort(errors_,
-                      [](const auto& a, const auto& b) { return a.position < b.position; });
-    for (const transfer::ReadError& error : errors_) print_error(error.position, error.text);
-    return base::fail(nothing_imported(error_count_));
+    if (errors_.empty()) return base::Ok{};
+    base::stable_sort(errors_, std::cref(findings.source_order()));
+    print_how_read(context_.io.err, reader_);
+    for (const transfer::ReadError& error : errors_) context_.io.err << import_message(error);
+    return base::fail(failed(fmt::format("nothing was imported: the file has {}{} error{}",
+                                         is_incomplete ? "at least " : "", errors_.size(),
+                                         errors_.size() == 1 ? "" : "s")));
   }
 
   CommandResult keep_rows() {
     for (const transfer::Row& row : reader_.take_rows()) {
+      if (has_too_many_errors()) break;
       // Else the server refuses the row alone.
       if (on_conflict_ == "fail")
-        for (std::string& complaint : api::complaints_of(row.object)) {
-          if (errors_.size() < transfer::Findings::errors_max)
-            errors_.push_back({row.position, std::move(complaint)});
-          ++error_count_;
-        }
-      if (error_count_ == 0 && !spool_.add(row))
+        for (std::string& complaint : api::complaints_of(row.object))
+          errors_.push_back({row.position, std::move(complaint), row.source});
+      if (errors_.empty() && !spool_.add(row))
         return base::fail(failed("not enough disk space for temporary files: nothing was "
                                  "imported"));
     }
     return base::Ok{};
-  }
-
-  void print_error(std::uint64_t position, std::string_view text) {
-    if (position != 0) context_.io.err << fmt::format("row {}: ", position);
-    context_.io.err << with_import_advice(text) << "\n";
-  }
-  static CommandError nothing_imported(std::uint64_t count) {
-    return failed(fmt::format("nothing was imported: the file has {} {}", count,
-                              count == 1 ? "error" : "errors"));
   }
 
   std::string so_far() const {
@@ -207,7 +207,7 @@ class Importer {
     for (std::size_t i = 0; i < rows_max && has_unsent(i); ++i) {
       if (i > 0 && body.size() + unsent_[i].json.size() > bytes_max) break;
       body += unsent_[i].json;
-      positions_.push_back(unsent_[i].position);
+      positions_.push_back({unsent_[i].position, unsent_[i].source});
     }
     return body;
   }
@@ -233,21 +233,19 @@ class Importer {
       for (const boost::json::value& one : ignored->get_array())
         if (const boost::json::object* entry = one.if_object())
           add_ignored(text_of(*entry, "kind"), number_of(*entry, "count"));
-    for (const std::string_view list : {"refused", "changes"}) {
-      const boost::json::value* rows = report->if_contains(list);
-      if (!rows || !rows->is_array()) continue;
-      for (const boost::json::value& row : rows->as_array())
-        (list == "refused" ? totals_.refused : totals_.changes).push_back(in_file(row));
-    }
+    add_rows(*report, "refused", totals_.refused);
+    add_rows(*report, "changes", totals_.changes);
+    add_rows(*report, "rows", totals_.outcomes);
     return base::Ok{};
   }
 
   base::Result<http::Response, CommandError> post(const std::string& body,
                                                   std::string_view on_conflict, bool is_dry_run) {
-    const std::string query =
+    std::string query =
         fmt::format("format=json&on_conflict={}{}{}", on_conflict,
                     is_dry_run ? "&dry_run=true" : "",
                     clears_empty_ && on_conflict == "update" ? "&clear_empty=true" : "");
+    if (const auto vrf = context_.arguments.get("vrf")) query += "&vrf=" + percent_encode(*vrf);
     return context_.client.post_exactly_once(
         text_post("/import", query, "application/x-ndjson", body),
         fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
@@ -273,16 +271,27 @@ class Importer {
     return refused != nullptr && refused->is_array() && refused->as_array().empty();
   }
 
-  // With its position in the file in place of that in the piece.
-  boost::json::value in_file(const boost::json::value& row) const {
-    if (!row.is_object()) return row;
-    boost::json::object object = row.as_object();
-    object["position"] = position_of(object);
-    return object;
+  // Appends a list of the report, with the positions in the file instead of those in the piece.
+  void add_rows(const boost::json::object& report, std::string_view list,
+                boost::json::array& all) const {
+    const boost::json::value* rows = report.if_contains(list);
+    if (!rows || !rows->is_array()) return;
+    struct PlacedRow : Place {
+      boost::json::object object;
+    };
+    std::vector<PlacedRow> placed;
+    for (const boost::json::value& row : rows->get_array())
+      if (const auto* object = row.if_object()) placed.push_back({place_of(*object), *object});
+    if (list == "rows") base::stable_sort(placed, std::cref(reader_.findings().source_order()));
+    for (PlacedRow& row : placed) {
+      row.object["position"] = row.position;
+      if (!row.source.empty()) row.object["source"] = row.source;
+      all.push_back(std::move(row.object));
+    }
   }
-  std::uint64_t position_of(const boost::json::object& object) const {
+  Place place_of(const boost::json::object& object) const {
     const std::uint64_t in_piece = number_of(object, "position");
-    return in_piece >= 1 && in_piece <= positions_.size() ? positions_[in_piece - 1] : 0;
+    return in_piece >= 1 && in_piece <= positions_.size() ? positions_[in_piece - 1] : Place();
   }
 
   // A row was refused, and with it all of them.
@@ -295,12 +304,13 @@ class Importer {
     }
     std::uint64_t count = 0;
     bool has_existing_object = false;
-    const auto print = [&](std::uint64_t position, std::string_view text) {
+    const auto print = [&](const Place& place, std::string_view text) {
       if (text.find(" already exists") != std::string_view::npos) has_existing_object = true;
-      if (++count <= transfer::Findings::errors_max) print_error(position, text);
+      if (++count <= transfer::Findings::errors_max)
+        context_.io.err << import_message({place.position, std::string(text), place.source});
     };
     if (!print_all_refused(body, print))
-      print(position_of(*problem), without_position(error.message));
+      print(place_of(*problem), without_position(error.message));
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
     if (has_existing_object && on_conflict_ == "fail")
@@ -323,8 +333,8 @@ class Importer {
         const boost::json::object& object = row.as_object();
         const bool is_there = text_of(object, "action") == "keep";
         if (list == "changes" && !is_there) continue;
-        print(position_of(object), is_there ? text_of(object, "object") + " already exists"
-                                            : text_of(object, "detail"));
+        print(place_of(object), is_there ? text_of(object, "object") + " already exists"
+                                         : text_of(object, "detail"));
         is_any = true;
       }
     }
@@ -347,6 +357,7 @@ class Importer {
   Context& context_;
   const bool clears_empty_;
   transfer::Reader reader_;
+  ImportIncludes includes_;
   const bool is_dry_run_;
   const std::string on_conflict_;
   std::random_device device_;
@@ -355,21 +366,23 @@ class Importer {
   std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
   bool is_whole_ = true;                  // The file is sent as one request.
   std::vector<transfer::ReadError> errors_;
-  std::uint64_t error_count_ = 0;
   std::uint64_t pieces_ = 0;
-  std::vector<std::uint64_t> positions_;  // in the file, of the rows of the piece
-  Totals totals_;
+  std::vector<Place> positions_;  // in the file, of the rows of the piece
+  ImportTotals totals_;
 };
 
 CommandResult check_import(const Arguments& arguments) {
   const std::string format = arguments.get("format").value_or("auto");
   if (!transfer::parse_format(format))
     return base::fail(usage(
-        fmt::format("--format must be {}, not '{}'", transfer::format_names, format)));
+        fmt::format("--format must be {}, not '{}'", transfer::format_names(), format)));
   if (const auto encoding = arguments.get("encoding");
-      encoding && transfer::find_code_page(*encoding) == nullptr)
+      encoding && !transfer::find_encoding(*encoding))
     return base::fail(usage(
-        fmt::format("--encoding must be {}, not '{}'", transfer::code_page_names, *encoding)));
+        fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *encoding)));
+  for (const std::string& text : arguments.all("column"))
+    if (const auto column = transfer::parse_column_use(text); !column)
+      return base::fail(usage("--column " + column.error()));
   const std::string on_conflict = arguments.get("on-conflict").value_or("fail");
   if (on_conflict != "fail" && on_conflict != "skip" && on_conflict != "update")
     return base::fail(
@@ -379,76 +392,18 @@ CommandResult check_import(const Arguments& arguments) {
   return base::Ok{};
 }
 
-// "description: Old → New, gateway: → 10.0.0.1"
-std::string fields_of(const boost::json::object& change) {
-  std::string text;
-  const boost::json::value* fields = change.if_contains("fields");
-  if (!fields || !fields->is_object()) return text;
-  for (const auto& field : fields->as_object()) {
-    if (!field.value().is_array() || field.value().as_array().size() != 2) continue;
-    const boost::json::object values = {{"old", field.value().as_array()[0]},
-                                        {"new", field.value().as_array()[1]}};
-    text += fmt::format("{}{}: {} → {}", text.empty() ? "" : ", ",
-                        std::string_view(field.key()), text_of(values, "old"),
-                        text_of(values, "new"));
-  }
-  return text;
-}
-
-void print_changes(Context& context, const Totals& totals) {
-  if (totals.changes.empty()) return;
-  print_rows(context,
-             {{"At", field("position")},
-              {"Action", field("action")},
-              {"Object", field("object")},
-              {.title = "Changes", .text = fields_of, .hidden_if_empty = true}},
-             totals.changes);
-}
-
-void print_totals(Context& context, const Totals& totals) {
-  if (context.format == OutputFormat::json) {
-    boost::json::object report = {{"created", totals.created},
-                                        {"updated", totals.updated},
-                                        {"unchanged", totals.unchanged},
-                                        {"skipped", totals.skipped},
-                                        {"refused", totals.refused},
-                                        {"ignored", totals.ignored}};
-    if (context.arguments.has("dry-run")) report["changes"] = totals.changes;
-    return print_json(context.io, boost::json::serialize(report));
-  }
-  if (context.format == OutputFormat::csv)
-    return print_rows(
-        context, {{"Position", field("position")}, {"Reason", field("reason")},
-                  {"Detail", field("detail")}},
-        totals.refused);
-  const bool dry_run = context.arguments.has("dry-run");
-  const bool updates = context.arguments.get("on-conflict").value_or("fail") == "update";
-  print_changes(context, totals);
-  context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
-                                dry_run ? "would be created" : "created",
-                                updates ? fmt::format("{} updated, {} unchanged", totals.updated,
-                                                      totals.unchanged)
-                                        : fmt::format("{} skipped", totals.skipped),
-                                totals.refused.size());
-  for (const boost::json::value& row : totals.refused)
-    context.io.out << fmt::format("row {}: {}\n", text_of(row.as_object(), "position"),
-                                  with_import_advice(text_of(row.as_object(), "detail")));
-  for (const boost::json::value& kind : totals.ignored)
-    context.io.out << fmt::format("ignored: {} (count: {})\n",
-                                  printable(text_of(kind.as_object(), "kind")),
-                                  text_of(kind.as_object(), "count"));
-}
-
 CommandResult import_file(Context& context) {
   const std::string name = context.arguments.positional(0);
   auto input = Input::open(context, name);
   if (!input) return base::fail(input.error());
   const auto format = context.arguments.get("format").value_or("auto");
-  const auto encoding = context.arguments.get("encoding");
-  Importer importer(context, *transfer::parse_format(format),
-                    encoding ? transfer::find_code_page(*encoding) : nullptr);
+  const auto encoding = transfer::find_encoding(context.arguments.get("encoding").value_or(""));
+  Importer importer(context, *transfer::parse_format(format), encoding ? &*encoding : nullptr);
   const auto done = importer.import(*input);
-  if (done || !importer.totals().refused.empty()) print_totals(context, importer.totals());
+  if (done || !importer.totals().refused.empty())
+    print_import_report(context, importer.totals(), importer.reader());
+  else if (importer.totals().rows > 0)  // The warnings concern the batches that were imported.
+    print_how_read(context.io.err, importer.reader());
   if (!done) return done;
   const std::size_t refused = importer.totals().refused.size();
   if (refused == 0) return base::Ok{};
@@ -463,10 +418,17 @@ std::vector<Command> import_commands() {
       {{"import",
         "Import networks, allocations and VLANs from a file.",
         {{"FILE", "file to import, or - for standard input"}},
-        {{"format", 'f', "FORMAT", "format of the file: " + std::string(transfer::format_names),
-          {"auto", "prefixes", "csv", "json", "netbox", "phpipam", "hosts", "dnsmasq", "dhcpd",
-           "kea"}},
-         {"encoding", 0, "NAME", "character encoding of a non-Unicode file, such as windows-1252"},
+        {{"format", 'f', "FORMAT", "format of the file: " + transfer::format_names(),
+          transfer::format_choices()},
+         {"encoding", 0, "NAME",
+          "character encoding of a non-Unicode file, by any name that iconv knows, such as "
+          "windows-1252"},
+         {.name = "column",
+          .value_name = "HEADER=FIELD",
+          .help = "read this column of a table as this field, such as Notes=description; the "
+                  "field ignore skips the column",
+          .repeats = true},
+         {"vrf", 0, "VRF", "ID or name of the VRF for rows that name no VRF"},
          {"on-conflict", 0, "WHAT",
           "what to do if an object already exists: fail (default), skip the row, or update the "
           "object from the file",
@@ -477,6 +439,7 @@ std::vector<Command> import_commands() {
          {"dry-run", 0, "",
           "show what would be imported without changing anything; checks at most 10,000 rows"}},
         {"ipam import networks.csv", "ipam import --dry-run --on-conflict update networks.csv",
+         "ipam import --vrf lab --column 'Notes=description' addresses.xlsx",
          "gunzip -c prefixes.txt.gz | ipam import -f prefixes --on-conflict skip -"}},
        check_import,
        import_file},

@@ -8,7 +8,7 @@
 namespace cli {
 
 bool ImportSpool::add(const transfer::Row& row) {
-  Line line{row.position, {}};
+  Line line{row.position, {}, row.source};
   writer_.write(line.json, row.object, row.resets);
   const std::size_t rank = transfer::rank_of(row.object);
   ++count_;
@@ -27,29 +27,34 @@ bool ImportSpool::spill() {
   return true;
 }
 
-// The position and the size come first, for a value may hold line ends.
+// The position and the sizes come first, for a value may hold line ends.
 bool ImportSpool::write(std::size_t rank, const Line& line) {
   auto& file = files_[rank];
   if (!file) file.reset(std::tmpfile());
-  const std::array<std::uint64_t, 2> head = {line.position, line.json.size()};
+  const std::array<std::uint64_t, 3> head = {line.position, line.json.size(), line.source.size()};
+  const std::string text = line.json + line.source;
   const bool is_written = file &&
                           std::fwrite(head.data(), sizeof head, 1, file.get()) == 1 &&
-                          std::fwrite(line.json.data(), line.json.size(), 1, file.get()) == 1;
+                          std::fwrite(text.data(), text.size(), 1, file.get()) == 1;
   if (!is_written) is_broken_ = true;
   return is_written;
 }
 
 bool ImportSpool::read(std::FILE* file, Line& line) {
-  std::array<std::uint64_t, 2> head{};
+  std::array<std::uint64_t, 3> head{};
   if (std::fread(head.data(), sizeof head, 1, file) != 1) {
     if (std::ferror(file) != 0) is_broken_ = true;
     return false;
   }
   line.position = head[0];
+  line.json.resize(head[1] + head[2]);
+  if (std::fread(line.json.data(), line.json.size(), 1, file) != 1) {
+    is_broken_ = true;
+    return false;
+  }
+  line.source = line.json.substr(head[1]);
   line.json.resize(head[1]);
-  if (std::fread(line.json.data(), line.json.size(), 1, file) == 1) return true;
-  is_broken_ = true;
-  return false;
+  return true;
 }
 
 bool ImportSpool::next(Line& line) {

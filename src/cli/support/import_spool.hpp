@@ -20,6 +20,7 @@ class ImportSpool {
   struct Line {
     std::uint64_t position = 0;  // of the row in its file
     std::string json;            // with its line end
+    std::string source = {};     // as in transfer::Row
   };
   ImportSpool(std::size_t rows_max, std::size_t bytes_max)
       : rows_max_(rows_max), bytes_max_(bytes_max) {}

@@ -94,10 +94,12 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
     return perform_as(visit, api::Denial::too_many_requests, std::move(done));
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
   if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
-  const auto route = visit.is_netbox ? netbox::route : api::route;
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
   api::Action action;
   try {
-    action = route(request, identity);
+    action = visit.is_netbox ? netbox::route(request, identity)
+                             : api::route(request, identity, now.count());
   } catch (const std::exception& error) {  // no session is below a turn to catch it
     action.body = api::Answer{api::problem_for_status(500, error.what())};
   }

@@ -15,16 +15,21 @@ std::string report(int created, int skipped) {
          std::to_string(skipped) + ",\"refused\":[],\"ignored\":[]}";
 }
 
+// The report without the members that say how the file was read.
+std::string counts_of(const http::Response& response) {
+  return response.body.substr(0, response.body.find(",\"format\":")) + "}";
+}
+
 }  // namespace
 
 TEST_CASE("a list of prefixes is imported, and what is there already skipped") {
   World world;
   const auto first = world.perform(import("format=prefixes", "10.0.0.0/8\n# x\n2001:db8::/32\n"));
   CHECK(first.status == 200);
-  CHECK(first.body == report(2, 0));
+  CHECK(counts_of(first) == report(2, 0));
   const auto again = world.perform(
       import("format=prefixes&on_conflict=skip", "10.0.0.0/8\n10.1.0.0/16\n"));
-  CHECK(again.body == report(1, 1));
+  CHECK(counts_of(again) == report(1, 1));
   CHECK(world.state.network_count() == 3);
 }
 
@@ -70,9 +75,9 @@ TEST_CASE("all that is wrong in a file is told at once, with its lines") {
 TEST_CASE("rows may come in any order, and VRFs that they name are made") {
   World world;
   const std::string csv = "cidr,ip,vrf\n,10.0.0.5,blue\n10.0.0.0/24,,blue\n10.0.0.0/8,,blue\n";
-  CHECK(world.perform(import("format=auto", csv)).body == report(4, 0));
+  CHECK(counts_of(world.perform(import("format=auto", csv))) == report(4, 0));
   CHECK(text_at(world.perform(get("vrfs/blue")), "network_count") == "2");
-  CHECK(world.perform(import("format=csv&on_conflict=skip", csv)).body == report(0, 3));
+  CHECK(counts_of(world.perform(import("format=csv&on_conflict=skip", csv))) == report(0, 3));
 }
 
 TEST_CASE("an address whose row names a missing network does not land in another one") {
@@ -87,7 +92,7 @@ TEST_CASE("an address whose row names a missing network does not land in another
   CHECK(said.at("refused").as_array()[0].at("position").as_int64() == 2);
   // A narrower one will do: the one that is named may have been split.
   REQUIRE(world.perform(post("networks", R"({"cidr":"10.20.1.128/25"})")).status == 201);
-  CHECK(world.perform(import("format=csv", "cidr,ip\n10.20.1.0/24,10.20.1.200\n")).body ==
+  CHECK(counts_of(world.perform(import("format=csv", "cidr,ip\n10.20.1.0/24,10.20.1.200\n"))) ==
         report(1, 0));
 }
 
@@ -96,11 +101,11 @@ TEST_CASE("a network that a file only implies is made where it is missing, and e
   const auto hosts = [](const std::string& host) {
     return "10.0.0.0/24 - Office,\nip address,hostname\n" + host + ",web\n";
   };
-  CHECK(world.perform(import("format=csv", hosts("10.0.0.5"))).body == report(2, 0));
+  CHECK(counts_of(world.perform(import("format=csv", hosts("10.0.0.5")))) == report(2, 0));
   CHECK(text_at(world.perform(get("networks/net-1")), "description") == "Office");
-  CHECK(world.perform(import("format=csv", hosts("10.0.0.6"))).body == report(1, 0));
+  CHECK(counts_of(world.perform(import("format=csv", hosts("10.0.0.6")))) == report(1, 0));
   const std::string lines = "{\"cidr\":\"10.0.1.0/24\",\"implied\":true}\n";
-  CHECK(world.perform(import("format=json", lines + lines)).body == report(1, 0));
+  CHECK(counts_of(world.perform(import("format=json", lines + lines))) == report(1, 0));
   CHECK(world.perform(import("format=json", lines + "{\"cidr\":\"10.0.1.0/24\"}\n")).status == 409);
 }
 
@@ -122,13 +127,13 @@ TEST_CASE("VRFs are made by the rows that name them, and hold networks and addre
   World world;
   const std::string csv =
       "name,vrf,cidr,ip\nblue,,,\n,blue,10.0.0.0/24,\n,,10.0.0.0/24,\n,blue,,10.0.0.5\n";
-  CHECK(world.perform(import("format=csv", csv)).body ==
+  CHECK(counts_of(world.perform(import("format=csv", csv))) ==
         report(4, 0));
   CHECK(world.perform(get("addresses/10.0.0.5?vrf=blue")).body.find("\"allocated\"") !=
         std::string::npos);
   CHECK(world.perform(get("addresses/10.0.0.5")).body.find("\"status\":\"free\"") !=
         std::string::npos);
-  CHECK(world.perform(import("format=csv&on_conflict=skip", csv)).body ==
+  CHECK(counts_of(world.perform(import("format=csv&on_conflict=skip", csv))) ==
         report(0, 4));
 }
 
@@ -184,7 +189,7 @@ TEST_CASE("parameters of an import are checked, and a dry run changes nothing") 
   for (int i = 0; i < 10'001; ++i)
     many += "10." + std::to_string(i / 256) + "." + std::to_string(i % 256) + ".0/24\n";
   CHECK(world.perform(import("format=prefixes", many)).status == 413);
-  CHECK(world.perform(post("import")).body ==
+  CHECK(counts_of(world.perform(post("import"))) ==
         report(0, 0));
   const auto tried = world.perform(import("format=prefixes&dry_run=true", "10.0.0.0/8"));
   CHECK(parsed(tried).at("created").as_int64() == 1);

@@ -60,7 +60,7 @@ TEST_CASE("import sends a file as one command, and a larger one in pieces") {
   add_networks(0, 10'000);
   world.answer(200, report(9'998, 2));
   CHECK(world.run(import_prefixes) == 0);
-  CHECK(world.out == "9998 created, 2 skipped, 0 refused\n");
+  CHECK(world.out == "9998 created, 2 skipped, 0 refused\nformat: prefixes\n");
   REQUIRE(world.raw_requests.size() == 1);
   CHECK(world.raw_requests[0].query == "format=json&on_conflict=fail");
   CHECK(world.raw_requests[0].body.starts_with(R"({"type":"network","cidr":"10.0.0.0/24"})"));
@@ -69,7 +69,7 @@ TEST_CASE("import sends a file as one command, and a larger one in pieces") {
   add_networks(10'000, 10'500);
   for (const int rows : {2000, 2000, 2000, 2000, 2000, 500}) world.answer(200, report(rows, 0));
   CHECK(world.run(import_prefixes) == 0);
-  CHECK(world.out == "10500 created, 0 skipped, 0 refused\n");
+  CHECK(world.out == "10500 created, 0 skipped, 0 refused\nformat: prefixes\n");
   REQUIRE(world.raw_requests.size() == 6);
   CHECK(key_of(world.raw_requests[0]).ends_with("-1"));
   CHECK(key_of(world.raw_requests[5]).ends_with("-6"));
@@ -81,7 +81,7 @@ TEST_CASE("import sends smaller pieces after a 413") {
   for (int i = 0; i < 2; ++i) world.answer_problem(413, "too large");
   for (int i = 0; i < 4; ++i) world.answer(200, report(2, 0));
   CHECK(world.run(import_prefixes) == 0);
-  CHECK(world.out == "8 created, 0 skipped, 0 refused\n");
+  CHECK(world.out == "8 created, 0 skipped, 0 refused\nformat: prefixes\n");
   CHECK(world.err == "the file is too large for one request, so it is sent in batches\n");
   REQUIRE(world.raw_requests.size() == 6);
   std::string pieces;
@@ -105,7 +105,8 @@ TEST_CASE("nothing is sent of a file with errors, which are all told") {
   world.in = "cidr,status\n10.0.0.0/8,activ\n10.0.0.0/33,\n11.0.0.0/8,\n";
   CHECK(world.run({"import", "-"}) == 1);
   CHECK(world.requests.empty());
-  CHECK(world.err == "row 2: the status of a network must be active, container, reserved or "
+  CHECK(world.err == "format: csv\ncolumns: cidr=cidr, status=status\n"
+                     "row 2: the status of a network must be active, container, reserved or "
                      "deprecated, not \"activ\"\n"
                      "row 3: cidr: \"33\" is neither a prefix length from 0 to 32 nor a mask\n"
                      "Error: nothing was imported: the file has 2 errors\n");
@@ -183,11 +184,13 @@ TEST_CASE("import says which line of the file was refused") {
       R"({"position":2,"reason":"CHILD_HOLDS_ALLOCATIONS","detail":"alloc-1 is in the way"})";
   world.answer(200, report(1, 0, refused));
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.out == "1 created, 0 skipped, 1 refused\nrow 4: alloc-1 is in the way\n");
+  CHECK(world.out ==
+        "1 created, 0 skipped, 1 refused\nrow 4: alloc-1 is in the way\nformat: prefixes\n");
   CHECK(world.err == "Error: 1 row was refused\n");
   world.answer(200, report(1, 0, R"({"position":2,"detail":"to allocate it, set force: true"})"));
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.out.ends_with("it, run `ipam allocate --cidr NETWORK --ip ADDRESS --force`\n"));
+  CHECK(world.out.ends_with("it, run `ipam allocate --cidr NETWORK --ip ADDRESS --force`\n"
+                            "format: prefixes\n"));
   // The server tells the first row that is in the way: a dry run tells all.
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
   world.answer(200, R"({"created":0,"skipped":1,"refused":[],"ignored":[],"changes":[
@@ -214,7 +217,8 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
                  {"position":2,"object":"network 11.0.0.0/8","action":"create","fields":{}}]})");
   CHECK(world.run({"import", "--dry-run", "--on-conflict", "update", "-"}) == 0);
   CHECK(world.out.find("update  network 10.0.0.0/8  description: Old → New") != std::string::npos);
-  CHECK(world.out.ends_with("1 would be created, 1 updated, 0 unchanged, 0 refused\n"));
+  CHECK(world.out.ends_with("1 would be created, 1 updated, 0 unchanged, 0 refused\n"
+                            "format: prefixes\n"));
 
   world.requests.clear();
   world.in = "type,cidr\n";
@@ -224,7 +228,8 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   world.answer(200, report(9'999, 0, refused));
   CHECK(world.run({"import", "-f", "csv", "--dry-run", "--on-conflict", "skip", "-"}) == 1);
   CHECK(world.requests.size() == 1);
-  CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nrow 2: no\n");
+  CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nrow 2: no\n"
+                     "format: csv\ncolumns: type=type, cidr=cidr\n");
   CHECK(world.err.starts_with("Error: a dry run can check only the first 10000 rows"));
   CHECK(world.err.ends_with("(9999 earlier rows would be created, 0 skipped, 1 refused)\n"));
 }
@@ -272,7 +277,7 @@ TEST_CASE("import --on-conflict update says what it changed") {
   world.in = "10.0.0.0/8\n";
   world.answer(200, R"({"created":1,"updated":2,"unchanged":3,"skipped":0,"refused":[]})");
   CHECK(world.run({"import", "-f", "prefixes", "--on-conflict", "update", "-"}) == 0);
-  CHECK(world.out == "1 created, 2 updated, 3 unchanged, 0 refused\n");
+  CHECK(world.out == "1 created, 2 updated, 3 unchanged, 0 refused\nformat: prefixes\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=update");
   CHECK(world.run({"import", "-f", "prefixes", "--on-conflict", "ask", "-"}) == 2);
 }

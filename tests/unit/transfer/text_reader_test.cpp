@@ -59,8 +59,9 @@ TEST_CASE("a code page is read where only one text of words comes of it") {
   CHECK(read(Format::csv, "cidr,description\n10.0.0.0/8,\xa3\xf3" "d\x9f\n").only<NetworkRow>()
             .description == "Łódź");
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,\xb6\xdd\xb2\xd7\xb2\xbc \xb9\xe9\n")
-            .starts_with("2: this is not UTF-8: save the file"));
-  Reader reader(Format::csv, 10, find_code_page("cp1252"));
+            .starts_with("2: this is not UTF-8, and its encoding cannot be detected"));
+  const Encoding western{"cp1252"};
+  Reader reader(Format::csv, 10, &western);
   reader.feed("cidr,description\n10.0.0.0/8,Gen\xe8ve\n");
   reader.finish();
   REQUIRE(reader.findings().rows().size() == 1);
@@ -85,15 +86,6 @@ TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no par
                                     "1\x1b[0m\0\n",
                                     43));
   CHECK(read_text.only<NetworkRow>().description == "B 1");
-}
-
-TEST_CASE("a workbook or a compressed file is told what to do with it, and nothing else") {
-  const std::string rest = std::string(2000, '\xfe') + "\n10.0.0.0/8\n";
-  CHECK(errors_of(Format::automatic, "\xd0\xcf\x11\xe0" + rest) ==
-        "0: this is an Excel workbook: open it, and save each sheet as CSV UTF-8\n");
-  CHECK(errors_of(Format::phpipam, "PK\x03\x04" + rest).starts_with("0: this is a workbook, or"));
-  CHECK(errors_of(Format::csv, "\x1f\x8b\x08" + rest).starts_with("0: this file is compressed with "
-                                                                  "gzip"));
 }
 
 }  // namespace

@@ -1,0 +1,50 @@
+// Opens the files that an imported configuration includes. Only the CLI does this, because the
+// server must never open a file that an upload names.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+#include "transfer/encoding.hpp"
+
+namespace cli {
+
+class ImportIncludes {
+ public:
+  static constexpr std::size_t include_depth_max = 16;
+  static constexpr std::size_t included_files_max = 10'000;
+  static constexpr std::size_t included_bytes_max = 64 << 20;  // of all files together
+
+  // If `main_file` is "-", paths are relative to the working directory. `encoding` may be nullptr
+  // and outlives this object.
+  ImportIncludes(const std::string& main_file, const transfer::Encoding* encoding);
+
+  // `source` is the path by which the including file was read, or empty for the main file.
+  base::Result<std::string, std::string> read(std::string_view path, const std::string& source);
+  // Returns the sorted paths of a directory's files, in a form that read() accepts.
+  base::Result<std::vector<std::string>, std::string> list(std::string_view path,
+                                                           const std::string& source) const;
+
+ private:
+  struct Includer {
+    std::filesystem::path directory;
+    std::size_t depth = 0;
+  };
+
+  const Includer& includer_of(const std::string& source) const;
+  std::optional<std::filesystem::path> locate(const std::filesystem::path& path,
+                                              const Includer& includer) const;
+
+  const Includer main_;
+  const transfer::Encoding* const encoding_;
+  std::map<std::string, Includer> included_;
+  std::size_t files_ = 0;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace cli

@@ -1,0 +1,133 @@
+#include "cli/support/import_output.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+namespace cli {
+namespace {
+
+// `ipam import` has no --force, so advice to use it must name the command that has the option.
+std::string with_import_advice(std::string_view detail) {
+  for (const std::string_view advice : {"set force: true", "use --force"}) {
+    if (!detail.ends_with(advice)) continue;
+    detail.remove_suffix(advice.size());
+    return printable(detail) + "run `ipam allocate --cidr NETWORK --ip ADDRESS --force`";
+  }
+  return printable(detail);
+}
+
+// "description: Old → New, gateway: → 10.0.0.1"
+std::string changed_fields_text(const boost::json::object& change) {
+  std::string text;
+  const boost::json::value* fields = change.if_contains("fields");
+  if (!fields || !fields->is_object()) return text;
+  for (const auto& field : fields->as_object()) {
+    if (!field.value().is_array() || field.value().as_array().size() != 2) continue;
+    const boost::json::object values = {{"old", field.value().as_array()[0]},
+                                        {"new", field.value().as_array()[1]}};
+    text += fmt::format("{}{}: {} → {}", text.empty() ? "" : ", ",
+                        std::string_view(field.key()), text_of(values, "old"),
+                        text_of(values, "new"));
+  }
+  return text;
+}
+
+boost::json::object import_report_json(const ImportTotals& totals, const transfer::Reader& reader,
+                                       bool is_dry_run) {
+  boost::json::array columns;
+  for (const transfer::ColumnUse& column : reader.findings().columns())
+    columns.push_back({{"header", column.header}, {"field", column.field}});
+  boost::json::array warnings;
+  for (const transfer::ReadError& warning : reader.findings().warnings()) {
+    boost::json::object entry = {{"position", warning.position}, {"detail", warning.text}};
+    if (!warning.source.empty()) entry["source"] = warning.source;
+    warnings.push_back(std::move(entry));
+  }
+  boost::json::object report = {{"created", totals.created},
+                                {"updated", totals.updated},
+                                {"unchanged", totals.unchanged},
+                                {"skipped", totals.skipped},
+                                {"refused", totals.refused},
+                                {"ignored", totals.ignored},
+                                {"format", std::string(transfer::to_string(reader.format()))}};
+  report["columns"] = std::move(columns);
+  report["warnings"] = std::move(warnings);
+  if (is_dry_run) {
+    report["changes"] = totals.changes;
+    report["rows"] = totals.outcomes;
+  }
+  return report;
+}
+
+void print_refused_as_csv(Context& context, const boost::json::array& refused) {
+  std::vector<Column> columns = {
+      {"Position", field("position")}, {"Reason", field("reason")}, {"Detail", field("detail")}};
+  const auto has_source = [](const boost::json::value& row) {
+    return row.as_object().contains("source");
+  };
+  if (std::any_of(refused.begin(), refused.end(), has_source))
+    columns.push_back({"Source", field("source")});
+  print_rows(context, columns, refused);
+}
+
+}  // namespace
+
+std::string import_message(const transfer::ReadError& message) {
+  std::string place = printable(message.source);
+  if (message.position != 0)
+    place += fmt::format("{}row {}", place.empty() ? "" : ", ", message.position);
+  return fmt::format("{}{}{}\n", place, place.empty() ? "" : ": ",
+                     with_import_advice(message.text));
+}
+
+void print_how_read(std::ostream& out, const transfer::Reader& reader) {
+  if (reader.format() != transfer::Format::automatic)
+    out << "format: " << transfer::to_string(reader.format()) << "\n";
+  std::string columns;
+  for (const transfer::ColumnUse& column : reader.findings().columns())
+    columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
+  if (!columns.empty()) out << "columns: " << printable(columns) << "\n";
+  for (const transfer::ReadError& warning : reader.findings().warnings())
+    out << "warning: " << import_message(warning);
+}
+
+void print_import_report(Context& context, const ImportTotals& totals,
+                         const transfer::Reader& reader) {
+  const bool dry_run = context.arguments.has("dry-run");
+  if (context.format == OutputFormat::json)
+    return print_json(context.io,
+                      boost::json::serialize(import_report_json(totals, reader, dry_run)));
+  if (context.format == OutputFormat::csv) {
+    print_how_read(context.io.err, reader);
+    return print_refused_as_csv(context, totals.refused);
+  }
+  if (!totals.changes.empty())
+    print_rows(context,
+               {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
+                {"At", field("position")},
+                {"Action", field("action")},
+                {"Object", field("object")},
+                {.title = "Changes", .text = changed_fields_text, .hidden_if_empty = true}},
+               totals.changes);
+  const bool updates = context.arguments.get("on-conflict").value_or("fail") == "update";
+  context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
+                                dry_run ? "would be created" : "created",
+                                updates ? fmt::format("{} updated, {} unchanged", totals.updated,
+                                                      totals.unchanged)
+                                        : fmt::format("{} skipped", totals.skipped),
+                                totals.refused.size());
+  for (const boost::json::value& value : totals.refused) {
+    const boost::json::object& row = value.as_object();
+    context.io.out << import_message({row.at("position").to_number<std::uint64_t>(),
+                                      text_of(row, "detail"), text_of(row, "source")});
+  }
+  for (const boost::json::value& kind : totals.ignored)
+    context.io.out << fmt::format("ignored: {} (count: {})\n",
+                                  printable(text_of(kind.as_object(), "kind")),
+                                  text_of(kind.as_object(), "count"));
+  print_how_read(context.io.out, reader);
+}
+
+}  // namespace cli

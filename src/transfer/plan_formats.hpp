@@ -1,0 +1,18 @@
+// Detection of prefix lists, ipam's own JSON and NetBox's JSON, for the table in formats.cpp. Pure.
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "transfer/format_reader.hpp"
+
+namespace transfer {
+
+Match match_prefix_list(std::string_view head);
+Match match_own_json(std::string_view head);
+Match match_netbox_json(std::string_view head);
+
+// NetBox exports both JSON and CSV.
+std::unique_ptr<FormatReader> make_netbox_reader(std::string_view head);
+
+}  // namespace transfer
