@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "transfer/dhcp/readers.hpp"
 #include "transfer/document_reader.hpp"
 #include "transfer/list_reader.hpp"
 #include "transfer/plan_formats.hpp"
@@ -31,6 +32,10 @@ const auto format_table = std::to_array<FormatEntry>({
     // Workbooks.
 
     // Hosts files and DHCP servers on Unix.
+    {Format::hosts, "hosts", dhcp::match_hosts, dhcp::make_hosts},
+    {Format::dnsmasq, "dnsmasq", dhcp::match_dnsmasq, dhcp::make_dnsmasq},
+    {Format::dhcpd, "dhcpd", dhcp::match_dhcpd, dhcp::make_dhcpd},
+    {Format::kea, "kea", dhcp::match_kea, dhcp::make_kea},
 
     // Other servers, clouds and routers.
 });

@@ -1,4 +1,4 @@
-// Reads formats with one item per line: network lists, hosts(5) and dnsmasq configurations. Pure.
+// Reads formats with one item per line, such as network lists. Pure.
 #pragma once
 
 #include <cstdint>
@@ -34,41 +34,6 @@ class PrefixReader final : public ListReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,
             Findings& findings) override;
-};
-
-// An address and its names, which may stand in several lines; those of the machine itself are left
-// out.
-class HostsReader final : public ListReader {
- protected:
-  void line(std::string_view text, std::string_view comment, std::uint64_t number,
-            Findings& findings) override;
-  void end(Findings& findings) override;
-
- private:
-  struct Host {
-    std::uint64_t number = 0;  // of its first line
-    std::string name;
-    std::string aliases;
-    std::string comment;
-  };
-  std::map<ipam::Address, Host> hosts_;
-};
-
-// dhcp-host and dhcp-range; other settings are left out.
-class DnsmasqReader final : public ListReader {
- public:
-  // A line of a file with nothing but hosts: the value of dhcp-host, its MAC address first.
-  static bool is_host(std::string_view line);
-
- protected:
-  void line(std::string_view text, std::string_view comment, std::uint64_t number,
-            Findings& findings) override;
-
- private:
-  static void host(std::string_view value, std::string_view comment, std::uint64_t number,
-                   Findings& findings);
-  static void range(std::string_view value, std::string_view comment, std::uint64_t number,
-                    Findings& findings);
 };
 
 }  // namespace transfer

@@ -1,5 +1,5 @@
 transfer_sources = files('code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
-  'dhcp_reader.cpp', 'document_reader.cpp', 'fields.cpp', 'findings.cpp', 'infoblox_table.cpp',
+  'document_reader.cpp', 'fields.cpp', 'findings.cpp', 'infoblox_table.cpp',
   'list_reader.cpp', 'netbox_reader.cpp', 'netbox_records.cpp', 'plan.cpp', 'reader.cpp',
   'spreadsheet.cpp', 'table_reader.cpp', 'text_reader.cpp', 'values.cpp', 'writer.cpp', 'zone.cpp',
   'formats.cpp', 'xml.cpp', 'detection.cpp', 'encoding.cpp', 'invisible.cpp', 'plan_formats.cpp')
@@ -9,6 +9,9 @@ transfer_sources = files('code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
 # Workbooks.
 
 # Hosts files and DHCP servers on Unix.
+transfer_sources += files('dhcp/collector.cpp', 'dhcp/dhcpd_lexer.cpp', 'dhcp/dhcpd_reader.cpp',
+  'dhcp/dnsmasq_lexer.cpp', 'dhcp/dnsmasq_reader.cpp', 'dhcp/hosts_reader.cpp', 'dhcp/includes.cpp',
+  'dhcp/kea_parser.cpp', 'dhcp/kea_reader.cpp', 'dhcp/syntax.cpp')
 
 # Other servers, clouds and routers.
 

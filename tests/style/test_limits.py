@@ -25,6 +25,7 @@ FILES = {
     'src/api/query/past_plan.hpp': r'\w+_max',
     'src/api/watch/watch_hub.hpp': r'\w+_max',
     'src/state/state_store.hpp': r'\w+_max',
+    'src/transfer/dhcp/limits.hpp': r'\w+_max',
     'src/transfer/limits.hpp': r'\w+_max',
     'raft/node/driver.hpp': r'\w+queue_max',
     'raft/core/node.hpp': r'(?:uncommitted_bytes|reads)_max',

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "api/core/field_parsers.hpp"
@@ -214,6 +215,25 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
   return std::nullopt;
 }
 
+// An existing network stays unchanged, but the router that the file names for it must not be
+// allocated. `routers` has the position of each one, by its VRF and address.
+using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
+void reserve_routers(ImportPlan& plan, Routers routers) {
+  if (routers.empty()) return;
+  const auto drop_covered = [&routers](const auto* row) {
+    if (row == nullptr) return;
+    routers.erase(routers.lower_bound({row->vrf, row->first}),
+                  routers.upper_bound({row->vrf, row->last}));
+  };
+  for (const transfer::Row& row : plan.rows) {
+    drop_covered(std::get_if<AllocationRow>(&row.object));
+    drop_covered(std::get_if<ReservationRow>(&row.object));
+  }
+  for (const auto& [router, position] : routers)
+    plan.rows.push_back(
+        {position, ReservationRow{router.first, router.second, router.second, "router"}});
+}
+
 }  // namespace
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
@@ -292,6 +312,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
   };
   if (std::ranges::none_of(plan.rows, is_implied)) return;
   decltype(plan.implied) made;
+  Routers routers;
   const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
   for (const transfer::Row& row : plan.rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
@@ -303,8 +324,14 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
     if (vrf == nullptr || state.network(network->prefix, vrf->id) == nullptr) return false;
     plan.implied.emplace(network->vrf, network->prefix);
+    const std::optional<ipam::Address>& router = network->gateway;
+    if (router && network->prefix.contains(*router) &&
+        state.network(network->prefix, vrf->id)->gateway() != router &&
+        !state.allocation_of(*router, vrf->id) && state.reservation_of(*router, vrf->id) == nullptr)
+      routers.emplace(std::pair(network->vrf, *router), row.position);
     return true;
   });
+  reserve_routers(plan, std::move(routers));
 }
 
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {

@@ -47,7 +47,7 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
 void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
                                  ipam::OnConflict on_conflict);
 // Takes out the networks that the file only implies, where it or the plan has them; the latter are
-// noted.
+// noted. Their gateways become reservations if the addresses are free.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 // Rows before the others for VRFs that rows name and nobody has made. Only those that the caller
 // may see are looked at: the command is refused for others.

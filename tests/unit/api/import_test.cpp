@@ -109,6 +109,15 @@ TEST_CASE("a network that a file only implies is made where it is missing, and e
   CHECK(world.perform(import("format=json", lines + "{\"cidr\":\"10.0.1.0/24\"}\n")).status == 409);
 }
 
+TEST_CASE("the router that a file names for an existing network is reserved") {
+  World world;
+  REQUIRE(world.perform(post("networks", R"({"cidr":"10.0.0.0/24"})")).status == 201);
+  const std::string file = "dhcp-range=10.0.0.0,static,255.255.255.0\ndhcp-option=3,10.0.0.1\n";
+  for (int i = 0; i < 2; ++i) CHECK(world.perform(import("format=dnsmasq", file)).status == 200);
+  CHECK(world.state.reservation_count() == 1);
+  CHECK(world.state.reservation_of(*ipam::parse_address("10.0.0.1")) != nullptr);
+}
+
 TEST_CASE("a dry run says of each row what it would do, with the values before and after") {
   World world;
   REQUIRE(world.perform(post("networks", R"({"cidr":"10.0.0.0/24","description":"Old"})")).status ==

@@ -1,0 +1,51 @@
+// Splits the text of dhcpd.conf or dhcpd.leases into statements. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace transfer::dhcp {
+
+struct Statement {
+  struct Word {
+    std::string text;  // A string with binary data is written in hexadecimal, as in "00:01:ff".
+    bool is_quoted = false;
+  };
+  std::vector<Word> words;
+  char end = ';';  // or '{' or '}'
+  std::uint64_t line = 1;
+
+  // Returns "" if there is no such word.
+  std::string_view text(std::size_t index) const;
+  // Returns the word in lower case, or "" if it is missing or quoted.
+  std::string keyword(std::size_t index) const;
+  // Returns the words from this one on without spaces, because "/" may stand apart in a prefix.
+  std::string joined(std::size_t index) const;
+};
+
+class DhcpdLexer {
+ public:
+  // Consumes the text up to the end of the next statement. Returns nullopt if it needs more text,
+  // or if the statement is too long.
+  std::optional<Statement> next(std::string_view& text);
+
+  bool is_too_long() const;
+  bool is_inside_statement() const { return bytes_ > 0; }
+  std::uint64_t statement_line() const { return statement_.line; }
+
+ private:
+  void end_word();
+
+  Statement statement_;
+  std::string word_;
+  std::size_t bytes_ = 0;  // of the statement's words
+  std::uint64_t line_ = 1;
+  bool in_string_ = false;
+  bool is_escaped_ = false;
+  bool in_comment_ = false;
+};
+
+}  // namespace transfer::dhcp

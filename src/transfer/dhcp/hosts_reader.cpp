@@ -1,0 +1,115 @@
+// Reads hosts(5). An address may have several lines, and becomes one allocation.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "transfer/dhcp/readers.hpp"
+#include "transfer/dhcp/syntax.hpp"
+#include "transfer/fields.hpp"
+#include "transfer/list_reader.hpp"
+#include "transfer/values.hpp"
+
+namespace transfer::dhcp {
+namespace {
+
+// Whether every machine has this address. Debian and SUSE call fe00:: "ip6-localnet".
+bool is_local(const ipam::Address& address) {
+  static const std::array prefixes = {
+      *ipam::parse_prefix("127.0.0.0/8"),  *ipam::parse_prefix("255.255.255.255/32"),
+      *ipam::parse_prefix("224.0.0.0/24"), *ipam::parse_prefix("::1/128"),
+      *ipam::parse_prefix("fe00::/9"),     *ipam::parse_prefix("fe80::/10"),
+      *ipam::parse_prefix("ff00::/8"),     *ipam::parse_prefix("::ffff:127.0.0.0/104")};
+  return std::ranges::any_of(prefixes, [&](const auto& one) { return one.contains(address); });
+}
+
+// Blocklists abbreviate 0.0.0.0 as "0", and macOS adds a zone, as in "fe80::1%lo0".
+base::Result<ipam::Address, std::string> host_address(std::string_view word) {
+  return read_address(word == "0" ? "0.0.0.0" : word.substr(0, word.find('%')));
+}
+
+// Whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
+bool is_other_list(const std::vector<std::string_view>& words) {
+  if (words.size() < 2) return false;
+  const bool is_mac = words[1].find_first_of(":-") == 2 && read_mac(words[1]);
+  const auto is_state = [](std::string_view word) {
+    return is_one_of(word, {"lladdr", "FAILED", "INCOMPLETE"});
+  };
+  return is_mac || ipam::parse_address(words[1]) || std::ranges::any_of(words, is_state);
+}
+
+class HostsReader final : public ListReader {
+ protected:
+  void line(std::string_view text, std::string_view comment, std::uint64_t number,
+            Findings& findings) override {
+    const std::vector<std::string_view> words = parts_of(text, " \t");
+    if (words.empty()) return;
+    const auto address = host_address(words.front());
+    if (!address) return findings.refuse(number, address.error());
+    if (address->value == 0) return findings.ignore("blocked name");
+    if (is_local(*address)) return findings.ignore("address of the local machine");
+    if (is_other_list(words))
+      return findings.refuse(number, "the address is followed by a mask, an address or a MAC "
+                                     "address instead of hostnames: if the file is a table, add a "
+                                     "header row and import it as csv");
+    Names& names = hosts_.try_emplace(*address, Names{number}).first->second;
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      if (names.hostname.empty())
+        names.hostname = words[i];
+      else if (words[i] != names.hostname)
+        append(names.aliases, " ", words[i]);
+    }
+    append(names.comment, "; ", comment);
+  }
+
+  void end(Findings& findings) override {
+    for (const auto& [address, names] : hosts_) {
+      if (findings.is_over()) return;
+      add_object({{"type", "allocation", {}},
+                  {"ip", ipam::to_string(address), {}},
+                  {"hostname", names.hostname, {}},
+                  {"description", names.comment, {}},
+                  {"", names.aliases, "aliases"}},
+                 names.first_line, findings);
+    }
+  }
+
+ private:
+  struct Names {
+    std::uint64_t first_line = 0;
+    std::string hostname = {};
+    std::string aliases = {};
+    std::string comment = {};
+  };
+  std::map<ipam::Address, Names> hosts_;
+};
+
+}  // namespace
+
+Match match_hosts(std::string_view head) {
+  const std::vector<std::string_view> lines = content_lines(head);
+  if (lines.empty()) return match_comments(head, {"HOSTS file", "hosts file", "Host Database"});
+  std::size_t host_count = 0, other_count = 0;
+  bool has_localhost = false, begins_with_address = false;
+  for (const std::string_view& line : lines) {
+    const auto words = parts_of(line.substr(0, line.find('#')), " \t");
+    const bool has_address = !words.empty() && host_address(words.front());
+    if (&line == lines.data()) begins_with_address = has_address;
+    if (has_address && words.size() == 1) continue;
+    const bool is_host = has_address && !is_other_list(words) &&
+                         !consists_of(words[1], "0123456789.-") &&
+                         words[1].find_first_of(",;|/") == std::string_view::npos;
+    ++(is_host ? host_count : other_count);
+    has_localhost = has_localhost || (is_host && words[1].starts_with("localhost"));
+  }
+  if (host_count == 0 || host_count < other_count) return Match::none;
+  if (!begins_with_address) return Match::possible;
+  return has_localhost ? Match::certain : Match::likely;
+}
+
+std::unique_ptr<FormatReader> make_hosts(std::string_view /*head*/) {
+  return std::make_unique<HostsReader>();
+}
+
+}  // namespace transfer::dhcp

@@ -1,0 +1,341 @@
+// Reads the configuration of Kea's DHCPv4 and DHCPv6 servers.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
+#include <charconv>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "ipam/model/mac.hpp"
+#include "transfer/dhcp/collector.hpp"
+#include "transfer/dhcp/kea_parser.hpp"
+#include "transfer/dhcp/readers.hpp"
+#include "transfer/dhcp/syntax.hpp"
+#include "transfer/limits.hpp"
+
+namespace transfer::dhcp {
+namespace {
+
+// The parser limits the depth of these two recursions.
+bool has_secret(const KeaNode& node) {
+  const std::string key = base::lower_case(node.key);
+  for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
+    if (key.find(word) != std::string::npos) return true;
+  return key.ends_with("key") || is_one_of(key, {"psk", "pwd", "pass", "community"}) ||
+         std::ranges::any_of(node.children, [](const KeaNode* one) { return has_secret(*one); });
+}
+
+std::string serialized(const KeaNode& node) {
+  const auto in_quotes = [](const std::string& text) {
+    return boost::json::serialize(boost::json::string(text.data(), text.size()));
+  };
+  if (node.kind == KeaNode::Kind::null) return "null";
+  if (node.kind == KeaNode::Kind::literal) return node.text;
+  if (node.kind == KeaNode::Kind::string) return in_quotes(node.text);
+  const bool is_map = node.kind == KeaNode::Kind::map;
+  std::string members;
+  for (const KeaNode* child : node.children)
+    if (members.size() <= ipam::metadata_value_bytes_max)
+      append(members, ",", (is_map ? in_quotes(child->key) + ":" : "") + serialized(*child));
+  return is_map ? "{" + members + "}" : "[" + members + "]";
+}
+
+// Returns the addresses in option data such as "C0000201", "0xc0000201" or "c0:0:2:1".
+std::vector<std::string> addresses_in_hex(std::string_view data) {
+  constexpr std::size_t address_digits = 8;
+  if (starts_with_any(data, {"0x", "0X"})) data.remove_prefix(2);
+  std::string digits;
+  for (const std::string_view group : parts_of(data, ": "))
+    digits += (group.size() % 2 == 0 ? "" : "0") + std::string(group);
+  if (digits.size() % address_digits != 0 || !consists_of(digits, "0123456789abcdefABCDEF"))
+    return {};
+  std::vector<std::string> addresses;
+  for (std::size_t at = 0; at < digits.size(); at += address_digits) {
+    std::uint32_t value = 0;
+    std::from_chars(digits.data() + at, digits.data() + at + address_digits, value, 16);
+    addresses.push_back(ipam::to_string(ipam::Address{ipam::Family::ipv4, value}));
+  }
+  return addresses;
+}
+
+class KeaConfiguration {
+ public:
+  explicit KeaConfiguration(Findings& findings)
+      : findings_(findings), collector_(findings), includes_(findings) {}
+
+  void feed(std::string_view text) {
+    if (text_.size() + text.size() <= document_bytes_max)
+      text_ += text;
+    else
+      findings_.stop(0, fmt::format("the document is larger than {} MiB",
+                                    document_bytes_max >> 20));
+  }
+
+  void finish() {
+    const std::string outer = findings_.source();
+    KeaParser parser(findings_, includes_);
+    const KeaNode& documents = parser.parse(text_);
+    text_ = std::string();
+    if (!findings_.is_over()) read_document(documents);
+    findings_.set_source(outer);
+    if (!collector_.has_content()) includes_.refuse_if_unread();
+    if (!collector_.has_content() && findings_.error_count() == 0)
+      findings_.refuse(0, "the file has no Kea subnets or reservations");
+    collector_.finish();
+  }
+
+ private:
+  struct Level {
+    Router::Scope scope = Router::Scope::global;
+    std::optional<ipam::Prefix> subnet = {};
+    std::string shared_network = {};
+    bool is_ipv4 = true;
+  };
+
+  // Makes the node's file the source of the findings, and returns the node's line.
+  std::uint64_t at(const KeaNode& node) {
+    if (*node.source != findings_.source()) findings_.set_source(*node.source);
+    return node.line;
+  }
+
+  std::vector<const KeaNode*> maps_in(const KeaNode& list) {
+    std::vector<const KeaNode*> maps;
+    bool is_valid = list.kind == KeaNode::Kind::list || list.kind == KeaNode::Kind::null;
+    for (const KeaNode* child : list.children) {
+      if (child->kind == KeaNode::Kind::map) maps.push_back(child);
+      if (child->kind != KeaNode::Kind::map && child->kind != KeaNode::Kind::null) is_valid = false;
+    }
+    if (is_valid) return maps;
+    findings_.refuse(at(list), fmt::format("{} must be a list of objects", list.key));
+    return {};
+  }
+
+  // A response to config-get has the configuration in "arguments", possibly inside a list.
+  void read_document(const KeaNode& node) {
+    for (const KeaNode* child : node.children) {
+      if (child->key == "Dhcp4" || child->key == "Dhcp6")
+        read_level(*child, {.is_ipv4 = child->key == "Dhcp4"}, {});
+      else if (node.kind == KeaNode::Kind::list || child->key == "arguments")
+        read_document(*child);
+      else
+        findings_.ignore(setting_name(child->key));
+    }
+  }
+
+  // Reads the server, a shared network or a subnet. The caller reads the members in `known`.
+  void read_level(const KeaNode& node, const Level& level,
+                  std::initializer_list<std::string_view> known) {
+    for (const KeaNode* member : node.children) {
+      const std::string& key = member->key;
+      if (findings_.is_over()) return;
+      if (key == "shared-networks") {
+        for (const KeaNode* network : maps_in(*member)) {
+          const std::string name =
+              network->text_of("name").substr(0, 2 * ipam::metadata_value_bytes_max);
+          read_level(*network, {Router::Scope::group, {}, name, level.is_ipv4}, {"name"});
+        }
+      } else if (key == "subnet4" || key == "subnet6") {
+        for (const KeaNode* subnet : maps_in(*member)) read_subnet(*subnet, level);
+      } else if (key == "reservations") {
+        for (const KeaNode* host : maps_in(*member)) read_host(*host, level);
+      } else if (key == "pools") {
+        for (const KeaNode* pool : maps_in(*member)) read_pool(*pool, level);
+      } else if (key == "pd-pools") {
+        for (const KeaNode* pool : maps_in(*member))
+          add_delegation(*pool, pool->text_of("prefix") + "/" + pool->text_of("prefix-len"), key);
+      } else if (key == "option-data") {
+        read_options(*member, level, level.subnet ? "option-data of a subnet" : "option-data");
+      } else if (!is_one_of(key, known)) {
+        read_other(*member, level);
+      }
+    }
+  }
+
+  void read_other(const KeaNode& member, const Level& level) {
+    const std::string& key = member.key;
+    findings_.ignore(setting_name(key));
+    if (key == "next-server") collector_.mention(at(member), member.text, key);
+    if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
+        !member.children.empty())
+      findings_.warn(at(member), fmt::format("the subnets or reservations in the database of {} "
+                                             "were not imported", key));
+    for (const KeaNode* child : member.children) {
+      if (key == "client-classes") read_options_of(*child, level, Router::Scope::client);
+      if (key != "relay") continue;
+      collector_.mention(at(*child), child->text, key);
+      for (const KeaNode* relay : child->children) collector_.mention(at(*relay), relay->text, key);
+    }
+  }
+
+  void read_subnet(const KeaNode& node, Level level) {
+    // Kea allows host bits, as in 192.0.2.1/24.
+    const std::string text = node.text_of("subnet");
+    const auto exact = read_network(text);
+    const auto loose = read_interface(text);
+    if (!exact && !(loose && loose->has_network))
+      return findings_.refuse(at(node), "subnet: " + exact.error());
+    Subnet subnet{exact ? *exact : loose->network, notes_of(node)};
+    subnet.fields.push_back({"", level.shared_network, "shared network"});
+    level.scope = Router::Scope::subnet;
+    level.subnet = subnet.prefix;
+    collector_.add(at(node), std::move(subnet));
+    read_level(node, level, {"id", "subnet", "comment", "user-context"});
+  }
+
+  // A pool is "FIRST - LAST" or a prefix.
+  void read_pool(const KeaNode& node, const Level& level) {
+    const std::string text = node.text_of("pool");
+    if (text.find('/') != std::string::npos && text.find('-') == std::string::npos) {
+      const auto block = read_interface(text);
+      if (!block) return findings_.refuse(at(node), "pool: " + block.error());
+      const ipam::Address last = block->has_network ? block->network.last() : block->address;
+      collector_.add(at(node), Pool{{block->address, last}});
+    } else if (const auto range = read_range(text)) {
+      collector_.add(at(node), Pool{*range});
+    } else {
+      findings_.refuse(at(node), "pool: " + range.error());
+    }
+    read_options_of(node, level, Router::Scope::pool);
+  }
+
+  void add_delegation(const KeaNode& node, const std::string& text, const std::string& setting) {
+    const auto block = read_interface(text);
+    if (!block) return findings_.refuse(at(node), fmt::format("{}: {}", setting, block.error()));
+    const ipam::Address last = block->has_network ? block->network.last() : block->address;
+    collector_.add(at(node), Mention{{block->address, last}, setting, true});
+  }
+
+  void read_host(const KeaNode& node, Level level) {
+    Host host{.hostname = node.text_of("hostname"), .fields = notes_of(node)};
+    std::vector<std::string> addresses;
+    level.scope = Router::Scope::client;
+    for (const KeaNode* member : node.children) {
+      const std::string& key = member->key;
+      if (key == "ip-address" || key == "ip-addresses") {
+        addresses.push_back(member->text);
+        for (const KeaNode* address : member->children) addresses.push_back(address->text);
+      } else if (key == "hw-address") {
+        host.macs = ipam::parse_mac(member->text).value_or(member->text);
+      } else if (is_one_of(key, {"duid", "client-id", "circuit-id", "flex-id"})) {
+        if (host.fields.size() < columns_max) host.fields.push_back({"", member->text, key});
+      } else if (key == "prefixes") {
+        for (const KeaNode* prefix : member->children)
+          add_delegation(*prefix, prefix->text, "prefixes of a host");
+      } else if (key == "option-data") {
+        read_options(*member, level, "option-data of a host");
+        for (const KeaNode* option : member->children)
+          if (host.hostname.empty() && is_option(*option, level, "host-name", "12"))
+            host.hostname = option->text_of("data");
+      } else if (!is_one_of(key, {"hostname", "comment", "user-context"})) {
+        findings_.ignore(setting_name(key) + " of a host");
+      }
+    }
+    // config-get writes 0.0.0.0 for a host without an address.
+    std::erase_if(addresses, [](const auto& text) { return text.empty() || text == "0.0.0.0"; });
+    if (addresses.empty()) findings_.ignore("host without a fixed address");
+    for (const std::string& text : addresses) {
+      if (findings_.is_over()) return;
+      if (const auto range = collector_.range(at(node), text, text)) {
+        host.range = *range;
+        collector_.add(node.line, host);
+      }
+    }
+  }
+
+  static bool is_option(const KeaNode& option, const Level& level, std::string_view name,
+                        std::string_view code) {
+    return level.is_ipv4 && is_one_of(option.text_of("space"), {"", "dhcp4"}) &&
+           option.text_of("never-send") != "true" &&
+           (option.text_of("name") == name || option.text_of("code") == code);
+  }
+
+  void read_options_of(const KeaNode& node, Level level, Router::Scope scope) {
+    level.scope = scope;
+    for (const KeaNode* member : node.children)
+      if (member->key == "option-data") read_options(*member, level, "option-data");
+  }
+
+  void read_options(const KeaNode& list, const Level& level, const std::string& ignored_kind) {
+    for (const KeaNode* option : maps_in(list)) {
+      const bool is_router = is_option(*option, level, "routers", "3");
+      if (!is_router) findings_.ignore(ignored_kind);
+      const std::string data = option->text_of("data");
+      if (data.size() > record_bytes_max) {
+        findings_.refuse(at(*option), fmt::format("the option has more than {} bytes of data",
+                                                  record_bytes_max));
+        continue;
+      }
+      std::vector<std::string> values;
+      if (is_router && option->text_of("csv-format") == "false") values = addresses_in_hex(data);
+      if (values.empty())
+        for (const std::string_view value : parts_of(data, ", ")) values.emplace_back(value);
+      for (const std::string& value : values) {
+        if (is_router)
+          collector_.add(at(*option), Router{value, level.scope, level.subnet});
+        else
+          collector_.mention(at(*option), value, "option-data");
+      }
+    }
+  }
+
+  // Returns the comment as the description, and the user context as metadata.
+  std::vector<Field> notes_of(const KeaNode& node) {
+    std::vector<Field> fields = {{"description", node.text_of("comment"), {}}};
+    for (const KeaNode* member : node.children) {
+      if (member->key != "user-context") continue;
+      for (const KeaNode* note : member->children) {
+        const bool is_plain = note->kind != KeaNode::Kind::map && note->kind != KeaNode::Kind::list;
+        std::string text = is_plain ? note->text : serialized(*note);
+        if (has_secret(*note))
+          findings_.ignore("user-context with a secret");
+        else if (note->key == "comment" && fields.front().value.empty())
+          fields.front().value = std::move(text);
+        else if (fields.size() < 2 * ipam::metadata_entries_max)
+          fields.push_back({"", std::move(text), note->key});
+        else
+          findings_.ignore("user-context, for which metadata has no room");
+      }
+    }
+    return fields;
+  }
+
+  Findings& findings_;
+  Collector collector_;
+  Includes includes_;
+  std::string text_;
+};
+
+}  // namespace
+
+Match match_kea(std::string_view head) {
+  std::string_view rest = head;
+  while (const std::size_t bytes = kea_blank_bytes(rest)) rest.remove_prefix(bytes);
+  const std::initializer_list<std::string_view> examples = {"Kea DHCP", "kea-dhcp", "\"Dhcp4\"",
+                                                            "\"Dhcp6\""};
+  if (rest.empty()) return match_comments(head, examples);
+  if (!starts_with_any(rest, {"{", "[", "<?include"})) return Match::none;
+  bool has_keys = false;
+  while (!rest.empty()) {
+    std::size_t bytes = std::max<std::size_t>(kea_blank_bytes(rest), 1);
+    if (rest.front() == '"') {
+      while (bytes < rest.size() && rest[bytes] != '"') bytes += rest[bytes] == '\\' ? 2 : 1;
+      bytes = std::min(bytes + 1, rest.size());
+      if (starts_with_any(rest, {"\"Dhcp4\"", "\"Dhcp6\""})) {
+        const std::string_view after = rest.substr(bytes);
+        if (after.substr(kea_blank_bytes(after)).starts_with(':')) return Match::certain;
+      }
+      has_keys = true;
+    }
+    if (rest.starts_with("<?include")) return Match::certain;
+    rest.remove_prefix(bytes);
+  }
+  return has_keys ? Match::none : match_comments(head, examples);
+}
+
+std::unique_ptr<FormatReader> make_kea(std::string_view /*head*/) {
+  return std::make_unique<ParserReader<KeaConfiguration>>();
+}
+
+}  // namespace transfer::dhcp

@@ -1,0 +1,47 @@
+// Small pieces of syntax that the readers in this folder share. Pure.
+#pragma once
+
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/format_reader.hpp"
+
+namespace transfer::dhcp {
+
+// Returns the trimmed parts that are not empty.
+std::vector<std::string_view> parts_of(std::string_view text, std::string_view separators);
+bool consists_of(std::string_view text, std::string_view characters);  // false if it is empty
+bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes);
+std::optional<std::int64_t> decimal_of(std::string_view text);
+// Appends `more`, with the separator if both strings have content.
+void append(std::string& text, std::string_view separator, std::string_view more);
+
+// Whether the word is written like the name of a setting.
+bool is_keyword(std::string_view word);
+// Returns the name for a report. Any other word could be part of a secret and is not repeated.
+std::string setting_name(std::string_view word);
+
+// Returns the trimmed lines of a file's beginning that are neither empty nor comments.
+std::vector<std::string_view> content_lines(std::string_view head);
+// Judges a file that begins with nothing but comments, as stock configurations do, by whether the
+// comments contain one of the examples.
+Match match_comments(std::string_view head, std::initializer_list<std::string_view> examples);
+
+// Adapts a parser that keeps a reference to the findings.
+template <class Parser>
+class ParserReader final : public FormatReader {
+ public:
+  void feed(std::string_view text, Findings& findings) override { parser(findings).feed(text); }
+  void finish(Findings& findings) override { parser(findings).finish(); }
+
+ private:
+  Parser& parser(Findings& findings) { return parser_ ? *parser_ : parser_.emplace(findings); }
+
+  std::optional<Parser> parser_;
+};
+
+}  // namespace transfer::dhcp
