@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "transfer/devices/readers.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/document_reader.hpp"
 #include "transfer/list_reader.hpp"
@@ -38,6 +39,20 @@ const auto format_table = std::to_array<FormatEntry>({
     {Format::kea, "kea", dhcp::match_kea, dhcp::make_kea},
 
     // Other servers, clouds and routers.
+    {Format::windows_dhcp, "windows-dhcp", devices::match_windows_dhcp,
+     devices::make_whole_file<devices::read_windows_dhcp>},
+    {Format::zone, "zone", devices::match_zone, devices::make_whole_file<devices::read_zone>},
+    {Format::aws, "aws", devices::match_aws, devices::make_aws},
+    {Format::azure, "azure", devices::match_azure, devices::make_azure},
+    {Format::gcp, "gcp", devices::match_gcp, devices::make_gcp},
+    {Format::pfsense, "pfsense", devices::match_pfsense,
+     devices::make_whole_file<devices::read_pfsense>},
+    {Format::mikrotik, "mikrotik", devices::match_mikrotik,
+     devices::make_whole_file<devices::read_mikrotik>},
+    {Format::openwrt, "openwrt", devices::match_openwrt,
+     devices::make_whole_file<devices::read_openwrt>},
+    {Format::neighbors, "neighbors", devices::match_neighbors,
+     devices::make_whole_file<devices::read_neighbors>},
 });
 
 }  // namespace

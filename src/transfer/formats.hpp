@@ -35,6 +35,7 @@ enum class Format : std::uint8_t {
   pfsense,
   mikrotik,
   openwrt,
+  neighbors,
   automatic,  // detected from the beginning of the file
 };
 

@@ -14,6 +14,10 @@ transfer_sources += files('dhcp/collector.cpp', 'dhcp/dhcpd_lexer.cpp', 'dhcp/dh
   'dhcp/kea_parser.cpp', 'dhcp/kea_reader.cpp', 'dhcp/syntax.cpp')
 
 # Other servers, clouds and routers.
+transfer_sources += files('devices/clouds.cpp', 'devices/inventory.cpp', 'devices/lines.cpp',
+  'devices/mikrotik.cpp', 'devices/neighbors.cpp', 'devices/openwrt.cpp', 'devices/pfsense.cpp',
+  'devices/readers.cpp', 'devices/windows_dhcp.cpp', 'devices/xml_tree.cpp',
+  'devices/zone_file.cpp')
 
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])

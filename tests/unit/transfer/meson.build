@@ -3,4 +3,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'text_reader_test.cpp', 'detection_test.cpp',
   'values_test.cpp', 'writer_test.cpp', 'zone_test.cpp', 'vlan_rows_test.cpp',
   'dhcp_grammar_test.cpp',
+  'device_readers_test.cpp',
   dependencies: [calm, unit, transfer]))

@@ -1,0 +1,258 @@
+// Reads the output of `/export` on MikroTik RouterOS 6 and 7, including `/export terse`.
+#include <algorithm>
+#include <charconv>
+
+#include "base/utf8.hpp"
+#include "transfer/devices/inventory.hpp"
+#include "transfer/devices/lines.hpp"
+#include "transfer/devices/readers.hpp"
+
+namespace transfer::devices {
+namespace {
+
+struct RouterCommand {
+  std::string menu = {};  // such as "ip pool"
+  std::string_view verb = {};
+  std::string_view arguments = {};
+};
+
+// Splits "/ip pool add name=a" or "/ip/pool/add name=a". A line can lack the menu or the command.
+RouterCommand router_command(std::string_view line) {
+  RouterCommand command;
+  const bool has_menu = line.starts_with('/');
+  for (std::size_t at = 0; (at = line.find_first_not_of("/ \t", at)) != line.npos;) {
+    const std::string_view word = line.substr(at, line.find_first_of("/ \t", at) - at);
+    at += word.size();
+    if (!has_menu || has_text(word, "=") ||
+        is_one_of(word, {"add", "set", "remove", "enable", "disable", "print", "export"})) {
+      command.verb = word;
+      command.arguments = line.substr(at);
+      break;
+    }
+    if (!command.menu.empty()) command.menu += ' ';
+    command.menu += word;
+  }
+  return command;
+}
+
+// RouterOS writes each byte beyond ASCII as \XX, in the encoding of the client that entered it.
+// These escapes are kept as they are unless the bytes are UTF-8.
+std::string router_string(std::string_view text) {
+  std::string decoded, escaped;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    char c = text[at];
+    if (c == '\\' && at + 1 < text.size()) {
+      const std::string_view hex = text.substr(at + 1, 2);
+      unsigned byte = 0;
+      if (hex.size() == 2 && hex.find_first_not_of("0123456789ABCDEF") == hex.npos) {
+        std::from_chars(hex.data(), hex.data() + hex.size(), byte, 16);
+        decoded += static_cast<char>(byte);
+        escaped += text.substr(at, 3);
+        at += 2;
+        continue;
+      }
+      c = text[++at];
+      if (has_text("_nrtabfv", {&c, 1})) c = ' ';
+    }
+    decoded += c;
+    escaped += c;
+  }
+  return base::is_utf8(decoded) ? decoded : escaped;
+}
+
+class RouterProperties {
+ public:
+  // Returns false if a quote is misplaced. A value could then include another one's password.
+  bool parse(std::string_view text) {
+    while (!(text = trimmed(text)).empty()) {
+      const std::string_view key = text.substr(0, text.find_first_of("= \t"));
+      text.remove_prefix(key.size());
+      if (!text.starts_with('=')) return false;
+      text.remove_prefix(1);
+      std::size_t end = std::min(text.find_first_of(" \t"), text.size());
+      std::string_view value = text.substr(0, end);
+      if (text.starts_with('"')) {
+        for (end = 1; end < text.size() && text[end] != '"';) end += text[end] == '\\' ? 2 : 1;
+        if (end >= text.size()) return false;
+        value = text.substr(1, end++ - 1);
+        if (end < text.size() && text[end] != ' ' && text[end] != '\t') return false;
+      } else if (value.find_first_of("\"=") != value.npos) {
+        return false;
+      }
+      values_[key] = router_string(value);
+      text.remove_prefix(end);
+    }
+    return true;
+  }
+
+  std::string_view operator[](std::string_view key) const {
+    const auto found = values_.find(key);
+    return found == values_.end() ? std::string_view() : found->second;
+  }
+
+ private:
+  std::map<std::string_view, std::string> values_;
+};
+
+class RouterExport {
+ public:
+  explicit RouterExport(Inventory& inventory) : inventory_(inventory) {}
+
+  void statement(std::string_view text, std::uint64_t line) {
+    const RouterCommand command = router_command(text);
+    if (command.verb.empty()) {
+      add_ = adder_of(command.menu);
+      return;
+    }
+    // A command with its own menu leaves the current menu unchanged.
+    const Adder add = text.starts_with('/') ? adder_of(command.menu) : add_;
+    Findings& findings = inventory_.findings();
+    if (add == nullptr || command.verb != "add") return findings.ignore("other RouterOS setting");
+    RouterProperties item;
+    if (!item.parse(command.arguments))
+      return findings.refuse(line, "the command is not a list of name=value pairs: check its "
+                                   "quotes, and whether the file is complete");
+    if (item["disabled"] == "yes") return findings.ignore("disabled entry");
+    (this->*add)(item, line);
+  }
+
+  // VLAN interfaces can be defined after their addresses.
+  void finish() {
+    for (const Port& port : ports_)
+      if (const auto vid = vids_.find(port.name); vid != vids_.end())
+        inventory_.add_network(port.line, port.network, {},
+                               {{"vlan", std::to_string(vid->second)}});
+  }
+
+ private:
+  using Adder = void (RouterExport::*)(const RouterProperties&, std::uint64_t);
+  struct Port {
+    std::uint64_t line = 0;
+    std::string name;
+    ipam::Prefix network;
+  };
+
+  static Adder adder_of(std::string_view menu) {
+    if (menu == "interface vlan") return &RouterExport::add_vlan;
+    if (menu == "ip address" || menu == "ipv6 address") return &RouterExport::add_address;
+    if (menu == "ip route" || menu == "ipv6 route") return &RouterExport::add_route;
+    if (menu == "ip pool") return &RouterExport::add_pool;
+    if (menu == "ip dhcp-server network") return &RouterExport::add_subnet;
+    if (is_one_of(menu, {"ip dhcp-server lease", "ip arp", "ip dns static"}))
+      return &RouterExport::add_host;
+    return nullptr;
+  }
+
+  void add_vlan(const RouterProperties& item, std::uint64_t /*line*/) {
+    const auto vid = ipam::parse_vid(item["vlan-id"]);
+    if (vid && vids_.size() < entries_max) vids_[std::string(item["name"])] = *vid;
+  }
+
+  void add_address(const RouterProperties& item, std::uint64_t line) {
+    const std::string_view text = item["address"];
+    if (!item["from-pool"].empty() || text.starts_with("::"))
+      return inventory_.findings().ignore("dynamic interface address");
+    auto own = inventory_.interface(line, "address", text,
+                                    has_text(text, ":") ? "64" : item["netmask"]);
+    if (!own) return;
+    // The router derives the host part from its MAC address.
+    if (item["eui-64"] == "yes" && own->has_network) own->address = own->network.base;
+    const std::string name(item["interface"]);
+    inventory_.add_interface(line, *own, item["comment"], {{"interface", name}});
+    if (own->has_network) ports_.push_back({line, name, own->network});
+  }
+
+  void add_route(const RouterProperties& item, std::uint64_t line) {
+    const bool is_default = is_one_of(item["dst-address"], {"", "0.0.0.0/0", "::/0"});
+    const std::string_view gateway = item["gateway"];
+    const auto router = ipam::parse_address(gateway.substr(0, gateway.find_first_of("%@,")));
+    if (!router) return inventory_.findings().ignore("other RouterOS setting");
+    inventory_.add_router(line, *router, is_default ? Router::default_route : Router::other);
+  }
+
+  void add_pool(const RouterProperties& item, std::uint64_t line) {
+    const std::string reason = "Pool " + description_from(item["name"]);
+    for (const std::string_view text : words_in(item["ranges"], ","))
+      if (const auto pool = inventory_.range(line, "ranges", text))
+        inventory_.add_pool(line, *pool, reason);
+  }
+
+  void add_subnet(const RouterProperties& item, std::uint64_t line) {
+    // The address selects clients, so it can also match all of them or a single one.
+    const std::string_view text = item["address"].empty() ? "0.0.0.0/0" : item["address"];
+    auto block = inventory_.interface(line, "address", text);
+    if (!block) return;
+    if (!block->has_network || block->network.length == 0)
+      return inventory_.add_dhcp_routers(line, item["gateway"], std::nullopt, Router::other);
+    if (!is_one_of(item["netmask"], {"", "0", "32"}))
+      block = inventory_.interface(line, "netmask", to_string(block->address), item["netmask"]);
+    if (!block) return;
+    inventory_.add_network(line, block->network, item["comment"]);
+    inventory_.add_dhcp_routers(line, item["gateway"], block->network);
+  }
+
+  void add_host(const RouterProperties& item, std::uint64_t line) {
+    // A lease can name a pool instead of an address, and a DNS entry can be a CNAME.
+    const std::string_view text = item["address"];
+    const bool is_numeric = text.find_first_not_of("0123456789.") == text.npos;
+    if (text.empty() || (!is_numeric && !has_text(text, ":")))
+      return inventory_.findings().ignore("host without a fixed address");
+    const std::string_view id = item[item["mac-address"].empty() ? "client-id" : "mac-address"];
+    if (const auto address = inventory_.address(line, "address", text))
+      inventory_.add_host(line, *address, {item["name"], id, item["comment"]});
+  }
+
+  Inventory& inventory_;
+  Adder add_ = nullptr;  // for the current menu
+  std::map<std::string, std::uint32_t> vids_;  // by interface
+  std::vector<Port> ports_;
+};
+
+}  // namespace
+
+// Any part of an export must be recognized, because other readers quote the lines that they refuse.
+Match match_mikrotik(std::string_view head) {
+  for (Lines lines(head); lines.next();) {
+    const std::string_view line = trimmed(lines.text());
+    if (line.starts_with("# ") && has_text(line, " by RouterOS ")) return Match::certain;
+    const RouterCommand command = router_command(line);
+    const std::string_view arguments = trimmed(command.arguments);
+    const std::size_t key_end = arguments.find_first_not_of("abcdefghijklmnopqrstuvwxyz-");
+    const bool has_property = key_end != arguments.npos && key_end > 0 && arguments[key_end] == '=';
+    if (command.verb == "add" && has_property) return Match::certain;
+    if (command.verb == "set" && (arguments.starts_with("[ find") ||
+                                  (has_property && line.starts_with('/'))))
+      return Match::certain;
+    if (is_one_of(command.menu, {"ip address", "ip pool", "ppp secret", "snmp community"}))
+      return Match::certain;
+  }
+  return Match::none;
+}
+
+void read_mikrotik(std::string_view text, Inventory& inventory) {
+  Findings& findings = inventory.findings();
+  RouterExport router(inventory);
+  std::string statement;
+  std::uint64_t first_line = 0;  // 0 between statements
+  for (Lines lines(text); lines.next(findings);) {
+    const std::string_view line = trimmed(lines.text());
+    if (first_line == 0 && (line.empty() || line.starts_with('#'))) continue;
+    if (first_line == 0) first_line = lines.number();
+    statement += line;
+    if (!check_statement_size(statement.size(), first_line, findings)) return;
+    const std::size_t backslashes = line.size() - (line.find_last_not_of('\\') + 1);
+    if (backslashes % 2 == 1) {
+      statement.pop_back();
+      continue;
+    }
+    router.statement(statement, first_line);
+    statement.clear();
+    first_line = 0;
+  }
+  if (first_line != 0)
+    findings.refuse(first_line, "the file ends inside the command that begins here: check whether "
+                                "the file is complete");
+  router.finish();
+}
+
+}  // namespace transfer::devices

@@ -1,0 +1,301 @@
+// Reads OpenWrt's /etc/config/network and /etc/config/dhcp, separately or concatenated, and the
+// output of `uci export` and `uci show`.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/devices/inventory.hpp"
+#include "transfer/devices/lines.hpp"
+#include "transfer/devices/readers.hpp"
+
+namespace transfer::devices {
+namespace {
+
+struct UciSection {
+  std::uint64_t line = 0;
+  std::string type = {};
+  std::string name = {};
+  // The values of a list are separated by tabs.
+  std::map<std::string, std::string, std::less<>> options = {};
+
+  std::string_view operator[](std::string_view option) const {
+    const auto found = options.find(option);
+    return found == options.end() ? std::string_view() : found->second;
+  }
+  bool is_on(std::string_view option) const {
+    return is_one_of((*this)[option], {"1", "yes", "on", "true", "enabled"});
+  }
+  bool is_off(std::string_view option) const {
+    return is_one_of((*this)[option], {"0", "no", "off", "false", "disabled"});
+  }
+};
+
+// Splits statements into words with the quoting rules of a shell.
+class UciWords {
+ public:
+  // Returns false if the line ends inside a string, which then continues in the next line.
+  bool add_line(std::string_view line) {
+    for (std::size_t at = 0; at < line.size(); ++at) {
+      const char c = line[at];
+      if (quote_ == 0 && (c == ' ' || c == '\t')) {
+        is_in_word_ = false;
+        continue;
+      }
+      if (quote_ == 0 && c == '#') break;
+      if (!std::exchange(is_in_word_, true)) words_.emplace_back();
+      if (c == quote_)
+        quote_ = 0;
+      else if (quote_ == 0 && (c == '\'' || c == '"'))
+        quote_ = c;
+      else if (c == '\\' && quote_ != '\'' && at + 1 < line.size())
+        words_.back() += line[++at];
+      else
+        words_.back() += c;
+    }
+    if (quote_ != 0) words_.back() += '\n';
+    return quote_ == 0;
+  }
+  std::vector<std::string> take() {
+    is_in_word_ = false;
+    return std::exchange(words_, {});
+  }
+
+ private:
+  std::vector<std::string> words_;
+  char quote_ = 0;
+  bool is_in_word_ = false;
+};
+
+// Returns the parts of "package.section" or "package.section.option" in a line of `uci show`.
+std::vector<std::string_view> uci_path(std::string_view line) {
+  const std::string_view path = line.substr(0, line.find('='));
+  constexpr std::string_view allowed =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.@[]";
+  if (path.size() == line.size() || path.find_first_not_of(allowed) != path.npos) return {};
+  std::vector<std::string_view> parts = words_in(path, ".");
+  if (parts.size() != 2 && parts.size() != 3) parts.clear();
+  return parts;
+}
+
+// Collects the known options of the known sections.
+class UciSections {
+ public:
+  explicit UciSections(Findings& findings) : findings_(findings) {}
+
+  std::vector<UciSection> read(std::string_view text) {
+    UciWords words;
+    std::uint64_t first_line = 0;  // 0 between statements
+    std::size_t bytes = 0;
+    for (Lines lines(text); lines.next(findings_);) {
+      if (first_line == 0) first_line = lines.number();
+      bytes += lines.text().size() + 1;
+      if (!check_statement_size(bytes, first_line, findings_)) break;
+      if (!words.add_line(lines.text())) continue;
+      statement(words.take(), std::exchange(first_line, 0));
+      bytes = 0;
+    }
+    if (first_line != 0) refuse_quote(first_line);
+    return std::move(sections_);
+  }
+
+ private:
+  void refuse_quote(std::uint64_t line) {
+    findings_.stop(line, "a quote in this line is not closed: check whether the file is complete");
+  }
+
+  void statement(std::vector<std::string> words, std::uint64_t line) {
+    if (words.empty()) return;
+    const std::string first = words.front();
+    if (first == "package") return;
+    if (first == "config" && words.size() > 1) {
+      // An open quote here would hide the options that follow.
+      if (std::ranges::any_of(words, [](const auto& word) { return has_text(word, "\n"); }))
+        return refuse_quote(line);
+      return begin(words[1], words.size() > 2 ? words[2] : "", line);
+    }
+    if ((first == "option" || first == "list") && words.size() > 1) {
+      if (words.size() > 2) set(words[1], words[2], first == "list", line);
+      return;
+    }
+    const std::vector<std::string_view> path = uci_path(first);
+    if (path.empty()) {
+      is_wanted_ = false;
+      return findings_.refuse(line, "the line is not a UCI statement such as config, option or "
+                                    "list: remove it, or check the quotes before it");
+    }
+    words.front().erase(0, first.find('=') + 1);
+    const std::string key = fmt::format("{}.{}", path[0], path[1]);
+    if (path.size() == 2) {
+      shown_section_ = key;
+      const bool is_relevant = path[0] == "network" || path[0] == "dhcp";
+      return begin(is_relevant ? words.front() : "", path[1], line);
+    }
+    if (key != shown_section_) {  // The output was filtered, so the type of the section is missing.
+      shown_section_ = key;
+      begin(type_of_section(path[0], path[1]), path[1], line);
+    }
+    for (std::size_t i = 0; i < words.size(); ++i) set(path[2], words[i], i > 0, line);
+  }
+
+  static std::string_view type_of_section(std::string_view package, std::string_view section) {
+    if (package != "network" && package != "dhcp") return {};
+    if (section.starts_with('@')) return section.substr(1, section.find('[') - 1);
+    return package == "network" ? "interface" : "host";
+  }
+
+  void begin(std::string_view type, std::string_view name, std::uint64_t line) {
+    is_wanted_ =
+        is_one_of(type, {"interface", "alias", "device", "dhcp", "host", "domain", "hostrecord"});
+    if (!is_wanted_) return findings_.ignore("other UCI section");
+    sections_.push_back({line, std::string(type), std::string(name)});
+    count(line);
+  }
+
+  void set(std::string_view option, std::string_view value, bool is_list, std::uint64_t line) {
+    if (!is_wanted_ ||
+        !is_one_of(option, {"proto", "device", "ifname", "ipaddr", "netmask", "ip6addr", "gateway",
+                            "ip6gw", "addresses", "disabled", "name", "vid", "interface", "start",
+                            "limit", "ignore", "dynamicdhcp", "dhcpv4", "dhcp_option", "mac",
+                            "duid", "ip", "enable"}))
+      return;
+    // These options have one line, so a longer value has swallowed other options, such as a key.
+    if (has_text(value, "\n")) return refuse_quote(line);
+    std::string& stored = sections_.back().options[std::string(option)];
+    if (!is_list) stored.clear();
+    if (!stored.empty()) stored += '\t';
+    stored += value;
+    if (check_statement_size(stored.size(), line, findings_)) count(line);
+  }
+
+  void count(std::uint64_t line) {
+    constexpr std::size_t statements_max = 4 * entries_max;
+    if (++statement_count_ > statements_max)
+      findings_.stop(line, fmt::format("the file has more than {} sections and options: split the "
+                                       "file", statements_max));
+  }
+
+  Findings& findings_;
+  std::vector<UciSection> sections_;
+  bool is_wanted_ = false;     // The current section is the last one of sections_.
+  std::string shown_section_;  // the current "package.section" of `uci show`
+  std::size_t statement_count_ = 0;
+};
+
+class OpenWrtConfig {
+ public:
+  explicit OpenWrtConfig(Inventory& inventory) : inventory_(inventory) {}
+
+  void read(const std::vector<UciSection>& sections) {
+    for (const UciSection& section : sections)
+      if (section.type == "device" && ipam::parse_vid(section["vid"]))
+        vids_[section["name"]] = section["vid"];
+    for (const UciSection& section : sections)
+      if (section.type == "interface" || section.type == "alias") read_port(section);
+    for (const UciSection& section : sections) {
+      if (section.type == "dhcp") read_pool(section);
+      if (is_one_of(section.type, {"host", "domain", "hostrecord"})) read_host(section);
+    }
+  }
+
+ private:
+  void read_port(const UciSection& port) {
+    if (port.is_on("disabled")) return inventory_.findings().ignore("disabled entry");
+    // For other protocols, ipaddr is a requested address or the endpoint of a tunnel.
+    if (!is_one_of(port["proto"], {"", "static", "wireguard"}))
+      return inventory_.findings().ignore("dynamic interface address");
+    const std::string device = description_from(port[port["device"].empty() ? "ifname" : "device"]);
+    const auto vid = vids_.find(device);
+    const ipam::Metadata metadata = {
+        {"interface", device},
+        {"vlan", vid == vids_.end() ? vid_in_name(device) : std::string(vid->second)}};
+    const std::string netmask = description_from(port["netmask"]);
+    for (const std::string_view option : {"ipaddr", "ip6addr", "addresses"})
+      for (const std::string_view text : words_in(port[option])) {
+        const auto own =
+            inventory_.interface(port.line, option, text, option == "ipaddr" ? netmask : "");
+        if (!own) continue;
+        inventory_.add_interface(port.line, *own, port.name, metadata);
+        if (own->address.family == ipam::Family::ipv4 && own->has_network)
+          networks_.emplace(port.name, own->network);
+      }
+    for (const std::string_view option : {"gateway", "ip6gw"})
+      if (!port[option].empty())
+        if (const auto router = inventory_.address(port.line, option, port[option]))
+          inventory_.add_router(port.line, *router, Router::default_route);
+  }
+
+  void read_pool(const UciSection& pool) {
+    Findings& findings = inventory_.findings();
+    if (pool.is_on("ignore") || pool.is_off("dhcpv4")) return findings.ignore("disabled entry");
+    const auto found = networks_.find(pool["interface"]);
+    if (found == networks_.end()) {
+      findings.ignore("DHCP pool without a network");
+      return findings.warn(pool.line, "a DHCP pool was not imported, because the file does not "
+                                      "have the address of its interface. Import the output of "
+                                      "`uci export network; uci export dhcp` as one file");
+    }
+    const ipam::Prefix& network = found->second;
+    for (const std::string_view option : words_in(pool["dhcp_option"]))
+      for (const std::string_view start : {"3,", "option:router,"})
+        if (option.starts_with(start))
+          inventory_.add_dhcp_routers(pool.line, option.substr(start.size()), network);
+    if (pool.is_off("dynamicdhcp")) return;
+
+    // The start is an offset in the network, and the limit is a number of addresses.
+    auto offset = decimal_of(pool["start"].empty() ? "100" : pool["start"]);
+    if (const auto dotted = ipam::parse_address(pool["start"]))
+      offset = static_cast<std::uint32_t>(dotted->value & ~network.mask());
+    const auto limit = decimal_of(pool["limit"].empty() ? "150" : pool["limit"]);
+    if (!offset || !limit) return findings.refuse(pool.line, "start and limit must be numbers");
+    const ipam::UsableRange usable = ipam::usable_range(network);
+    Range range{usable.first, usable.last};
+    range.first.value = std::max(usable.first.value, network.base.value + *offset);
+    range.last.value = std::min(usable.last.value, range.first.value + *limit - 1);
+    if (range.first <= range.last) return inventory_.add_pool(pool.line, range);
+    findings.warn(pool.line, fmt::format("the DHCP pool of {} was not imported, because start and "
+                                         "limit select none of its addresses", to_string(network)));
+  }
+
+  void read_host(const UciSection& host) {
+    if (host.is_off("enable")) return inventory_.findings().ignore("disabled entry");
+    if (is_one_of(host["ip"], {"", "ignore"}))
+      return inventory_.findings().ignore("host without a fixed address");
+    const std::string id = description_from(host[host["mac"].empty() ? "duid" : "mac"]);
+    for (const std::string_view text : words_in(host["ip"]))
+      if (const auto address = inventory_.address(host.line, "ip", text))
+        inventory_.add_host(host.line, *address, {host["name"], id});
+  }
+
+  Inventory& inventory_;
+  std::map<std::string_view, std::string_view> vids_;  // by device
+  std::map<std::string_view, ipam::Prefix> networks_;  // the first IPv4 network of each interface
+};
+
+}  // namespace
+
+// Any UCI file must be recognized, because other readers quote the lines that they refuse.
+Match match_openwrt(std::string_view head) {
+  bool is_after_config = false;
+  for (Lines lines(head); lines.next();) {
+    const std::string_view line = trimmed(lines.text());
+    if (line.empty() || line.starts_with('#')) continue;
+    const std::vector<std::string_view> words = words_in(line);
+    // The options of dhcpd.conf end with a semicolon, and do not use single quotes.
+    const bool is_option = words.size() > 2 && (words[0] == "option" || words[0] == "list");
+    if (is_option && (is_after_config || words[2].starts_with('\''))) return Match::certain;
+    is_after_config = words[0] == "config" && (words.size() == 2 || words.size() == 3);
+    const std::vector<std::string_view> path = uci_path(line);
+    if (path.size() == 3 && (has_text(line, "='") || path[1].starts_with('@') ||
+                             is_one_of(path[0], {"network", "dhcp", "wireless"})))
+      return Match::certain;
+  }
+  return Match::none;
+}
+
+void read_openwrt(std::string_view text, Inventory& inventory) {
+  const std::vector<UciSection> sections = UciSections(inventory.findings()).read(text);
+  if (!inventory.findings().is_over()) OpenWrtConfig(inventory).read(sections);
+}
+
+}  // namespace transfer::devices

@@ -1,0 +1,62 @@
+// The readers for the files of Windows DHCP servers, name servers, clouds and routers. Each format
+// has one source file with a `match` function and a reader, which formats.cpp registers. Pure.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "transfer/format_reader.hpp"
+
+namespace transfer::devices {
+
+class Inventory;
+
+// Real configurations have a few MiB, or some dozens if a pfSense backup includes its graphs.
+inline constexpr std::size_t file_bytes_max = 64 << 20;
+
+// Collects the file and reads it at once, because its sections refer to each other in any order.
+class WholeFileReader final : public FormatReader {
+ public:
+  using Read = void (*)(std::string_view text, Inventory& inventory);
+  explicit WholeFileReader(Read read) : read_(read) {}
+
+  void feed(std::string_view text, Findings& findings) override;
+  void finish(Findings& findings) override;
+
+ private:
+  Read read_;
+  std::string text_;
+};
+
+template <WholeFileReader::Read read>
+std::unique_ptr<FormatReader> make_whole_file(std::string_view /*head*/) {
+  return std::make_unique<WholeFileReader>(read);
+}
+
+Match match_windows_dhcp(std::string_view head);
+void read_windows_dhcp(std::string_view text, Inventory& inventory);
+
+Match match_zone(std::string_view head);
+void read_zone(std::string_view text, Inventory& inventory);
+
+Match match_neighbors(std::string_view head);
+void read_neighbors(std::string_view text, Inventory& inventory);
+
+// The files of these three contain passwords and keys. Their readers copy only known fields, and
+// no message or kind of ignored data quotes the file.
+Match match_pfsense(std::string_view head);
+void read_pfsense(std::string_view text, Inventory& inventory);
+Match match_mikrotik(std::string_view head);
+void read_mikrotik(std::string_view text, Inventory& inventory);
+Match match_openwrt(std::string_view head);
+void read_openwrt(std::string_view text, Inventory& inventory);
+
+Match match_aws(std::string_view head);
+std::unique_ptr<FormatReader> make_aws(std::string_view head);
+Match match_azure(std::string_view head);
+std::unique_ptr<FormatReader> make_azure(std::string_view head);
+Match match_gcp(std::string_view head);
+std::unique_ptr<FormatReader> make_gcp(std::string_view head);
+
+}  // namespace transfer::devices

@@ -1,0 +1,265 @@
+// Reads a Windows DHCP server from the XML of Export-DhcpServer, or from the script that
+// `netsh dhcp server dump` writes.
+#include <algorithm>
+
+#include "base/ascii.hpp"
+#include "transfer/devices/inventory.hpp"
+#include "transfer/devices/lines.hpp"
+#include "transfer/devices/readers.hpp"
+#include "transfer/devices/xml_tree.hpp"
+
+namespace transfer::devices {
+namespace {
+
+constexpr std::uint32_t router_option = 3;  // RFC 2132 §3.5
+
+// An IPv6 scope has no mask. It is always a /64, and the server leases all of its addresses.
+std::optional<ipam::Prefix> add_scope(std::uint64_t line, std::string_view id,
+                                      std::string_view mask, std::string_view name,
+                                      const ipam::Metadata& metadata, Inventory& inventory) {
+  const bool is_ipv6 = has_text(id, ":");
+  const auto prefix = read_network(id, is_ipv6 ? "64" : mask);
+  if (!prefix) {
+    inventory.findings().refuse(line, "the scope is not valid: " + prefix.error());
+    return std::nullopt;
+  }
+  inventory.add_network(line, *prefix, name, metadata);
+  if (is_ipv6) inventory.add_pool(line, {ipam::usable_range(*prefix).first, prefix->last()});
+  return *prefix;
+}
+
+// ---- Export-DhcpServer ----
+
+bool is_export_element(std::string_view /*parent*/, std::string_view name) {
+  return is_one_of(name, {"IPv4", "IPv6", "Scopes", "Scope", "ScopeId", "Prefix", "SubnetMask",
+                          "Name", "Description", "State", "SuperScopeName", "StartRange",
+                          "EndRange", "ExclusionRanges", "IPRange", "OptionValues", "OptionValue",
+                          "OptionId", "Value", "VendorClass", "UserClass", "Reservations",
+                          "Reservation", "IPAddress", "ClientId", "ClientDuid", "Leases", "Lease",
+                          "HostName", "AddressState", "LeaseExpiryTime"});
+}
+
+void read_export_options(const XmlElement& level, const std::optional<ipam::Prefix>& scope,
+                         Inventory& inventory) {
+  for (const XmlElement& option : level["OptionValues"].children) {
+    if (decimal_of(option["OptionId"].text) != router_option ||
+        !option["VendorClass"].text.empty()) {
+      inventory.findings().ignore("DHCP option");
+      continue;
+    }
+    Router kind = scope ? Router::of_subnet : Router::of_server;
+    if (!option["UserClass"].text.empty()) kind = Router::other;
+    for (const XmlElement* value : option.all("Value"))
+      inventory.add_dhcp_routers(value->line, value->text, scope, kind);
+  }
+}
+
+void add_export_client(const XmlElement& client, std::string_view name,
+                       std::optional<ipam::TimeMs> expires_at, Inventory& inventory) {
+  const std::string& id = client["ClientId"].text;
+  if (const auto address = inventory.address(client.line, "IPAddress", client["IPAddress"].text))
+    inventory.add_host(client.line, *address,
+                       {name, id.empty() ? client["ClientDuid"].text : id,
+                        client["Description"].text, expires_at});
+}
+
+void read_export_lease(const XmlElement& lease, Inventory& inventory) {
+  Findings& findings = inventory.findings();
+  const std::string state = base::lower_case(lease["AddressState"].text);
+  if (state.ends_with("reservation"))
+    return add_export_client(lease, lease["HostName"].text, std::nullopt, inventory);
+  if (!state.empty() && state != "active") return findings.ignore("lease that is not active");
+  std::string time = lease["LeaseExpiryTime"].text;
+  std::ranges::replace(time, ' ', 'T');
+  auto end = ipam::parse_rfc3339(time);
+  if (!end) {
+    end = ipam::parse_rfc3339(time + "Z");
+    if (end) findings.warn(lease.line, "LeaseExpiryTime has no time zone, so it was read as UTC");
+  }
+  if (!end && !time.empty()) {
+    findings.warn(lease.line, "leases were not imported, because their LeaseExpiryTime is not a "
+                              "time such as 2030-01-31T12:00:00Z");
+    return findings.ignore("lease with an unknown end");
+  }
+  const auto now = findings.options().now;
+  if (end && now && *end <= *now) return findings.ignore("lease that has ended");
+  add_export_client(lease, lease["HostName"].text, end, inventory);
+}
+
+void read_export_scope(const XmlElement& scope, Inventory& inventory) {
+  const std::string& id = scope["ScopeId"].text;
+  const bool is_inactive = base::equal_ignoring_case(scope["State"].text, "inactive");
+  const auto prefix = add_scope(scope.line, id.empty() ? scope["Prefix"].text : id,
+                                scope["SubnetMask"].text, scope["Name"].text,
+                                {{"scope_description", scope["Description"].text},
+                                 {"superscope", scope["SuperScopeName"].text},
+                                 {"scope_state", is_inactive ? "inactive" : ""}},
+                                inventory);
+  if (!prefix) return;
+  const auto range_in = [&inventory](const XmlElement& element) {
+    return inventory.range(element.line, "StartRange to EndRange", element["StartRange"].text,
+                           element["EndRange"].text);
+  };
+  // A scope without a range has 0.0.0.0 here.
+  if (!is_one_of(scope["StartRange"].text, {"", "0.0.0.0"}))
+    if (const auto pool = range_in(scope)) inventory.add_pool(scope.line, *pool);
+  for (const XmlElement& exclusion : scope["ExclusionRanges"].children)
+    if (const auto range = range_in(exclusion))
+      inventory.exclude_from_pools(exclusion.line, *range);
+  read_export_options(scope, prefix, inventory);
+  for (const XmlElement& reservation : scope["Reservations"].children)
+    add_export_client(reservation, reservation["Name"].text, std::nullopt, inventory);
+  for (const XmlElement& lease : scope["Leases"].children) read_export_lease(lease, inventory);
+}
+
+void read_export(std::string_view text, Inventory& inventory) {
+  const auto root = read_xml_tree(text, is_export_element, inventory.findings());
+  if (!root) return;
+  read_export_options((*root)["IPv4"], std::nullopt, inventory);
+  for (const std::string_view family : {"IPv4", "IPv6"})
+    for (const XmlElement& scope : (*root)[family]["Scopes"].children)
+      read_export_scope(scope, inventory);
+}
+
+// ---- netsh ----
+
+// [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT ARGUMENT...
+struct NetshCommand {
+  std::string action = {};  // the verb and the object in lower case, such as "add scope"
+  std::string_view scope = {};
+  std::vector<std::string_view> arguments = {};
+  bool is_ipv6 = false;
+
+  std::string_view argument(std::size_t index) const {
+    return index < arguments.size() ? arguments[index] : std::string_view();
+  }
+};
+
+// netsh has no escapes, so only a quote before a space or the end of the line closes a string.
+std::vector<std::string_view> netsh_words(std::string_view line) {
+  std::vector<std::string_view> words;
+  while (!(line = trimmed(line)).empty()) {
+    const bool is_quoted = line.starts_with('"');
+    if (is_quoted) line.remove_prefix(1);
+    const std::size_t end = is_quoted ? line.find("\" ") : line.find_first_of(" \t");
+    std::string_view word = line.substr(0, end);
+    line.remove_prefix(std::min(word.size() + 1, line.size()));
+    if (is_quoted && line.empty() && word.ends_with('"')) word.remove_suffix(1);
+    words.push_back(word);
+  }
+  return words;
+}
+
+std::optional<NetshCommand> netsh_command(std::string_view line) {
+  const std::vector<std::string_view> words = netsh_words(line);
+  std::size_t at = 0;
+  const auto word = [&] { return at < words.size() ? base::lower_case(words[at]) : std::string(); };
+  const auto skip = [&](std::string_view expected) {
+    const bool is_there = word() == expected;
+    if (is_there) ++at;
+    return is_there;
+  };
+  const auto is_verb = [&] { return is_one_of(word(), {"add", "set", "delete"}); };
+  skip("netsh");
+  if (!skip("dhcp") || !skip("server")) return std::nullopt;
+  if (!is_verb() && !is_one_of(word(), {"scope", "mscope", "v4", "v6"})) ++at;
+  NetshCommand command;
+  command.is_ipv6 = !skip("v4") && skip("v6");
+  if (skip("scope") && at < words.size()) command.scope = words[at++];
+  if (!is_verb() || at + 1 >= words.size()) return command;
+  command.action = word() + " " + base::lower_case(words[at + 1]);
+  command.arguments.assign(words.begin() + static_cast<std::ptrdiff_t>(at + 2), words.end());
+  return command;
+}
+
+class NetshScript {
+ public:
+  explicit NetshScript(Inventory& inventory) : inventory_(inventory) {}
+
+  void run(const NetshCommand& command, std::uint64_t line) {
+    const std::string& action = command.action;
+    if (action == "add scope") return define_scope(command, line);
+    if (action == "set optionvalue" && !command.is_ipv6 &&
+        decimal_of(command.argument(0)) == router_option)
+      return set_routers(command, line);
+    if (command.scope.empty()) return inventory_.findings().ignore("server setting");
+    if (action == "add iprange" || action == "add excluderange") {
+      const auto range = inventory_.range(line, action, command.argument(0), command.argument(1));
+      if (range && action == "add iprange") inventory_.add_pool(line, *range);
+      if (range && action != "add iprange") inventory_.exclude_from_pools(line, *range);
+    } else if (action == "add reservedip" || action == "add reservation") {
+      const std::size_t name = command.is_ipv6 ? 3 : 2;  // An IAID follows the DUID.
+      if (const auto address = inventory_.address(line, action, command.argument(0)))
+        inventory_.add_host(
+            line, *address,
+            {command.argument(name), command.argument(1), command.argument(name + 1)});
+    } else if (action == "set state") {
+      if (const auto prefix = prefix_of(command); prefix && command.argument(0) == "0")
+        inventory_.add_network(line, *prefix, {}, {{"scope_state", "inactive"}});
+    } else if (action.starts_with("delete ")) {
+      inventory_.findings().refuse(line, "delete commands cannot be imported: import the output "
+                                         "of `netsh dhcp server dump` instead");
+    } else {
+      inventory_.findings().ignore("scope setting");
+    }
+  }
+
+ private:
+  std::optional<ipam::Prefix> prefix_of(const NetshCommand& command) const {
+    const auto found = scopes_.find(command.scope);
+    return found == scopes_.end() ? std::nullopt : std::optional(found->second);
+  }
+
+  void define_scope(const NetshCommand& command, std::uint64_t line) {
+    // The name follows the mask, or the optional preference of an IPv6 scope.
+    const std::size_t name = command.is_ipv6 && !decimal_of(command.argument(1)) ? 1 : 2;
+    const auto prefix =
+        add_scope(line, command.argument(0), command.argument(1), command.argument(name),
+                  {{"scope_description", std::string(command.argument(name + 1))}}, inventory_);
+    if (prefix) scopes_.emplace(command.argument(0), *prefix);
+  }
+
+  // set optionvalue 3 IPADDRESS [user=CLASS] [vendor=CLASS] ADDRESS...
+  void set_routers(const NetshCommand& command, std::uint64_t line) {
+    Router kind = command.scope.empty() ? Router::of_server : Router::of_subnet;
+    bool has_class = false;
+    for (std::size_t i = 2; i < command.arguments.size(); ++i) {
+      const std::string word = base::lower_case(command.arguments[i]);
+      if (word.starts_with("vendor=")) return inventory_.findings().ignore("DHCP option");
+      has_class = has_class || word.starts_with("user=");
+      if (has_class) kind = Router::other;
+      // The name of a class can have several words.
+      if (!has_class || read_address(word))
+        inventory_.add_dhcp_routers(line, word, prefix_of(command), kind);
+    }
+  }
+
+  Inventory& inventory_;
+  std::map<std::string_view, ipam::Prefix> scopes_;  // The keys point into the file.
+};
+
+}  // namespace
+
+Match match_windows_dhcp(std::string_view head) {
+  if (xml_root_name(head) == "DHCPServer") return Match::certain;
+  for (Lines lines(head); lines.next();)
+    if (const auto command = netsh_command(lines.text()))
+      if (is_one_of(command->action, {"add scope", "add iprange", "add reservedip", "add class",
+                                      "add optiondef", "set optionvalue"}))
+        return Match::certain;
+  return Match::none;
+}
+
+void read_windows_dhcp(std::string_view text, Inventory& inventory) {
+  if (!xml_root_name(text).empty()) return read_export(text, inventory);
+  NetshScript script(inventory);
+  for (Lines lines(text); lines.next(inventory.findings());) {
+    const std::string_view line = trimmed(lines.text());
+    if (const auto command = netsh_command(line))
+      script.run(*command, lines.number());
+    else if (!line.empty() && !line.starts_with('#'))
+      inventory.findings().ignore("line that is not a DHCP server command");
+  }
+}
+
+}  // namespace transfer::devices
