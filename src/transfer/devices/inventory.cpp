@@ -272,10 +272,8 @@ void Inventory::finish_host(const ipam::Address& at, const Entry& entry) {
     return leave_out(entry.line, "host", to_string(at));
   AllocationRow row;
   row.first = row.last = at;
-  const std::string_view wildcard = entry.name.starts_with("*.") ? "*." : "";
-  const auto hostname = read_hostname(std::string_view(entry.name).substr(wildcard.size()));
-  if (hostname && entry.name.size() <= ipam::hostname_bytes_max)
-    row.hostname = std::string(wildcard) + *hostname;
+  if (auto hostname = read_hostname(entry.name))
+    row.hostname = *std::move(hostname);
   else if (entry.name.size() <= ipam::name_bytes_max)
     row.name = entry.name;
   else

@@ -38,6 +38,7 @@ std::string line_of(const Row& row) {
   } else if constexpr (requires { row.hostname; }) {
     line = to_string(row.first);
     add("hostname", row.hostname);
+    add("name", row.name);
     if (row.expires_at) add("until", ipam::to_rfc3339(*row.expires_at));
   }
   if constexpr (requires { row.vrf; }) {
@@ -146,7 +147,7 @@ TEST_CASE("in a netsh dump, the router of a scope wins over those of the server 
 TEST_CASE("a zone gives one allocation for each address") {
   CHECK(rows_of(Format::zone, forward_zone) == R"(
 10.0.0.5 hostname=web.example.com aliases=*.apps.example.com app.example.org
-10.0.0.6 hostname=*.dev.example.com
+10.0.0.6 name=*.dev.example.com
 10.0.0.7 hostname=lab.example.com
 10.0.0.10 hostname=pc-01.example.com
 10.0.0.12 hostname=pc-03.example.com

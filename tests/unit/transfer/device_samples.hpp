@@ -88,7 +88,8 @@ inline constexpr std::string_view azure_lists =
 )file";
 
 inline constexpr std::string_view gcp_list =
-    R"file([{"name": "web", "ipCidrRange": "10.0.1.0/24", "network": "projects/p/global/networks/prod",
+    R"file([{"name": "web", "ipCidrRange": "10.0.1.0/24",
+  "network": "projects/p/global/networks/prod",
   "internalIpv6Prefix": "fd20:0:0:0:0:0:0:0/64",
   "secondaryIpRanges": [{"rangeName": "pods", "ipCidrRange": "10.4.0.0/14"}]}]
 )file";
