@@ -492,13 +492,11 @@ Type named_type(const Record& record) {
       return Type::unknown;
     return word == "vlan" ? Type::vlan : Type::label;
   }
-  if (word == "vrf") return Type::vrf;
-  if (is_one_of(word, {"network", "subnet", "prefix"})) return Type::network;
-  if (is_one_of(word, {"allocation", "address", "ip", "ip address", "host"}))
-    return Type::allocation;
-  if (is_one_of(word, {"reservation", "range", "ip range", "dhcp range", "pool"}))
-    return Type::reservation;
-  return Type::unknown;
+  const std::string_view type = row_type_named(word);
+  if (type == "vrf") return Type::vrf;
+  if (type == "network") return Type::network;
+  if (type == "allocation") return Type::allocation;
+  return type == "reservation" ? Type::reservation : Type::unknown;
 }
 
 Type guessed_type(const Record& record) {
@@ -529,6 +527,16 @@ void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value
   if (size < value.size())
     ignored.push_back(fmt::format("{} beyond {} bytes", key, ipam::metadata_value_bytes_max));
   metadata.emplace(key, value.substr(0, size));
+}
+
+std::string_view row_type_named(std::string_view text) {
+  const std::string word = word_of(text);
+  if (word == "vrf") return "vrf";
+  if (is_one_of(word, {"network", "subnet", "prefix"})) return "network";
+  if (is_one_of(word, {"allocation", "address", "ip", "ip address", "host"})) return "allocation";
+  if (is_one_of(word, {"reservation", "range", "ip range", "dhcp range", "pool"}))
+    return "reservation";
+  return {};
 }
 
 std::optional<std::uint32_t> read_vid(std::string_view text) {
@@ -606,7 +614,10 @@ void clear_empty(std::vector<Field>& fields, const Findings& findings) {
 }
 
 void add_object(std::vector<Field> fields, std::uint64_t position, Findings& findings) {
-  Reading reading = object_of(std::move(fields));
+  add_reading(object_of(std::move(fields)), position, findings);
+}
+
+void add_reading(Reading reading, std::uint64_t position, Findings& findings) {
   for (std::string& error : reading.errors) findings.refuse(position, std::move(error));
   for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
   if (reading.object)

@@ -38,6 +38,10 @@ void clear_empty(std::vector<Field>& fields, const Findings& findings);
 
 // The same as findings of a file.
 void add_object(std::vector<Field> fields, std::uint64_t position, Findings& findings);
+void add_reading(Reading reading, std::uint64_t position, Findings& findings);
+
+// Returns vrf, network, allocation or reservation for a word in the field `type`, or "".
+std::string_view row_type_named(std::string_view text);
 
 // "10.0.0.1, 10.0.0.2": the first is the gateway of a network, where it is an address.
 void add_routers(std::string_view routers, std::vector<Field>& fields);

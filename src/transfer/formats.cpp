@@ -6,6 +6,7 @@
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/document_reader.hpp"
 #include "transfer/list_reader.hpp"
+#include "transfer/markdown_reader.hpp"
 #include "transfer/plan_formats.hpp"
 #include "transfer/table_reader.hpp"
 
@@ -17,10 +18,6 @@ std::unique_ptr<FormatReader> make_default(std::string_view /*head*/) {
   return std::make_unique<Reader>();
 }
 
-Match match_table(std::string_view head) {
-  return TableReader::is_table(head) ? Match::likely : Match::none;
-}
-
 const auto format_table = std::to_array<FormatEntry>({
     // Address plans of ipam and of other IPAM products.
     {Format::prefixes, "prefixes", match_prefix_list, make_default<PrefixReader>},
@@ -28,7 +25,13 @@ const auto format_table = std::to_array<FormatEntry>({
     {Format::netbox, "netbox", match_netbox_json, make_netbox_reader},
 
     // Tables.
-    {Format::csv, "csv", match_table, make_default<TableReader>},
+    {Format::csv, "csv", TableReader::match, make_default<TableReader>},
+    // The CSV reader recognizes phpIPAM's columns, so this format only has to be named.
+    {Format::phpipam, "phpipam", [](std::string_view) { return Match::none; },
+     [](std::string_view) -> std::unique_ptr<FormatReader> {
+       return std::make_unique<TableReader>(TableDialect::phpipam);
+     }},
+    {Format::markdown, "markdown", MarkdownReader::match, make_default<MarkdownReader>},
 
     // Workbooks.
 

@@ -26,7 +26,7 @@ std::string_view type_of_kind(std::string_view kind) {
   return {};
 }
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 16> fields_of_columns = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 17> fields_of_columns = {{
     {"address", "address"},
     {"ip_address", "address"},
     {"netmask", "mask"},
@@ -43,6 +43,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 16> fields_o
     {"view", "setting"},  // of its name servers
     {"match_option", "setting"},
     {"addresses", "addresses"},
+    {"ipv6_addresses", "ipv6_addresses"},
 }};
 
 std::string_view field_of_column(std::string_view column) {
@@ -116,7 +117,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   if (kind.ends_with("container")) fields.push_back({"status", "container", {}});
   if (kind.ends_with("hostaddress"))
     if (Host* host = host_of(fields)) {
-      host->has_records = true;
+      (kind.starts_with("ipv6") ? host->has_ipv6_records : host->has_ipv4_records) = true;
       fields.insert(fields.end(), host->fields.begin(), host->fields.end());
     }
   const bool is_default = type == "vrf" && std::any_of(fields.begin(), fields.end(),
@@ -125,7 +126,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
                                                                 field.value ==
                                                                     ipam::vrf_default_name;
                                                        });
-  if (!is_default) add_object(std::move(fields), record.line, findings);
+  if (!is_default) rows_.add_plain(std::move(fields), record.line, findings);
 }
 
 InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields) {
@@ -144,6 +145,8 @@ InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields) {
 
 void InfobloxTable::take_host(std::vector<Field> fields, std::uint64_t line) {
   Host host{.line = line, .addresses = take_value(fields, "addresses")};
+  if (const std::string more = take_value(fields, "ipv6_addresses"); !more.empty())
+    host.addresses += (host.addresses.empty() ? "" : ",") + more;
   const std::string name = take_value(fields, "hostname");
   host.fields = std::move(fields);
   hosts_.emplace(name, std::move(host));
@@ -151,17 +154,20 @@ void InfobloxTable::take_host(std::vector<Field> fields, std::uint64_t line) {
 
 void InfobloxTable::finish(Findings& findings) {
   for (const auto& [name, host] : hosts_) {
-    if (host.has_records) continue;
-    if (host.addresses.empty()) findings.ignore("hostrecord without an address");
+    if (host.addresses.empty() && !host.has_ipv4_records && !host.has_ipv6_records)
+      findings.ignore("hostrecord without an address");
     std::string_view rest = host.addresses;
     while (!rest.empty()) {
       const std::size_t end = std::min(rest.find(','), rest.size());
+      const std::string_view address = trimmed(rest.substr(0, end));
+      rest.remove_prefix(std::min(end + 1, rest.size()));
+      const bool is_ipv6 = address.find(':') != std::string_view::npos;
+      if (is_ipv6 ? host.has_ipv6_records : host.has_ipv4_records) continue;
       std::vector<Field> fields = host.fields;
       fields.push_back({"type", "allocation", {}});
-      fields.push_back({"ip", std::string(trimmed(rest.substr(0, end))), {}});
+      fields.push_back({"ip", std::string(address), {}});
       fields.push_back({"hostname", name, {}});
-      add_object(std::move(fields), host.line, findings);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      rows_.add_plain(std::move(fields), host.line, findings);
     }
   }
 }

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "transfer/csv_records.hpp"
-#include "transfer/fields.hpp"
+#include "transfer/table_row.hpp"
 
 namespace transfer {
 
@@ -27,7 +27,9 @@ class InfobloxTable {
     std::uint64_t line = 0;
     std::vector<Field> fields = {};
     std::string addresses = {};  // "10.0.0.5,10.0.0.6"
-    bool has_records = false;    // of these addresses
+    // The addresses of this family have lines of their own.
+    bool has_ipv4_records = false;
+    bool has_ipv6_records = false;
   };
 
   void take_header(const CsvRecord& record);
@@ -37,6 +39,7 @@ class InfobloxTable {
 
   std::map<std::string, std::vector<std::string>> columns_;  // by the kind of line
   std::multimap<std::string, Host> hosts_;  // by name, which several views may have
+  RowInterpreter rows_;
 };
 
 }  // namespace transfer

@@ -5,6 +5,9 @@ transfer_sources = files('code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
   'formats.cpp', 'xml.cpp', 'detection.cpp', 'encoding.cpp', 'invisible.cpp', 'plan_formats.cpp')
 
 # Tables.
+transfer_sources += files('address_table.cpp', 'cell_values.cpp', 'free_rows.cpp',
+  'markdown_reader.cpp', 'sheet_reader.cpp', 'table_columns.cpp', 'table_dialects.cpp',
+  'table_row.cpp', 'table_stack.cpp', 'table_title.cpp', 'table_words.cpp')
 
 # Workbooks.
 

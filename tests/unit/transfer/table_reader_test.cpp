@@ -127,8 +127,8 @@ TEST_CASE("no value vanishes, whatever the type of its row") {
   CHECK(free.ignored == std::vector<Ignored>{{"free address", 1}});
   CHECK(free.rows.size() == 1);
   const Read total = read(Format::csv, "cidr,hosts\n10.0.0.0/8,5\nTotal,5\n,5\n");
-  CHECK(total.errors.size() == 1);
-  CHECK(total.ignored == std::vector<Ignored>{{"row without a network or an address", 1}});
+  CHECK(total.errors.empty());
+  CHECK(total.ignored == std::vector<Ignored>{{"row without a network or an address", 2}});
   const Read wide = read(Format::csv, "cidr,remarks\n10.0.0.0/8," + std::string(300, 'x') + "\n");
   CHECK(wide.only<NetworkRow>().description.size() == 300);
   const Read cut = read(Format::csv, "cidr,floor\n10.0.0.0/8," + std::string(300, 'x') + "\n");

@@ -1,0 +1,67 @@
+// Recognizes what the cells of a table contain, before it is known which fields they fill. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/address.hpp"
+#include "ipam/model/timestamp.hpp"
+
+namespace transfer {
+
+// An address, a prefix or a range inside a text. Only its form is checked, so it may be invalid.
+struct Mention {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  std::string first = {};  // "10.0.0.5", or only the end of an address, such as ".5"
+  std::string last = {};   // the end of a range
+  std::string mask = {};   // what follows a slash
+
+  bool is_partial() const { return first.starts_with('.'); }
+  bool is_mask() const;
+  ipam::Family family() const;
+};
+
+std::vector<Mention> mentions_in(std::string_view text);
+// Masks do not count.
+bool mentions_address(std::string_view text);
+
+// What a cell begins with.
+enum class CellKind : std::uint8_t {
+  empty,  // or a placeholder such as "-"
+  text,
+  number,
+  length,     // "/24"
+  mask,       // "255.255.255.0"
+  partial,    // ".5" or ".100-.200"
+  malformed,  // "10.0.0.x"
+  mac,
+  address,
+  interface,  // "10.0.0.5/24"
+  prefix,
+  range,
+};
+inline constexpr std::size_t cell_kind_count = static_cast<std::size_t>(CellKind::range) + 1;
+
+CellKind kind_of_cell(std::string_view text);
+inline bool is_address_kind(CellKind kind) { return kind >= CellKind::address; }
+
+// Completes ".5", ".1.5" or "::5" to an address in the network. Returns nothing if the network has
+// no such address or several. A complete address is only checked.
+std::optional<ipam::Address> address_in(const ipam::Prefix& network, std::string_view text);
+
+struct AddressSpan {
+  ipam::Address first;
+  ipam::Address last;
+};
+// The addresses of a mention, if all of them are in the network.
+std::optional<AddressSpan> span_in(const ipam::Prefix& network, const Mention& mention);
+
+// Returns the latest time that a date can mean if its time zone and the order of its day and month
+// are unknown.
+std::optional<ipam::TimeMs> latest_time_of(std::string_view text);
+
+}  // namespace transfer

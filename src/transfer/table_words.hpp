@@ -1,0 +1,33 @@
+// The words with a fixed meaning that people write into tables, in the common languages. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace transfer {
+
+// Like word_of(), but accented Latin letters and Cyrillic letters are in lower case too.
+std::string folded_word(std::string_view text);
+
+// The text stands in for a missing value, such as "-" or "TBD".
+bool is_placeholder(std::string_view text);
+// The text stands in for the address of a host that has no fixed one, such as "DHCP".
+bool says_no_address(std::string_view text);
+bool says_free(std::string_view text);
+bool says_yes(std::string_view text);
+bool says_no(std::string_view text);
+bool says_total(std::string_view text);
+// The text describes the first or the last address of a network.
+bool says_network_address(std::string_view text);
+bool says_broadcast(std::string_view text);
+
+// Returns active, container, reserved or deprecated, or "" if the text means none of them.
+std::string_view network_status_named(std::string_view text);
+
+// Returns the field for a column name that only tables use, or "". These names are weaker than
+// those of field_of(), because the content of the column must confirm them.
+std::string_view loose_field_of(std::string_view column);
+// Returns the result of loose_field_of() for DHCP ranges, and otherwise prefers field_of().
+std::string_view table_field_of(std::string_view column);
+
+}  // namespace transfer
