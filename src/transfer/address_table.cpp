@@ -69,15 +69,12 @@ void AddressTable::start(Findings& findings) {
   if (setting_.is_embedded)
     for (const CsvRecord& row : sample_)
       header_.cells.resize(std::max(header_.cells.size(), row.cells.size()));
-  const auto has_network = [](const TitleLine& title) { return mentions_address(title.text); };
   const std::string name = title_of_sheet_name(setting_.sheet_name);
   if (names_network(name) && std::ranges::none_of(setting_.title, [](const TitleLine& title) {
         return names_network(title.text);
       }))
     setting_.title.insert(setting_.title.begin(), {header_.line, name});
-  const TableSample sample{
-      header_.cells, sample_, setting_.dialect,
-      !setting_.networks.empty() || std::ranges::any_of(setting_.title, has_network)};
+  const TableSample sample{header_.cells, sample_, setting_.dialect, has_titled_network()};
   columns_ = judge_columns(sample, header_.line, findings);
   has_addresses_ = has_column_for(columns_, {"cidr", "ip", "start", "range", "dhcp_range"});
   has_hosts_ = has_addresses_ && !has_column_for(columns_, {"cidr"});
@@ -96,7 +93,18 @@ void AddressTable::start(Findings& findings) {
     if (!findings.is_over()) read(row, findings);
 }
 
+bool AddressTable::has_titled_network() const {
+  const auto has_address = [](const TitleLine& title) { return mentions_address(title.text); };
+  const auto is_heading = [](const CsvRecord& row) {
+    const auto empty = static_cast<std::size_t>(std::ranges::count(row.cells, ""));
+    return empty + 1 == row.cells.size() && names_network(title_line_of(row).text);
+  };
+  return !setting_.networks.empty() || std::ranges::any_of(setting_.title, has_address) ||
+         std::ranges::any_of(sample_, is_heading);
+}
+
 bool AddressTable::has_other_subject() const {
+  const bool has_network = has_titled_network();
   if (sample_.empty() || has_column_for(columns_, {"vlan", "vid", "rd"})) return false;
   for (std::size_t i = 0; i < columns_.size(); ++i)
     for (const CsvRecord& row : sample_) {
@@ -106,7 +114,6 @@ bool AddressTable::has_other_subject() const {
       if (!is_address_field(field) && !field.starts_with("dhcp_")) continue;
       const CellKind kind = kind_of_cell(row.cells[i]);
       if (is_address_kind(kind) || kind == CellKind::malformed) return false;
-      const bool has_network = !setting_.networks.empty() || !setting_.title.empty();
       if (has_network && (kind == CellKind::partial || (kind == CellKind::number && field == "ip")))
         return false;
     }

@@ -34,6 +34,7 @@ class AddressTable {
 
  private:
   void start(Findings& findings);
+  bool has_titled_network() const;
   bool has_other_subject() const;
   void read_title(Findings& findings);
   void read(const CsvRecord& row, Findings& findings);

@@ -39,7 +39,7 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
 
 struct FreeRows::Evidence {
   std::string_view address;
-  bool is_exported = false;  // ipam wrote the row.
+  bool is_stated = false;  // The row has the type or the reason of an object.
   bool has_free_status = false;
   bool has_free_word = false;
   bool has_network_word = false;
@@ -71,6 +71,7 @@ FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
   const std::string name = squeezed(column.header);
   if (is_one_of(field, {"ip", "range", "start"})) return {Role::address, {}};
   if (field == "type") return {Role::type, {}};
+  if (field == "reason") return {Role::reason, {}};
   if (field == "status") return {Role::status, {}};
   if (is_one_of(field, {"hostname", "name", "mac"})) return {Role::name, {}};
   if (is_one_of(field, {"cidr", "mask", "gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
@@ -95,16 +96,18 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     const std::string& cell = row.cells[i];
     const Role role = i < columns_.size() ? columns_[i].role : Role::detail;
     if (role == Role::context || (i < columns_.size() && cell == columns_[i].constant)) continue;
+    const bool may_be_device = role != Role::status && !lists_every_address_;
     if (role == Role::address) {
       if (evidence.address.empty() && !says_nothing(cell)) evidence.address = cell;
     } else if (says_nothing(cell)) {
       continue;
-    } else if (role == Role::type && is_one_of(cell, {"allocation", "reservation", "network"})) {
-      evidence.is_exported = true;
+    } else if (role == Role::reason ||
+               (role == Role::type && is_one_of(cell, {"allocation", "reservation", "network"}))) {
+      evidence.is_stated = true;
     } else if ((role == Role::used_flag && says_no(cell)) ||
                (role == Role::free_flag && says_yes(cell))) {
       evidence.has_free_word = true;
-    } else if (says_free(cell) && (role != Role::name || word_of(cell) != "spare")) {
+    } else if (says_free(cell) && !(may_be_device && word_of(cell) == "spare")) {
       (role == Role::status ? evidence.has_free_status : evidence.has_free_word) = true;
     } else if (says_network_address(cell)) {
       evidence.has_network_word = true;
@@ -119,7 +122,7 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
 
 RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const {
   const Evidence evidence = evidence_of(row);
-  if (evidence.is_exported || evidence.address.empty()) return RowUse::used;
+  if (evidence.is_stated || evidence.address.empty()) return RowUse::used;
   if (evidence.has_name)
     return evidence.has_free_status && lists_hosts_ ? RowUse::free : RowUse::used;
   if (const auto address = listed_address(evidence.address)) {

@@ -30,6 +30,7 @@ class FreeRows {
     address,
     context,  // It describes the network, or it numbers the rows.
     type,
+    reason,
     status,
     name,
     used_flag,

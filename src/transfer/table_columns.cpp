@@ -347,7 +347,12 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     has_name_detail = has_name_detail || field == "rd" || name == "domain";
     if (!field.empty() || cells[i].starts_with(metadata_column_prefix)) ++match.known;
   }
-  match.is_clear = match.key != SIZE_MAX || (vids != SIZE_MAX && has_vlan_detail) ||
+  // One word that is a column name in some language, such as "red", is not enough.
+  const bool has_key = match.key != SIZE_MAX &&
+                       (match.known > 1 || !field_of(cells[match.key]).empty() ||
+                        correction_for(cells[match.key], options) != nullptr ||
+                        squeezed(cells[match.key]).starts_with("dhcp"));
+  match.is_clear = has_key || (vids != SIZE_MAX && has_vlan_detail) ||
                    (match.has_name && has_name_detail);
   if (match.key == SIZE_MAX) match.key = vids;
   return match;

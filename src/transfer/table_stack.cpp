@@ -123,10 +123,16 @@ bool TableStack::is_new_header(std::size_t index) const {
   const bool is_apart = index == 0 ? follows_gap_ || !has_rows_
                                    : waiting_[index - 1].shape != Shape::data;
   if (row.header.known > 1 && !key.empty()) return true;
-  const bool has_addresses_below =
-      index + 1 < waiting_.size() && waiting_[index + 1].address == row.header.key;
-  return is_apart &&
-         (has_addresses_below || (row.header.known > 1 && data_rows_from(index + 1) == 0));
+  return is_apart && has_keys_below(index);
+}
+
+bool TableStack::has_keys_below(std::size_t index) const {
+  const std::size_t key = waiting_[index].header.key;
+  std::size_t below = index + 1;
+  if (below < waiting_.size() && waiting_[below].shape == Shape::blank) ++below;
+  if (key == SIZE_MAX || below >= waiting_.size()) return true;
+  const std::string_view cell = grid_cell(waiting_[below].record, key);
+  return begins_like_number(cell) || mentions_address(cell);
 }
 
 bool TableStack::has_second_header_row() const {
@@ -135,13 +141,15 @@ bool TableStack::has_second_header_row() const {
       upper.shape == Shape::title || upper.record.cells == waiting_[1].record.cells)
     return false;
   const GridRow& lower = waiting_[1];
-  if (is_new_header(0) && grid_cell(upper.record, 0) == "type") return false;
-  if (is_new_header(1) && lower.filled > 1)
-    return is_new_header(0) || !table_ || !continues_table(upper, follows_gap_);
-  if (!is_new_header(0) || lower.shape != Shape::text || lower.filled < 2) return false;
+  if (lower.filled < 2 || lower.address != SIZE_MAX || grid_cell(upper.record, 0) == "type")
+    return false;
+  if (!is_new_header(0))
+    return is_new_header(1) && (!table_ || !continues_table(upper, follows_gap_));
+  if (is_new_header(1) && has_keys_below(1)) return true;
   // The lower row names the parts of a merged cell.
   for (std::size_t i = 1; i < lower.record.cells.size(); ++i)
-    if (grid_cell(upper.record, i).empty() && !lower.record.cells[i].empty())
+    if (is_one_of(grid_cell(upper.record, i), {"", grid_cell(upper.record, i - 1)}) &&
+        !lower.record.cells[i].empty() && !lower.record.cells[i - 1].empty())
       return std::ranges::none_of(lower.record.cells, begins_like_number);
   return false;
 }

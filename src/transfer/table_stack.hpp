@@ -43,6 +43,7 @@ class TableStack {
   void take_first(Findings& findings);
   // These functions examine the first of the waiting rows, unless they take an index.
   bool is_new_header(std::size_t index) const;
+  bool has_keys_below(std::size_t index) const;
   bool has_second_header_row() const;
   bool is_header_ahead() const;
   bool is_unknown_header() const;
