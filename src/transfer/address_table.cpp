@@ -49,7 +49,8 @@ bool has_address_value(const std::vector<Field>& fields) {
 AddressTable::AddressTable(CsvRecord header, TableSetting setting)
     : header_(std::move(header)),
       setting_(with_dialect(std::move(setting), header_)),
-      dialect_rows_(setting_.dialect) {}
+      dialect_rows_(setting_.dialect),
+      interpreter_(setting_.ranges) {}
 
 void AddressTable::add(CsvRecord row, Findings& findings) {
   if (is_started_) return read(row, findings);
@@ -105,7 +106,11 @@ bool AddressTable::has_titled_network() const {
 
 bool AddressTable::has_other_subject() const {
   const bool has_network = has_titled_network();
-  if (sample_.empty() || has_column_for(columns_, {"vlan", "vid", "rd"})) return false;
+  const bool lists_ports = std::ranges::any_of(columns_, [](const TableColumn& column) {
+    return is_one_of(squeezed(column.header), {"port", "switchport", "interface", "ssid"});
+  });
+  if (sample_.empty() || (has_column_for(columns_, {"vlan", "vid", "rd"}) && !lists_ports))
+    return false;
   for (std::size_t i = 0; i < columns_.size(); ++i)
     for (const CsvRecord& row : sample_) {
       if (i >= row.cells.size()) continue;
@@ -122,6 +127,7 @@ bool AddressTable::has_other_subject() const {
 
 void AddressTable::read_title(Findings& findings) {
   TitleContext context{.sheet_name = setting_.sheet_name,
+                       .ranges = setting_.ranges,
                        .creates_networks = has_hosts_ && !is_skipped_,
                        .reads_vlan_lines = setting_.dialect != TableDialect::phpipam};
   for (const CsvRecord& row : sample_)
@@ -160,7 +166,8 @@ bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
   const bool is_alone = std::none_of(first + 1, row.cells.end(), is_filled);
   if (is_alone && has_hosts_ && names_network(*first) &&
       (!has_column_for(columns_, {"range"}) || !read_network(*first))) {
-    interpreter_.set_networks(add_title({title_line_of(row)}, {}, findings));
+    interpreter_.set_networks(
+        add_title({title_line_of(row)}, {.ranges = setting_.ranges}, findings));
     return true;
   }
   const bool is_remark =
@@ -229,7 +236,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   const bool is_stated = type != nullptr && (is_one_of(word_of(type->value), {"vrf", "label"}) ||
                                              type->value == "vlan");
   if (!is_stated && !has_address_value(fields)) {
-    const bool is_vlan = has_vid_field(fields) && !has_hosts_;
+    const bool is_vlan = has_vid_field(fields) && !(has_hosts_ && has_column_for(columns_, {"ip"}));
     const bool is_vrf = !is_vlan && may_list_vrfs_ && filled_field(fields, "name") != nullptr;
     if (!is_vlan && !is_vrf) {
       if (std::ranges::any_of(row.cells, mentions_address))
@@ -237,7 +244,8 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
                                 "column with another meaning: check the column mapping");
       return findings.ignore(std::string(placeless_row_kind));
     }
-    if (is_vlan && has_addresses_) fields.push_back({"implied", "true", {}});
+    if (is_vlan && (has_addresses_ || setting_.is_embedded))
+      fields.push_back({"implied", "true", {}});
     if (is_vrf && !has_addresses_ && has_column_for(columns_, {"rd"}))
       fields.push_back({"type", "vrf", {}});
   }

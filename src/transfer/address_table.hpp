@@ -21,6 +21,7 @@ struct TableSetting {
   bool is_embedded = false;
   std::vector<TitleLine> title = {};
   std::vector<ipam::Prefix> networks = {};  // They are already added, and apply without a title.
+  KnownRanges* ranges = nullptr;  // It outlives the table.
 };
 
 class AddressTable {

@@ -39,6 +39,7 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
 
 struct FreeRows::Evidence {
   std::string_view address;
+  std::string_view network;
   bool is_stated = false;  // The row has the type or the reason of an object.
   bool has_free_status = false;
   bool has_free_word = false;
@@ -56,7 +57,7 @@ FreeRows::FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sa
     const auto is_filled = [i](const CsvRecord& row) {
       return i < row.cells.size() && !row.cells[i].empty();
     };
-    if (judged.role != Role::address && judged.role != Role::context && judged.constant.empty() &&
+    if (judged.role > Role::context && judged.constant.empty() &&
         (!is_unnamed || std::ranges::any_of(sample, is_filled)))
       lists_hosts_ = true;
     if (columns[i].field == "ip" && has_consecutive_addresses(sample, i))
@@ -70,11 +71,12 @@ FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
   const std::string& field = column.field;
   const std::string name = squeezed(column.header);
   if (is_one_of(field, {"ip", "range", "start"})) return {Role::address, {}};
+  if (field == "cidr") return {Role::network, {}};
   if (field == "type") return {Role::type, {}};
   if (field == "reason") return {Role::reason, {}};
   if (field == "status") return {Role::status, {}};
   if (is_one_of(field, {"hostname", "name", "mac"})) return {Role::name, {}};
-  if (is_one_of(field, {"cidr", "mask", "gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
+  if (is_one_of(field, {"mask", "gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
       is_one_of(name, {"#", "no", "nr", "n°", "№", "序号", "stt", "index"}))
     return {Role::context, {}};
   if (is_one_of(name, {"used", "inuse", "assigned", "allocated", "belegt", "vergeben"}))
@@ -99,6 +101,8 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     const bool may_be_device = role != Role::status && !lists_every_address_;
     if (role == Role::address) {
       if (evidence.address.empty() && !says_nothing(cell)) evidence.address = cell;
+    } else if (role == Role::network) {
+      evidence.network = cell;
     } else if (says_nothing(cell)) {
       continue;
     } else if (role == Role::reason ||
@@ -114,7 +118,8 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     } else if (says_broadcast(cell)) {
       evidence.has_broadcast_word = true;
     } else {
-      (role == Role::name ? evidence.has_name : evidence.has_detail) = true;
+      const bool is_name = role == Role::name && word_of(cell) != "reserved";
+      (is_name ? evidence.has_name : evidence.has_detail) = true;
     }
   }
   return evidence;
@@ -129,14 +134,19 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
     // The first and the last address of a network are aligned to at least four addresses.
     const auto offset = static_cast<unsigned>(address->value % 4);
     const auto is_boundary = [&address](const ipam::Prefix& network) {
+      if (network.length >= ipam::bits_of(network.base.family) - 1) return false;
       return *address == network.base ||
              (*address == network.last() && address->family == ipam::Family::ipv4);
     };
     const bool is_named = (evidence.has_network_word && offset == 0 &&
                            (lists_every_address_ || !evidence.has_detail)) ||
                           (evidence.has_broadcast_word && offset == 3);
-    if (is_named || (lists_every_address_ && std::ranges::any_of(networks, is_boundary)))
-      return RowUse::boundary;
+    if (is_named) return RowUse::boundary;
+    if (lists_every_address_) {
+      const auto own = ipam::parse_prefix(evidence.network);
+      if (own ? is_boundary(*own) : std::ranges::any_of(networks, is_boundary))
+        return RowUse::boundary;
+    }
   }
   // A range next to a network describes that network, and the words are about the network too.
   if (has_networks_ && !lists_hosts_) return RowUse::used;

@@ -28,6 +28,7 @@ class FreeRows {
  private:
   enum class Role : std::uint8_t {
     address,
+    network,
     context,  // It describes the network, or it numbers the rows.
     type,
     reason,

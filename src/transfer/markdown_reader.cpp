@@ -195,8 +195,9 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
   }
   if (!table_) {
     end_title(findings);
-    table_.emplace(*header_,
-                   TableSetting{.is_embedded = true, .networks = sections_.back().networks});
+    table_.emplace(*header_, TableSetting{.is_embedded = true,
+                                          .networks = sections_.back().networks,
+                                          .ranges = &ranges_});
   }
   table_->add(std::move(row), findings);
 }
@@ -213,7 +214,7 @@ void MarkdownReader::end_title(Findings& findings) {
   const std::vector<TitleLine> title = std::exchange(title_, {});
   const auto has_address = [](const TitleLine& line) { return mentions_address(line.text); };
   if (std::ranges::none_of(title, has_address)) return;
-  std::vector<ipam::Prefix> networks = add_title(title, {}, findings);
+  std::vector<ipam::Prefix> networks = add_title(title, {.ranges = &ranges_}, findings);
   if (networks.empty()) return;
   sections_.back().networks = std::move(networks);
   has_table_ = true;

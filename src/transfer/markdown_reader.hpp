@@ -33,6 +33,7 @@ class MarkdownReader final : public FormatReader {
   void end_title(Findings& findings);
   void end_table(Findings& findings);
 
+  KnownRanges ranges_;
   std::string partial_line_;
   std::uint64_t line_ = 0;
   std::optional<TitleLine> previous_;  // The next line shows whether this one is a header.

@@ -57,6 +57,7 @@ bool may_be_title_row(const CsvRecord& record, std::size_t count) {
 class SheetReader::Grid {
  public:
   explicit Grid(TableSetting setting) : setting_(std::move(setting)) {
+    setting_.ranges = &ranges_;
     stacks_.emplace_back(setting_);
   }
 
@@ -135,7 +136,8 @@ class SheetReader::Grid {
     stacks_.clear();
   }
 
-  const TableSetting setting_;
+  KnownRanges ranges_;
+  TableSetting setting_;
   std::deque<CsvRecord> waiting_;
   std::vector<std::size_t> starts_ = {0};  // the first column of each stack
   std::deque<TableStack> stacks_;

@@ -173,6 +173,18 @@ void translate_network_status(std::vector<Field>& fields, std::uint64_t line, Fi
   }
 }
 
+// People also write the name of the router, or "Reserved", in place of its address.
+void check_gateway_word(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  Field* const gateway = filled_field(fields, "gateway");
+  if (gateway == nullptr || gateway->label == "gateway" ||
+      gateway->value.find_first_of(".:") != std::string::npos ||
+      kind_of_cell(gateway->value) != CellKind::text)
+    return;
+  findings.warn(line, fmt::format("the column {:?} has a value that is not an address, so the "
+                                  "network has no gateway", gateway->label));
+  gateway->name.clear();
+}
+
 // Also converts the end of a lease to RFC 3339. Rows of our own exports are imported as they are.
 bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   const Field* const type = filled_field(fields, "type");
@@ -251,8 +263,10 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (!complete_addresses(fields, line, findings)) return;
   check_stated_type(fields);
   mark_dhcp_block(fields);
-  if (filled_field(fields, "ip") == nullptr && network_of_row(fields))
+  if (filled_field(fields, "ip") == nullptr && network_of_row(fields)) {
     translate_network_status(fields, line, findings);
+    check_gateway_word(fields, line, findings);
+  }
   const std::vector<Field> further = take_further_addresses(fields);
   if (further.size() >= row_addresses_max)
     return findings.refuse(line, fmt::format("the row has more than {} addresses: split the row",
@@ -268,8 +282,7 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
     add_plain(std::move(copy), line, findings);
   }
   for (const ReservationRow& pool : pools)
-    if (std::ranges::count(previous_pools_, pool) == 0) findings.add(line, pool);
-  if (!pools.empty()) previous_pools_ = pools;
+    if (ranges_ == nullptr || ranges_->add(pool)) findings.add(line, pool);
 }
 
 bool RowInterpreter::complete_addresses(std::vector<Field>& fields, std::uint64_t line,
@@ -355,7 +368,12 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     if (is_one_of(field.name, {"", "gateway", "range", "start", "end", "end_ip", "hostname"}) &&
         !warned_.contains(field.label) && mentions_address(field.value))
       suspects.push_back(field);
+  const Field* const type = filled_field(fields, "type");
+  const bool is_stated = type != nullptr && type->label == "type";
   Reading reading = object_of(std::move(fields));
+  const auto* range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
+  if (range != nullptr && ranges_ != nullptr && !is_stated && !ranges_->add(*range))
+    return findings.ignore("repeated range");
   for (const Field& field : suspects) {
     if (!reading.object) break;
     if (!field.name.empty() && !has_metadata_key(*reading.object, metadata_key(field.label)))

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "transfer/fields.hpp"
+#include "transfer/known_ranges.hpp"
 
 namespace transfer {
 
@@ -22,6 +23,9 @@ std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields);
 // Adds the rows of one table to the findings.
 class RowInterpreter {
  public:
+  // Without `ranges`, a range is added as often as it occurs.
+  explicit RowInterpreter(KnownRanges* ranges = nullptr) : ranges_(ranges) {}
+
   // The networks that a title names. They complete addresses such as ".5".
   void set_networks(std::vector<ipam::Prefix> networks) { networks_ = std::move(networks); }
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
@@ -38,8 +42,7 @@ class RowInterpreter {
 
   std::vector<ipam::Prefix> networks_;
   std::set<std::string> warned_;  // the labels of the columns that have a warning about addresses
-  std::vector<ReservationRow>
-      previous_pools_;  // Merged cells repeat a range in the following rows.
+  KnownRanges* ranges_;
 };
 
 }  // namespace transfer

@@ -181,7 +181,9 @@ class TitleParser {
       if (!span) continue;
       const bool is_range = span->first != span->last;
       if (detail.field == "dhcp_range" && is_range) {
-        pools.push_back({detail.line, ReservationRow{"", span->first, span->last, "DHCP range"}});
+        const ReservationRow pool{"", span->first, span->last, "DHCP range"};
+        if (context_.ranges == nullptr || context_.ranges->add(pool))
+          pools.push_back({detail.line, pool});
         return true;
       }
       if (detail.field != "gateway" || is_range || named->row.gateway) return false;

@@ -9,6 +9,7 @@
 
 #include "transfer/csv_records.hpp"
 #include "transfer/findings.hpp"
+#include "transfer/known_ranges.hpp"
 
 namespace transfer {
 
@@ -30,6 +31,7 @@ struct TitleContext {
   std::vector<ipam::Address> hosts = {};
   std::optional<ipam::Address> gateway = {};  // from a column of the table
   std::string sheet_name = {};
+  KnownRanges* ranges = nullptr;
   bool creates_networks = true;
   bool reads_vlan_lines = true;  // A line without a network may name the VLAN.
 };

@@ -108,6 +108,8 @@ TEST_CASE("columns are judged by their names and their values") {
       {"Subnet,Status\n10.0.0.0/24,Assigned\n10.0.1.0/24,Planned\n10.0.2.0/24,Available\n",
        "10.0.0.0/24 status=active\n10.0.1.0/24 status=reserved\n10.0.2.0/24 status=Available\n"},
       {"VLAN,Subnet\nLab (10),10.0.0.0/24\n", "10.0.0.0/24 vlan=10 vlan_name=Lab\n"},
+      {"Subnet,Gateway\n10.0.0.0/24,.1 (core)\n10.0.1.0/24,ISP\n",
+       "10.0.0.0/24 gateway=10.0.0.1 gateway note=core\n10.0.1.0/24 gateway=ISP\n"},
       {"Name,IP\nServers,\na,10.0.0.5\n", "10.0.0.5 host=a\n"},
   });
 }
@@ -121,6 +123,8 @@ TEST_CASE("DHCP ranges become reservations") {
       {"Subnet,DHCP Start,DHCP End\n10.0.0.0/24,10,20\n", "10.0.0.0/24\n10.0.0.10-10.0.0.20\n"},
       {"Subnet,DHCP,\n,From,To\n10.0.0.0/24,.10,.20\n", "10.0.0.0/24\n10.0.0.10-10.0.0.20\n"},
       {"Subnet,DHCP Range\n10.0.0.0/24,static\n", "10.0.0.0/24 dhcp range=static\n"},
+      {"Subnet,DHCP\n10.0.0.0/24,.10-.20\n,\nRange,Use\n10.0.0.10-20,Clients\n",
+       "10.0.0.0/24\n10.0.0.10-10.0.0.20\n"},
       {"DHCP Range\n10.0.0.10-20\n", "10.0.0.10-10.0.0.20\n"},
       {"IP,Description\n10.0.0.10-20,DHCP pool\n", "10.0.0.10-10.0.0.20\n"},
   });
@@ -151,6 +155,9 @@ TEST_CASE("free addresses do not become allocations") {
        "10.0.0.1 host=a no=1 site=X\n"},
       {"IP,Host\n10.0.0.1,FREI\n10.0.0.5,<free>\n10.0.0.7,Свободен\n10.0.0.9,spare\n",
        "10.0.0.9 host=spare\n"},
+      {"Subnet,IP,Host\n10.0.0.0/30,10.0.0.0,Reserved\n10.0.0.0/30,10.0.0.1,a\n"
+       "10.0.0.0/30,10.0.0.2,\n10.0.0.0/30,10.0.0.3,Reserved\n",
+       "10.0.0.1 host=a\n"},
       {"IP,In use\n10.0.0.1,no\n10.0.0.5,yes\n", "10.0.0.5 in use=yes\n"},
       {"IP,Description\n10.0.0.0,Network\n10.0.0.9,a\n10.0.0.255,Broadcast\n", "10.0.0.9 text=a\n"},
       {"IP\n10.0.0.1\n10.0.0.2\n10.0.0.3\n10.0.0.4\n", "10.0.0.1\n10.0.0.2\n10.0.0.3\n10.0.0.4\n"},
@@ -187,8 +194,9 @@ TEST_CASE("a sheet may have titles, totals and several tables") {
 
 TEST_CASE("the name of a sheet may name its network, and a sheet may have no table") {
   CHECK(Imported().sheet("10.0.0.0_24", "IP,Host\n.5,a\n") == "10.0.0.0/24\n10.0.0.5 host=a\n");
-  for (const std::string_view text : {"Ask the NOC\n", "Name,Address\nAda,1 Elm St\n",
-                                      "Name,Description\nAda,Admin\n"}) {
+  for (const std::string_view text :
+       {"Ask the NOC\n", "Port,VLAN,Description\n1,10,uplink\n", "Name,Address\nAda,1 Elm St\n",
+        "Name,Description\nAda,Admin\n"}) {
     Imported notes;
     CHECK(notes.sheet("Notes", text) == "no table");
     CHECK(notes.warns_of("\"Notes\""));
