@@ -100,9 +100,12 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     if (role == Role::context || (i < columns_.size() && cell == columns_[i].constant)) continue;
     const bool may_be_device = role != Role::status && !lists_every_address_;
     if (role == Role::address) {
-      if (evidence.address.empty() && !says_nothing(cell)) evidence.address = cell;
+      if (evidence.address.empty() && (ipam::parse_address(cell) || !says_nothing(cell))) evidence.address = cell;
     } else if (role == Role::network) {
       evidence.network = cell;
+    } else if (cell.find_first_of("0123456789") != std::string::npos) {
+      // None of the words below has a digit, so most cells need no further work.
+      (role == Role::name ? evidence.has_name : evidence.has_detail) = true;
     } else if (says_nothing(cell)) {
       continue;
     } else if (role == Role::reason ||

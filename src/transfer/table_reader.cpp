@@ -1,6 +1,7 @@
 #include "transfer/table_reader.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/ascii.hpp"
@@ -21,6 +22,10 @@ struct CsvLayout {
   std::size_t data_rows = 0;     // rows with several cells, of which one is just an address
   std::size_t rows = 0;
   bool is_infoblox = false;
+
+  auto rank() const {
+    return std::tuple(known > 0 || has_text_header, data_rows > 0, known, data_rows);
+  }
 };
 
 bool names_separator(std::string_view text) {
@@ -63,9 +68,7 @@ CsvLayout csv_layout_of(std::string_view head, const ReadOptions& options) {
   CsvLayout best{.separator = separators.front()};
   for (const char separator : separators) {
     const CsvLayout layout = csv_layout_with(separator, head, options);
-    if (layout.known > best.known || (layout.known == 0 && best.known == 0 &&
-                                      layout.data_rows > best.data_rows))
-      best = layout;
+    if (layout.rank() > best.rank()) best = layout;
   }
   return best;
 }

@@ -107,6 +107,7 @@ TEST_CASE("columns are judged by their names and their values") {
       {"a,10.0.0.5,Rack 1\nb,10.0.0.6,\n", "10.0.0.5 host=a text=Rack 1\n10.0.0.6 host=b\n"},
       {"Subnet,Status\n10.0.0.0/24,Assigned\n10.0.1.0/24,Planned\n10.0.2.0/24,Available\n",
        "10.0.0.0/24 status=active\n10.0.1.0/24 status=reserved\n10.0.2.0/24 status=Available\n"},
+      {"IP\tv4 only,Host\n10.0.0.5,a\n", "10.0.0.5 host=a\n"},
       {"VLAN,Subnet\nLab (10),10.0.0.0/24\n", "10.0.0.0/24 vlan=10 vlan_name=Lab\n"},
       {"Subnet,Gateway\n10.0.0.0/24,.1 (core)\n10.0.1.0/24,ISP\n",
        "10.0.0.0/24 gateway=10.0.0.1 gateway note=core\n10.0.1.0/24 gateway=ISP\n"},
@@ -236,10 +237,10 @@ TEST_CASE("the same subnet in two sections of phpIPAM needs two VRFs") {
 }
 
 TEST_CASE("a Markdown document may have several tables, and its headings name their networks") {
-  constexpr std::string_view document = R"(# Plan
+  constexpr std::string_view document = R"md(# Plan
 | VLAN | Subnet | Purpose |
 |--:|:--|---|
-| **10** | `10.0.0.0/24` | [Lab](lab.md) \| test |
+| **10** | `10.0.0.0/24` | [Lab](#lab) \| test |
 
 ## Office (10.0.1.0/24)
 - **Gateway:** 10.0.1.1
@@ -258,7 +259,7 @@ IP | Host
 | IP | Host |
 |---|---|
 | 10.0.1.7 | example |
-```)";
+```)md";
   CHECK(MarkdownReader::match(document) == Match::certain);
   Imported plan;
   CHECK(plan.file<MarkdownReader>(document) ==
