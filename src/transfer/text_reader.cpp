@@ -39,7 +39,14 @@ std::string_view around_wrong_byte(std::string_view line) {
   return line.substr(first, last - first);
 }
 
-std::string not_utf8(std::string_view line) {
+// Whether the line is typical of XML or of a router's configuration, which can contain passwords.
+bool is_configuration_line(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
+  return line.starts_with('<') || line.starts_with('/') || line.starts_with("config ") ||
+         line.starts_with("option ") || line.find('=') != std::string_view::npos;
+}
+
+std::string not_utf8(std::string_view line, bool may_quote) {
   const std::string_view word = around_wrong_byte(line);
   std::string text = "this is not UTF-8";
   const auto readings = readings_of(word);
@@ -49,8 +56,9 @@ std::string not_utf8(std::string_view line) {
                   "such as windows-1251 for Cyrillic, windows-1253 for Greek, windows-1255 for "
                   "Hebrew, gbk for Chinese or shift_jis for Japanese";
   for (const PageReading& reading : readings)
-    text += fmt::format("{} \"{}\" by {}", &reading == readings.data() ? ", but" : " or",
-                        reading.text, reading.page);
+    if (may_quote)
+      text += fmt::format("{} \"{}\" by {}", &reading == readings.data() ? ", but" : " or",
+                          reading.text, reading.page);
   return text + ": save the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
                 "(--encoding in the CLI, encoding in the API)";
 }
@@ -188,6 +196,7 @@ void TextReader::end_line(std::string_view line, std::string& text, Findings& fi
 }
 
 void TextReader::append(std::string_view piece, std::string& text, Findings& findings) {
+  is_configuration_ = is_configuration_ || is_configuration_line(piece);
   if (is_ascii(piece)) {
     text += piece;
     return;
@@ -206,7 +215,7 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
   const auto readings = readings_of(piece);
   if (utf8_line_ != 0 || readings.size() != 1 || (readings.front().pages & pages_) == 0 ||
       !has_only_accents(piece)) {
-    findings.refuse(line_, not_utf8(piece));
+    findings.refuse(line_, not_utf8(piece, !is_configuration_));
     text += decode_windows_1252(piece);  // so that more errors are found
     return;
   }

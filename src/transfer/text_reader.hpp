@@ -47,6 +47,7 @@ class TextReader {
   bool after_return_ = false;      // a "\n" belongs to the "\r" before it
   bool is_empty_ = true;           // no line but empty ones so far
   bool is_fenced_ = false;
+  bool is_configuration_ = false;  // Errors do not quote such a file.
   std::uint64_t line_ = 1;
   std::uint64_t utf8_line_ = 0;  // the last one with a letter beyond ASCII in UTF-8; 0: none
   std::uint64_t page_line_ = 0;  // the last one that was of a code page

@@ -68,6 +68,13 @@ TEST_CASE("a code page is read where only one text of words comes of it") {
   CHECK(std::get<NetworkRow>(reader.findings().rows()[0].object).description == "Genève");
 }
 
+TEST_CASE("an encoding error does not quote a configuration, which can contain passwords") {
+  const std::string errors =
+      errors_of(Format::automatic, "/ppp secret\nadd name=a password=\\\n    Gen\xe8ve\n");
+  CHECK(errors.starts_with("3: this is not UTF-8: save"));
+  CHECK(errors.find("Gen") == std::string::npos);
+}
+
 TEST_CASE("a file of two encodings, or one that is cut off, is refused by its line") {
   const std::string japanese = "\x83W\x83M\x83Q\x83J";
   CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8," + japanese + "\n")
