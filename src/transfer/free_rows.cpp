@@ -100,7 +100,8 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     if (role == Role::context || (i < columns_.size() && cell == columns_[i].constant)) continue;
     const bool may_be_device = role != Role::status && !lists_every_address_;
     if (role == Role::address) {
-      if (evidence.address.empty() && (ipam::parse_address(cell) || !says_nothing(cell))) evidence.address = cell;
+      if (evidence.address.empty() && (ipam::parse_address(cell) || !says_nothing(cell)))
+        evidence.address = cell;
     } else if (role == Role::network) {
       evidence.network = cell;
     } else if (cell.find_first_of("0123456789") != std::string::npos) {
