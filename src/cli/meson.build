@@ -11,7 +11,7 @@ cli_sources = files(
   'common/endpoint.cpp', 'common/output.cpp', 'completion.cpp', 'man_page.cpp',
   'reference_commands.cpp', 'run.cpp', 'target.cpp',
   'commands/label_commands.cpp', 'support/place_options.cpp', 'support/records.cpp',
-  'commands/vlan_commands.cpp',
+  'commands/vlan_commands.cpp', 'support/xls_cells.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp',
   'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp')

@@ -13,6 +13,7 @@
 
 #include "base/result.hpp"
 #include "transfer/row.hpp"
+#include "transfer/workbook/options.hpp"
 
 namespace transfer {
 
@@ -61,6 +62,7 @@ class SourceOrder {
 struct ReadOptions {
   std::vector<ColumnUse> columns = {};  // the user's corrections
   std::optional<ipam::TimeMs> now = {};  // for leases that have ended
+  transfer::workbook::Options workbook = {};
   // Returns the decoded text of a file that the input includes, or the reason why it cannot be
   // read. The server leaves this empty, because it never opens a file that an upload names.
   std::function<base::Result<std::string, std::string>(std::string_view path)> read_include = {};

@@ -9,6 +9,7 @@
 #include "transfer/markdown_reader.hpp"
 #include "transfer/plan_formats.hpp"
 #include "transfer/table_reader.hpp"
+#include "transfer/workbook/workbook_reader.hpp"
 
 namespace transfer {
 namespace {
@@ -34,6 +35,9 @@ const auto format_table = std::to_array<FormatEntry>({
     {Format::markdown, "markdown", MarkdownReader::match, make_default<MarkdownReader>},
 
     // Workbooks.
+    {Format::xlsx, "xlsx", workbook::match_xlsx, make_default<workbook::WorkbookReader>, true},
+    {Format::ods, "ods", workbook::match_ods, make_default<workbook::WorkbookReader>, true},
+    {Format::xls, "xls", workbook::match_xls, make_default<workbook::WorkbookReader>, true},
 
     // Hosts files and DHCP servers on Unix.
     {Format::hosts, "hosts", dhcp::match_hosts, dhcp::make_hosts},

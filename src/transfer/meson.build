@@ -10,6 +10,10 @@ transfer_sources += files('address_table.cpp', 'cell_values.cpp', 'free_rows.cpp
   'table_row.cpp', 'table_stack.cpp', 'table_title.cpp', 'table_words.cpp')
 
 # Workbooks.
+transfer_sources += files('workbook/cell_text.cpp', 'workbook/grid.cpp',
+  'workbook/ods_reader.cpp', 'workbook/workbook_reader.cpp', 'workbook/xls_reader.cpp',
+  'workbook/xlsx_reader.cpp', 'workbook/xlsx_writer.cpp', 'workbook/zip_reader.cpp',
+  'workbook/zip_writer.cpp')
 
 # Hosts files and DHCP servers on Unix.
 transfer_sources += files('dhcp/collector.cpp', 'dhcp/dhcpd_lexer.cpp', 'dhcp/dhcpd_reader.cpp',

@@ -143,35 +143,14 @@ struct ToTexts {
   }
 };
 
-void write_csv_header(std::string& out, bool has_catalog_columns) {
-  for (const auto& [name, text] : columns) out += fmt::format("{},", name);
-  out += "tags,metadata";
-  for (const auto& [name, text] : later_columns) out += fmt::format(",{}", name);
-  if (has_catalog_columns)
-    for (const auto& [name, text] : catalog_columns) out += fmt::format(",{}", name);
-  out += '\n';
-}
-
-void write_csv(std::string& out, const Texts& texts, ForWhom readers, bool has_catalog_columns) {
-  const auto append = [&](const std::string& text) {
-    const bool is_marked = readers == ForWhom::people && needs_text_mark(text);
-    append_csv(out, is_marked ? "'" + text : text);
-  };
-  for (const auto& [name, text] : columns) {
-    append(texts.*text);
-    out += ',';
+void write_csv(std::string& out, const std::vector<std::string>& cells, ForWhom readers) {
+  for (const std::string& text : cells) {
+    if (&text != &cells.front()) out += ',';
+    if (readers == ForWhom::people && needs_text_mark(text))
+      append_csv(out, "'" + text);
+    else
+      append_csv(out, text);
   }
-  append(join_tags(texts.tags));
-  out += ',';
-  if (!texts.metadata.empty()) append_csv(out, metadata_json(texts.metadata));
-  const auto append_all = [&](const auto& names) {
-    for (const auto& [name, text] : names) {
-      out += ',';
-      append(texts.*text);
-    }
-  };
-  append_all(later_columns);
-  if (has_catalog_columns) append_all(catalog_columns);
   out += '\n';
 }
 
@@ -221,6 +200,7 @@ std::optional<ExportFormat> parse_export_format(std::string_view text) {
   if (text == "json") return ExportFormat::json;
   if (text == "hosts") return ExportFormat::hosts;
   if (text == "zone") return ExportFormat::zone;
+  if (text == "xlsx") return ExportFormat::xlsx;
   return std::nullopt;
 }
 
@@ -230,19 +210,48 @@ std::string_view media_type(ExportFormat format) {
     case ExportFormat::json: return "application/x-ndjson";
     case ExportFormat::hosts: return "text/plain; charset=utf-8";
     case ExportFormat::zone: return "text/dns";
+    case ExportFormat::xlsx:
+      return "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
   }
   UNREACHABLE();
 }
 
+std::vector<std::string> table_header(bool has_catalog_columns) {
+  std::vector<std::string> header;
+  const auto add_all = [&](const auto& names) {
+    for (const auto& [name, text] : names) header.emplace_back(name);
+  };
+  add_all(columns);
+  header.insert(header.end(), {"tags", "metadata"});
+  add_all(later_columns);
+  if (has_catalog_columns) add_all(catalog_columns);
+  return header;
+}
+
+std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns) {
+  Texts texts = std::visit(ToTexts(), object);
+  std::vector<std::string> cells;
+  cells.reserve(std::size(columns) + 2 + later_columns.size() + std::size(catalog_columns));
+  const auto add_all = [&](const auto& names) {
+    for (const auto& [name, text] : names) cells.push_back(std::move(texts.*text));
+  };
+  add_all(columns);
+  cells.push_back(join_tags(texts.tags));
+  cells.push_back(texts.metadata.empty() ? "" : metadata_json(texts.metadata));
+  add_all(later_columns);
+  if (has_catalog_columns) add_all(catalog_columns);
+  return cells;
+}
+
 void Writer::begin(std::string& out) const {
-  if (format_ == ExportFormat::csv) write_csv_header(out, has_catalog_columns_);
+  if (format_ == ExportFormat::csv) write_csv(out, table_header(has_catalog_columns_), readers_);
   if (format_ == ExportFormat::hosts) out += "# by ipam\n";
 }
 
 void Writer::write(std::string& out, const Object& object,
                    const std::vector<std::string>& resets) const {
   if (format_ == ExportFormat::csv)
-    return write_csv(out, std::visit(ToTexts(), object), readers_, has_catalog_columns_);
+    return write_csv(out, table_cells(object, has_catalog_columns_), readers_);
   if (format_ == ExportFormat::json) {
     write_json(out, std::visit(ToTexts(), object), resets);
     return;

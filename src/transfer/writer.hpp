@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "transfer/row.hpp"
@@ -17,16 +18,22 @@ enum class ExportFormat : std::uint8_t {
   json,   // what Format::json reads: one object a line
   hosts,  // hosts(5)
   zone,   // a master file of RFC 1035 §5, of a forward or a reverse zone
+  xlsx,   // an Excel workbook with the columns of csv
 };
+inline constexpr std::string_view export_format_names = "csv, json, xlsx, hosts or zone";
 std::optional<ExportFormat> parse_export_format(std::string_view text);
 std::string_view media_type(ExportFormat format);
+
+// The header and the cells of an exported table. See Writer::add_catalog_columns().
+std::vector<std::string> table_header(bool has_catalog_columns);
+std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns);
 
 // Of a CSV: people open it in a spreadsheet, which would calculate some texts (spreadsheet.hpp).
 enum class ForWhom : std::uint8_t { people, programs };
 
 class Writer {
  public:
-  // REQUIRES: not zone, which ZoneWriter writes.
+  // REQUIRES: the format is not zone or xlsx, which ZoneWriter and XlsxWriter write.
   explicit Writer(ExportFormat format, ForWhom readers = ForWhom::people)
       : format_(format), readers_(readers) {}
 

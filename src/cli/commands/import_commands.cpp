@@ -18,6 +18,7 @@
 #include "cli/support/import_includes.hpp"
 #include "cli/support/import_output.hpp"
 #include "cli/support/import_spool.hpp"
+#include "cli/support/xls_cells.hpp"
 #include "transfer/reader.hpp"
 
 namespace cli {
@@ -82,6 +83,8 @@ class Importer {
 
   // Checks all of it; what is wrong is told line by line.
   CommandResult read_file(Input& input) {
+    reader_.options().workbook = {transfer::workbook::local_unpacked_bytes_max, read_xls_cells,
+                                  [this] { return keep_rows().ok(); }};
     std::istream& stream = input.stream();
     std::string bytes(read_bytes, '\0');
     while (stream && !reader_.findings().is_over() && !has_too_many_errors()) {

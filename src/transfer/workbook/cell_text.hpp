@@ -1,0 +1,51 @@
+// Converts the values that a workbook stores to the text that its user sees. Numbers and dates do
+// not depend on the user's locale here: 1234.5 and 2030-01-31 12:00:00. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace transfer::workbook {
+
+// The parts of a number format (ECMA-376 Part 1 §18.8.31) that change what a number means.
+struct NumberFormat {
+  enum class Kind : std::uint8_t { number, percent, date, duration };
+  Kind kind = Kind::number;
+  bool has_separators = false;  // for thousands
+  // The text around the digits of an integer, as in "10.0.0."0. Empty means only the digits.
+  std::string pattern = {};
+};
+NumberFormat parse_number_format(std::string_view code);
+NumberFormat built_in_number_format(std::uint32_t id);
+
+std::optional<double> parse_number(std::string_view text);
+// Returns nothing unless the whole text is a decimal integer.
+std::optional<std::uint32_t> parse_index(std::string_view text);
+
+// With `is_1904`, day 0 is 1904-01-01, as in workbooks from old versions of Excel for Mac.
+std::string number_text(double number, const NumberFormat& format = {}, bool is_1904 = false);
+// If dots separate thousands in the user's locale, a spreadsheet program stores 192.168.100.200 as
+// the number 192168100200. Returns the address that was typed, if the number can be one.
+std::optional<std::string> address_in_number(double number);
+// Converts a date of ISO 8601 to the form that number_text() returns.
+std::string iso_date_text(std::string_view date);
+
+// Removes white space, including line breaks, from both ends.
+std::string_view stripped(std::string_view text);
+
+// Strings in .xlsx write characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). An escape has the role
+// of quotes in CSV: it keeps white space at the ends of a value, and a leading apostrophe.
+// escaped() also escapes XML. unescaped() takes parsed text and returns it as a CSV cell.
+std::string escaped(std::string_view text);
+std::string unescaped(std::string_view text);
+
+struct CellPlace {
+  std::uint32_t row = 0;     // from 1
+  std::uint32_t column = 0;  // from 0
+};
+std::string cell_name(CellPlace place);  // such as "B4"
+std::optional<CellPlace> parse_cell_name(std::string_view name);
+
+}  // namespace transfer::workbook

@@ -1,0 +1,177 @@
+#include "transfer/workbook/grid.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/utf8.hpp"
+#include "transfer/limits.hpp"
+#include "transfer/workbook/options.hpp"
+#include "transfer/workbook/zip_reader.hpp"
+
+namespace transfer::workbook {
+
+namespace {
+
+// A row and a cell count this much besides their text, which limits their number too.
+constexpr std::size_t row_cost_bytes = 64;
+constexpr std::size_t cell_cost_bytes = 16;
+constexpr std::size_t column_cost_bytes = 4;  // in each row, even if the cell is empty
+
+// Cuts a name or an error value that is repeated in messages.
+std::string shortened_name(std::string_view text) {
+  constexpr std::size_t name_bytes_max = 128;
+  text = text.substr(0, name_bytes_max);
+  while (!base::is_utf8(text)) text.remove_suffix(1);
+  return std::string(text);
+}
+
+}  // namespace
+
+void Grid::Tally::add(CellPlace place, std::string_view value) {
+  if (count++ > 0) return;
+  first = place;
+  text = shortened_name(value);
+}
+
+std::string Grid::Tally::cells() const {
+  if (count == 1) return "cell " + cell_name(first);
+  return fmt::format("cell {} (and {} more like it)", cell_name(first), count - 1);
+}
+
+void Grid::count_sheet() {
+  if (++sheet_count_ > sheets_max)
+    stop(fmt::format("the workbook has more than {} sheets: split it", sheets_max));
+}
+
+void Grid::begin_sheet(std::string_view name) {
+  count_sheet();
+  sheet_ = {};
+  sheet_.name = name.empty() ? fmt::format("Sheet{}", sheet_count_) : shortened_name(name);
+  findings_.set_source(sheet_.name);
+}
+
+void Grid::end_sheet() {
+  end_row();
+  if (is_over()) return;
+  if (sheet_.has_begun) sink_.end_sheet();
+  if (const Tally& tally = sheet_.errors; tally.count > 0)
+    findings_.warn(tally.first.row,
+                   fmt::format("{} contains the error {:?} and was read as empty: fix its formula",
+                               tally.cells(), tally.text));
+  if (const Tally& tally = sheet_.addresses; tally.count > 0)
+    findings_.warn(tally.first.row,
+                   fmt::format("{} is a number with thousands separators and was read as the "
+                               "address {}: format addresses as text", tally.cells(), tally.text));
+  if (const Tally& tally = sheet_.uncalculated; tally.count > 0)
+    findings_.refuse(tally.first.row,
+                     fmt::format("{} has a formula whose result is not stored in the file: open "
+                                 "the workbook in a spreadsheet program, recalculate it and save "
+                                 "it", tally.cells()));
+  if (const Tally& tally = sheet_.outside; tally.count > 0)
+    findings_.refuse(tally.first.row,
+                     fmt::format("{} is beyond the limit of {} columns: move or delete it",
+                                 tally.cells(), columns_max));
+  sheet_ = {};
+  findings_.set_source({});
+}
+
+void Grid::skip_hidden_sheet(std::string_view name) {
+  count_sheet();
+  findings_.warn(0, fmt::format("the sheet {:?} is hidden and was not imported: unhide it if you "
+                                "want to import it", shortened_name(name)));
+}
+
+void Grid::merge(const Merge& range) {
+  if (sheet_.merges.size() < merges_max) return sheet_.merges.push_back(range);
+  stop(fmt::format("the sheet has more than {} merged ranges: save it as CSV", merges_max));
+}
+
+void Grid::set(CellPlace place, std::string text) {
+  if (text.empty() || is_over()) return;
+  if (place.row < sheet_.row || place.row == 0) {
+    stop(damaged(fmt::format("cell {} is out of order", cell_name(place))));
+    return;
+  }
+  if (place.row > sheet_.row) end_row();
+  sheet_.row = place.row;
+  charge(cell_cost_bytes + text.size());
+  if (text.size() > record_bytes_max) return refuse_long_cell(place);
+  if (place.column >= columns_max) return sheet_.outside.add(place, {});
+  if (place.column >= sheet_.cells.size()) {
+    sheet_.cells.reserve(sheet_.width);
+    sheet_.cells.resize(place.column + 1);
+  }
+  sheet_.cells[place.column] = std::move(text);
+}
+
+void Grid::set_number(CellPlace place, double number, const NumberFormat& format, bool is_1904) {
+  const auto address = format.has_separators ? address_in_number(number) : std::nullopt;
+  if (address) sheet_.addresses.add(place, *address);
+  set(place, address ? *address : number_text(number, format, is_1904));
+}
+
+void Grid::set_error(CellPlace place, std::string_view error) {
+  charge(cell_cost_bytes);
+  sheet_.errors.add(place, error);
+}
+
+void Grid::set_uncalculated(CellPlace place) {
+  charge(cell_cost_bytes);
+  sheet_.uncalculated.add(place, {});
+}
+
+void Grid::refuse_long_cell(CellPlace place) {
+  findings_.stop(place.row,
+                 fmt::format("cell {} is longer than 64 KiB: shorten it", cell_name(place)));
+}
+
+bool Grid::stop(std::string error) {
+  findings_.stop(0, std::move(error));
+  return false;
+}
+
+void Grid::charge(std::size_t bytes) {
+  bytes_ += bytes;
+  if (bytes_ > bytes_max_ && !is_over()) stop(too_large("its cells take", bytes_max_));
+}
+
+// A row that has only the continuation of merged cells is empty, so a tall title is not repeated.
+void Grid::end_row() {
+  if (sheet_.cells.empty() || is_over()) return;
+  // As in the CSV file of a sheet, a row includes the empty cells at its end.
+  sheet_.width = std::max(sheet_.width, sheet_.cells.size());
+  sheet_.cells.resize(sheet_.width);
+  charge(row_cost_bytes + sheet_.width * column_cost_bytes);
+  apply_merges();
+  if (is_over()) return;
+  if (!std::exchange(sheet_.has_begun, true)) sink_.begin_sheet(sheet_.name);
+  sink_.add({sheet_.row, std::exchange(sheet_.cells, {}), {}});
+}
+
+// The value of a merged range appears in its first column. Its other cells are invisible.
+void Grid::apply_merges() {
+  std::vector<std::string>& cells = sheet_.cells;
+  sheet_.covers.resize(cells.size());
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    if (sheet_.covers[i].last_row < sheet_.row) continue;
+    cells[i] = sheet_.covers[i].text;
+    charge(cell_cost_bytes + cells[i].size());
+  }
+  for (auto& merges = sheet_.merges; !merges.empty(); merges.pop_front()) {
+    const auto [first, last] = merges.front();
+    if (first.row > sheet_.row) break;
+    if (first.row < sheet_.row || first.column >= cells.size() || cells[first.column].empty())
+      continue;
+    charge(cells[first.column].size());
+    if (is_over()) return;
+    sheet_.covers[first.column] = {last.row, cells[first.column]};
+    for (std::size_t i = first.column + 1; i <= last.column && i < cells.size(); ++i) {
+      sheet_.covers[i] = {last.row, {}};
+      cells[i].clear();
+    }
+  }
+}
+
+}  // namespace transfer::workbook

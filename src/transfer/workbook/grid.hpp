@@ -1,0 +1,95 @@
+// Assembles the cells of a workbook into rows, for all workbook formats. It resolves merged cells,
+// reports cells without a usable value, and limits the size of all rows together. Pure.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/csv_records.hpp"
+#include "transfer/findings.hpp"
+#include "transfer/workbook/cell_text.hpp"
+
+namespace transfer::workbook {
+
+// Receives the sheets that are not empty. A record's line is its row number. Empty rows are
+// omitted.
+class RowSink {
+ public:
+  virtual ~RowSink() = default;
+  virtual void begin_sheet(const std::string& name) = 0;
+  virtual void add(CsvRecord record) = 0;
+  virtual void end_sheet() = 0;
+};
+
+struct Merge {
+  CellPlace first, last;
+};
+
+class Grid {
+ public:
+  // The sink and the findings outlive the grid.
+  Grid(RowSink& sink, Findings& findings, std::size_t bytes_max)
+      : sink_(sink), findings_(findings), bytes_max_(bytes_max) {}
+
+  void begin_sheet(std::string_view name);
+  void end_sheet();
+  void skip_hidden_sheet(std::string_view name);
+
+  // REQUIRES: merges are ordered by their first row, and precede the cells of later rows.
+  void merge(const Merge& range);
+  // Rows must arrive from top to bottom.
+  void set(CellPlace place, std::string text);
+  // Sets a number, or the address that became this number.
+  void set_number(CellPlace place, double number, const NumberFormat& format, bool is_1904 = false);
+  void set_error(CellPlace place, std::string_view error);
+  void set_uncalculated(CellPlace place);
+  void refuse_long_cell(CellPlace place);
+
+  // Refuses the workbook, and returns false for the convenience of an XmlHandler.
+  bool stop(std::string error);
+  bool is_over() const { return findings_.is_over(); }
+  Findings& findings() { return findings_; }
+
+ private:
+  // Cells with the same problem get one message for each sheet.
+  struct Tally {
+    std::uint64_t count = 0;
+    CellPlace first;
+    std::string text;
+
+    void add(CellPlace place, std::string_view value);
+    std::string cells() const;
+  };
+  // The merge that covers one column, down to last_row.
+  struct Cover {
+    std::uint32_t last_row = 0;
+    std::string text;
+  };
+  struct Sheet {
+    std::string name;
+    std::uint32_t row = 0;   // to which `cells` belong
+    bool has_begun = false;  // in the sink
+    std::size_t width = 0;
+    std::vector<std::string> cells;
+    std::deque<Merge> merges;
+    std::vector<Cover> covers;
+    Tally errors, uncalculated, addresses, outside;
+  };
+
+  void count_sheet();
+  void end_row();
+  void apply_merges();
+  void charge(std::size_t bytes);
+
+  RowSink& sink_;
+  Findings& findings_;
+  const std::size_t bytes_max_;
+  std::size_t bytes_ = 0;
+  std::size_t sheet_count_ = 0;
+  Sheet sheet_;
+};
+
+}  // namespace transfer::workbook

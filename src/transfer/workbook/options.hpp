@@ -1,0 +1,52 @@
+// The limits on a workbook, and the services that only the CLI provides for reading one. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace transfer::workbook {
+
+// These limit the unpacked XML, and separately the cells that it expands to. The server's limit is
+// small, because it reads an upload on the io thread.
+inline constexpr std::size_t upload_unpacked_bytes_max = 16u << 20;
+inline constexpr std::size_t local_unpacked_bytes_max = 1024u << 20;
+// Beyond small_unpacked_bytes, a file may unpack to at most this multiple of its size.
+inline constexpr std::size_t unpacked_ratio_max = 200;
+inline constexpr std::size_t small_unpacked_bytes = 4u << 20;
+
+inline constexpr std::size_t archive_entries_max = 20'000;
+inline constexpr std::size_t sheets_max = 5'000;
+inline constexpr std::size_t shared_strings_max = 10'000'000;
+inline constexpr std::size_t shared_strings_bytes_max = 192u << 20;
+inline constexpr std::size_t merges_max = 1'000'000;  // in one sheet
+inline constexpr std::size_t styles_max = 500'000;
+
+struct XlsCell {
+  std::uint32_t row = 0;     // from 1
+  std::uint32_t column = 0;  // from 0
+  std::string text;
+};
+
+struct XlsSheet {
+  std::string name;
+  std::vector<XlsCell> cells;  // in reading order
+};
+
+struct Options {
+  std::size_t unpacked_bytes_max = upload_unpacked_bytes_max;
+  // Returns the sheets of an Excel 97 workbook, or the reason why it cannot be read. The server
+  // leaves this empty, because FreeXL needs a file and can crash on damaged input.
+  std::function<base::Result<std::vector<XlsSheet>, std::string>(std::string_view bytes)> read_xls =
+      {};
+  // A workbook is read in one call, because a ZIP archive has its directory at the end. This
+  // function lets the caller take the rows found so far. It returns false if it cannot store them.
+  std::function<bool()> store_rows = {};
+};
+
+}  // namespace transfer::workbook

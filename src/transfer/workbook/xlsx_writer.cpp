@@ -1,0 +1,149 @@
+#include "transfer/workbook/xlsx_writer.hpp"
+
+#include <fmt/format.h>
+
+#include <iterator>
+
+#include "transfer/workbook/cell_text.hpp"
+#include "transfer/writer.hpp"
+
+namespace transfer::workbook {
+
+namespace {
+
+constexpr std::uint64_t sheet_bytes_max = 2048u << 20;  // well below the limit of a ZIP entry
+
+constexpr std::string_view xml_declaration =
+    "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n";
+constexpr std::string_view main_namespace =
+    "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
+constexpr std::string_view relation_namespace =
+    "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
+constexpr std::string_view package_namespace = "http://schemas.openxmlformats.org/package/2006";
+
+// Style 1 has the number format "Text", and style 2 is also bold.
+constexpr int text_style = 1, header_style = 2;
+constexpr std::string_view export_styles =
+    R"(<fonts count="2"><font><sz val="11"/><name val="Calibri"/></font>)"
+    R"(<font><b/><sz val="11"/><name val="Calibri"/></font></fonts>)"
+    R"(<fills count="2"><fill><patternFill patternType="none"/></fill>)"
+    R"(<fill><patternFill patternType="gray125"/></fill></fills>)"
+    R"(<borders count="1"><border><left/><right/><top/><bottom/><diagonal/></border></borders>)"
+    R"(<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/>)"
+    R"(</cellStyleXfs><cellXfs count="3">)"
+    R"(<xf numFmtId="0" fontId="0" fillId="0" borderId="0" xfId="0"/>)"
+    R"(<xf numFmtId="49" fontId="0" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/>)"
+    R"(<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xfId="0" applyNumberFormat="1" )"
+    R"(applyFont="1"/></cellXfs>)"
+    R"(<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles>)";
+constexpr std::string_view frozen_header =
+    R"(<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" )"
+    R"(activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>)";
+
+std::string relation_xml(std::string_view id, std::string_view type, std::string_view target) {
+  return fmt::format(R"(<Relationship Id="{}" Type="{}/{}" Target="{}"/>)", id, relation_namespace,
+                     type, target);
+}
+
+std::string relations_xml(std::string_view relations) {
+  return fmt::format(R"({}<Relationships xmlns="{}/relationships">{}</Relationships>)",
+                     xml_declaration, package_namespace, relations);
+}
+
+std::string content_type_xml(std::string_view part, std::string_view type) {
+  return fmt::format(R"(<Override PartName="/xl/{}" ContentType="application/)"
+                     R"(vnd.openxmlformats-officedocument.spreadsheetml.{}+xml"/>)", part, type);
+}
+
+std::string sheet_part_name(std::uint32_t number) {
+  return fmt::format("worksheets/sheet{}.xml", number);
+}
+
+}  // namespace
+
+void XlsxWriter::begin(std::string& out) {
+  zip_.add_entry(out, "_rels/.rels",
+                 relations_xml(relation_xml("rId1", "officeDocument", "xl/workbook.xml")));
+  zip_.add_entry(out, "xl/styles.xml",
+                 fmt::format(R"({}<styleSheet xmlns="{}">{}</styleSheet>)", xml_declaration,
+                             main_namespace, export_styles));
+  begin_sheet(out);
+}
+
+void XlsxWriter::write(std::string& out, const Object& object) {
+  if (row_count_ >= sheet_rows_max_ || sheet_bytes_ >= sheet_bytes_max) {
+    end_sheet(out);
+    begin_sheet(out);
+  }
+  write_row(out, table_cells(object, has_catalog_columns_));
+}
+
+void XlsxWriter::flush(std::string& out) {
+  zip_.flush(out);
+  unflushed_bytes_ = 0;
+}
+
+// The parts that list the sheets come last, because only then is the number of sheets known.
+void XlsxWriter::end(std::string& out) {
+  end_sheet(out);
+  std::string sheets;
+  std::string relations = relation_xml("styles", "styles", "styles.xml");
+  std::string types =
+      content_type_xml("workbook.xml", "sheet.main") + content_type_xml("styles.xml", "styles");
+  for (std::uint32_t number = 1; number <= sheet_count_; ++number) {
+    sheets += fmt::format(R"(<sheet name="Address plan{0}" sheetId="{1}" r:id="rId{1}"/>)",
+                          number == 1 ? "" : fmt::format(" ({})", number), number);
+    relations += relation_xml(fmt::format("rId{}", number), "worksheet", sheet_part_name(number));
+    types += content_type_xml(sheet_part_name(number), "worksheet");
+  }
+  zip_.add_entry(out, "xl/workbook.xml",
+                 fmt::format(R"({}<workbook xmlns="{}" xmlns:r="{}"><bookViews><workbookView/>)"
+                             R"(</bookViews><sheets>{}</sheets></workbook>)",
+                             xml_declaration, main_namespace, relation_namespace, sheets));
+  zip_.add_entry(out, "xl/_rels/workbook.xml.rels", relations_xml(relations));
+  zip_.add_entry(out, "[Content_Types].xml",
+                 fmt::format(R"({}<Types xmlns="{}/content-types"><Default Extension="rels" )"
+                             R"(ContentType="application/vnd.openxmlformats-package.)"
+                             R"(relationships+xml"/><Default Extension="xml" )"
+                             R"(ContentType="application/xml"/>{}</Types>)",
+                             xml_declaration, package_namespace, types));
+  zip_.end(out);
+}
+
+// The columns have the text style too, so that values typed into them later are not converted.
+void XlsxWriter::begin_sheet(std::string& out) {
+  const std::vector<std::string> header = table_header(has_catalog_columns_);
+  zip_.begin_entry(out, "xl/" + sheet_part_name(++sheet_count_));
+  zip_.write(out, fmt::format(R"({}<worksheet xmlns="{}">{}<cols><col min="1" max="{}" width="18" )"
+                              R"(style="{}" customWidth="1"/></cols><sheetData>)",
+                              xml_declaration, main_namespace, frozen_header, header.size(),
+                              text_style));
+  row_count_ = 0;
+  sheet_bytes_ = 0;
+  write_row(out, header);
+}
+
+void XlsxWriter::end_sheet(std::string& out) {
+  zip_.write(out, "</sheetData></worksheet>");
+  zip_.end_entry(out);
+}
+
+void XlsxWriter::write_row(std::string& out, const std::vector<std::string>& cells) {
+  const int style = ++row_count_ == 1 ? header_style : text_style;
+  std::string xml = fmt::format(R"(<row r="{}">)", row_count_);
+  for (std::uint32_t column = 0; column < cells.size(); ++column) {
+    const std::string& text = cells[column];
+    if (text.empty()) continue;
+    const bool has_breaks = text.find_first_of("\n\t") != text.npos;
+    fmt::format_to(std::back_inserter(xml),
+                   R"(<c r="{}" s="{}" t="inlineStr"><is><t{}>{}</t></is></c>)",
+                   cell_name({row_count_, column}), style,
+                   has_breaks ? R"( xml:space="preserve")" : "", escaped(text));
+  }
+  xml += "</row>";
+  zip_.write(out, xml);
+  sheet_bytes_ += xml.size();
+  unflushed_bytes_ += xml.size();
+}
+
+}  // namespace transfer::workbook

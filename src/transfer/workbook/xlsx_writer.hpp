@@ -1,0 +1,47 @@
+// Writes rows as an .xlsx workbook with the columns of the CSV export. Every cell is text, so a
+// spreadsheet program neither calculates nor converts it. The output can be streamed. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "transfer/row.hpp"
+#include "transfer/workbook/zip_writer.hpp"
+
+namespace transfer::workbook {
+
+class XlsxWriter {
+ public:
+  static constexpr std::uint32_t excel_rows_max = 1'048'576;
+
+  // When a sheet has this many rows, including its header, the export continues on another sheet.
+  explicit XlsxWriter(std::uint32_t sheet_rows_max = excel_rows_max)
+      : sheet_rows_max_(sheet_rows_max) {}
+
+  // Adds the columns of VLAN and label rows. REQUIRES: nothing has been written yet.
+  void add_catalog_columns() { has_catalog_columns_ = true; }
+  void begin(std::string& out);
+  void write(std::string& out, const Object& object);
+  // Appends what the compressor still holds. REQUIRES: between begin() and end().
+  void flush(std::string& out);
+  void end(std::string& out);
+
+  // The uncompressed size of the rows since flush(), which is a measure of the work done.
+  std::size_t unflushed_bytes() const { return unflushed_bytes_; }
+
+ private:
+  void begin_sheet(std::string& out);
+  void end_sheet(std::string& out);
+  void write_row(std::string& out, const std::vector<std::string>& cells);
+
+  ZipWriter zip_;
+  std::uint32_t sheet_rows_max_;
+  bool has_catalog_columns_ = false;
+  std::uint32_t sheet_count_ = 0;
+  std::uint32_t row_count_ = 0;  // in this sheet
+  std::uint64_t sheet_bytes_ = 0;
+  std::size_t unflushed_bytes_ = 0;
+};
+
+}  // namespace transfer::workbook

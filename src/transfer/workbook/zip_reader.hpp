@@ -1,0 +1,57 @@
+// Reads the entries of a ZIP archive in memory with minizip, and limits their unpacked size. Entry
+// names ignore letter case, as the parts of an Office document do. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "transfer/xml.hpp"
+
+namespace transfer::workbook {
+
+// The message for a workbook that is malformed in the given way.
+std::string damaged(std::string_view cause);
+// The message for a workbook of which `what` exceeds a limit in bytes.
+std::string too_large(std::string_view what, std::size_t bytes_max);
+inline constexpr std::string_view password_protected =
+    "the workbook is protected by a password: save a copy without the password";
+
+// A member function that returns false has either set error(), or was stopped by its callback.
+class ZipReader {
+ public:
+  // The bytes outlive the reader. All calls of parse() together unpack at most the given size.
+  ZipReader(std::string_view bytes, std::size_t unpacked_bytes_max);
+  ~ZipReader();
+
+  bool has(std::string_view name) const;
+  bool parse(std::string_view name, XmlHandler& handler);
+  // Parses only the first element with this name, if there is one, which is much faster. The size
+  // of the entry is checked but not counted, so a call of parse() must follow.
+  bool parse_element(std::string_view name, std::string_view element, XmlHandler& handler);
+
+  const std::string& error() const { return error_; }
+
+ private:
+  struct Entry {
+    std::uint64_t directory_offset = 0, index = 0, bytes = 0;
+    bool is_encrypted = false;
+  };
+  struct File;
+
+  void list_entries();
+  bool scan(std::string_view name, const std::function<bool(std::string_view)>& take);
+  bool fail(std::string error);
+
+  std::unique_ptr<File> file_;
+  std::map<std::string, Entry> entries_;
+  const std::size_t unpacked_bytes_max_;
+  std::size_t unpacked_bytes_ = 0;
+  std::string error_;
+};
+
+}  // namespace transfer::workbook

@@ -1,0 +1,46 @@
+// Writes a ZIP archive as a stream. Each entry's size and checksum follow its data, whereas minizip
+// would seek back to the entry's header. Pure.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+struct z_stream_s;
+
+namespace transfer::workbook {
+
+// Each member function appends the next bytes of the archive to `out`.
+// REQUIRES: there are fewer than 65,535 entries, and each is smaller than 4 GiB.
+class ZipWriter {
+ public:
+  // Offsets from `zip64_offset` on are written in the ZIP64 format.
+  explicit ZipWriter(std::uint64_t zip64_offset = UINT32_MAX);
+
+  void begin_entry(std::string& out, std::string_view name);
+  void write(std::string& out, std::string_view bytes);
+  // Appends what the compressor still holds of the open entry.
+  void flush(std::string& out);
+  void end_entry(std::string& out);
+  void add_entry(std::string& out, std::string_view name, std::string_view bytes);
+  void end(std::string& out);
+
+ private:
+  struct Free {
+    void operator()(z_stream_s* stream) const;
+  };
+  void pack(std::string& out, std::string_view bytes, int mode);
+  void append(std::string& out, std::string_view bytes);
+
+  std::unique_ptr<z_stream_s, Free> stream_;
+  std::uint64_t zip64_offset_;
+  std::uint64_t offset_ = 0;
+  std::string directory_;
+  std::uint64_t entry_count_ = 0;
+  std::string entry_name_;
+  std::uint64_t entry_offset_ = 0;
+  std::uint64_t entry_checksum_ = 0;
+};
+
+}  // namespace transfer::workbook
