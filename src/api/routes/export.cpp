@@ -87,7 +87,10 @@ class ExportSource final : public http::BodySource {
     } else {
       const bool is_last = write_catalog(piece.bytes) && write_networks(piece.bytes);
       piece.after = is_last ? After::end : After::more;
-      if (is_last) file_.end(piece.bytes);
+      if (is_last)
+        file_.end(piece.bytes);
+      else
+        file_.end_piece(piece.bytes);
     }
     done(std::move(piece));
   }
@@ -100,7 +103,7 @@ class ExportSource final : public http::BodySource {
     std::size_t left = piece_objects_max;
     bool is_complete = true;
     const auto visit = [&](auto& next, const auto& record) {
-      is_complete = left > 0 && out.size() < piece_bytes;
+      is_complete = left > 0 && !is_full(out);
       if (!is_complete) return false;
       --left;
       next = record.id + 1;
@@ -126,7 +129,7 @@ class ExportSource final : public http::BodySource {
     const ipam::NetworkId from = selection_.network ? *selection_.network : next_;
     plan_.visit_networks(from, [&](const ipam::Network& network) {
       if (selection_.network && network.id != *selection_.network) return false;
-      is_whole = left > 0 && out.size() < piece_bytes && write_network(out, network, left);
+      is_whole = left > 0 && !is_full(out) && write_network(out, network, left);
       return is_whole;
     });
     return is_whole;
@@ -143,7 +146,7 @@ class ExportSource final : public http::BodySource {
     if (next_allocation_) from = *next_allocation_;
     next_allocation_.reset();
     plan_.visit_allocations_in(network.id, from, [&](const ipam::Allocation& allocation) {
-      if (left == 0 || out.size() >= piece_bytes) {
+      if (left == 0 || is_full(out)) {
         next_allocation_ = allocation.first.value;
         return false;
       }
@@ -162,7 +165,7 @@ class ExportSource final : public http::BodySource {
     const ipam::U128 begin = next_reservation_.value_or(from);
     next_reservation_.reset();
     plan_.visit_reservations_in(network.id, begin, [&](const ipam::Reservation& reservation) {
-      if (left == 0 || out.size() >= piece_bytes) {
+      if (left == 0 || is_full(out)) {
         next_reservation_ = reservation.first.value;
         return false;
       }
@@ -174,6 +177,7 @@ class ExportSource final : public http::BodySource {
     return !next_reservation_;
   }
 
+  bool is_full(const std::string& out) const { return file_.piece_size(out) >= piece_bytes; }
   void write(std::string& out, const transfer::Object& object) { file_.write(out, object); }
   const ipam::Vrf& vrf_of(const ipam::Network& network) const { return *plan_.vrf(network.vrf); }
 
@@ -205,6 +209,7 @@ std::string file_name(const WantedExport& wanted) {
     case transfer::ExportFormat::csv: return "ipam.csv";
     case transfer::ExportFormat::json: return "ipam.ndjson";
     case transfer::ExportFormat::hosts: return "hosts";
+    case transfer::ExportFormat::xlsx: return "ipam.xlsx";
     case transfer::ExportFormat::zone: break;
   }
   std::string name = wanted.zone.name + ".zone";
@@ -214,7 +219,7 @@ std::string file_name(const WantedExport& wanted) {
 
 // hosts(5) and DNS know one address space: the default VRF's where none is named.
 bool knows_vrfs(transfer::ExportFormat format) {
-  return format == transfer::ExportFormat::csv || format == transfer::ExportFormat::json;
+  return format != transfer::ExportFormat::hosts && format != transfer::ExportFormat::zone;
 }
 
 base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
@@ -235,6 +240,8 @@ base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& s
 }
 
 ExportFile file_of(const WantedExport& wanted, ipam::TimeMs time) {
+  if (wanted.format == transfer::ExportFormat::xlsx)
+    return ExportFile(transfer::workbook::XlsxWriter());
   if (wanted.format != transfer::ExportFormat::zone)
     return ExportFile(transfer::Writer(wanted.format, wanted.readers));
   transfer::ZoneOptions zone = wanted.zone;
@@ -282,6 +289,10 @@ class PastExport final : public ReaderAt {
     return Ask{std::move(query)};
   }
 
+  bool is_full(const Output& output) const {
+    return output.file.piece_size(out_) >= list_piece_bytes;
+  }
+
   Step go_on(const View& view) override {
     // Memory has all reservations of the current revision, even if state.db has no history of them.
     if (!output_ && revision() == view.applied) {
@@ -297,7 +308,10 @@ class PastExport final : public ReaderAt {
       output_.emplace(Output{*std::move(selection), file_of(wanted_, moment_ms().value_or(0))});
     }
     if (knows_vrfs(wanted_.format) && !is_read(reservation_query_)) return ask(reservation_query_);
-    if (out_.size() >= list_piece_bytes) return Piece{std::exchange(out_, {}), false};
+    if (is_full(*output_)) {
+      output_->file.end_piece(out_);
+      return Piece{std::exchange(out_, {}), false};
+    }
     if (output_->selection.has_catalog() && !is_read(label_query_)) return ask(label_query_);
     if (output_->selection.has_catalog() && !is_read(vlan_query_)) return ask(vlan_query_);
     if (!std::exchange(has_written_vrfs_, true))
@@ -326,7 +340,7 @@ class PastExport final : public ReaderAt {
   Step write_contents(const ipam::Vrf& vrf, const ipam::Network& network, Output& output) {
     auto reservation = reservations_.lower_bound({network.id, 0});
     while (reservation != reservations_.end() && reservation->first.first == network.id) {
-      if (out_.size() >= list_piece_bytes) return Yield{};
+      if (is_full(output)) return Yield{};
       if (output.selection.admits(reservation->second, network))
         output.file.write(out_, export_row(vrf, reservation->second));
       reservation = reservations_.erase(reservation);
@@ -337,7 +351,7 @@ class PastExport final : public ReaderAt {
       return ask(allocation_query_);
     }
     for (; !allocations_.empty(); allocations_.erase(allocations_.begin())) {
-      if (out_.size() >= list_piece_bytes) return Yield{};
+      if (is_full(output)) return Yield{};
       if (output.selection.admits(allocations_.begin()->second, network))
         output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
     }
@@ -434,7 +448,7 @@ Body export_rows(const Call& call) {
     const auto format = transfer::parse_export_format(*text);
     if (!format)
       return Answer{invalid_parameter(
-          fmt::format("format must be csv, json, hosts or zone, not {}", quoted(*text)))};
+          fmt::format("format must be {}, not {}", transfer::export_format_names, quoted(*text)))};
     wanted.format = *format;
   }
   auto zone = read_zone(call.query, wanted.format == transfer::ExportFormat::zone);

@@ -64,9 +64,10 @@ transfer::LabelRow export_row(const ipam::Label& label) {
 }
 
 void ExportFile::write(std::string& out, const transfer::Object& object) {
-  auto* const table = std::get_if<transfer::Writer>(&writer_);
-  if (table != nullptr && !has_begun_ && transfer::is_catalog_row(object))
-    table->add_catalog_columns();
+  const auto add_catalog_columns = [](auto& writer) {
+    if constexpr (requires { writer.add_catalog_columns(); }) writer.add_catalog_columns();
+  };
+  if (!has_begun_ && transfer::is_catalog_row(object)) std::visit(add_catalog_columns, writer_);
   begin(out);
   std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
 }
@@ -74,6 +75,17 @@ void ExportFile::write(std::string& out, const transfer::Object& object) {
 void ExportFile::end(std::string& out) {
   begin(out);
   if (auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_)) zone->end(out);
+  if (auto* const book = std::get_if<transfer::workbook::XlsxWriter>(&writer_)) book->end(out);
+}
+
+std::size_t ExportFile::piece_size(const std::string& out) const {
+  const auto* const book = std::get_if<transfer::workbook::XlsxWriter>(&writer_);
+  return book != nullptr ? book->unflushed_bytes() : out.size();
+}
+
+void ExportFile::end_piece(std::string& out) {
+  auto* const book = std::get_if<transfer::workbook::XlsxWriter>(&writer_);
+  if (book != nullptr && has_begun_) book->flush(out);
 }
 
 void ExportFile::begin(std::string& out) {

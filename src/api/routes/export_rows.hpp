@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "transfer/workbook/xlsx_writer.hpp"
 #include "transfer/writer.hpp"
 #include "transfer/zone.hpp"
 
@@ -17,16 +18,22 @@ transfer::AllocationRow export_row(const ipam::Vrf& vrf, const ipam::Network& ne
 transfer::VlanRow export_row(const ipam::Vlan& vlan);
 transfer::LabelRow export_row(const ipam::Label& label);
 
-// The header is written together with the first row, because a CSV file has the columns of VLANs
+// The header is written together with the first row, because a table has the columns of VLANs
 // and labels only if it has such rows.
 class ExportFile {
  public:
-  using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter>;
+  using AnyWriter =
+      std::variant<transfer::Writer, transfer::ZoneWriter, transfer::workbook::XlsxWriter>;
   explicit ExportFile(AnyWriter writer) : writer_(std::move(writer)) {}
 
   // REQUIRES: VLANs and labels precede all other rows.
   void write(std::string& out, const transfer::Object& object);
   void end(std::string& out);
+
+  // The size of the current piece of the response before compression, which bounds its work.
+  std::size_t piece_size(const std::string& out) const;
+  // Completes a piece that is not the last one.
+  void end_piece(std::string& out);
 
  private:
   void begin(std::string& out);

@@ -15,7 +15,8 @@ CommandResult check_export(const Arguments& arguments) {
   const std::string format = arguments.get("format").value_or("json");
   const auto parsed = transfer::parse_export_format(format);
   if (!parsed)
-    return base::fail(usage("--format must be csv, json, hosts or zone, not '" + format + "'"));
+    return base::fail(usage("--format must be " + std::string(transfer::export_format_names) +
+                            ", not '" + format + "'"));
   const bool is_zone = *parsed == transfer::ExportFormat::zone;
   if (is_zone != arguments.has("zone"))
     return base::fail(usage("--format zone and --zone NAME must be used together"));
@@ -42,6 +43,9 @@ std::string_view remarks_of(std::string_view tail) {
 
 CommandResult export_rows(Context& context) {
   const Arguments& arguments = context.arguments;
+  if (arguments.get("format") == "xlsx" && context.io.width > 0)
+    return base::fail(usage("a workbook cannot be shown in a terminal: redirect the output to a "
+                            "file, as in `ipam export --format xlsx > ipam.xlsx`"));
   Query query{{"format", arguments.get("format").value_or("json")}};
   if (const auto name = arguments.get("network")) {
     const auto id = find_network(context, *name);
@@ -82,9 +86,9 @@ std::vector<Command> export_commands() {
         "Export networks, allocations and VLANs to standard output.",
         {},
         {{"format", 'f', "FORMAT",
-          "output format: json (default), csv, hosts (a hosts file) or zone (a DNS zone file). "
-          "ipam import can read the json and csv formats",
-          {"json", "csv", "hosts", "zone"}},
+          "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file) or "
+          "zone (a DNS zone file). ipam import restores the data from json, csv and xlsx",
+          {"json", "csv", "xlsx", "hosts", "zone"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
@@ -102,7 +106,7 @@ std::vector<Command> export_commands() {
          {"raw", 0, "",
           "with --format csv: do not add an apostrophe before values that a spreadsheet would "
           "treat as formulas"}},
-        {"ipam export --format csv > ipam.csv",
+        {"ipam export --format csv > ipam.csv", "ipam export --format xlsx > ipam.xlsx",
          "ipam export --format zone --zone example.com > example.com.zone",
          "ipam export --format zone --zone 2.0.192.in-addr.arpa --domain example.com "
          "> 192.0.2.zone"}},
