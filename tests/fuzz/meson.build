@@ -7,6 +7,7 @@ fuzzers = [
   ['api_request', [api, netbox]],
   ['cidr', [ipam]],
   ['transfer', [transfer]],
+  ['workbook', [transfer]],
   ['command', [ipam]],
   ['outcome', [ipam]],
   ['state_tags', [state]],

@@ -5,4 +5,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'dhcp_grammar_test.cpp',
   'device_readers_test.cpp',
   'sheet_reader_test.cpp',
+  'workbook_test.cpp',
   dependencies: [calm, unit, transfer]))
