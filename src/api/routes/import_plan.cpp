@@ -215,6 +215,21 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
   return std::nullopt;
 }
 
+// A title can name the gateway of a network that another row creates.
+void share_implied_gateways(ImportPlan& plan) {
+  std::map<std::pair<std::string, ipam::Prefix>, ipam::Address> gateways;
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
+      if (network->is_implied && network->gateway)
+        gateways.try_emplace({network->vrf, network->prefix}, *network->gateway);
+  for (transfer::Row& row : plan.rows) {
+    auto* const network = std::get_if<NetworkRow>(&row.object);
+    if (network == nullptr || network->gateway) continue;
+    const auto named = gateways.find({network->vrf, network->prefix});
+    if (named != gateways.end()) network->gateway = named->second;
+  }
+}
+
 // An existing network stays unchanged, but the router that the file names for it must not be
 // allocated. `routers` has the position of each one, by its VRF and address.
 using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
@@ -311,6 +326,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     return network != nullptr && network->is_implied;
   };
   if (std::ranges::none_of(plan.rows, is_implied)) return;
+  share_implied_gateways(plan);
   decltype(plan.implied) made;
   Routers routers;
   const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
