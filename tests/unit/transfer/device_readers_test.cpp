@@ -17,7 +17,7 @@ using namespace device_samples;
 using transfer::Format;
 using transfer::Match;
 
-const transfer::FormatEntry& entry_of(Format format) {
+const transfer::FormatEntry& device_entry_of(Format format) {
   const auto table = transfer::formats();
   return *std::ranges::find(table, format, &transfer::FormatEntry::format);
 }
@@ -58,7 +58,7 @@ struct Result {
 Result read_device(Format format, std::string_view text, transfer::ReadOptions options = {}) {
   transfer::Findings findings(1'000'000);
   findings.options() = std::move(options);
-  const auto reader = entry_of(format).make(text);
+  const auto reader = device_entry_of(format).make(text);
   reader->feed(text, findings);
   reader->finish(findings);
   Result result;
@@ -102,7 +102,7 @@ TEST_CASE("each device file matches its own format and no other device format") 
   for (const auto& own : all_samples)
     for (const auto& other : all_samples) {
       CAPTURE(own.second);
-      CHECK(entry_of(other.first).match(own.second) ==
+      CHECK(device_entry_of(other.first).match(own.second) ==
             (own.first == other.first ? Match::certain : Match::none));
     }
 }
@@ -113,7 +113,7 @@ TEST_CASE("tables, hosts files and DHCP configurations match no device format") 
         "option domain-name \"a\";\nsubnet 10.0.0.0 netmask 255.0.0.0 {\n}\n",
         "dhcp-range=10.0.0.5,10.0.0.9\n",
         R"({"cidr":"10.0.0.0/8","metadata":{"VpcId":"a","CidrBlock":"b","addressPrefix":"c"}})"})
-    for (const auto& sample : all_samples) CHECK(entry_of(sample.first).match(text) == Match::none);
+    for (const auto& sample : all_samples) CHECK(device_entry_of(sample.first).match(text) == Match::none);
 }
 
 TEST_CASE("a Windows DHCP export has pools without exclusions, routers and current leases") {
@@ -315,7 +315,7 @@ TEST_CASE("failed, incomplete and broadcast entries of a neighbor table are not 
                          "Internet  10.0.1.9  0  Incomplete  ARPA\n"),
         std::string_view("Interface: 127.0.0.1 --- 0x1\n  10.0.1.1  00-00-5e-00-53-01  dynamic\n"
                          "  10.0.1.255  ff-ff-ff-ff-ff-ff  static\n")}) {
-    CHECK(entry_of(Format::neighbors).match(table) == Match::certain);
+    CHECK(device_entry_of(Format::neighbors).match(table) == Match::certain);
     CHECK(rows_of(Format::neighbors, table) == "\n10.0.1.1 mac=00:00:5e:00:53:01\n");
   }
 }
@@ -343,7 +343,7 @@ TEST_CASE("a router's file without addresses is recognized, and refused without 
         std::pair(Format::mikrotik, "add name=a password=SECRET\n"),
         std::pair(Format::pfsense, "SECRET</a>\n<bcrypt-hash>SECRET</bcrypt-hash>\n"),
         std::pair(Format::pfsense, "---- BEGIN config.xml ----\nSECRET\n")}) {
-    CHECK(entry_of(format).match(text) == Match::certain);
+    CHECK(device_entry_of(format).match(text) == Match::certain);
     const Result result = read_device(format, text);
     CHECK(!result.errors.empty());
     CHECK(!mentions(result.everything, "SECRET"));
