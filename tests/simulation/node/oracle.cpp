@@ -21,8 +21,12 @@ using raft::NodeId;
 void Oracle::doubt_clock(NodeId node) {
   doubtful_.insert(node);
   may_end_late_ = true;
+  count_doubtful_clocks(configuration_);
+}
+
+void Oracle::count_doubtful_clocks(const raft::Configuration& members) {
   const auto doubts = [&](NodeId id) { return doubtful_.contains(id); };
-  clocks_lost_ = clocks_lost_ || raft::has_quorum(configuration_, doubts);
+  clocks_lost_ = clocks_lost_ || raft::has_quorum(members, doubts);
 }
 
 void Oracle::trust_clocks_again() {

@@ -52,6 +52,7 @@ class Oracle {
   // A node starts whose disk may say wrongly how far its clock is off, until that is written again.
   // Where those are a majority, leases may end at any time from then on.
   void doubt_clock(raft::NodeId node);
+  void count_doubtful_clocks(const raft::Configuration& members);
   void trust_clock(raft::NodeId node) { doubtful_.erase(node); }
   // The leases that are granted from now on must end on time again, whatever happened before.
   void trust_clocks_again();

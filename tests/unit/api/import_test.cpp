@@ -118,6 +118,14 @@ TEST_CASE("the router that a file names for an existing network is reserved") {
   CHECK(world.state.reservation_of(*ipam::parse_address("10.0.0.1")) != nullptr);
 }
 
+TEST_CASE("a title gives its gateway to the network that another row creates") {
+  World world;
+  const std::string file = "cidr,description\n10.0.0.0/24,Office\n\n10.0.0.0/24 GW: 10.0.0.1\n"
+                           "ip,hostname\n10.0.0.5,web\n";
+  REQUIRE(world.perform(import("format=csv", file)).status == 200);
+  CHECK(world.state.network(ipam::NetworkId(1))->gateway() == ipam::parse_address("10.0.0.1"));
+}
+
 TEST_CASE("a dry run says of each row what it would do, with the values before and after") {
   World world;
   REQUIRE(world.perform(post("networks", R"({"cidr":"10.0.0.0/24","description":"Old"})")).status ==

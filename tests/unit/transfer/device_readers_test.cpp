@@ -113,7 +113,8 @@ TEST_CASE("tables, hosts files and DHCP configurations match no device format") 
         "option domain-name \"a\";\nsubnet 10.0.0.0 netmask 255.0.0.0 {\n}\n",
         "dhcp-range=10.0.0.5,10.0.0.9\n",
         R"({"cidr":"10.0.0.0/8","metadata":{"VpcId":"a","CidrBlock":"b","addressPrefix":"c"}})"})
-    for (const auto& sample : all_samples) CHECK(device_entry_of(sample.first).match(text) == Match::none);
+    for (const auto& sample : all_samples)
+      CHECK(device_entry_of(sample.first).match(text) == Match::none);
 }
 
 TEST_CASE("a Windows DHCP export has pools without exclusions, routers and current leases") {
