@@ -10,6 +10,7 @@ namespace api {
 namespace {
 
 constexpr std::size_t mac_digits = 12;
+constexpr std::size_t mac_part_digits_min = 4;  // Fewer digits occur in too many MAC addresses.
 
 bool is_separator(char c) { return c == ':' || c == '-' || c == '.'; }
 bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
@@ -39,6 +40,22 @@ bool has_mac(std::string_view text, std::string_view digits) {
     if (found == digits.size()) return true;
   }
   return false;
+}
+
+// Whether `wanted` is a part of the MAC address in some notation, such as 4d05, 4d-05 or 2b3c.4d.
+// Dots count only next to a group of four digits, so that 10.20 remains a part of an IP address.
+bool is_part_of_mac(std::string_view wanted, std::string_view mac) {
+  std::string digits;
+  std::size_t group = 0;
+  std::size_t group_max = 0;
+  for (const char c : wanted) {
+    if (!is_hex_digit(c) && !is_separator(c)) return false;
+    if (is_hex_digit(c)) digits += c;
+    group = is_hex_digit(c) ? group + 1 : 0;
+    group_max = std::max(group_max, group);
+  }
+  if (wanted.find('.') != std::string_view::npos && group_max < mac_part_digits_min) return false;
+  return digits.size() >= mac_part_digits_min && has_mac(mac, digits);
 }
 
 }  // namespace
@@ -98,7 +115,7 @@ bool TextMatch::in(const ipam::Allocation& allocation) const {
     for (const ipam::Attribute& one : ipam::attributes)
       if (in((*allocation.extras).*one.member)) return true;
     for (const auto& [key, value] : allocation.extras->metadata)
-      if (in(value)) return true;
+      if (in(value) || (key == "mac" && is_part_of_mac(wanted_, value))) return true;
   }
   return in(ipam::to_string(allocation.first)) || in(ipam::to_string(allocation.last));
 }
