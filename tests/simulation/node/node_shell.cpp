@@ -169,9 +169,9 @@ void SimulatedNode::observe() {
   if (invariants().stepped(core())) {
     ++world_.statistics.elections;
     world_.trace.record(world_.now, TraceKind::leader, id_, core().term().value());
-    // The leader counts the clocks by its own configuration, which may not be committed yet.
-    oracle().count_doubtful_clocks(core().configuration());
   }
+  // The leader counts the clocks by its own configuration, which may not be committed yet.
+  if (core().is_leader()) oracle().count_doubtful_clocks(core().configuration());
   observe_log();
   oracle().follow(invariants());
 }
