@@ -85,6 +85,20 @@ export function formatAddress({family, value}) {
 /** @param {Prefix} prefix */
 export const formatPrefix = (prefix) => `${formatAddress(prefix)}/${prefix.length}`;
 
+/**
+ * "10.0.0.100 – .200". The end is abbreviated if only its last octet differs.
+ * @param {Address} first
+ * @param {bigint} last
+ */
+export function formatRange(first, last) {
+  const isShort = first.family === 4 && first.value >> 8n === last >> 8n;
+  const end = isShort ? `.${last & 255n}` : formatAddress({...first, value: last});
+  return `${formatAddress(first)} – ${end}`;
+}
+
+/** The addresses that count as one: a /64 in a larger IPv6 network. @param {Prefix} prefix */
+export const subnetUnitOf = ({family, length}) => (family === 6 && length < 64 ? 1n << 64n : 1n);
+
 /** @param {Prefix} prefix */
 export const sizeOf = ({family, length}) => 1n << BigInt(bitsOf(family) - length);
 

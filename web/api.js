@@ -1,7 +1,8 @@
 // Sends API requests to the server that served the web UI, and loads screen modules on demand.
 
 /**
- * @typedef {{data: any, etag: string | null, next: string | null}} Answer
+ * @typedef {{data: any, etag: string | null, next: string | null, total: number | null,
+ *   revision: string | null}} Answer
  * @typedef {{networks: string[], plan?: boolean, more?: boolean}} Touched what changed
  */
 
@@ -11,9 +12,11 @@ export class Refusal extends Error {
    * @param {number} status 0 where there was no answer
    * @param {string} reason
    * @param {string} detail
+   * @param {any} problem all members of the error response
    */
-  constructor(status, reason, detail) {
+  constructor(status, reason, detail, problem = {}) {
     super(detail);
+    this.problem = problem;
     this.status = status;
     this.reason = reason;
   }
@@ -36,6 +39,33 @@ export function readAt(at) {
   moment = at;
 }
 export const isPast = () => moment !== '';
+
+let role = '';
+export const canWrite = () => role !== 'viewer' && !isPast();
+
+/** Returns the current user. For a viewer, it disables every button with `data-writes`. */
+export async function identify() {
+  const {data} = await read('whoami');
+  ({role} = data);
+  if (role !== 'viewer') return data;
+  const disable = () => {
+    for (const button of document.querySelectorAll('[data-writes]:enabled'))
+      Object.assign(button, {disabled: true, title: 'Your role is viewer, which is read-only'});
+  };
+  new MutationObserver(disable).observe(document.body, {childList: true, subtree: true});
+  disable();
+  document.body.classList.add('viewer');
+  return data;
+}
+
+/** Reloads the data on the screen. @type {() => Promise<void>} */
+let reload = async () => {};
+
+/** @param {() => Promise<void>} changed is called after each undo */
+export function onUndone(changed) {
+  reload = changed;
+}
+export const undone = () => reload();
 
 /** How many requests there have been: what follows others' changes keeps to so many a second. */
 export let requests = 0;
@@ -73,7 +103,7 @@ export function newKey() {
  * @param {string} method
  * @param {string} path below /api/v1/
  * @param {Record<string, string>} headers
- * @param {string} [body]
+ * @param {string | Blob} [body]
  * @param {AbortSignal} [signal]
  */
 function ask(method, path, headers, body, signal) {
@@ -96,16 +126,16 @@ function refusalOf(response, text) {
   const isOurs = (response.headers.get('Content-Type') ?? '').includes('json');
   if (response.type === 'opaqueredirect' || (response.status === 401 && !isOurs))
     return new Refusal(403, 'SIGNED_OUT', 'You are signed out. Reload the page to sign in.');
-  const {reason = '', detail = ''} = isOurs ? JSON.parse(text) : {};
-  return new Refusal(response.status, reason,
-      detail || response.statusText || `The request failed with HTTP status ${response.status}.`);
+  const problem = isOurs ? JSON.parse(text) : {};
+  return new Refusal(response.status, problem.reason ?? '', problem.detail ||
+      response.statusText || `The request failed with HTTP status ${response.status}.`, problem);
 }
 
 /**
  * @param {string} method
  * @param {string} path below /api/v1/
  * @param {Record<string, string>} headers
- * @param {string | undefined} body
+ * @param {string | Blob | undefined} body
  * @returns {Promise<Answer>}
  */
 async function send(method, path, headers, body) {
@@ -119,9 +149,12 @@ async function send(method, path, headers, body) {
   if (!response.ok) throw refusalOf(response, text);
   const isJson = (response.headers.get('Content-Type') ?? '').includes('json');
   const data = isJson && text ? JSON.parse(text) : text;
-  revision ||= response.headers.get('X-Ipam-Revision') ?? '';
-  const link = /<([^>]*)>/.exec(response.headers.get('Link') ?? '');
-  return {data, etag: response.headers.get('ETag'), next: link && link[1]};
+  const header = (/** @type {string} */ name) => response.headers.get(name);
+  revision ||= header('X-Ipam-Revision') ?? '';
+  const link = /<([^>]*)>/.exec(header('Link') ?? '');
+  const total = header('X-Total-Count');
+  return {data, etag: header('ETag'), next: link && link[1], total: total ? Number(total) : null,
+    revision: header('X-Ipam-Original-Revision') ?? header('X-Ipam-Revision')};
 }
 
 /** Whether the server takes the token. */
@@ -132,7 +165,7 @@ export const tryToken = () => send('GET', 'vrfs', {}, undefined);
  * @param {string} method
  * @param {string} path
  * @param {Record<string, string>} headers
- * @param {string} [body]
+ * @param {string | Blob} [body]
  */
 async function sendAsSomebody(method, path, headers, body) {
   try {
@@ -144,15 +177,27 @@ async function sendAsSomebody(method, path, headers, body) {
   }
 }
 
+/** @typedef {Record<string, string | number | string[] | undefined>} Query */
+
+/**
+ * Omits empty values, and repeats a parameter for each item of an array.
+ * @param {string} path
+ * @param {Query} query
+ */
+export function withQuery(path, query) {
+  const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
+  const text = new URLSearchParams(given.flatMap(([name, value]) =>
+    [value].flat().map((one) => [name, String(one)]))).toString();
+  return text ? `${path}?${text}` : path;
+}
+
 /**
  * @param {string} path
- * @param {Record<string, string | number | undefined>} [query]
+ * @param {Query} [query]
  */
 export function read(path, query = {}) {
   if (moment && knownAt.test(path)) query = {...query, at: moment, ...unknownThen};
-  const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
-  const text = new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
-  return sendAsSomebody('GET', text ? `${path}?${text}` : path, {});
+  return sendAsSomebody('GET', withQuery(path, query), {});
 }
 
 /** @param {string} next of an answer: the next page of its list */
@@ -170,8 +215,16 @@ export async function download(method, path, name) {
     throw noAnswer();
   });
   if (!response.ok) throw refusalOf(response, await response.text());
+  saveFile(await response.blob(), name);
+}
+
+/**
+ * @param {Blob} blob
+ * @param {string} name
+ */
+export function saveFile(blob, name) {
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(await response.blob());
+  link.href = URL.createObjectURL(blob);
   link.download = name;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), retryWatchMs);
@@ -183,19 +236,23 @@ export async function download(method, path, name) {
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
- * @param {{key: string, etag?: string | null, type?: string, again?: () => void}} options without a
- *   key it is sent once; `again` is called before each further time
+ * @param {{key: string, etag?: string | null, again?: () => void,
+ *   applied?: (answer: Answer) => void}} options Without a key, the request is sent once. `again`
+ *   is called before each retry, and `applied` is called after success.
  */
-export async function write(method, path, body, {key, etag, again, type = 'application/json'}) {
+export async function write(method, path, body, {key, etag, again, applied}) {
   /** @type {Record<string, string>} */
   const headers = key ? {'Idempotency-Key': key} : {};
   if (etag) headers['If-Match'] = etag;
-  if (body !== undefined) headers['Content-Type'] = type;
-  const text = body === undefined || typeof body === 'string' ? body : JSON.stringify(body);
+  const isFile = body instanceof Blob;
+  if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
+  const content = isFile ? body : JSON.stringify(body);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
-      return await sendAsSomebody(method, path, headers, text);
+      const answer = await sendAsSomebody(method, path, headers, content);
+      applied?.(answer);
+      return answer;
     } catch (error) {
       const isUnknown = error instanceof Refusal && [0, 502, 503, 504].includes(error.status);
       if (!key || !isUnknown || Date.now() > end) throw error;
@@ -262,7 +319,15 @@ async function readEvents(body, changed) {
 }
 
 /**
- * @typedef {{activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
+ * @typedef {{'address-forms': typeof import('./address-forms.js'),
+ *   bulk: typeof import('./bulk.js'), fields: typeof import('./fields.js'),
+ *   labels: typeof import('./labels.js'), 'network-forms': typeof import('./network-forms.js'),
+ *   overview: typeof import('./overview.js'), paste: typeof import('./paste.js'),
+ *   preview: typeof import('./preview.js'), vlans: typeof import('./vlans.js'),
+ *   filter: typeof import('./filter.js'), search: typeof import('./search.js'),
+ *   'table-tools': typeof import('./table-tools.js'),
+ *   dialogs: typeof import('./dialogs.js'),
+ *   activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
  *   import: typeof import('./import.js'), past: typeof import('./past.js'),
  *   planner: typeof import('./planner.js'), reservations: typeof import('./reservations.js'),
  *   sheet: typeof import('./sheet.js'), system: typeof import('./system.js')}} Screens
@@ -270,6 +335,20 @@ async function readEvents(body, changed) {
 
 /** How often the code of a screen did not come. @type {Map<string, number>} */
 const losses = new Map();
+/** @type {Map<string, any>} */
+const loaded = new Map();
+/** @type {Promise<unknown> | null} */
+let styled = null;
+
+/** Loads the style sheet of the screens. After a failure, the next screen tries again. */
+const loadStyle = () => (styled ??= new Promise((done) => {
+  const link = Object.assign(document.createElement('link'), {rel: 'stylesheet',
+    href: new URL('screens.css', import.meta.url), onload: done, onerror: () => {
+      link.remove();
+      done(styled = null);
+    }});
+  document.head.append(link);
+}));
 
 /**
  * The code of a screen, or a part of it. A browser never asks again for a module that it did not
@@ -279,9 +358,13 @@ const losses = new Map();
  * @returns {Promise<Screens[Name]>}
  */
 export async function screenOf(name) {
+  if (styled && loaded.has(name)) return loaded.get(name);
   const lost = losses.get(name) ?? 0;
   try {
-    return await import(`./${name}.js${lost ? `?${lost}` : ''}`);
+    const [code] = await Promise.all([import(`./${name}.js${lost ? `?${lost}` : ''}`),
+      loadStyle()]);
+    loaded.set(name, code);
+    return code;
   } catch (error) {
     losses.set(name, lost + 1);
     throw error;

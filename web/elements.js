@@ -1,8 +1,6 @@
 // Helpers that build DOM elements. Strings always become text nodes, so user input is never parsed
 // as markup and does not need escaping.
 
-export const characterWidth = 7.6; // of addresses
-
 /** @typedef {Node | string | null | undefined | false} Child */
 
 /**
@@ -70,17 +68,6 @@ export function tagList(tags) {
 }
 
 /**
- * The row of a table in whose place there is more of it.
- * @param {string} text
- * @param {() => Promise<void>} add
- */
-export function moreRow(text, add) {
-  const row = make('div', {role: 'row', class: text.toLowerCase()}, make('div', {role: 'cell'},
-      make('button', {class: 'plain more', onclick: () => add().then(() => row.remove())}, text)));
-  return row;
-}
-
-/**
  * A text of the API, in which ids, addresses and networks lead to what they name.
  * @param {string} text
  */
@@ -96,6 +83,7 @@ export function linked(text) {
 }
 
 const sayMs = 6000;
+const offerMs = 20_000; // for a message with a button
 const said = make('div', {class: 'toast', role: 'status', onclick: () => fill(said)});
 document.body.append(said);
 
@@ -103,7 +91,7 @@ document.body.append(said);
 export function say(...text) {
   const line = make('p', {}, ...text);
   fill(said, line);
-  setTimeout(() => line.remove(), sayMs);
+  setTimeout(() => line.remove(), line.querySelector('button') ? offerMs : sayMs);
 }
 
 /** Copies also where the page came over plain HTTP, which has no clipboard of its own. */
@@ -146,4 +134,21 @@ export function localTime(text) {
   const date = new Date(text);
   return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
       .replace('T', ' ');
+}
+
+/** The rest of a lease, such as "42 min", "1 h 10 min" or "6 d". */
+export function timeLeft(/** @type {string | null} */ end) {
+  if (!end) return '';
+  const minutes = Math.round((Date.parse(end) - Date.now()) / 60_000);
+  if (minutes <= 0) return 'expiring';
+  if (minutes < 60) return `${minutes} min`;
+  if (minutes < 24 * 60) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  return `${Math.floor(minutes / 1440)} d`;
+}
+
+/** @param {number} seconds */
+export function duration(seconds) {
+  const units = /** @type {[number, string][]} */ ([[86400, 'd'], [3600, 'h'], [60, 'min']]);
+  const [size, name] = units.find(([one]) => seconds % one === 0) ?? [1, 's'];
+  return `${seconds / size} ${name}`;
 }

@@ -1,12 +1,12 @@
-// The entry point of the web UI: the top bar, the network tree, the network pane and the address
-// panel. The current view is stored in the URL, so that it can be shared as a link.
-import {Refusal, onTokenWanted, read, readAt, requests, screenOf, setToken, token,
-  watch} from './api.js';
-import * as dialogs from './dialogs.js';
-import {copy, fill, icon, linked, make, say} from './elements.js';
-import {NetworkPane} from './network.js';
-import {Search} from './search.js';
-import {Tree} from './tree.js';
+// The entry point of the web UI. It builds the top bar, shows the view that the URL names, handles
+// the keyboard shortcuts and applies live updates.
+import {Refusal, canWrite, identify, onTokenWanted, onUndone, read, readAt, requests, screenOf,
+  setToken, token, watch} from './api.js';
+import {copy, fill, icon, linked, localTime, make, say} from './elements.js';
+import {NetworkPane, isParent} from './network.js';
+import {go, isNetworkView, linkTo, place} from './place.js';
+import {followUrl} from './table.js';
+import {NetworkTable} from './tree.js';
 
 const requestsPerSecond = 4; // for what others do
 const retryMs = 3000;
@@ -16,55 +16,31 @@ const schemeName = 'ipam-scheme'; // "light" or "dark"; none: as the system has 
 const element = (/** @type {string} */ id) =>
   /** @type {HTMLElement} */ (document.getElementById(id));
 
-/**
- * @typedef {{vrf: string, view: string, cidr: string, sel: string, at: string, by: string,
- *   draft: string}} Place
- *   `view`: `net`, `reservations`, `plan` or `history` of the network `cidr`; `activity`, `system`.
- *   `sel`: the address that is open; `at`: a time; `by`: whose activity; `draft`: of the planner
- */
+/** @typedef {import('./place.js').Place} Place */
 
-/**
- * `#/vrf/default/net/10.0.0.0/16?sel=10.0.0.7&at=2026-03-01T12:00`, `#/vrf/default/activity`
- * @returns {Place}
- */
-function place() {
-  const [path, query] = location.hash.split('?');
-  const [, vrf, view, cidr] = /^#\/vrf\/([^/]+)(?:\/([a-z]+)(?:\/(.+))?)?$/.exec(path) ?? [];
-  const more = new URLSearchParams(query);
-  const [sel, at, by, draft] = ['sel', 'at', 'by', 'draft'].map((name) => more.get(name) ?? '');
-  return {vrf: vrf ? decodeURIComponent(vrf) : 'default', view: view ?? 'net', cidr: cidr ?? '',
-    sel, at: Number.isNaN(Date.parse(at)) ? '' : at, by, draft};
-}
-
-/** @param {Partial<Place>} change what is not named stays, but what belongs to another view */
-function linkTo(change) {
-  const {vrf, view, cidr, ...rest} = {...place(),
-    ...('view' in change && {sel: '', by: '', draft: ''}), ...change};
-  const more = new URLSearchParams(Object.entries(rest).filter(([, value]) => value)).toString();
-  const isHome = view === 'net' && !cidr;
-  const path = isHome ? '' : `/${view}${cidr && `/${cidr}`}`;
-  return `#/vrf/${encodeURIComponent(vrf)}${path}${more && `?${more}`}`;
-}
-
-const go = (/** @type {Partial<Place>} */ change) => void (location.hash = linkTo(change));
 const choose = (/** @type {string} */ cidr, vrf = place().vrf) => go({vrf, view: 'net', cidr});
 
-/** An address is shown in the most specific network that has it. */
+/** Shows an address in the most specific network that contains it. */
 async function openAddress(/** @type {string} */ ip, vrf = place().vrf) {
-  const {data} = await read(`addresses/${ip}`, {vrf});
-  go({vrf, view: 'net', cidr: data.network?.cidr ?? place().cidr, sel: data.ip});
+  const {data: {network, ip: sel}} = await read(`addresses/${ip}`, {vrf});
+  const now = place();
+  const isHere = isNetworkView(now.view) && now.vrf === vrf && now.cidr === network?.cidr;
+  const isListed = (network && isParent(network)) || (isHere && now.view === 'addresses');
+  go({vrf, view: isListed ? 'addresses' : 'net', cidr: network?.cidr ?? '', sel,
+    zoom: isHere ? now.zoom : ''});
 }
 
 /** `#/find/alloc-7`: what texts name, wherever it is now. What is gone has left its activity. */
 async function followLink(/** @type {string} */ name) {
-  const {vrf} = shown;
+  const vrf = shown.vrf || 'default';
   if (sheet) sheet.isEdited = false;
+  if (name.startsWith('vlan-')) return location.replace(linkTo({vrf, view: 'vlans', cidr: name}));
   try {
     if (name.startsWith('alloc-')) {
       const {data} = await read(`allocations/${name}`);
       const {data: network} = await read(`networks/${data.network_id}`);
-      return location.replace(linkTo({vrf: network.vrf, view: 'net', cidr: network.cidr,
-        sel: data.ip}));
+      return location.replace(linkTo({vrf: network.vrf, cidr: network.cidr, sel: data.ip,
+        view: isParent(network) ? 'addresses' : 'net'}));
     }
     if (name.startsWith('net-')) {
       const {data} = await read(`networks/${name}`);
@@ -80,22 +56,24 @@ async function followLink(/** @type {string} */ name) {
 }
 
 async function makeNetwork(/** @type {string} */ cidr) {
-  const made = await dialogs.makeNetwork(place().vrf, cidr);
+  const made = await (await screenOf('network-forms')).makeNetwork(place().vrf, cidr);
   if (!made) return;
-  choose(made.cidr);
+  choose(made.cidr, made.vrf);
   await changed();
 }
 
-const tree = new Tree(element('plan'), {choose, makeNetwork});
-const pane = new NetworkPane(element('network'),
-    {choose, openAddress, changed, linkTo: (view) => linkTo({view})});
-const search = new Search({openAddress, makeNetwork, choose, vrf: () => place().vrf});
+const actions = {choose, openAddress, makeNetwork, changed, vrf: () => place().vrf};
+const tree = new NetworkTable(true, actions);
+tree.table.tools.append(make('button', {class: 'plain', 'data-writes': true,
+  onclick: () => makeNetwork('')}, 'New network'));
+fill(element('plan'), tree.table.element);
+const pane = new NetworkPane(element('network'), actions);
 /** @type {import('./sheet.js').Sheet | null} */
 let sheet = null;
 
 // ---- what is shown ----
 /** @type {Place} */
-let shown = {vrf: '', view: '', cidr: '', sel: '', at: '', by: '', draft: ''};
+let shown = {vrf: '', view: '', cidr: '', sel: '', at: '', by: '', draft: '', zoom: '', q: ''};
 
 /** @typedef {Set<string> | 'all'} Changes ids of networks whose addresses changed, or anything */
 
@@ -112,13 +90,12 @@ async function show(changes) {
   const {vrf, view, at, sel} = wanted;
   const isOther = vrf !== shown.vrf || at !== shown.at;
   const isMoved = isOther || changes !== null ||
-    ['view', 'cidr', 'by', 'draft'].some((part) =>
-        wanted[/** @type {'by'} */ (part)] !== shown[/** @type {'by'} */ (part)]);
+    ['view', 'cidr', 'by', 'draft', 'zoom', 'q'].some((part) => wanted[part] !== shown[part]);
   shown = wanted;
-  readAt(at && new Date(at).toISOString());
+  readAt(at);
   showTime(at);
-  if (vrf !== vrfs.value) void readVrfs();
-  const reading = isOther ? tree.show(vrf) : changes === 'all' ? tree.refresh(null) : planned;
+  if (vrf !== vrfs.value || changes === 'all') void readVrfs();
+  const reading = isOther || changes === 'all' ? tree.show(vrf, null) : planned;
   planned = reading.catch(() => {
     if (isOther) shown = {...shown, vrf: ''}; // it has to be read yet
   });
@@ -132,9 +109,10 @@ async function show(changes) {
     return location.replace(linkTo({vrf: first.name, view: 'net', cidr: ''}));
   }
   if (shown !== wanted) return undefined; // somebody has gone on
-  const isNetwork = !['activity', 'system'].includes(view);
-  return Promise.all([isMoved && showView(wanted, changes), showSheet(wanted, isNetwork ? sel : '')])
-      .then(() => shown === wanted && pane.choose(isNetwork ? sel : ''));
+  const ip = isNetworkView(view) ? sel : '';
+  await Promise.all([isMoved && showView(wanted, changes), showSheet(wanted, ip)]);
+  if (shown === wanted) await followUrl();
+  return shown === wanted ? pane.choose(ip) : undefined;
 }
 
 /**
@@ -142,12 +120,24 @@ async function show(changes) {
  * @param {Changes | null} changes
  */
 async function showView(wanted, changes) {
-  if (wanted.view === 'activity')
-    return (await screenOf('activity')).showActivity(element('network'), wanted,
-        (more) => go(more));
-  if (wanted.view === 'system')
-    return (await screenOf('system')).showSystem(element('network'));
-  return showNetwork(wanted, changes);
+  const {view, vrf, at, cidr, q} = wanted;
+  if (isNetworkView(view) && cidr) return showNetwork(wanted, changes);
+  document.title = 'ipam';
+  void tree.reveal([]);
+  if (changes instanceof Set) await tree.touch(changes);
+  const whole = element('network');
+  const name = isNetworkView(view) ? 'overview' : view;
+  /** @type {any} */
+  const screen = await screenOf(/** @type {'overview'} */ (name));
+  if (shown !== wanted) return undefined;
+  if (name === 'overview')
+    return screen.showOverview(whole, {vrf, at, linkTo, makeNetwork, changed, go});
+  if (name === 'activity') return screen.showActivity(whole, wanted, go);
+  // A search can take many requests, so it is not repeated for every allocation elsewhere.
+  if (changes instanceof Set) return undefined;
+  if (name === 'search') return screen.showResults(whole, q, actions);
+  if (name === 'vlans') return screen.showVlans(whole, {place: wanted, linkTo, go, changed});
+  return screen.showSystem(whole);
 }
 
 async function openSheet() {
@@ -170,14 +160,7 @@ async function showSheet(wanted, ip) {
  */
 async function showNetwork(wanted, changes) {
   const {vrf, cidr, view} = wanted;
-  document.title = cidr ? `${cidr} · ipam` : 'ipam';
-  if (!cidr) {
-    tree.chosen = '';
-    if (changes instanceof Set) return tree.refresh(changes);
-    tree.draw();
-    return (await screenOf('import')).showStart(element('network'),
-        {isEmpty: tree.rows.length === 0, makeNetwork: () => makeNetwork(''), changed});
-  }
+  document.title = `${cidr} · ipam`;
   const {data} = await read('networks', {vrf, contains: cidr, stats: 'true'});
   if (shown !== wanted) return undefined;
   const length = (/** @type {any} */ network) => Number(network.cidr.split('/')[1]);
@@ -186,15 +169,17 @@ async function showNetwork(wanted, changes) {
   if (network?.cidr !== cidr)
     return fill(element('network'), make('div', {class: 'welcome'},
         make('h1', {}, `Network ${cidr} does not exist`),
-        make('button', {class: 'do first', onclick: () => makeNetwork(cidr)}, 'Create network')));
-  const part = view === 'net' ? null : async (/** @type {Element} */ inside) => {
+        make('button', {class: 'do first', 'data-writes': true, onclick: () => makeNetwork(cidr)},
+            'Create network')));
+  const part = ['net', 'addresses'].includes(view) ? null :
+    async (/** @type {Element} */ inside) => {
     // What somebody types stays, whatever others do.
     const isTyping = inside.contains(document.activeElement) &&
       document.activeElement?.matches('input[type=text], input:not([type])');
     if (changes === null || !isTyping) await showPart(inside, network, view);
   };
-  return Promise.all([changes instanceof Set && tree.chosen === cidr ? tree.refresh(changes, data) :
-    tree.reveal(data), pane.show(network, view, part)]);
+  return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
+    pane.show(network, view, part)]);
 }
 
 /**
@@ -221,7 +206,33 @@ async function changed() {
 }
 
 // ---- the bar ----
-const vrfs = make('select', {'aria-label': 'VRF', onchange: () => choose('', vrfs.value)});
+const newVrf = '/new'; // No VRF has a slash in its name.
+const vrfs = make('select', {'aria-label': 'VRF', onchange: async () => {
+  if (vrfs.value !== newVrf) return choose('', vrfs.value);
+  vrfs.value = place().vrf;
+  const made = await (await screenOf('network-forms')).makeVrf();
+  return made && choose('', made.name);
+}});
+
+/** @type {import('./search.js').Search | undefined} */
+let search;
+/** The code of the search is loaded when the box is first used. */
+async function searching() {
+  const {Search} = await screenOf('search');
+  return (search ??= new Search(searchBox, suggestions, actions));
+}
+const suggestions = make('div', {id: 'found', class: 'found', role: 'listbox', hidden: true,
+  'aria-label': 'Suggestions'});
+const searchBox = make('input', {type: 'search', role: 'combobox', 'aria-expanded': 'false',
+  'aria-controls': 'found', 'aria-label': 'Search', autocomplete: 'off', spellcheck: 'false',
+  placeholder: 'Address, CIDR, name, MAC or tag', onfocus: searching,
+  oninput: async () => (await searching()).wait(),
+  onkeydown: async (/** @type {KeyboardEvent} */ event) => {
+    if (!['ArrowDown', 'ArrowUp', 'Enter', 'Escape'].includes(event.key)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    await (await searching()).onKey(event.key);
+  }});
 
 function changeScheme() {
   const isDark = getComputedStyle(document.documentElement).colorScheme === 'dark' ||
@@ -237,19 +248,23 @@ function showScheme() {
 }
 
 const when = make('button', {class: 'plain when', onclick: async () => {
-  const time = await dialogs.ask('View an earlier point in time', 'View', [
-    {name: 'at', label: 'As of', type: 'datetime-local', value: place().at}], async ({at}) => at,
-  {text: 'Leave the time empty to view the current data.'});
-  if (time !== null) go({at: time});
+  const {ask} = await screenOf('dialogs');
+  const time = await ask('View an earlier point in time', 'View', [{name: 'at', label: 'As of',
+    type: 'datetime-local', value: place().at && localTime(place().at).slice(0, 16)}],
+  async ({at}) => at,
+    {text: 'Enter a time in your time zone, or leave it empty for current data.'});
+  if (time !== null) go({at: time && new Date(time).toISOString().replace('.000', '')});
 }});
 const past = make('p', {class: 'past-note', role: 'status'});
 
 /** @param {string} at */
 function showTime(at) {
   document.body.classList.toggle('past', at !== '');
-  fill(when, at ? `as of ${at.replace('T', ' ')}` : 'as of now',
-  make('span', {'aria-hidden': 'true'}, ' ▾'));
-  fill(past, at && `You are viewing read-only data from ${at.replace('T', ' at ')}. `,
+  const local = at && localTime(at).replace(/:00$/, '');
+  const utc = at.replace('T', ' ').replace(/(:00)?Z$/, '');
+  fill(when, `as of ${local || 'now'}`, make('span', {'aria-hidden': 'true'}, ' ▾'));
+  fill(past, at && `You are viewing read-only data from ${local} ` +
+      (local === utc ? 'UTC. ' : `in your time zone (${utc} UTC). `),
       at && make('a', {href: linkTo({at: ''})}, 'Return to current data'));
 }
 
@@ -275,8 +290,12 @@ const signOut = make('button', {class: 'plain', hidden: !token(), onclick: () =>
 }}, 'Sign out');
 
 function showBar() {
-  fill(element('bar'), make('a', {class: 'home', href: '#/'}, 'ipam'), vrfs, search.element, when,
-      link('Activity', 'activity'), link('System', 'system'), dot, who, signOut,
+  fill(element('bar'), make('a', {class: 'home', href: '#/'}, 'ipam'), vrfs,
+      make('div', {class: 'search'}, icon('search'), searchBox, make('kbd', {}, '/'), suggestions),
+      when, link('Overview', 'net'), link('VLANs', 'vlans'), link('Activity', 'activity'),
+      make('button', {class: 'plain', 'data-writes': true, onclick: async () =>
+        (await screenOf('import')).importText(place().vrf, changed)}, 'Import'),
+      link('System', 'system'), dot, who, signOut,
       make('button', {class: 'plain', 'aria-label': 'Keyboard shortcuts',
         title: 'Keyboard shortcuts (press ?)', onclick: showKeys}, '?'),
       make('button', {class: 'plain', 'aria-label': 'Switch color theme', onclick: changeScheme},
@@ -286,7 +305,7 @@ function showBar() {
 
 /** Who I am here, where the server wants to know it. */
 async function readWho() {
-  const {data: {user, role}} = await read('whoami');
+  const {user, role} = await identify();
   fill(who, user !== 'system' && user);
   who.title = `Your role is ${role}`;
 }
@@ -294,16 +313,17 @@ async function readWho() {
 async function readVrfs() {
   const {data} = await read('vrfs');
   fill(vrfs, ...data.map((/** @type {any} */ vrf) =>
-    make('option', {value: vrf.name, selected: vrf.name === place().vrf}, vrf.name)));
+    make('option', {value: vrf.name, selected: vrf.name === place().vrf}, vrf.name)),
+  canWrite() && make('option', {value: newVrf}, 'New VRF …'));
 }
 
 // ---- the keyboard ----
 const isSheetOpen = () => sheet !== null && !sheet.element.hidden;
 /** @type {Record<string, [string, () => unknown]>} */
 const letters = {
-  '/': ['Search (also Ctrl+K)', () => search.input.focus()],
+  '/': ['Search (also Ctrl+K)', () => searchBox.focus()],
   a: ['Allocate the next free address', () => pane.allocate('')],
-  c: ['Create subnets in this network', () => pane.carve()],
+  c: ['Add subnets to this network', () => pane.carve()],
   r: ['Reserve addresses', () => pane.reserve(place().sel)],
   e: ['Edit the address or network that is shown',
     () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
@@ -316,12 +336,13 @@ const letters = {
 
 async function showKeys() {
   const others = [
-    ['Arrow keys', 'Move through the network tree or the map (also Home, End, PageUp, PageDown)'],
+    ['Arrow keys', 'Move through a table or the map (also Home, End, PageUp, PageDown)'],
     ['→', 'Expand a network'], ['←', 'Collapse a network, or go to its parent'],
-    ['Enter', 'Open the selected item'], ['Esc', 'Close or go back']];
+    ['Space', 'Select a row. With Shift or Shift and an arrow key, select a range'],
+    ['Ctrl+A', 'Select all rows'], ['Enter', 'Open the row'], ['Esc', 'Close or go back']];
   const lines = [...Object.entries(letters).map(([key, [text]]) => [key, text]), ...others];
   const isOff = localStorage.getItem(lettersName) === 'off';
-  await dialogs.ask('Keyboard shortcuts', 'Done',
+  await (await screenOf('dialogs')).ask('Keyboard shortcuts', 'Done',
       [{name: 'on', label: 'Enable single-key shortcuts', type: 'checkbox', checked: !isOff}],
       async ({on}) => localStorage.setItem(lettersName, on ? 'on' : 'off'),
       {text: make('dl', {},
@@ -341,10 +362,10 @@ document.addEventListener('keydown', (event) => {
   if (!isSearch && event.key !== 'Delete' && localStorage.getItem(lettersName) === 'off')
     return undefined;
   const act = isSearch ? letters['/'] : letters[event.key];
-  const {view, cidr, at} = place();
+  const {view, cidr} = place();
   const isForNetwork = !isSearch && !'/n?'.includes(event.key);
-  if (!act || (isForNetwork && (['activity', 'system'].includes(view) || !cidr)) ||
-      (at && !isSearch && !'/y?'.includes(event.key)))
+  if (!act || (isForNetwork && (!isNetworkView(view) || !cidr)) ||
+      (!canWrite() && !isSearch && !'/y?'.includes(event.key)))
     return undefined;
   event.preventDefault();
   return void act[1]();
@@ -354,7 +375,7 @@ document.addEventListener('dragover', (event) => event.preventDefault());
 document.addEventListener('drop', async (event) => {
   event.preventDefault();
   const file = event.dataTransfer?.files[0];
-  if (file) await (await screenOf('import')).importFile(file, changed);
+  if (file && canWrite()) await (await screenOf('import')).importFile(file, place().vrf, changed);
 });
 
 // ---- what others do ----
@@ -371,6 +392,7 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
     while (unread === 'all' || unread.size > 0) {
       const changes = unread;
       const before = requests;
+      const begin = Date.now();
       unread = new Set();
       let pauseMs = 0;
       try {
@@ -381,6 +403,8 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
         pauseMs = retryMs;
       }
       pauseMs = Math.max(pauseMs, Math.min(2000, ((requests - before) * 1000) / requestsPerSecond));
+      // A view that is slow to read, such as a large sorted table, leaves the server a pause.
+      pauseMs = Math.max(pauseMs, Math.min(retryMs, Date.now() - begin));
       await new Promise((done) => setTimeout(done, pauseMs));
     }
   } finally {
@@ -389,8 +413,9 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
 }
 
 /** Whether any of it is on the screen. @param {Set<string>} changes */
-const isConcerned = (changes) => shown.view === 'activity' || changes.has(pane.network?.id) ||
-  [...changes].some((id) => tree.shows(id));
+const isConcerned = (changes) => shown.view === 'activity' ||
+  (shown.view === 'net' && !shown.cidr) ||
+  pane.shows(changes) || tree.shows(changes);
 
 /** @type {AbortController | null} */
 let watching = null;
@@ -429,11 +454,12 @@ window.addEventListener('unhandledrejection', (event) => {
 /** @type {Promise<any> | null} */
 let signingIn = null;
 onTokenWanted(async () => {
-  signingIn ??= dialogs.signIn().finally(() => (signingIn = null));
+  signingIn ??= screenOf('dialogs').then(({signIn}) => signIn()).finally(() => (signingIn = null));
   if (!(await signingIn))
     throw new Refusal(401, '', 'You are not signed in. Reload the page to sign in.');
   signOut.hidden = false;
 });
+onUndone(changed);
 window.addEventListener('hashchange', () => void show(null));
 document.addEventListener('visibilitychange', watchWhileVisible);
 showScheme();

@@ -1,12 +1,13 @@
 // The map of a network, drawn as equal cells on one canvas. A cell that covers several addresses
 // shows its utilization and zooms in when clicked. A cell that covers one address shows the last
 // number of that address and opens it when clicked.
-import {formatAddress, formatPrefix, parseAddress, prefixOf} from './addresses.js';
+import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix,
+  prefixOf} from './addresses.js';
 import {isPast, read, screenOf} from './api.js';
 import {fill, hostName, make} from './elements.js';
 
 const cellsWanted = 1024;
-
+const shortScreen = matchMedia('(max-height: 800px) and (min-width: 901px)');
 const flashMs = 700;
 const namesAtOnce = 200;
 
@@ -35,7 +36,7 @@ export function countStates(letters) {
 export class AddressMap {
   /**
    * @param {{openAddress: (ip: string) => void, openCell: (cidr: string) => Promise<boolean>,
-   *   moved: (first: string) => void}} actions `openCell`: whether something else shows it
+   *   zoom: (zoom: string) => void}} actions `openCell` returns true if it opened a subnet
    */
   constructor(actions) {
     this.actions = actions;
@@ -58,14 +59,25 @@ export class AddressMap {
       onfocus: () => this.draw(), onblur: () => this.draw()});
     this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Map zoom level'});
     this.said = make('p', {class: 'said', role: 'status'});
-    this.element = make('div', {class: 'map'}, this.crumbs, this.canvas, this.said, legend());
+    this.element = make('div', {class: 'map'}, make('div', {class: 'cells'}, this.canvas),
+        make('div', {class: 'below'}, this.crumbs, legend(), this.said));
     new ResizeObserver(() => this.draw()).observe(this.element);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.draw());
   }
 
-  /** @param {any} network */
-  async show(network) {
-    if (this.network?.id !== network.id) this.active = 0;
+  /**
+   * @param {any} network
+   * @param {string} zoom the opened ranges, as `FIRST-LAST,FIRST-LAST`
+   */
+  async show(network, zoom) {
+    if (this.network?.id !== network.id || zoom !== zoomOf(this.path)) this.active = 0;
+    const whole = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(network.cidr));
+    const isInside = (/** @type {string} */ ip) => {
+      const value = parseAddress(ip)?.value ?? -1n;
+      return value >= whole.value && value <= lastOf(whole).value;
+    };
+    this.path = /** @type {[string, string][]} */ (zoom.split(',').map((one) => one.split('-'))
+        .filter((range) => range.length === 2 && range.every(isInside)));
     this.network = network;
     await this.load();
   }
@@ -75,6 +87,17 @@ export class AddressMap {
     if (ip === this.chosen) return;
     this.chosen = ip;
     this.draw();
+    const value = parseAddress(ip)?.value;
+    if (value !== undefined && this.shown && this.statesOf(value, value))
+      this.reveal(Number(value - this.shown.first.value));
+  }
+
+  /** Scrolls a map that is taller than its frame to a cell. @param {number} cell */
+  reveal(cell) {
+    const frame = /** @type {Element} */ (this.canvas.parentElement);
+    const step = this.cellHeight() + (this.shown?.data.states ? 2 : 1);
+    const top = Math.floor(cell / this.columns()) * step;
+    frame.scrollTop = Math.min(top, Math.max(frame.scrollTop, top + step + 2 - frame.clientHeight));
   }
 
   /**
@@ -134,19 +157,19 @@ export class AddressMap {
   }
 
   /** @param {number} depth how many of the opened ranges stay */
-  async leave(depth) {
-    this.path.length = depth;
-    this.actions.moved(this.path.at(-1)?.[0] ?? '');
-    await this.load();
+  leave(depth) {
+    this.actions.zoom(zoomOf(this.path.slice(0, depth)));
   }
 
+  /** The address panel does not change the number of columns, and so the height stays the same. */
   columns() {
-    const width = this.element.clientWidth;
-    return this.shown?.data.states ? (width < 640 ? 16 : 32) : width < 480 ? 32 : 64;
+    const isNarrow = this.element.clientWidth < 440;
+    return (this.shown?.data.states ? 32 : 64) / (isNarrow ? 2 : 1);
   }
 
   cellHeight() {
-    return !this.shown?.data.states ? 12 : this.shown.count > 256 ? 18 : 24;
+    if (!this.shown?.data.states) return shortScreen.matches || this.columns() < 64 ? 8 : 12;
+    return shortScreen.matches || this.shown.count > 256 ? 17 : 24;
   }
 
   /** The first and the last address of a cell. */
@@ -159,15 +182,16 @@ export class AddressMap {
   }
 
   draw() {
-    if (!this.shown || this.element.clientWidth === 0) return;
+    const room = this.canvas.clientWidth;
+    if (!this.shown || room === 0) return;
     const {data, count} = this.shown;
     const columns = this.columns();
     const gap = data.states ? 2 : 1;
-    const width = (this.element.clientWidth - gap * (columns - 1)) / columns;
+    const width = (room - gap * (columns - 1)) / columns;
     const height = this.cellHeight();
     const rows = Math.ceil(count / columns);
     const scale = devicePixelRatio;
-    this.canvas.width = Math.round(this.element.clientWidth * scale);
+    this.canvas.width = Math.round(room * scale);
     this.canvas.height = Math.round((rows * (height + gap) + 2) * scale);
     this.canvas.style.setProperty('height', `${rows * (height + gap) + 2}px`);
     const context = /** @type {CanvasRenderingContext2D} */ (this.canvas.getContext('2d'));
@@ -256,10 +280,7 @@ export class AddressMap {
     if (this.shown?.data.states) return this.actions.openAddress(ip);
     const block = prefixOf(first, last);
     if (block && await this.actions.openCell(formatPrefix(block))) return undefined;
-    this.path.push([ip, formatAddress({...first, value: last})]);
-    this.active = 0;
-    this.actions.moved(ip);
-    return this.load();
+    return this.actions.zoom(zoomOf([...this.path, [ip, formatAddress({...first, value: last})]]));
   }
 
   /** @param {KeyboardEvent} event */
@@ -271,13 +292,17 @@ export class AddressMap {
       const next = this.active + steps[/** @type {keyof typeof steps} */ (event.key)];
       this.active = Math.max(0, Math.min(next, (this.shown?.count ?? 1) - 1));
       this.draw();
+      this.reveal(this.active);
       fill(this.said, this.describe(this.active));
     } else if (event.key === 'Enter') void this.open(this.active);
-    else if (event.key === 'Escape' && this.path.length > 0) void this.leave(this.path.length - 1);
+    else if (event.key === 'Escape' && this.path.length > 0) this.leave(this.path.length - 1);
     else return;
     event.preventDefault();
+    event.stopPropagation();
   }
 }
+
+const zoomOf = (/** @type {string[][]} */ path) => path.map((range) => range.join('-')).join(',');
 
 /**
  * @param {string} first
@@ -327,7 +352,7 @@ class Paint {
     context.fillStyle = state === 'a' || state === 'd' ? colours.onTaken :
       state === '.' ? colours.quiet : colours.text;
     context.fillText(text, x + width / 2, y + height / 2 - (state === '.' || state === 'a' ? 0 : 1),
-        width);
+        width - 2);
   }
 
   /** How much of a cell is taken: a little is visible, too. */

@@ -3,9 +3,9 @@
 import {contains, formatAddress, formatPrefix, lastOf, shortNumber, sizeOf}
   from './addresses.js';
 import {read, screenOf, write} from './api.js';
-import {ask} from './dialogs.js';
 import {counted, fill, make} from './elements.js';
 
+const {ask} = await screenOf('dialogs');
 const {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
   rowsOf, textOf} = await screenOf('draft');
 
@@ -100,7 +100,8 @@ function draw(element, network, networks, blocks, actions) {
     await write('POST', 'transactions', {...body, dry_run: true}, {key: ''});
     const done = await ask(`Apply changes to ${network.cidr}`, 'Apply', [],
         async (_, once) => (await write('POST', 'transactions', body, once)).data,
-        {text: make('ul', {}, ...steps.map((step) => make('li', {}, step.text)))});
+        {text: make('ul', {}, ...steps.map((step) => make('li', {}, step.text))),
+          said: () => `Applied ${counted(steps.length, 'change')} to ${network.cidr}.`});
     if (done) await actions.applied();
   };
   const focused = element.contains(document.activeElement) && document.activeElement?.id;
@@ -109,8 +110,8 @@ function draw(element, network, networks, blocks, actions) {
         'Nothing changes until you click Apply. Use your browser\'s Back button to undo a step.' :
         `${counted(steps.length, 'change')} not yet applied`),
       drafts.length > 0 && make('button', {class: 'do', onclick: () => change([])}, 'Start over'),
-      make('button', {class: 'do first', disabled: steps.length === 0, onclick: apply},
-          'Apply …')));
+      make('button', {class: 'do first', 'data-writes': true, disabled: steps.length === 0,
+        onclick: apply}, 'Apply …')));
   if (focused) document.getElementById(focused)?.focus();
 }
 

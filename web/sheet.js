@@ -1,8 +1,10 @@
 // The address panel: the current holder of an address, its previous holders, and its actions.
-import {isPast, read} from './api.js';
-import * as dialogs from './dialogs.js';
-import {copy, fill, hostName, icon, localTime, make, tagList} from './elements.js';
-import {timeLeft} from './network.js';
+import {canWrite, read, screenOf} from './api.js';
+import {copy, fill, hostName, icon, localTime, make, tagList, timeLeft} from './elements.js';
+
+// All forms are loaded now, in parallel, so that they open even while the server is unavailable.
+const [forms] = await Promise.all([screenOf('address-forms'), screenOf('network-forms'),
+  screenOf('dialogs'), screenOf('fields')]);
 
 const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 16) : '');
 
@@ -49,7 +51,9 @@ export class Sheet {
             icon('close'))),
     this.body);
     fill(this.body, data.allocation ? this.holder(data.allocation) : this.nobody(data),
-        history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)));
+        history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)),
+        (data.allocation || data.history.length > 0) && make('a',
+            {href: `#/vrf/${encodeURIComponent(vrf)}/activity/${data.ip}`}, 'Show all changes'));
     this.setOpen(true); // not sooner: all beside it would be laid out for an empty one, too
     if (isNew) this.element.focus();
   }
@@ -64,34 +68,38 @@ export class Sheet {
   holder(allocation) {
     const fact = (/** @type {string} */ name, /** @type {any} */ value) =>
       value && [make('dt', {}, name), make('dd', {}, value)];
-    const metadata = Object.entries(allocation.metadata ?? {});
+    const {mac, ...metadata} = allocation.metadata ?? {};
     return make('div', {}, make('dl', {}, ...[
       fact('hostname', allocation.hostname && allocation.name && allocation.hostname),
       fact('name', allocation.name || allocation.hostname),
+      fact('MAC', mac),
       fact('description', allocation.description),
-      ...dialogs.attributes.map(({name, label}) => fact(label.toLowerCase(), allocation[name])),
+      ...forms.attributes.map(({name, label}) => fact(label.toLowerCase(), allocation[name])),
       fact('block', allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`),
       fact('allocated on', day(allocation.allocated_at)),
       fact('lease', allocation.expires_at &&
         `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`),
       fact('tags', allocation.tags.length > 0 && tagList(allocation.tags)),
-      ...metadata.map(([name, value]) => fact(name, String(value)))].flat()),
+      ...Object.entries(metadata).map(([name, value]) => fact(name, String(value)))].flat()),
     make('div', {class: 'buttons'},
-        make('button', {class: 'do', onclick: () => this.edit()}, make('u', {}, 'E'), 'dit'),
-        allocation.expires_at && make('button', {class: 'do',
-          onclick: () => this.after(dialogs.renew(allocation))}, 'Renew'),
-        make('button', {class: 'do', onclick: () => this.release()}, 'Release')));
+        make('button', {class: 'do', 'data-writes': true, onclick: () => this.edit()},
+            make('u', {}, 'E'), 'dit'),
+        allocation.expires_at && make('button', {class: 'do', 'data-writes': true,
+          onclick: () => this.after(forms.renew(allocation))}, 'Renew'),
+        make('button', {class: 'do', 'data-writes': true, onclick: () => this.release()},
+            'Release')));
   }
 
   /** @param {any} data */
   nobody(data) {
-    const why = data.status === 'reserved' ? data.reservation?.reason ?? 'This is the gateway.' :
+    const why = data.reservation ? `Reserved: ${data.reservation.reason || 'no reason is given'}` :
+      data.status === 'reserved' ? 'This is the gateway.' :
       data.status === 'quarantined' ?
         `This address was recently in use. It becomes available ${day(data.quarantine_ends_at)}.` :
       data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
       data.status === 'unusable' ?
         'Network and broadcast addresses are not allocated automatically.' : '';
-    const canHave = ['free', 'reserved'].includes(data.status) && !isPast();
+    const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && canWrite();
     return make('div', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
         canHave && this.offer(data.network.id, data.ip));
   }
@@ -102,7 +110,7 @@ export class Sheet {
    * @param {string} ip
    */
   offer(networkId, ip) {
-    const form = dialogs.newAllocationForm(networkId, ip, async (result) => {
+    const form = forms.newAllocationForm(networkId, ip, async (result) => {
       this.isEdited = false;
       if (result) await this.actions.changed();
       else this.actions.close();
@@ -122,14 +130,15 @@ export class Sheet {
     if (!this.allocation || this.isEdited) return;
     const version = await read(`allocations/${this.allocation.id}`);
     this.isEdited = true;
-    const form = dialogs.allocationForm(version, async (result) => {
+    const form = forms.allocationForm(version, async (result) => {
       await this.stopEditing();
       if (result) await this.actions.changed();
     });
     this.body.firstElementChild?.replaceWith(form);
-    const first = form.querySelector('input');
-    first?.focus();
-    first?.select();
+    const [hostname, name] = form.querySelectorAll('input');
+    const first = name.value && !hostname.value ? name : hostname;
+    first.focus();
+    first.select();
   }
 
   async stopEditing() {
@@ -138,7 +147,7 @@ export class Sheet {
     this.element.focus();
   }
 
-  release = () => this.allocation && this.after(dialogs.release(this.allocation));
+  release = () => this.allocation && this.after(forms.release(this.allocation));
 }
 
 /** @param {any[]} before */

@@ -1,7 +1,8 @@
 // The System screen for administrators: cluster nodes, access tokens, exports and backups.
-import {Refusal, download, read, write} from './api.js';
-import {ask} from './dialogs.js';
+import {Refusal, download, read, screenOf, write} from './api.js';
 import {copy, fill, localTime, make} from './elements.js';
+
+const {ask} = await screenOf('dialogs');
 
 const refreshMs = 3000;
 
@@ -55,15 +56,20 @@ async function nodes() {
         'Replication lag is not available because the cluster has no leader.'));
 }
 
-async function tokens(/** @type {() => Promise<void>} */ again) {
+/**
+ * @param {() => Promise<void>} again
+ * @param {boolean} isOpen whether the server accepts requests without a token
+ */
+async function tokens(again, isOpen) {
   const {data} = await read('tokens');
   const create = () => ask('New token', 'Create', [
     {name: 'name', label: 'Name', required: true},
     {name: 'role', label: 'Role', options: ['viewer', 'editor', 'admin']},
-    {name: 'vrfs', label: 'Limit to VRFs', hint: 'All VRFs'},
+    {name: 'vrfs', label: 'Limit to VRFs', hint: 'All VRFs, or names separated by commas'},
     {name: 'days', label: 'Days until expiry', type: 'number', hint: 'Never expires'},
   ], async ({name, role, vrfs, days}) => (await write('POST', 'tokens', {name, role,
-    ...(vrfs && {vrfs: vrfs.split(/[\s,]+/)}), ...(days && {ttl: Number(days) * 86_400})},
+    ...(vrfs && {vrfs: vrfs.split(',').map((one) => one.trim()).filter(Boolean)}),
+    ...(days && {ttl: Number(days) * 86_400})},
     {key: ''})).data);
   const add = make('button', {class: 'do', onclick: async () => {
     const made = await create();
@@ -86,22 +92,29 @@ async function tokens(/** @type {() => Promise<void>} */ again) {
     (time ? localTime(time) : none);
   return make('div', {}, table('Tokens', ['name', 'role', 'VRFs', 'last used', 'expires', ''],
       data.map(
-      (/** @type {any} */ token) => [token.name, token.role, token.vrfs.join(' ') || 'all',
-        day(token.last_used_at, 'never'), day(token.expires_at, 'never'), revoke(token)])), add);
+      (/** @type {any} */ token) => [token.name, token.role, token.vrfs.join(', ') || 'all',
+        day(token.last_used_at, 'never'), day(token.expires_at, 'never'), revoke(token)])),
+  isOpen && make('p', {class: 'notice'}, 'Authentication is off, so tokens are not required and ' +
+    'every client has full access. To require tokens, start the server with "--auth required".'),
+  add);
 }
 
 /** @param {Element} element */
 export async function showSystem(element) {
   document.title = 'System · ipam';
+  const {data: {user, role}} = await read('whoami');
   const save = (/** @type {string} */ text, /** @type {string} */ path, /** @type {string} */ name,
       method = 'GET') =>
-    make('button', {class: 'do', onclick: () => download(method, path, name)}, text);
+    make('button', {class: 'do', disabled: method === 'POST' && role !== 'admin',
+      onclick: () => download(method, path, name)}, text);
   const status = make('div');
-  const access = make('div');
-  const showTokens = async () => fill(access, await part(() => tokens(showTokens)));
+  const access = make('div', {class: 'tokens'});
+  const showTokens = async () =>
+    fill(access, await part(() => tokens(showTokens, user === 'system')));
   const showStatus = async () => fill(status, await part(nodes));
   await Promise.all([showStatus(), showTokens()]);
-  fill(element, make('div', {class: 'title'}, make('h1', {}, 'System')), status, access,
+  fill(element, make('div', {class: 'screen system'},
+      make('div', {class: 'title'}, make('h1', {}, 'System')), status, access,
       make('section', {class: 'files'}, make('h2', {}, 'Export and backup'),
           make('p', {class: 'quiet'},
               'A CSV or JSON export contains VRFs, networks, reservations and allocations, and ' +
@@ -110,7 +123,7 @@ export async function showSystem(element) {
           make('div', {class: 'buttons'}, save('Export CSV', 'export?format=csv', 'ipam.csv'),
               save('Export JSON', 'export?format=json', 'ipam.json'),
               save('Export hosts file', 'export?format=hosts', 'hosts'),
-              save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST'))));
+              save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST')))));
   const timer = setInterval(() => {
     if (!status.isConnected) clearInterval(timer);
     else if (document.visibilityState === 'visible') void showStatus();

@@ -1,352 +1,310 @@
-// The expandable network tree. Only the visible rows are DOM elements, so rendering time does not
-// depend on the number of networks.
-import {shortNumber} from './addresses.js';
-import {characterWidth, counted, fill, make, tagList} from './elements.js';
-import {Level, find, pageSize} from './levels.js';
+// The tables of networks: the expandable tree of a VRF, and the subnets of one network. A level
+// holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
+import {blocksOf, contains, formatPrefix, formatRange, lastOf, parsePrefix, shortNumber,
+  subnetUnitOf} from './addresses.js';
+import {isPast, read, readNext} from './api.js';
+import {make} from './elements.js';
+import {Table, metadataColumn, tagsColumn} from './table.js';
 
-const rowHeight = 28;
-const columnsName = 'ipam-columns';
-const columnWidth = 96;
-const indent = 16; // a level
-const foldWidth = 24; // the mark before a CIDR
-const pauseMs = 200; // after a key, before it is filtered
+const pageSize = 200;
+const networksMax = 2000; // of a level; beyond this number, the first ones are forgotten
+const touchedMax = 50; // networks whose utilization is read in one request
+const nearlyFullPercent = 90; // for networks without a threshold of their own
 
-/** @typedef {import('./levels.js').Row} Row */
+// Free space between top-level networks is shown only within these ranges.
+const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16', 'fd00::/8']
+    .map((cidr) => /** @type {Prefix} */ (parsePrefix(cidr)));
 
-/** The parts of a network's addresses: allocated, in child networks, kept back. */
-function bar(/** @type {any} */ stats) {
+/**
+ * @typedef {import('./addresses.js').Prefix} Prefix
+ * @typedef {import('./table.js').Row} Row
+ */
+
+/** A network that is divided into subnets is meant to fill up, so it warns only by threshold. */
+const isNearlyFull = (/** @type {any} */ stats) => (stats.threshold_percent ?
+  stats.threshold_reached : stats.used_percent >= nearlyFullPercent &&
+    Number(stats.delegated_ips) === 0 && Number(stats.total_ips) > 2);
+
+/** Shows the shares that are allocated, in subnets and reserved. @param {any} stats */
+export function usageBar(stats) {
   const total = Number(stats.total_ips);
   const delegated = Number(stats.delegated_ips);
   const part = (/** @type {number} */ count) =>
     make('i', {style: {width: `${total ? (100 * count) / total : 0}%`}});
-  return make('span', {class: 'use'}, part(Number(stats.allocated_ips)), part(delegated),
+  return make('span', {class: isNearlyFull(stats) ? 'use full' : 'use'},
+      part(Number(stats.allocated_ips)), part(delegated),
       part(Number(stats.reserved_ips) - delegated));
 }
 
-const percent = (/** @type {any} */ stats) => {
-  const used = 100 * (1 - Number(stats.available_ips) / Number(stats.total_ips || 1));
-  return used > 0 && used < 1 ? '<1%' : `${Math.floor(used)}%`;
-};
+export const usedText = (/** @type {any} */ stats) =>
+  (stats.used_percent < 1 && stats.available_ips !== stats.total_ips ? '<1%' :
+    `${Math.floor(stats.used_percent)}%`);
 
-/** What a network has in a column that was added: an attribute, or a key of its metadata. */
-const valueOf = (/** @type {any} */ network, /** @type {string} */ column) =>
-  String((column.startsWith('metadata.') ? network.metadata?.[column.slice(9)] : network[column]) ??
-      '');
-
-/** What a row says that is no network. @param {Row} row */
-function textOf(row) {
-  if (row.kind !== 'others') return row.kind === 'earlier' ? 'Show previous networks' : 'Loading …';
-  const {others} = row.level;
-  return others === Infinity ? 'Show all' : `Show ${others?.toLocaleString('en')} more`;
+/** IPv6 space is counted in /64s if the network is larger than one. @param {any} network */
+function freeText({cidr, stats}) {
+  const unit = cidr.includes(':') ? subnetUnitOf(/** @type {Prefix} */ (parsePrefix(cidr))) : 1n;
+  return unit === 1n ? shortNumber(stats.available_ips) :
+    `${shortNumber((BigInt(stats.available_ips) + 1n) / unit)} /64s`;
 }
 
-export class Tree {
+/** @type {import('./table.js').Column[]} */
+const columns = [
+  {key: 'cidr', label: 'Network', value: (one) => one.cidr, isMono: true},
+  {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
+    phone: 'below', cell: ({description, metadata}) => description ||
+      make('span', {class: 'quiet'}, metadata?.vlan_name ?? metadata?.role)},
+  metadataColumn('site'), metadataColumn('vlan'),
+  {key: 'used', label: 'Used', value: (one) => one.stats?.used_percent, isNumber: true, width: 70,
+    phone: 'end', cell: ({stats}) => stats && make('span',
+        {class: 'usage mono', title: isNearlyFull(stats) && 'Nearly full'}, usageBar(stats),
+        usedText(stats))},
+  {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
+    isMono: true, width: 84, order: (one) => one.stats && Number(one.stats.available_ips),
+    cell: (one) => one.stats && freeText(one)},
+  metadataColumn('role'), metadataColumn('tenant'), tagsColumn,
+  ...['Status', 'Gateway', 'Strategy', 'Comments'].map((label) => ({key: label.toLowerCase(), label,
+    value: (/** @type {any} */ one) => one[label.toLowerCase()], isOptional: true,
+    isMono: label === 'Gateway'})),
+];
+
+class Level {
   /**
-   * @param {Element} element
-   * @param {{choose: (cidr: string) => void, makeNetwork: (cidr: string) => void}} actions
+   * @param {string} vrf
+   * @param {any} network the parent, or null for the top level
    */
-  constructor(element, actions) {
+  constructor(vrf, network) {
+    this.vrf = vrf;
+    this.network = network;
+    /** @type {any[]} */
+    this.networks = [];
+    /** @type {string | null} */
+    this.next = null;
+    this.from = '';
+    /** The expanded levels, by the ID of their network. @type {Map<string, Level>} */
+    this.open = new Map();
+    this.isReading = false;
+  }
+
+  /** @param {string} from an address; the networks before it are left out */
+  async load(from = this.from) {
+    const {network, vrf} = this;
+    const limit = Math.max(pageSize, from === this.from ? this.networks.length : 0);
+    const page = {stats: 'true', limit, from};
+    const answer = await (network ? read(`networks/${network.id}/children`, page) :
+      read('networks', {vrf, parent: 'none', ...page}));
+    [this.from, this.networks, this.next] = [from, answer.data, answer.next];
+  }
+
+  async more() {
+    if (!this.next) return;
+    this.isReading = true;
+    const {networks} = this;
+    const answer = await readNext(this.next).finally(() => (this.isReading = false));
+    if (networks !== this.networks) return; // The level was reloaded in the meantime.
+    this.networks = networks.concat(answer.data);
+    this.next = answer.next;
+    if (this.networks.length <= networksMax) return;
+    for (const {id} of this.networks.splice(0, this.networks.length - networksMax))
+      this.open.delete(id);
+    this.from = this.networks[0].cidr.split('/')[0];
+  }
+
+  /** Reads this level and all expanded levels again. */
+  async refresh() {
+    await this.load();
+    for (const [id, level] of this.open) {
+      level.network = this.networks.find((network) => network.id === id);
+      if (!level.network) this.open.delete(id);
+    }
+    await Promise.all([...this.open.values()].map((level) => level.refresh()));
+  }
+
+  /** The ranges between two neighboring networks. @param {number} at the index of the second */
+  gapsBefore(at) {
+    if (isPast() || (at === 0 && this.from) || (at === this.networks.length && this.next))
+      return [];
+    const [before, after] = [at - 1, at].map((one) => parsePrefix(this.networks[one]?.cidr ?? ''));
+    const wholes = this.network ? [/** @type {Prefix} */ (parsePrefix(this.network.cidr))] :
+      privateRanges.filter((range) => [before, after].some((one) => one && contains(range, one)));
+    return wholes.map((whole) => ({whole,
+      first: before && contains(whole, before) ? lastOf(before).value + 1n : whole.value,
+      last: after && contains(whole, after) ? after.value - 1n : lastOf(whole).value}))
+        .filter(({first, last}) => first <= last);
+  }
+}
+
+export class NetworkTable {
+  /**
+   * @param {boolean} isTree whether it shows a VRF rather than the subnets of one network
+   * @param {{choose: (cidr: string) => void, makeNetwork: (cidr: string) => void,
+   *   changed: () => Promise<void>}} actions
+   */
+  constructor(isTree, actions) {
+    this.isTree = isTree;
     this.actions = actions;
-    /** @type {Row[]} */
-    this.rows = [];
-    this.chosen = '';
-    this.active = 0;
-    /** @type {Level} */
-    this.whole = new Level('', null);
-    /** What a filter has found; null: there is none. @type {Level | null} */
-    this.found = null;
-    /** @type {string[]} */
-    this.columns = JSON.parse(localStorage.getItem(columnsName) ?? '[]');
-    this.count = make('span', {role: 'status'});
-    this.filter = make('input', {type: 'search', placeholder: 'Filter',
-      'aria-label': 'Filter networks',
-      autocomplete: 'off', spellcheck: 'false', oninput: () => this.wait(),
-      onkeydown: (/** @type {KeyboardEvent} */ event) => event.key === 'Enter' &&
-        this.grid.focus()});
-    this.names = make('div', {class: 'row names', role: 'row'});
-    this.body = make('div', {class: 'body', role: 'rowgroup'});
-    this.grid = make('div', {class: 'grid', role: 'treegrid', tabindex: 0, 'aria-label': 'Networks',
-      onscroll: () => this.draw(), onkeydown: (/** @type {KeyboardEvent} */ event) =>
-        this.onKey(event)},
-    this.names, this.body);
-    fill(element, make('div', {class: 'head'}, this.count, this.filter, this.chooser(),
-        make('button', {class: 'plain', onclick: () => actions.makeNetwork('')}, 'New network')),
-        this.grid);
-    this.showColumns();
-    new ResizeObserver(() => this.draw()).observe(this.grid);
+    this.root = new Level('', null);
+    /** The chosen network and its ancestors, outermost first. @type {any[]} */
+    this.path = [];
+    /** @type {number | undefined} */
+    this.total = undefined;
+    /** @type {Table} */
+    this.table = new Table({type: 'network', columns, isTree, showsFree: !isTree,
+      ...(isTree ? {name: 'networks', label: 'Networks', noun: 'network',
+        presets: {'Nearly full': {filter: 'used>=80', sort: '-used'}}} :
+        {name: 'subnets', label: 'Subnets', noun: 'subnet'}),
+      example: 'site=London vlan=120', open: (network) => actions.choose(network.cidr),
+      changed: actions.changed, total: () => this.total, list: () => this.list(),
+      browse: {rows: () => this.rows(this.root, 0), load: async () => {
+        await this.root.refresh();
+        if (this.table.found) await this.expand(); // A filter was just removed.
+      }}});
   }
 
-  /** @param {string} vrf */
-  async show(vrf) {
-    const level = new Level(vrf, null);
-    await level.load();
-    this.whole = level;
-    this.found = null;
-    this.filter.value = '';
-    this.update();
+  /** If the list is too long to be examined, `fullest` adds the networks that matter most. */
+  list() {
+    const {vrf, network} = this.root;
+    return {path: 'networks', query: {vrf, within: network?.cidr, stats: 'true'},
+      keep: (/** @type {any} */ one) => !network || one.parent_id === network.id,
+      fullest: this.dependsOnUsage && !isPast() ? async () =>
+        (await read('stats/fullest', {vrf, limit: touchedMax})).data.map(
+            (/** @type {any} */ one) => one.cidr) : undefined};
   }
 
   /**
-   * Reads again what is on the screen.
-   * @param {Set<string> | null} touched ids of networks whose addresses changed; null: any of them
-   * @param {any[]} known those of them that have been read already
+   * @param {string} vrf
+   * @param {any} parent null for the top level
+   * @param {string} [from] the address at which the list starts
    */
-  async refresh(touched, known = []) {
-    if (!touched) {
-      await this.whole.refresh();
-      if (this.found) this.found = await find(this.whole, this.filter.value.trim());
-      return this.update();
+  async show(vrf, parent, from) {
+    if (vrf !== this.root.vrf || parent?.id !== this.root.network?.id) {
+      this.root = new Level(vrf, parent);
+      this.path = [];
+      this.table.clear();
     }
-    const fresh = new Map(known.map((network) => [network.id, network]));
-    /** @type {Set<Level>} */
-    const levels = new Set();
-    const [first, last] = this.range();
-    for (const row of this.rows.slice(first, last)) {
-      if (row.kind !== 'network' || !touched.has(row.network.id)) continue;
-      const one = fresh.get(row.network.id);
-      if (one) row.network.stats = one.stats;
-      else levels.add(row.level);
-    }
-    await Promise.all([...levels].filter((level) => level.others === null).map((level) =>
-        level.load()));
-    return levels.size > 0 ? this.update() : this.draw();
+    this.root.network = parent;
+    if (from !== undefined) this.root.from = from;
+    if (parent) this.total = parent.children_count;
+    const [total] =
+      await Promise.all([parent ? this.total : countNetworks(vrf), this.table.refresh()]);
+    if (total === this.total) return;
+    this.total = total;
+    this.table.update();
   }
 
-  /** @param {string} id of a network */
-  shows(id) {
-    const [first, last] = this.range();
-    return this.rows.slice(first, last).some((row) => row.kind === 'network' &&
-        row.network.id === id);
+  /** Whether changes to the addresses of these networks affect the table. */
+  shows(/** @type {Set<string>} */ ids) {
+    return this.dependsOnUsage || this.table.rows.some((row) => ids.has(row.key));
   }
 
-  // ---- filter and columns ----
-  wait() {
-    const text = this.filter.value.trim();
-    setTimeout(() => text === this.filter.value.trim() && void this.search(text), pauseMs);
-  }
-
-  /** @param {string} text */
-  async search(text) {
-    const found = text ? await find(this.whole, text) : null;
-    if (text !== this.filter.value.trim()) return;
-    this.found = found;
-    this.active = 0;
-    this.grid.scrollTop = 0;
-    this.update();
-  }
-
-  /** Attributes and keys of metadata, of which each may have a column. */
-  chooser() {
-    const list = make('div', {class: 'menu'});
-    const pick = (/** @type {string} */ name) => make('label', {class: 'check'},
-        make('span', {}, name.replace('metadata.', '')),
-        make('input', {type: 'checkbox', checked: this.columns.includes(name), onchange: () => {
-          this.columns = this.columns.includes(name) ? this.columns.filter((one) => one !== name) :
-            [...this.columns, name];
-          localStorage.setItem(columnsName, JSON.stringify(this.columns));
-          this.showColumns();
-          this.draw();
-        }}));
-    const open = () => {
-      const keys = this.rows.flatMap((row) =>
-        (row.kind === 'network' ? Object.keys(row.network.metadata ?? {}) : []));
-      const names = ['status', 'gateway', 'strategy', ...keys.map((key) => `metadata.${key}`),
-      ...this.columns];
-      fill(list, ...[...new Set(names)].map(pick));
-    };
-    const details = make('details', {ontoggle: open}, make('summary', {class: 'plain'}, 'Columns'),
-        list);
-    document.addEventListener('click', ({target}) => {
-      if (!details.contains(/** @type {Node} */ (target))) details.open = false;
-    });
-    return details;
-  }
-
-  showColumns() {
-    const names = ['network', 'description',
-      ...this.columns.map((name) => name.replace('metadata.', '')),
-      'used', '', 'free'];
-    fill(this.names, ...names.map((name) => make('span', {role: 'columnheader'}, name)));
-    this.names.hidden = this.columns.length === 0;
-    this.grid.style.setProperty('--more', this.columns.map(() => `${columnWidth}px`).join(' '));
-    const page = document.documentElement.style;
-    page.setProperty('--many', this.columns.length > 0 ? '1' : '0');
-    page.setProperty('--wide', `${this.columns.length * columnWidth}px`);
-  }
-
-  // ---- rows ----
-  /** Makes the rows anew; what is on the screen stays where it is. */
-  update() {
-    const keyOf = (/** @type {Row | undefined} */ row) => row && `${row.kind} ${row.cidr}`;
-    const [active, first] = [this.active, Math.floor(this.grid.scrollTop / rowHeight)]
-        .map((at) => keyOf(this.rows[at]));
-    const before = this.rows.findIndex((row) => keyOf(row) === first);
-    this.rows = (this.found ?? this.whole).rows();
-    const at = this.rows.findIndex((row) => keyOf(row) === active);
-    this.active = Math.max(0, Math.min(at < 0 ? this.active : at, this.rows.length - 1));
-    const now = this.rows.findIndex((row) => keyOf(row) === first);
-    const networks = this.rows.filter((row) => row.kind === 'network').length;
-    fill(this.count, counted(networks, 'network'));
-    this.grid.setAttribute('aria-rowcount', String(this.rows.length + 1));
-    this.body.style.setProperty('height', `${this.rows.length * rowHeight}px`);
-    const widest = this.rows.reduce((width, {cidr, depth}) =>
-      Math.max(width, cidr.length * characterWidth + depth * indent), 0);
-    this.grid.style.setProperty('--cidr', `${widest + foldWidth}px`);
-    if (now >= 0 && now !== before) this.grid.scrollTop += (now - before) * rowHeight;
-    this.draw();
+  get dependsOnUsage() {
+    const {filter, sort} = this.table.state;
+    return /\b(used|free)\b/i.test(`${filter} ${sort}`);
   }
 
   /**
-   * Unfolds what is around a network and shows its row.
-   * @param {any[]} path from the outermost one to it
+   * Updates the utilization of networks.
+   * @param {Set<string>} ids
+   * @param {any[]} known networks that have just been read
+   */
+  async touch(ids, known = []) {
+    const touched = this.table.rows.filter((row) => ids.has(row.key)).map((row) => row.object);
+    const cidr =
+      touched.filter(({id}) => !known.some((one) => one.id === id)).map((one) => one.cidr);
+    if (cidr.length > touchedMax || this.dependsOnUsage) return this.table.refresh();
+    const fresh = cidr.length === 0 ? known :
+      [...known, ...(await read('networks', {vrf: this.root.vrf, cidr, stats: 'true'})).data];
+    for (const one of touched) one.stats = fresh.find(({id}) => id === one.id)?.stats ?? one.stats;
+    return this.table.draw();
+  }
+
+  /**
+   * Highlights a network and expands its ancestors.
+   * @param {any[]} path from the outermost network to the chosen one; empty for none
    */
   async reveal(path) {
-    this.chosen = path.at(-1)?.cidr ?? '';
-    const isShown = () => this.rows.findIndex((row) => row.cidr === this.chosen &&
-        row.kind === 'network');
-    if (isShown() < 0) {
-      if (this.found) this.filter.value = '';
-      this.found = null;
-      // All at once: the path says what there is to unfold.
-      const reads = [];
-      let level = this.whole;
-      for (const [depth, network] of path.entries()) {
-        const isFar = level.networks.length > 0 || path[depth - 1]?.children_count > pageSize;
-        if (!level.networks.some((one) => one.id === network.id))
-          reads.push(level.load(isFar ? network.cidr.split('/')[0] : ''));
-        if (depth === path.length - 1) break;
-        const below = level.open.get(network.id) ?? new Level(level.vrf, network);
-        level.open.set(network.id, below);
-        level = below;
-      }
-      await Promise.all(reads);
-      this.update();
+    const id = path.at(-1)?.id ?? '';
+    this.path = path;
+    if (id && id !== this.table.chosen && !this.table.found &&
+        !this.table.rows.some((row) => row.key === id)) {
+      await this.expand();
+      this.table.update();
     }
-    const at = isShown();
-    if (at >= 0) this.activate(at);
-    else this.draw();
+    if (this.path === path) this.table.choose(id);
+  }
+
+  /** Loads all levels of the path at once. */
+  expand() {
+    const reads = [];
+    let level = this.root;
+    for (const [depth, network] of this.path.entries()) {
+      const isFar = level.networks.length > 0 || this.path[depth - 1]?.children_count > pageSize;
+      if (!level.networks.some((one) => one.id === network.id))
+        reads.push(level.load(isFar ? network.cidr.split('/')[0] : ''));
+      if (depth === this.path.length - 1) break;
+      const below = level.open.get(network.id) ?? new Level(level.vrf, network);
+      level.open.set(network.id, below);
+      level = below;
+    }
+    return Promise.all(reads);
+  }
+
+  /** @param {Level} level @param {any} network */
+  async fold(level, network) {
+    if (!level.open.delete(network.id)) {
+      const below = new Level(level.vrf, network);
+      await below.load();
+      level.open.set(network.id, below);
+    }
+    this.table.update();
+  }
+
+  /** @param {Level} level @param {number} depth @returns {Row[]} */
+  rows(level, depth) {
+    const update = () => this.table.update();
+    const gaps = (/** @type {number} */ at) => (this.table.showsFree ?
+      level.gapsBefore(at).map((gap) => this.gapRow(gap, level.network, depth)) : []);
+    /** @type {Row[]} */
+    const rows = !level.from ? [] : [{key: `earlier ${level.network?.id}`, kind: 'link', depth,
+      text: 'Show previous networks', open: () => level.load('').then(update)}];
+    for (const [at, object] of level.networks.entries()) {
+      const below = level.open.get(object.id);
+      rows.push(...gaps(at), {key: object.id, object, depth, isOpen: Boolean(below),
+        fold: this.isTree && object.children_count > 0 ?
+        () => this.fold(level, object) : undefined});
+      if (below) for (const row of this.rows(below, depth + 1)) rows.push(row);
+    }
+    rows.push(...gaps(level.networks.length));
+    if (level.next)
+      rows.push({key: `more ${level.next}`, depth, text: 'Loading more networks …',
+        load: () => level.isReading || level.more().then(update)});
+    return rows;
   }
 
   /**
-   * @param {Level} level
-   * @param {any} network
+   * @param {{whole: Prefix, first: bigint, last: bigint}} gap
+   * @param {any} parent
+   * @param {number} depth
+   * @returns {Row}
    */
-  async unfold(level, network) {
-    const below = new Level(level.vrf, network);
-    await below.load();
-    level.open.set(network.id, below);
-    return below;
+  gapRow({whole, first, last}, parent, depth) {
+    const start = {family: whole.family, value: first};
+    const size = last - first + 1n;
+    const unit = size >= subnetUnitOf(whole) ? subnetUnitOf(whole) : 1n;
+    const hasHosts = Number(parent?.stats?.allocated_ips ?? 0) > 0;
+    const open = () => {
+      const [block] = blocksOf(start, last).sort((a, b) => a.length - b.length);
+      const length = Math.max(block.length, whole.length + 1);
+      if (!document.body.matches('.viewer'))
+        this.actions.makeNetwork(formatPrefix({...block, length}));
+    };
+    return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatRange(start, last),
+      text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +
+        (unit > 1n ? '/64s' : size > 1n ? 'addresses' : 'address')};
   }
+}
 
-  /** @param {number} at */
-  activate(at) {
-    this.active = Math.max(0, Math.min(at, this.rows.length - 1));
-    const top = this.active * rowHeight;
-    if (top < this.grid.scrollTop) this.grid.scrollTop = top;
-    const bottom = top + rowHeight + this.names.offsetHeight - this.grid.clientHeight;
-    if (bottom > this.grid.scrollTop) this.grid.scrollTop = bottom;
-    this.draw();
-  }
-
-  /** The rows that are elements: those on the screen and some around. */
-  range() {
-    const first = Math.max(0, Math.floor(this.grid.scrollTop / rowHeight) - 5);
-    return [first, Math.min(this.rows.length,
-        first + Math.ceil(this.grid.clientHeight / rowHeight) + 10)];
-  }
-
-  draw() {
-    const [first, last] = this.range();
-    const shown = this.rows.slice(first, last);
-    fill(this.body, ...shown.map((row, i) => this.drawRow(row, first + i)));
-    const hasActive = this.active >= first && this.active < last;
-    if (hasActive) this.grid.setAttribute('aria-activedescendant', `row-${this.active}`);
-    else this.grid.removeAttribute('aria-activedescendant');
-    for (const row of shown)
-      if (row.kind === 'more' && !row.level.isReading)
-        void row.level.more().then(() => this.update());
-  }
-
-  /**
-   * @param {Row} row
-   * @param {number} at
-   */
-  drawRow(row, at) {
-    const isOpen = row.kind === 'network' && row.level.open.has(row.network.id);
-    const hasChildren = row.kind === 'network' && row.network.children_count > 0;
-    const isAround = row.kind === 'network' && this.found && !row.network.isFound &&
-      row.level.others !== null;
-    const classes = ['row', row.kind, row.cidr && row.cidr === this.chosen && 'chosen',
-      at === this.active && 'active', isAround && 'around'];
-    return make('div', {id: `row-${at}`, class: classes.filter(Boolean).join(' '), role: 'row',
-      'aria-level': row.depth + 1, 'aria-rowindex': at + 2,
-      'aria-expanded': hasChildren ? String(isOpen) : null,
-      'aria-selected': String(row.cidr !== '' && row.cidr === this.chosen),
-      style: {top: `${at * rowHeight}px`, '--depth': String(row.depth)},
-      onclick: (/** @type {MouseEvent} */ event) => {
-        this.active = at;
-        const isFold = event.target instanceof Element && event.target.closest('.fold');
-        if (isFold) void this.fold(row);
-        else this.open(row);
-      }},
-    make('span', {class: 'cidr', role: 'gridcell'},
-        make('span', {class: 'fold', 'aria-hidden': 'true'},
-            hasChildren ? (isOpen ? '▾' : '▸') : ''),
-        make('span', {class: row.cidr ? 'mono' : 'quiet'}, row.cidr || textOf(row))),
-    ...this.cells(row));
-  }
-
-  /** @param {Row} row */
-  cells(row) {
-    const cell = (/** @type {string} */ name, /** @type {any[]} */ ...children) =>
-      make('span', {class: name, role: 'gridcell'}, ...children);
-    if (row.kind === 'free')
-      return [cell('quiet', row.isAll ? 'free' : 'largest free block in this unused range')];
-    if (row.kind !== 'network') return [];
-    const {network} = row;
-    return [cell('name', network.description ||
-        make('span', {class: 'quiet'}, Object.values(network.metadata ?? {})
-        .join(', ')), network.tags.length > 0 && tagList(network.tags)),
-      ...this.columns.map((name) => cell('name quiet', valueOf(network, name))),
-      cell('', network.stats && bar(network.stats)),
-      cell('mono number', network.stats && percent(network.stats)),
-      cell('mono number quiet', network.stats && shortNumber(network.stats.available_ips))];
-  }
-
-  /** @param {Row} row */
-  open(row) {
-    if (row.kind === 'network') this.actions.choose(row.cidr);
-    else if (row.kind === 'free') this.actions.makeNetwork(row.cidr);
-    else if (row.kind !== 'more') void row.level.load('').then(() => this.update());
-    this.draw();
-  }
-
-  /** @param {Row} row */
-  async fold(row) {
-    if (row.kind !== 'network' || row.network.children_count === 0) return;
-    if (!row.level.open.delete(row.network.id)) await this.unfold(row.level, row.network);
-    this.update();
-  }
-
-  /** @param {KeyboardEvent} event */
-  onKey(event) {
-    const row = this.rows[this.active];
-    const page = Math.floor(this.grid.clientHeight / rowHeight) - 1;
-    const steps = {ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page,
-      Home: -this.rows.length, End: this.rows.length};
-    const isOpen = row?.kind === 'network' && row.level.open.has(row.network.id);
-    if (event.ctrlKey || event.altKey || event.metaKey) return;
-    if (event.key in steps)
-      this.activate(this.active + steps[/** @type {keyof typeof steps} */ (event.key)]);
-    else if (!row) return;
-    else if (event.key === 'Enter' || event.key === ' ') this.open(row);
-    else if (event.key === 'ArrowRight' && isOpen) this.activate(this.active + 1);
-    else if (event.key === 'ArrowRight') void this.fold(row);
-    else if (event.key === 'ArrowLeft' && isOpen) void this.fold(row);
-    else if (event.key === 'ArrowLeft' && row.depth > 0)
-      this.activate(this.rows.findLastIndex((one, at) => at < this.active &&
-          one.depth < row.depth));
-    else return;
-    event.preventDefault();
-  }
+/** @param {string} vrf @returns {Promise<number>} */
+async function countNetworks(vrf) {
+  if (isPast()) return Number((await read('networks', {vrf, count: 'true', limit: 1})).total);
+  return (await read(`vrfs/${encodeURIComponent(vrf)}`)).data.network_count;
 }

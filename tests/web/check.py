@@ -20,7 +20,10 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
+import leases  # noqa: E402
 import sign_in  # noqa: E402
+import standalone  # noqa: E402
+import workbook_files  # noqa: E402
 
 # Versions that run on Node.js 18, which Debian 12 has.
 PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',
@@ -38,7 +41,7 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
            'crypto setTimeout setInterval clearInterval Node Element HTMLElement ResizeObserver '
            'matchMedia FormData getComputedStyle devicePixelRatio console process AbortController '
            'performance MutationObserver Blob File DataTransfer Event TextDecoderStream Buffer '
-           'PerformanceObserver KeyboardEvent TextDecoder')
+           'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history')
 
 
 def install(env):
@@ -67,6 +70,38 @@ def start_open(env):
     cluster = harness.Cluster(env).form().start()
     pages = {node.id: f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes}
     return {'none': way(cluster.follower(), cluster.nodes, pages)}
+
+
+def grow_network(env, directory):
+    """Allocates ten addresses on each of the last days. Returns false without libfaketime."""
+    try:
+        preload = leases.preload_of_faketime()
+    except harness.Skip as reason:
+        print(f'the forecast is not tested: {reason}', flush=True)
+        return False
+    allocate = ['allocate', '-c', '10.200.0.0/25', '--count', '10']
+    for days, command in [(6, ['network', 'add', '10.200.0.0/25']),
+                          *((days, allocate) for days in range(5, 0, -1))]:
+        env.run(['env', f'LD_PRELOAD={preload}', f'FAKETIME=-{days}d',
+                 'FAKETIME_DONT_FAKE_MONOTONIC=1', './ipam', *command, '--db', directory])
+    return True
+
+
+def start_standalone(env):
+    """Two standalone servers for the everyday tasks. The second has a week of history."""
+    ways = {}
+    has_growth = grow_network(env, env.path('migration'))
+    for name in ('alone', 'migration'):
+        _, client = standalone.start_server(env, '--db', env.path(name))
+        url = f'http://127.0.0.1:{client.port}'
+        ways[name] = {'url': url, 'api': url, 'hasGrowth': has_growth}
+    return ways
+
+
+def write_workbook(env):
+    with open(env.path('sites.xlsx'), 'wb') as file:
+        file.write(workbook_files.xlsx(
+            {'Sites': [['Subnet', 'Description'], ['10.12.1.0/24', 'Genève']]}))
 
 
 def start_guarded(env):
@@ -100,12 +135,14 @@ def main():
     try:
         with concurrent.futures.ThreadPoolExecutor() as threads:
             clusters = [threads.submit(start_open, env),  # while npm fetches
-                        threads.submit(start_guarded, guarded_env)]
+                        threads.submit(start_guarded, guarded_env),
+                        threads.submit(start_standalone, env)]
             missing = install(env)
         if missing:
             print(f'skipped: {missing}')
             return
         shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'))
+        write_workbook(env)
         scripts = glob.glob(os.path.join(ROOT, 'tests/web/*.mjs'))
         for path in scripts:
             shutil.copy(path, env.directory)

@@ -4,11 +4,13 @@ import {end, servers, signInBy} from './browser.mjs';
 
 // How people are signed in where check.py is not told: all ways are tried in the time of one.
 const ways = {keyboard: 'none', mouse: 'token', planner: 'proxy', others: 'proxy', screens: 'none',
-  people: 'token', losses: 'none'};
+  people: 'token', losses: 'none', 'tasks-screens': 'alone', 'tasks-import': 'migration',
+  'tasks-tables': 'alone'};
 
 for (const part of servers.parts?.split(',') ?? Object.keys(ways)) {
   console.log(`${part}:`);
-  await signInBy(servers.sign_in ?? ways[part] ?? 'none');
+  // The tasks need servers of their own, whose data they know.
+  await signInBy((!part.startsWith('tasks-') && servers.sign_in) || (ways[part] ?? 'none'));
   await import(`./${part}.mjs`);
 }
 await end();

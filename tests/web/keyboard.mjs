@@ -1,9 +1,14 @@
 // By keyboard alone. Each key after the one before has had its effect.
 import {api, check, flow, heading, row} from './browser.mjs';
 
+async function openDialog(page, key) {
+  await page.keyboard.press(key);
+  await page.getByRole('dialog').waitFor();
+}
+
 await flow('an empty plan says how to begin, and begins with a network', async (page) => {
   await heading(page, 'No networks yet');
-  await page.keyboard.press('n');
+  await openDialog(page, 'n');
   await page.keyboard.type('10.0.0.0/24');
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/24');
@@ -12,7 +17,7 @@ await flow('an empty plan says how to begin, and begins with a network', async (
 
 await flow('a and Enter allocate the next free address', async (page) => {
   await heading(page, '10.0.0.0/24');
-  await page.keyboard.press('a');
+  await openDialog(page, 'a');
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.1');
   check((await api('allocations'))[0].ip === '10.0.0.1', 'it was not allocated');
@@ -22,17 +27,18 @@ await flow('find, edit in place, release', async (page) => {
   await page.getByRole('treegrid').waitFor();
   await page.keyboard.press('/');
   await page.keyboard.type('10.0.0.1');
-  await page.getByRole('option', {name: 'allocated'}).waitFor();
+  await page.getByRole('option', {name: 'allocated'}).first().waitFor();
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.1');
   await page.keyboard.press('e');
   const sheet = page.getByRole('complementary');
-  await sheet.getByLabel('Name').waitFor();
+  await sheet.getByLabel('Hostname').waitFor();
   await page.keyboard.type('db-01');
   const sent = page.waitForRequest((request) => request.method() === 'PATCH');
   await page.keyboard.press('Enter');
   const fields = Object.keys((await sent).postDataJSON());
-  check(String(fields) === 'hostname', `it sent ${fields}`); // and nothing that did not change
+  // Unchanged fields are not sent.
+  check(String(fields) === 'hostname,unique_hostname', `it sent ${fields}`);
   await sheet.getByText('db-01').waitFor();
   check((await api('allocations'))[0].hostname === 'db-01', 'it has not the name');
   await page.keyboard.press('Delete');
@@ -45,16 +51,17 @@ await flow('find, edit in place, release', async (page) => {
 
 await flow('c 26 Enter carves the next free /26, and the map says it', async (page) => {
   await heading(page, '10.0.0.0/24');
-  await page.keyboard.press('c');
+  await openDialog(page, 'c');
   await page.keyboard.type('26');
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/26');
-  await row(page, '10.0.0.128/25').getByText('largest free block in this unused range').waitFor();
+  await row(page, '10.0.0.0/26').waitFor();
   check((await api('networks')).length === 2, 'no network was carved');
   await page.getByRole('treegrid').focus();
   await page.keyboard.press('ArrowLeft'); // to the network around
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/24');
+  await page.getByRole('row', {name: '10.0.0.64 – .255 Free, 192 addresses'}).waitFor();
   await page.locator('canvas').press('Home');
   await page.getByRole('status').getByText('10.0.0.0: in a subnet').waitFor();
 }, {hash: '#/vrf/default/net/10.0.0.0/24'});
@@ -112,7 +119,7 @@ await flow('a letter counts as soon as a dialog is closed', async (page) => {
 
 await flow('what is refused is said in the words of the API, and can be mended', async (page) => {
   await page.getByRole('treegrid').waitFor();
-  await page.keyboard.press('n');
+  await openDialog(page, 'n');
   await page.keyboard.type('10.1.0.5/24');
   await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('did you mean 10.1.0.0/24').waitFor();

@@ -9,9 +9,10 @@ const restart = ({command: [program, ...options], variables}) =>
 const leader = async () => nodes[(await api('cluster/status')).leader_id];
 await api('networks', {cidr: '10.12.0.0/24'});
 
-const allocate = async (page, ip, name) => {
+const allocate = async (page, ip, name, beforeSending = () => {}) => {
   await page.getByRole('button', {name: `Allocate ${ip}`}).click();
   await page.getByLabel('Name').fill(name);
+  beforeSending();
   return page.getByRole('button', {name: 'Allocate', exact: true}).click();
 };
 const checkOnce = async (name) => {
@@ -21,8 +22,8 @@ const checkOnce = async (name) => {
 
 await flow('another node leads between click and answer: one allocation', async (page) => {
   const {pid, ...node} = await leader();
-  process.kill(pid, 'SIGSTOP'); // it takes the request, and never answers
-  await allocate(page, '10.12.0.1', 'other-node');
+  // The stopped node receives the request but never responds.
+  await allocate(page, '10.12.0.1', 'other-node', () => process.kill(pid, 'SIGSTOP'));
   process.kill(pid, 'SIGKILL');
   await heading(page, '10.12.0.1');
   await checkOnce('other-node');
@@ -33,8 +34,7 @@ const first = await leader();
 await flow('the node of the page dies between click and answer: one allocation, and it is said',
     async (page) => {
   await heading(page, '10.12.0.0/24');
-  process.kill(first.pid, 'SIGSTOP');
-  await allocate(page, '10.12.0.2', 'same-node');
+  await allocate(page, '10.12.0.2', 'same-node', () => process.kill(first.pid, 'SIGSTOP'));
   process.kill(first.pid, 'SIGKILL');
   await page.getByRole('alert').getByText('No response yet').waitFor();
   restart(first);

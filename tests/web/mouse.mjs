@@ -26,7 +26,7 @@ await flow('two clicks for a certain one, on the map', async (page) => {
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
 await flow('a gap unfolds into its addresses', async (page) => {
-  await page.getByRole('row', {name: '10.2.1.2 …'}).click();
+  await page.getByRole('row', {name: '10.2.1.2 – .80'}).click();
   await page.getByRole('row', {name: '10.2.1.7 free'}).click();
   await heading(page, '10.2.1.7');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
@@ -37,36 +37,19 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
   const {width, height} = await canvas.boundingBox();
   await canvas.click({position: {x: width - 4, y: height - 6}}); // the last cell is a /26
   await page.getByRole('button', {name: '10.2.255.192/26'}).waitFor();
-  await page.getByRole('row', {name: '10.2.255.192 …'}).waitFor(); // the table goes along
+  await page.getByRole('row', {name: '10.2.255.192 – .254'}).waitFor(); // the table goes along
   await page.getByRole('button', {name: '10.2.0.0/16'}).click();
   await page.getByRole('button', {name: '10.2.255.192/26'}).waitFor({state: 'detached'});
   await canvas.click({position: {x: 4, y: 6}}); // the first is in a network below
   await heading(page, '10.2.0.0/24');
-}, {hash: '#/vrf/default/net/10.2.0.0/16'});
-
-await flow('a filter keeps what is around, and counts the others', async (page) => {
-  await row(page, '10.2.0.0/16').waitFor();
-  await page.getByLabel('Filter networks').fill('floor 3');
-  await row(page, '10.2.3.0/24').waitFor();
-  check(await page.locator('.row.around').count() === 1,
-      'the network around is not there, or not grey');
-  await row(page, 'Show 4 more').click();
-  await row(page, '10.2.4.0/24').waitFor();
-});
-
-await flow('columns are added, for metadata too, and stay', async (page) => {
-  await row(page, '10.2.0.0/16').waitFor();
-  await page.getByText('Columns').click();
-  await page.getByLabel('site').check();
-  await row(page, '10.2.0.0/16').getByText('BER-1').waitFor();
-  await page.reload();
-  await row(page, '10.2.0.0/16').getByText('BER-1').waitFor();
-});
+}, {hash: '#/vrf/default/addresses/10.2.0.0/16'});
 
 await flow('free space between networks becomes one', async (page) => {
-  await row(page, '10.128.0.0/9').getByText('free').waitFor(); // without a parent
+  await page.locator('#plan').getByText('Columns').click();
+  await page.getByLabel('Show free space').check();
+  await row(page, '10.3.0.0 – 10.255.255.255').getByText('Free').waitFor(); // without a parent
   await row(page, '10.2.0.0/16').locator('.fold').click();
-  await row(page, '10.2.128.0/17').getByText('free').click();
+  await row(page, '10.2.5.0 – 10.2.255.255').getByText('Free, 64.3 k addresses').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
 });
@@ -88,14 +71,14 @@ await flow('reserve, and what is reserved', async (page) => {
 
 await flow('who changed what, of everything and of one network', async (page) => {
   await page.getByRole('button', {name: 'Activity'}).click();
-  await page.getByRole('row', {name: 'ip allocated'}).first().waitFor();
-  await page.getByLabel('Object ID').fill(floor.id);
+  await page.getByRole('row', {name: 'Allocated 10.2.1.81'}).waitFor();
+  await page.getByLabel('About').fill('10.2.2.0/24');
   await page.getByRole('button', {name: 'Show'}).click();
-  await page.getByRole('row', {name: 'ip allocated'}).first().waitFor({state: 'detached'});
-  await page.getByRole('link', {name: floor.id}).first().click();
-  await heading(page, '10.2.1.0/24');
+  await page.getByRole('row', {name: 'Allocated 10.2.1.81'}).waitFor({state: 'detached'});
+  await page.getByRole('link', {name: '10.2.2.0/24'}).first().click();
+  await heading(page, '10.2.2.0/24');
   await page.getByRole('link', {name: 'History'}).click();
-  await page.getByRole('row', {name: 'network created'}).waitFor();
+  await page.getByRole('row', {name: 'Created network'}).waitFor();
 });
 
 await flow('the plan as it was, where nothing can be changed', async (page) => {
@@ -115,11 +98,11 @@ await flow('a pasted list is imported after it was said what it does', async (pa
   await page.getByRole('button', {name: 'Paste a list'}).click();
   await page.getByLabel('Rows').fill('10.3.0.0/16\n10.3.1.0/24\n10.2.0.0/16');
   await page.getByRole('button', {name: 'Preview'}).click();
-  await page.getByText('2 records will be created').waitFor();
-  await page.getByText('1 record already exists').waitFor();
+  await page.getByText('2 networks will be created').waitFor();
+  await page.getByText('1 network will stay unchanged').waitFor();
   check((await api('networks?within=10.3.0.0/16')).length === 0,
       'it was imported before it was asked for');
-  await page.getByRole('button', {name: 'Import'}).click();
+  await page.getByRole('dialog').getByRole('button', {name: 'Import'}).click();
   await row(page, '10.3.0.0/16').waitFor();
 });
 
@@ -133,7 +116,6 @@ await flow('a dropped file is imported', async (page) => {
     return data;
   });
   await page.dispatchEvent('body', 'drop', {dataTransfer: files});
-  await page.getByRole('button', {name: 'Preview'}).click();
   await page.getByRole('dialog').getByRole('button', {name: 'Import'}).click();
   await until('the address is there', async () =>
       (await allocated('10.3.1.9'))?.hostname === 'dropped');

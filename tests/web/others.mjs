@@ -13,7 +13,7 @@ await flow('two pages show each other what is done, within a second', async (pag
   for (const [from, to, ip] of [[page, other, '10.5.0.1'], [other, page, '10.5.0.2'],
     [page, other, '10.5.0.3']]) {
     await from.getByRole('button', {name: `Allocate ${ip}`}).click();
-    const seen = to.locator(`[id="at-${ip}"]:not(.gap)`).waitFor().then(() => Date.now());
+    const seen = to.locator(`.object[data-key="${ip}"]`).waitFor().then(() => Date.now());
     await from.getByRole('button', {name: 'Allocate', exact: true}).click();
     await from.getByRole('heading', {name: ip, exact: true}).waitFor();
     times.push(await seen - Date.parse((await api(`addresses/${ip}`)).allocation.allocated_at));
@@ -27,14 +27,13 @@ await flow('two pages show each other what is done, within a second', async (pag
 await flow('who edits what another has changed sees both', async (page) => {
   const sheet = page.getByRole('complementary');
   await sheet.getByRole('button', {name: 'Edit'}).click();
-  await sheet.getByLabel('Name').fill('mine');
+  await sheet.getByLabel('Hostname').fill('mine');
   const {allocation} = await api('addresses/10.5.0.1');
   await api(`allocations/${allocation.id}`, {hostname: 'theirs', owner: 'them'}, 'PATCH');
   await sheet.getByRole('button', {name: 'Save'}).click();
   await sheet.getByText('Someone else changed this record').waitFor();
   await sheet.getByText('theirs', {exact: false}).first().waitFor();
-  await sheet.getByRole('definition').filter({hasText: 'them'}).last().getByRole('button',
-      {name: 'Use their value'}).click();
+  await sheet.getByRole('button', {name: 'Use their value'}).waitFor(); // only for the hostname
   await sheet.getByRole('button', {name: 'Save'}).click();
   await sheet.getByRole('button', {name: 'Release'}).waitFor();
   const now = (await api('addresses/10.5.0.1')).allocation;
@@ -96,12 +95,12 @@ await flow('a click is none the less one where the page is drawn anew meanwhile'
   await page.mouse.up();
   await page.getByRole('dialog').waitFor();
   await page.keyboard.press('Escape');
-  await page.getByRole('button', {name: 'Create subnets'}).focus();
+  await page.getByRole('button', {name: 'Add subnet'}).focus();
   const then = await button.textContent();
   await api('allocations', {network_id: id});
   await until('it is another button', async () => await button.textContent() !== then);
   await page.keyboard.press('Enter'); // what had the focus has it
-  await page.getByRole('dialog', {name: /^Create subnets/}).waitFor();
+  await page.getByRole('dialog', {name: /^Add subnets/}).waitFor();
 }, {hash});
 
 await flow('however much others write, the page asks four times a second at most', async (page) => {

@@ -1,12 +1,13 @@
 // Who somebody is, on servers that want to know it.
 import {api, check, flow, heading, row, servers, signInBy, way} from './browser.mjs';
+import {checkEqual} from './steps.mjs';
 
 const hash = '#/vrf/default/net/10.13.0.0/24';
 await signInBy('token');
 const {token, viewer} = way;
 await api('networks', {cidr: '10.13.0.0/24'});
 
-await flow('who has no token is asked for it; what it may not do is said', async (page) => {
+await flow('task: sign in as a viewer', async (page) => {
   await heading(page, 'Sign in');
   await page.getByLabel('Token').fill('ipam_wrong');
   await page.keyboard.press('Enter');
@@ -14,11 +15,14 @@ await flow('who has no token is asked for it; what it may not do is said', async
   await page.getByLabel('Token').fill(viewer);
   await page.keyboard.press('Enter');
   await row(page, '10.13.0.0/24').click();
-  await page.getByRole('button', {name: /^Allocate/}).click();
-  await page.getByRole('button', {name: 'Allocate', exact: true}).click();
-  await page.getByRole('alert').getByText('viewer').waitFor();
-  await page.getByRole('button', {name: 'Cancel'}).click();
-  await page.getByTitle('Your role is viewer').getByText('viewer').waitFor();
+  for (const name of [/^Allocate/, 'Edit', 'Delete', 'Reserve', 'New network'])
+    await page.getByRole('button', {name, disabled: true}).first().waitFor();
+  await page.keyboard.press('a');
+  await page.getByRole('link', {name: 'History'}).click();
+  await page.getByRole('button', {name: 'Undo', disabled: true}).waitFor();
+  check(await page.getByRole('dialog').count() === 0, 'a shortcut has opened a form');
+  checkEqual(await api('allocations?network_id=10.13.0.0/24'), []);
+  await page.getByRole('banner').getByText('viewer', {exact: true}).waitFor();
   await page.getByText('live', {exact: true}).waitFor(); // the stream has the token, too
   await page.getByRole('button', {name: 'Sign out'}).click();
   await page.getByLabel('Token').fill(token);
@@ -64,7 +68,8 @@ if (servers.ways.proxy) {
 
   await flow('whom the proxy has forgotten is told so, and what to do', async (page, noise) => {
     const allocate = page.getByRole('button', {name: 'Allocate 10.13.0.2'});
-    await allocate.waitFor();
+    await allocate.click(); // This loads the code of the form.
+    await page.getByRole('button', {name: 'Cancel'}).click();
     const cookies = await page.context().cookies();
     await page.context().clearCookies();
     await page.getByRole('button', {name: 'Activity'}).click();

@@ -11,6 +11,14 @@ if (dump) {
   const answer = await fetch(`${url}/api/v1/import?format=netbox&on_conflict=skip`, {method: 'POST',
     headers: {'Content-Type': 'application/json'}, body: readFileSync(dump)});
   if (!answer.ok) throw new Error(await answer.text());
+  // A dump without dcim.site has only the numbers of its sites, so they get example names.
+  const cities = ['Akron', 'Albany', 'Binghamton', 'Buffalo', 'Camden', 'Nashua', 'Pittsfield',
+    'Rochester', 'Scranton', 'Stamford', 'Syracuse', 'Utica', 'Yonkers'];
+  for (const {id: label, name} of await api('labels?kind=site')) {
+    const number = Number(/^#(\d+)$/.exec(name)?.[1]);
+    if (number)
+      await api(`labels/${label}`, {name: cities[number - 2] ?? `Site ${number}`}, 'PATCH');
+  }
 } else {
   for (const [cidr, description] of [['10.0.0.0/8', 'Company'], ['10.112.0.0/15', 'Offices'],
     [site, 'Berlin'],
@@ -33,7 +41,8 @@ const operations = places.map((i) => {
   const [kind, owner, tags] = kinds[(i * 7) % kinds.length];
   return {op: 'allocation.create', network_id: id, ip: `10.112.129.${i}`,
   hostname: `${kind}-${String(i).padStart(3, '0')}`,
-    owner, tags, ...(kind === 'build' && {ttl: 1800 + 613 * i})};
+    owner, tags, mac: `00:1c:c4:78:ec:${i.toString(16).padStart(2, '0')}`,
+    ...(kind === 'build' && {ttl: 1800 + 613 * i})};
 });
 const made = await api('transactions', {operations});
 for (const one of made.filter((_, i) => i % 9 === 8))
@@ -44,4 +53,4 @@ await flow('the picture', async (page) => {
   await row(page, '10.112.130.0/24').waitFor();
   await page.getByText('live', {exact: true}).waitFor();
   writeFileSync(servers.picture, withPalette(await page.screenshot()));
-}, {hash: `#/vrf/default/net/${office}`, viewport: {width: 1280, height: 760}});
+}, {hash: `#/vrf/default/net/${office}`, viewport: {width: 1366, height: 760}});

@@ -26,16 +26,18 @@ const inNetwork = '/10.9.0.0/16';
 const sheet = (ip) => `aside h2:text-is("${ip}")`;
 // Each with what is there once it is shown.
 const screens = {
-  start: ['', '.welcome'],
-  network: [`net${inNetwork}`, '.list .ip'],
+  start: ['', '.overview .entry'],
+  network: [`net${inNetwork}`, '[data-table=subnets] .object'],
+  addresses: [`addresses${inNetwork}`, '[data-table=addresses] .object'],
+  results: ['search?q=onerror', '[data-table=results] .object'],
   address: [`net${inNetwork}?sel=10.9.0.1`, sheet('10.9.0.1')],
   'free address': [`net${inNetwork}?sel=10.9.0.3`, sheet('10.9.0.3')],
   'long name': [`net${inNetwork}?sel=10.9.0.2`, sheet('10.9.0.2')],
   reservations: [`reservations${inNetwork}`, '.reservations td'],
   planner: [`plan${inNetwork}`, '.planner td'],
   history: [`history${inNetwork}`, '.history .entry'],
-  past: [`net${inNetwork}?at=2999-01-01T00:00`, '.past .list .ip'],
-  activity: ['activity', '.activity + .list'],
+  past: [`net${inNetwork}?at=2999-01-01T00:00`, '.past [data-table=subnets] .object'],
+  activity: ['activity', '.activity .entry'],
   system: ['system', '.files'],
   IPv6: ['net/2001:db8:ffff:ffff:ffff:ffff:ffff:ff00/120',
     'h1:text-is("2001:db8:ffff:ffff:ffff:ffff:ffff:ff00/120")'],
@@ -75,6 +77,16 @@ await Promise.all([0, 1].map((part) => {
   }, {isAlone: true});
 }));
 
+await flow('axe finds nothing in the menu, the selection and the suggestions', async (page) => {
+  await page.getByLabel('Select 10.9.0.1').click();
+  await page.evaluate(script);
+  await page.locator('#network summary').click();
+  await page.getByLabel('<i>').waitFor();
+  await page.getByRole('combobox', {name: 'Search'}).fill('onerror');
+  await page.getByRole('option', {name: 'Show all results'}).waitFor();
+  await runAxe(page, 'table', 'header, #network');
+}, {hash: `#/vrf/default/addresses${inNetwork}`, isAlone: true});
+
 await flow('axe finds nothing in the dialogs', async (page) => {
   await page.locator('#network h1').waitFor();
   await page.evaluate(script);
@@ -93,7 +105,7 @@ await flow('the first load is small', async (_, noise) => {
   page.on('response', (answer) => answers.push(answer));
   await page.addInitScript(() => (window.requestIdleCallback = () => 0)); // more comes then
   await page.goto(`${url}/#/vrf/default/net/10.9.0.0/16`);
-  await page.locator('.row.network').first().waitFor();
+  await page.locator('#network .row.object').first().waitFor();
   const files = answers.filter((answer) => !/\/api\/v1\//.test(answer.url()) &&
       !answer.url().startsWith('data:'));
   const sizes = await Promise.all(files.map(async (file) =>
@@ -106,12 +118,11 @@ await flow('the first load is small', async (_, noise) => {
 
 await flow('an address opens without a further file', async (_, noise) => {
   const page = await newPage({}, noise);
-  const loaded = page.waitForResponse(/\/sheet\.js$/);
-  await page.goto(`${url}/#/vrf/default/net/10.9.0.0/16`);
-  await (await loaded).finished();
+  await page.goto(`${url}/#/vrf/default/addresses/10.9.0.0/16`);
+  await page.locator('aside').waitFor({state: 'attached'});
   const asked = [];
   page.on('request', (request) => asked.push(request.url()));
-  await page.locator('[id="at-10.9.0.1"]').click();
+  await page.locator('[data-key="10.9.0.1"]').click();
   await page.locator(sheet('10.9.0.1')).waitFor();
   check(asked.length > 0 && asked.every((one) => one.includes('/api/v1/')), asked.join(' '));
   await page.context().close();
@@ -125,7 +136,7 @@ await flow('many networks and addresses are few elements, and can be printed', a
   await api('networks', {cidr: '10.11.0.0/16'});
   await api('allocations', {cidr: '10.11.0.0/16', count: 1000, contiguous: false});
   const rows = page.getByRole('treegrid').getByRole('row');
-  await page.locator('.row', {hasText: '10.10.0.0/16'}).locator('.fold').click();
+  await page.locator('#plan .row', {hasText: '10.10.0.0/16'}).locator('.fold').click();
   const grid = page.getByRole('treegrid');
   await grid.focus();
   // What has left the screen by 2,000 rows is forgotten.
@@ -136,10 +147,14 @@ await flow('many networks and addresses are few elements, and can be printed', a
   check(Number(await grid.getAttribute('aria-rowcount')) < 2100, 'rows are kept that nobody sees');
   check(await rows.count() < 100, 'rows that nobody sees are elements');
   await page.goto(`${url}/#/vrf/default/net/10.11.0.0/16`);
-  for (let i = 0; i < 3; ++i) await page.getByRole('button', {name: 'More'}).click();
+  const list = page.getByRole('grid', {name: 'Addresses'});
+  await until('all were loaded', async () => {
+    await list.press('End');
+    return await list.getByText('10.11.3.232', {exact: true}).count() > 0;
+  });
   const count = await page.locator('*').count();
   check(count <= elementsMax, `${count} elements`);
   await page.emulateMedia({media: 'print'});
-  check(!await grid.isVisible() && await page.getByRole('table', {name: 'Addresses'}).isVisible(),
+  check(!await grid.isVisible() && await list.isVisible(),
       'what is printed is not the table');
 }, {isAlone: true});

@@ -67,7 +67,8 @@ await flow('a large plan', async (page) => {
   const parent = row(page, wide);
   await parent.click();
   await heading(page, wide);
-  await parent.focus();
+  await page.getByRole('grid', {name: 'Subnets'}).getByRole('row').nth(1).waitFor();
+  await page.waitForFunction(() => !document.querySelector('[aria-busy]'));
   let unfolded = 0;
   const requests = await requestsDuring(page, async () => {
     unfolded = await shown(page, `${wide.split('/')[0]}/26`, 'keydown', () =>
@@ -86,6 +87,25 @@ await flow('a large plan', async (page) => {
   note('the first jump to an address', jumps[0], 'ms', 150);
   note('jump to an address', median(jumps.slice(1)), 'ms', 150);
   note('elements of the page', await elements(page), '', 3000);
+}, {hash: '#/vrf/default/net/10.0.0.0/8'});
+
+await flow('filters and sorting', async (page) => {
+  await row(page, wide).waitFor();
+  const timed = async (what, most, act, text) => {
+    const begin = performance.now();
+    await act();
+    await page.locator('#plan').getByText(text).first().waitFor();
+    note(what, performance.now() - begin, 'ms', most);
+  };
+  const filter = (text) => () => page.getByLabel('Filter networks').fill(text);
+  await timed('filter the networks by a word', 2000, filter('12.0.1.'), /^4 of/);
+  await timed('filter them by site', 1000, filter('site=London'), /^0 of/);
+  await filter('')();
+  await row(page, wide).waitFor();
+  await timed('sort them by utilization', 3000,
+      () => page.getByRole('treegrid').getByRole('button', {name: 'Used'}).click(),
+      /^Only the first 10,000 and the \d+ fullest/);
+  note('elements of the sorted table', await elements(page), '', 3000);
 }, {hash: '#/vrf/default/net/10.0.0.0/8'});
 
 await flow('5,000 screens', async (page) => {

@@ -1,0 +1,37 @@
+// Steps that the tests of forms and dialogs share.
+import {readFileSync} from 'node:fs';
+import {check, servers} from './browser.mjs';
+
+export const press = (scope, name) => scope.getByRole('button', {name, exact: true}).click();
+export const dialog = (page) => page.getByRole('dialog');
+export const pane = (page) => page.locator('#network');
+
+/** Fills in fields by their exact labels. */
+export async function enter(scope, values) {
+  for (const [label, value] of Object.entries(values))
+    await scope.getByLabel(label, {exact: true}).fill(value);
+}
+
+/** Fills in the open dialog, and waits until its button has closed it. */
+export async function submit(page, button, values = {}) {
+  await enter(dialog(page), values);
+  await press(dialog(page), button);
+  await dialog(page).waitFor({state: 'detached'});
+}
+
+export function checkEqual(found, expected) {
+  const [a, b] = [found, expected].map((value) => JSON.stringify(value));
+  check(a === b, `found ${a}, expected ${b}`);
+}
+
+/** Runs axe-core on a part of the page, in the light and the dark theme. */
+export async function checkAccessible(page, part) {
+  if (!await page.evaluate('"axe" in window'))
+    await page.evaluate(readFileSync(servers.axe, 'utf8'));
+  for (const colorScheme of ['dark', 'light']) {
+    await page.emulateMedia({colorScheme});
+    const rules = colorScheme === 'dark' ? ', {runOnly: ["color-contrast"]}' : '';
+    const {violations} = await page.evaluate(`axe.run('${part}'${rules})`);
+    checkEqual(violations.map(({id, nodes}) => `${id}: ${nodes[0].html.slice(0, 200)}`), []);
+  }
+}

@@ -1,0 +1,105 @@
+// Everyday tasks with the import and the overview. Each result is checked through the API.
+import {readFileSync} from 'node:fs';
+import {api, check, flow, way} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+
+const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
+const markup = '<img src=x onerror=alert(1)>';
+
+async function paste(page, rows) {
+  await press(pane(page), 'Paste a list');
+  await enter(dialog(page), {Rows: rows});
+  await press(page, 'Preview');
+}
+
+async function upload(page, name, content) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'),
+    press(pane(page), 'Import a file')]);
+  await chooser.setFiles({name, mimeType: 'application/octet-stream',
+    buffer: Buffer.from(content)});
+}
+
+if (way.hasGrowth)
+  await flow('task: see when networks will run out', async (page) => {
+    const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
+    check(date, 'the API has no forecast');
+    await page.getByRole('row', {name: cidr}).getByText(`Full around ${date}`).waitFor();
+  });
+
+await flow('task: import subnets from CSV', async (page) => {
+  await upload(page, 'subnets.csv', `Site,VLAN,Subnet,Gateway,Remark 2
+London,,10.10.0.0/16,,Supernet\nLondon,10,10.10.10.0/24,10.10.10.1,${markup}\n`);
+  await page.getByText(/2 networks.* will be created/).waitFor();
+  await dialog(page).getByText(markup).first().waitFor();
+  await checkAccessible(page, 'dialog');
+  await dialog(page).getByLabel('Remark 2').selectOption('description');
+  await submit(page, 'Import');
+  checkEqual((await api('networks?site=London')).map(({cidr, description}) => [cidr, description]),
+      [['10.10.0.0/16', 'Supernet'], ['10.10.10.0/24', markup]]);
+});
+
+const hosts = Array.from({length: 30}, (_, i) => `10.10.10.${10 + i}`);
+await flow('task: import hosts from CSV', async (page) => {
+  await upload(page, 'hosts.csv', ['IP,Hostname,Tags,Switch',
+    ...hosts.map((ip, i) => `${ip},pc-${i},old,sw-1`)].join('\n'));
+  await page.getByText('30 allocations will be created').waitFor();
+  await submit(page, 'Import');
+  checkEqual((await api('allocations?metadata.switch=sw-1')).map(({ip}) => ip), hosts);
+});
+
+await flow('the preview names the holder of an address, and lists every update', async (page) => {
+  await paste(page, 'ip,hostname\n10.10.10.10,intruder\n10.99.0.1,stray');
+  await page.getByText('This address belongs to another host, pc-0').waitFor();
+  await page.getByText('1 row cannot be imported').waitFor();
+  await press(page, 'Back');
+  check((await page.getByLabel('Rows', {exact: true}).inputValue()).includes('intruder'),
+      'the pasted text is gone');
+  await enter(dialog(page), {Rows: ['ip,tags', ...hosts.map((ip) => `${ip},new`)].join('\n')});
+  await press(page, 'Preview');
+  await page.getByLabel('If a record exists').selectOption('update');
+  await page.getByText('30 allocations will be updated').waitFor();
+  checkEqual(await page.getByRole('row').filter({hasText: 'tags: old → new'}).count(), 30);
+  await submit(page, 'Import');
+  checkEqual((await holder(hosts.at(-1))).tags, ['new']);
+});
+
+await flow('a pasted MAC address is stored as one', async (page) => {
+  await paste(page, '10.10.10.100\tswx\t00:11:22:33:44:10');
+  await submit(page, 'Import');
+  checkEqual((await holder('10.10.10.100')).metadata, {mac: '00:11:22:33:44:10'});
+});
+
+await flow('task: import a workbook or a Windows CSV file', async (page) => {
+  await upload(page, 'sites.xlsx', readFileSync('sites.xlsx'));
+  await submit(page, 'Import');
+  await upload(page, 'sites.csv',
+      Buffer.from('Subnet;Description\r\n10.12.0.0/24;Zürich\r\n', 'latin1'));
+  await submit(page, 'Import');
+  checkEqual((await api('networks?within=10.12.0.0/16')).map(({description}) => description).sort(),
+      ['Genève', 'Zürich']);
+});
+
+await flow('task: import NetBox data', async (page) => {
+  const record = (model, pk, fields) => ({model, pk, fields});
+  await upload(page, 'netbox.json', JSON.stringify([
+    record('dcim.site', 2, {name: 'DM-Akron', slug: 'dm-akron'}),
+    record('ipam.vlan', 1, {vid: 100, name: 'Data', site: 2, status: 'active'}),
+    record('ipam.vlan', 2, {vid: 200, name: 'Unused', site: 2, status: 'active'}),
+    record('ipam.prefix', 1, {prefix: '10.112.129.0/24', site: 2, vlan: 1, status: 'active'})]));
+  await page.getByText('Read as netbox').waitFor();
+  await submit(page, 'Import');
+  checkEqual((await api('vlans?group=DM-Akron')).map(({vid, network_count: count}) => [vid, count]),
+      [[100, 1], [200, 0]]);
+});
+
+await api('vrfs', {name: 'Alpha'});
+await flow('task: paste into a VRF', async (page) => {
+  await paste(page, '10.66.0.0/24 Alpha lab');
+  await dialog(page).getByText('VRF Alpha').waitFor();
+  const {parameters} = (await api('openapi.json')).paths['/import'].post;
+  checkEqual((await page.getByLabel('Format').locator('option').allTextContents()).sort(),
+      parameters.find(({name}) => name === 'format').schema.enum.filter((one) => one !== 'xls')
+          .sort());
+  await submit(page, 'Import');
+  checkEqual((await api('networks?cidr=10.66.0.0/24')).map(({vrf}) => vrf), ['Alpha']);
+}, {hash: '#/vrf/Alpha'});

@@ -1,0 +1,337 @@
+// Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
+import {readFileSync} from 'node:fs';
+import {api, check, flow, heading, newPage, row, until} from './browser.mjs';
+
+const vrf = 't-main';
+const home = `#/vrf/${vrf}`;
+const users = `${home}/net/10.10.20.0/24`;
+const laptop = {width: 1366, height: 657};
+
+for (const name of [vrf, 't-other']) await api('vrfs', {name});
+const networks = await api('transactions', {operations: [
+  ['London', '', '10.10.0.0/16', '', 'London supernet'],
+  ['London', '10', '10.10.10.0/24', 'Internal', 'Management'],
+  ['London', '20', '10.10.20.0/24', 'Internal', 'Users'],
+  ['London', '120', '10.10.12.0/24', 'Acme', 'Phones'],
+  ['London', '1200', '10.10.200.0/27', 'Globex', '=DMZ, "outer"'],
+  ['Leeds', '', '10.20.0.0/16', '', 'Leeds supernet'],
+  ['Leeds', '120', '10.20.12.0/24', 'Acme', 'Phones'],
+  ['Leeds', '30', '10.20.120.0/26', 'Acme', 'Servers (DR for London)'],
+  ['Londonderry', '', '10.30.0.0/16', '', 'Derry supernet'],
+  ['Londonderry', '120', '10.30.12.0/24', 'Globex', 'Phones'],
+  ['', '', '2001:db8:10::/48', '', 'IPv6'],
+].map(([site, vlan, cidr, customer, description]) => ({op: 'network.create', vrf, cidr, description,
+  metadata: Object.fromEntries(Object.entries({site, vlan, customer}).filter(([, one]) =>
+    one))}))});
+const idOf = (cidr) => networks.find((one) => one.cidr === cidr).id;
+const usersId = idOf('10.10.20.0/24');
+await api(`networks/${usersId}`, {gateway: '10.10.20.1'}, 'PATCH');
+await api(`networks/${usersId}/reservations`,
+    {start: '10.10.20.100', end: '10.10.20.200', reason: 'DHCP pool'});
+await api('transactions', {operations: Array.from({length: 40}, (_, i) => ({op: 'allocation.create',
+  network_id: usersId, ip: `10.10.20.${i + 2}`, hostname: `desk-${String(i + 2).padStart(3, '0')}`,
+  description: `Second floor, desk ${i + 2}`, tags: ['office'], metadata: {switch: 'lon-sw1',
+    port: `Gi1/0/${42 - i}`, mac: `02:7a:2b:3c:4d:${(i + 2).toString(16).padStart(2, '0')}`}}))});
+await api('allocations', {network_id: idOf('10.20.120.0/26'), count: 60, contiguous: false});
+const other = await api('networks', {vrf: 't-other', cidr: '10.10.10.0/24'});
+await api('allocations', {network_id: other.id, ip: '10.10.10.5', hostname: 'elsewhere'});
+
+const tree = (page) => page.getByRole('treegrid');
+const addresses = (page) => page.getByRole('grid', {name: 'Addresses'});
+const tableOf = (page, name) => page.locator(`[data-table=${name}]`);
+const address = (page, ip) => page.locator(`[data-key="${ip}"]`);
+const cidrsOf = async (query) => (await api(`networks?vrf=${vrf}&${query}`)).map(({cidr}) => cidr);
+
+/** Waits until the table starts with these rows, or has exactly these rows. */
+async function listed(grid, expected, isComplete = true) {
+  let found = [];
+  await until('the rows are listed', async () => {
+    found = (await grid.locator('.object .first').allTextContents()).map((text) =>
+      text.replace(/[▸▾]/, ''));
+    return String(isComplete ? found : found.slice(0, expected.length)) === String(expected);
+  }).catch(() => check(false, `the table has ${found} instead of ${expected}`));
+}
+
+async function search(page, text) {
+  await page.getByRole('combobox', {name: 'Search'}).fill(text);
+  return page.getByRole('listbox').getByRole('option');
+}
+
+await flow('task: find VLAN 120 in London', async (page) => {
+  const london = await cidrsOf('site=London&vlan=120');
+  const all = (await cidrsOf('vlan=120')).sort();
+  check(london.length === 1 && all.length === 3, 'the test data is different');
+  await page.getByText('11 networks', {exact: true}).first().waitFor();
+  for (const [filter, expected] of [['site=London vlan=120', london], ['VLAN 120', all],
+    ['London 120', london], ['120', all], ['Site=london vlan=120', london]]) {
+    await page.getByLabel('Filter networks').fill(filter);
+    await listed(tree(page), expected);
+  }
+  await page.getByText('1 of 11 networks').waitFor();
+}, {hash: home});
+
+await flow("task: list one site's or customer's subnets", async (page) => {
+  const filter = page.getByLabel('Filter networks');
+  await filter.fill('London');
+  await listed(tree(page), ['10.10.0.0/16', '10.10.10.0/24', '10.10.12.0/24', '10.10.20.0/24',
+    '10.10.200.0/27']);
+  await page.getByText(`${(await cidrsOf('site=London')).length} of 11 networks with site=London`)
+      .waitFor();
+  await filter.fill('customer=Acme');
+  await listed(tree(page), await cidrsOf('metadata.customer=Acme'));
+  await filter.fill('10.20.120.7');
+  await listed(tree(page), await cidrsOf('contains=10.20.120.7'));
+  await filter.fill('rack=none');
+  await row(page, 'No networks match the filter.').waitFor();
+}, {hash: home});
+
+await flow('task: show custom columns', async (page) => {
+  // Only folded networks have a customer.
+  await tableOf(page, 'networks').getByText('Columns').click();
+  await tableOf(page, 'networks').getByLabel('Customer').check();
+  await tree(page).getByRole('columnheader', {name: 'Customer'}).waitFor();
+  await page.evaluate((hash) => (location.hash = hash), users);
+  await address(page, '10.10.20.2').waitFor();
+  check(await addresses(page).getByRole('columnheader', {name: 'Lease'}).count() === 0,
+      'an empty column is shown');
+  await tableOf(page, 'addresses').getByText('Columns').click();
+  for (const name of ['MAC', 'Switch', 'Port'])
+    await tableOf(page, 'addresses').getByLabel(name, {exact: true}).check();
+  await page.reload();
+  const {allocation} = await api(`addresses/10.10.20.2?vrf=${vrf}`);
+  for (const value of Object.values(allocation.metadata))
+    await address(page, '10.10.20.2').getByText(value).waitFor();
+  await row(page, '10.10.20.0/24').getByText('Internal').waitFor();
+
+  const name = addresses(page).getByRole('columnheader', {name: 'Address', exact: true});
+  const before = await name.boundingBox();
+  await name.locator('.resize').hover();
+  await page.mouse.down();
+  await page.mouse.move(before.x + before.width + 60, before.y + 10, {steps: 3});
+  await page.mouse.up();
+  check((await name.boundingBox()).width > before.width + 50, 'the column was not resized');
+}, {hash: home});
+
+await flow('task: sort by a column', async (page) => {
+  const port = (one) => Number(one.metadata.port.split('/').at(-1));
+  const byPort = (await api(`allocations?network_id=${usersId}`)).sort((a, b) => port(a) - port(b))
+      .map(({ip}) => ip);
+  const button = addresses(page).getByRole('button', {name: 'Port'});
+  await button.click();
+  await listed(addresses(page), byPort.slice(0, 10), false);
+  await button.click();
+  await listed(addresses(page), byPort.reverse().slice(0, 10), false);
+  await button.click();
+  await address(page, '10.10.20.1').getByText('Gateway').waitFor();
+}, {hash: `${users}?addresses.columns=name,port`});
+
+await flow('task: find a MAC in four notations', async (page) => {
+  const [{ip, hostname}] = await api('allocations?mac=027a2b3c4d05');
+  for (const text of ['02:7a:2b:3c:4d:05', '02-7A-2B-3C-4D-05', '027a.2b3c.4d05', '027A2B3C4D05',
+    '3c4d05', '3C-4D-05', '2b3c.4d05']) {
+    const options = await search(page, text);
+    await options.getByText(`${hostname} · mac: 02:7a:2b:3c:4d:05`).waitFor();
+    await (await search(page, '')).first().waitFor({state: 'hidden'});
+  }
+  await page.getByLabel('Filter allocations').fill('4d05');
+  await listed(addresses(page), [ip]);
+}, {hash: users});
+
+await flow('task: tag 30 hosts', async (page) => {
+  await page.getByLabel('Select 10.10.20.2', {exact: true}).click();
+  await addresses(page).evaluate((grid) => (grid.scrollTop = 26 * 28));
+  await address(page, '10.10.20.31').click({modifiers: ['Shift']});
+  await page.getByText('30 selected').waitFor();
+  await page.getByRole('button', {name: 'Edit selected'}).click();
+  await page.getByLabel('Add tags').fill('PCI scope');
+  await page.getByRole('button', {name: 'Save'}).click();
+  await page.getByText('30 selected').waitFor({state: 'hidden'});
+  const tagged = await api(`allocations?network_id=${usersId}&tag=PCI%20scope&tag=office`);
+  check(tagged.length === 30 && tagged.at(-1).ip === '10.10.20.31', `${tagged.length} are tagged`);
+}, {hash: users});
+
+await flow('the rows that match a filter are selected and released by keyboard', async (page) => {
+  const network = idOf('10.10.12.0/24');
+  await api('allocations', {network_id: network, count: 3, contiguous: false, tags: ['old']});
+  await api('allocations', {network_id: network, hostname: 'stays'});
+  await page.getByLabel('Filter allocations').fill('tag=old');
+  await page.getByText('3 of 4 allocations').waitFor();
+  await page.keyboard.press('Enter');
+  await page.keyboard.press('Control+a');
+  await page.getByText('3 selected').waitFor();
+  await page.keyboard.press('Delete');
+  await page.getByRole('dialog').getByRole('button', {name: /^Release/}).click();
+  await page.getByText('0 of 1 allocation').waitFor();
+  const left = await api(`allocations?network_id=${network}`);
+  check(String(left.map(({hostname}) => hostname)) === 'stays', `${left.length} are left`);
+}, {hash: `${home}/net/10.10.12.0/24`});
+
+await flow('task: carve /64s from a /48', async (page) => {
+  await page.locator('.actions .first').getByText('Add subnet').click();
+  await page.getByLabel('Prefix length').fill('64');
+  await page.getByLabel('Number of subnets').fill('8');
+  await page.getByRole('dialog').getByRole('button', {name: 'Create', exact: true}).click();
+  await page.getByText('8 of 65,536 /64s used').waitFor();
+  const subnets = page.getByRole('grid', {name: 'Subnets'});
+  const children = await api(`networks/${idOf('2001:db8:10::/48')}/children`);
+  check(children.length === 8, `there are ${children.length} subnets`);
+  await listed(subnets, children.map(({cidr}) => cidr));
+  await subnets.getByText('Free, 65.5 k /64s').waitFor();
+}, {hash: `${home}/net/2001:DB8:10:0::/48`});
+
+await flow('task: export the current view', async (page) => {
+  const exported = async (name) => {
+    const [file] = await Promise.all([page.waitForEvent('download'),
+      tableOf(page, name).getByRole('button', {name: 'Export'}).click()]);
+    return readFileSync(await file.path(), 'utf8').trim().split('\r\n');
+  };
+  await listed(tree(page), (await cidrsOf('metadata.customer=Globex')).reverse());
+  const [names, ...lines] = await exported('networks');
+  check(names.startsWith('cidr,description,') && names.endsWith(',customer'), names);
+  check(lines.length === 2 && lines[1].startsWith('10.10.200.0/27,"\'=DMZ, ""outer""",'), lines);
+  const hosts = await exported('addresses');
+  const all = await api(`allocations?network_id=${usersId}`);
+  check(hosts.length === all.length + 1, `the file has ${hosts.length} lines`);
+  const port = hosts[0].split(',').indexOf('port');
+  check(port > 0 && hosts.at(-1).includes(all.at(-1).metadata.port), hosts[0]);
+}, {hash: `${users}?networks.filter=customer%3DGlobex&networks.sort=-cidr`});
+
+await flow('task: share a link', async (page, noise) => {
+  await page.getByLabel('Filter networks').fill('vlan=120');
+  await page.getByText('3 of 19 networks').waitFor();
+  await tree(page).getByRole('button', {name: 'Site'}).click();
+  await tableOf(page, 'networks').getByText('Columns').click();
+  await tableOf(page, 'networks').getByLabel('Customer').check();
+  await page.getByRole('button', {name: 'as of now'}).click();
+  await page.getByLabel('As of').fill('2999-01-01T09:00');
+  await page.getByRole('button', {name: 'View', exact: true}).click();
+  await page.getByText('(2999-01-01 00:00 UTC)').waitFor();
+  check(page.url().includes('at=2999-01-01T00:00:00Z'), page.url());
+  const colleague = await newPage({timezoneId: 'America/New_York'}, noise);
+  await colleague.goto(page.url());
+  await colleague.getByText('2998-12-31 19:00 in your time zone (2999-01-01 00:00 UTC)').waitFor();
+  const bySite = (await api(`networks?vrf=${vrf}&vlan=120&at=2999-01-01T00:00:00Z`))
+      .sort((a, b) => a.metadata.site.localeCompare(b.metadata.site));
+  await listed(tree(colleague), bySite.map(({cidr}) => cidr));
+  await row(colleague, '10.30.12.0/24').getByText('Globex').waitFor();
+  await colleague.context().close();
+}, {hash: users, timezoneId: 'Asia/Tokyo'});
+
+await flow('task: list nearly full subnets', async (page) => {
+  // Reserved addresses count as used.
+  const {id} = await api('networks', {vrf, cidr: '10.30.50.0/28', threshold_percent: 80});
+  await api(`networks/${id}/reservations`, {start: '10.30.50.5', end: '10.30.50.14'});
+  await api('allocations', {network_id: id, count: 4, contiguous: false});
+  await page.getByRole('button', {name: 'Nearly full'}).click();
+  const full = (await api(`stats/fullest?vrf=${vrf}`)).filter((one) => one.used_percent >= 80);
+  check(full.length === 2 && full[0].threshold_reached, JSON.stringify(full));
+  await listed(tree(page), full.map(({cidr}) => cidr));
+  for (const {cidr, used_percent: used} of full)
+    await row(page, cidr).getByTitle('Nearly full').getByText(`${Math.floor(used)}%`).waitFor();
+}, {hash: home});
+
+await flow('task: use a phone', async (page) => {
+  await row(page, '10.10.20.0/24').getByText('Users').waitFor();
+  await address(page, '10.10.20.2').getByText('Second floor, desk 2').waitFor();
+  check(await page.evaluate(() => document.documentElement.scrollWidth) <= 360, 'it is too wide');
+  await page.getByRole('button', {name: 'Allocate 10.10.20.42'}).tap();
+  await page.getByRole('button', {name: 'Allocate', exact: true}).tap();
+  await heading(page, '10.10.20.42');
+  check((await api(`addresses/10.10.20.42?vrf=${vrf}`)).allocation, 'it was not allocated');
+}, {hash: users, viewport: {width: 360, height: 740}, hasTouch: true});
+
+await flow('task: use dark mode', async (page) => {
+  const isDark = () => page.evaluate(() =>
+    Number(/\d+/.exec(getComputedStyle(document.body).backgroundColor)[0]) < 64);
+  await heading(page, '10.10.20.0/24');
+  check(!await isDark(), 'it starts dark');
+  await page.getByRole('button', {name: 'Switch color theme'}).click();
+  await page.reload();
+  const {allocated_ips: count} = await api(`networks/${usersId}/stats`);
+  await page.getByText(`${count} allocations`, {exact: true}).waitFor();
+  check(await isDark(), 'the choice was not kept');
+}, {hash: users});
+
+await flow('task: use a small laptop', async (page) => {
+  const host = address(page, '10.10.20.5');
+  await host.waitFor();
+  const before = await host.boundingBox();
+  await host.click();
+  await heading(page, '10.10.20.5');
+  await until('the row is where it was', async () => (await host.boundingBox())?.y === before.y);
+  check(before.y + before.height < laptop.height, 'the row is below the screen');
+  const {allocation} = await api(`addresses/10.10.20.5?vrf=${vrf}`);
+  for (const cell of [host.getByText(allocation.description),
+    tree(page).getByText('Leeds supernet')])
+    check(await cell.evaluate((one) => one.scrollWidth <= one.clientWidth), 'a description is cut');
+  await (await search(page, 'desk-00')).first().waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByRole('listbox').waitFor({state: 'hidden'});
+  check(page.url().includes('sel=10.10.20.5'), 'Escape has closed the address panel too');
+  await page.getByRole('button', {name: 'Hide map'}).click();
+  await page.locator('canvas').waitFor({state: 'hidden'});
+}, {hash: users, viewport: laptop});
+
+await flow('task: use Back', async (page) => {
+  const acme = await cidrsOf('metadata.customer=Acme');
+  await heading(page, '10.30.0.0/16');
+  await page.getByLabel('Filter networks').fill('customer=Acme');
+  await listed(tree(page), acme);
+  await page.locator('canvas').press('End');
+  await page.keyboard.press('Enter');
+  const zoomed = page.getByRole('button', {name: '10.30.255.192/26'});
+  await zoomed.waitFor();
+  await row(page, acme[0]).click();
+  await heading(page, acme[0]);
+  await page.goBack();
+  await zoomed.waitFor();
+  await page.goBack();
+  await zoomed.waitFor({state: 'detached'});
+  await heading(page, '10.30.0.0/16');
+  await listed(tree(page), acme);
+  await page.goBack();
+  await row(page, '10.30.0.0/16').waitFor();
+  check(await page.getByLabel('Filter networks').inputValue() === '', 'the filter has stayed');
+}, {hash: `${home}/net/10.30.0.0/16`});
+
+await flow("task: see a colleague's change live", async (page) => {
+  await page.getByText('live', {exact: true}).waitFor();
+  await page.getByText('No allocations match the filter.').waitFor();
+  const made = await api('allocations',
+      {network_id: idOf('10.10.200.0/27'), hostname: 'fw-1', count: 15});
+  await address(page, made.ip).getByText('fw-1').waitFor();
+  await row(page, '10.10.200.0/27').getByText('50%').waitFor();
+}, {hash: `${home}/net/10.10.200.0/27?addresses.filter=fw`});
+
+await flow('task: print a subnet', async (page) => {
+  await address(page, '10.10.20.2').waitFor();
+  await page.emulateMedia({media: 'print'});
+  await listed(addresses(page), (await api(`allocations?network_id=${usersId}`)).map(({ip}) => ip));
+  await address(page, '10.10.20.41').getByText('lon-sw1').waitFor();
+  await page.getByRole('row', {name: '10.10.20.100 – .200 Reserved: DHCP pool'}).waitFor();
+  check(!await tree(page).isVisible(), 'the tree is printed');
+}, {hash: users, isAlone: true});
+
+await flow('task: find an address in another VRF', async (page) => {
+  const {allocation} = await api('addresses/10.10.10.5?vrf=t-other');
+  const options = await search(page, '10.10.10.5');
+  await options.nth(0).filter({hasText: allocation.hostname}).getByText('VRF t-other').waitFor();
+  await options.nth(1).filter({hasText: 'Allocate this free'}).getByText(`VRF ${vrf}`).waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByRole('complementary').getByText(allocation.hostname).waitFor();
+  check(page.url().includes('#/vrf/t-other/net/10.10.10.0/24'), page.url());
+}, {hash: home});
+
+await flow('an address with a prefix length opens the address', async (page) => {
+  await search(page, '10.10.20.5/24');
+  await page.keyboard.press('Enter');
+  await page.getByRole('complementary').getByText('desk-005').waitFor();
+}, {hash: home});
+
+await flow('a search shows all its results in a table', async (page) => {
+  await (await search(page, 'desk-0')).getByText('Show all results').click();
+  await page.getByText('40 results').waitFor();
+  await page.getByLabel('Filter results').fill('port=Gi1/0/3');
+  await page.getByRole('row', {name: `desk-041 ${vrf} allocation hostname: desk-041`}).click();
+  await heading(page, '10.10.20.41');
+}, {hash: home});

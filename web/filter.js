@@ -1,0 +1,246 @@
+// Finds and sorts the objects of a table. The server narrows the list with its indexes, and the
+// browser applies the exact rules, which docs/web-ui.md describes.
+import {parseAddress, parsePrefix} from './addresses.js';
+import {Refusal, read, readNext} from './api.js';
+import {metadataColumn, textOf} from './table.js';
+
+export const objectsMax = 10_000; // that the browser examines; POST /bulk has the same limit
+const pageSize = 2500; // small enough to be parsed without a noticeable pause
+const valuesMax = 200; // of each key, that are recognized regardless of case
+const fieldsMs = 10_000; // how long the keys and values in use are cached
+
+/**
+ * @typedef {import('./table.js').Column} Column
+ * @typedef {{objects: any[], total?: number, meaning: string, warning: string}} Found
+ *   `meaning` shows how words were interpreted, and `warning` says why the result is incomplete.
+ * @typedef {{column: Column, operator: string, value: string}} Term
+ * @typedef {Map<string, string[]>} Fields the most frequent values of each metadata key
+ */
+
+/** @type {Map<string, {until: number, fields: Promise<Fields & {tags?: string[]}>}>} */
+const cache = new Map();
+
+/** @param {string} [type] @returns {Promise<Fields & {tags?: string[]}>} */
+export async function fieldsOf(type) {
+  if (!type) return new Map();
+  let entry = cache.get(type);
+  if (!entry || entry.until < Date.now()) {
+    const valuesOf = (/** @type {any} */ {values}) =>
+      values.map((/** @type {any} */ one) => one.value);
+    const fields = read('fields', {type, limit: valuesMax}).then(({data}) => Object.assign(
+        new Map(data.metadata.map((/** @type {any} */ one) => [one.key, valuesOf(one)])),
+        {tags: valuesOf(data.tags)}));
+    cache.set(type, (entry = {until: Date.now() + fieldsMs, fields}));
+    fields.catch(() => cache.delete(type));
+  }
+  return entry.fields;
+}
+
+const lower = (/** @type {string} */ text) => text.toLowerCase();
+const isSame = (/** @type {string} */ a, /** @type {string} */ b) => lower(a) === lower(b);
+const macDigits = (/** @type {string} */ text) => lower(text).replace(/[:.-]/g, '');
+
+/** Whether the text is four or more digits of the MAC address, in any notation. */
+export const isInMac = (/** @type {string} */ text, /** @type {string} */ mac) =>
+  /^[\da-f]{4,12}$/.test(macDigits(text)) && (!text.includes('.') || /\w{4}/.test(text)) &&
+  macDigits(mac).includes(macDigits(text));
+
+/**
+ * Splits a filter into terms and words. "VLAN 120" becomes `vlan=120`, and the name of a site or a
+ * tenant becomes a term for it, unless the name is in quotes.
+ * @param {string} text
+ * @param {Column[]} columns
+ * @param {Fields} fields
+ */
+function parse(text, columns, fields) {
+  const aliases = new Map([['tag', 'tags'], ['vlan', 'vid'], ['hostname', 'name']]);
+  const columnOf = (/** @type {string} */ name) => columns.find(({key}) => key === name) ??
+    columns.find(({key, label}) => isSame(key, name) || isSame(label, name)) ??
+    columns.find(({key}) => key === aliases.get(lower(name)));
+  const isValue = (/** @type {string} */ key, /** @type {string} */ value) =>
+    fields.get(key)?.some((one) => isSame(one, value));
+  const unquoted = (/** @type {string} */ part) => part.replaceAll('"', '');
+  /** @type {Term[]} */
+  const terms = [];
+  const words = [];
+  let isInterpreted = false;
+  const parts = text.replace(/("[^"]*"?)|\s*(!=|[<>]=?)\s*|\s+(=)\s*/g, '$1$2$3')
+      .match(/(?:"[^"]*"?|[^\s"])+/g) ?? [];
+  for (let i = 0; i < parts.length; ++i) {
+    const [part, next = ''] = parts.slice(i);
+    const [, name, operator, value] = /^("[^"]+"|[^"=!<>]+)(!?=|[<>]=?)(.*)$/.exec(part) ?? [];
+    const named = columnOf(part);
+    const place = ['site', 'tenant'].find((key) => isValue(key, part));
+    const site = place && columns.find(({metadata}) => metadata === place);
+    if (name) {
+      const key = unquoted(name);
+      terms.push({column: columnOf(key) ?? metadataColumn(key.replace(/^metadata\./, '')), operator,
+        value: unquoted(value)});
+    } else if (named && ((isSame(part, 'vlan') && /^\d+$/.test(next)) ||
+        isValue(named.metadata ?? '', unquoted(next)))) {
+      terms.push({column: named, operator: '=', value: unquoted(parts[++i])});
+      isInterpreted = true;
+    } else if (site) {
+      terms.push({column: site, operator: '=', value: part});
+      isInterpreted = true;
+    } else if (unquoted(part)) words.push(unquoted(part));
+  }
+  const meaning = [...terms.map(({column, operator, value}) => column.key + operator + value),
+    ...words.map((word) => `"${word}"`)].join(' ');
+  return {terms, words, meaning: isInterpreted ? meaning : ''};
+}
+
+/** @param {Term} term @param {any} object */
+function hasValue({column, operator, value}, object) {
+  const text = textOf(column, object);
+  if (!operator.includes('<') && !operator.includes('>')) {
+    const isEqual = isSame(text, value) || (column.metadata === 'mac' && isInMac(value, text)) ||
+      (column.key === 'tags' &&
+        object.tags.some((/** @type {string} */ tag) => isSame(tag, value)));
+    return isEqual === (operator === '=');
+  }
+  const difference = Number.parseFloat(text) - Number.parseFloat(value);
+  return difference === 0 ? operator.includes('=') :
+    operator.includes('<') ? difference < 0 : difference > 0;
+}
+
+/**
+ * A number matches only a complete number, so 120 finds neither VLAN 1200 nor 10.20.120.0/26. It
+ * does find the host 10.20.0.120. Any other word matches a part of a value.
+ * @param {string} word
+ * @param {Column[]} columns
+ * @returns {(object: any) => boolean}
+ */
+function wordTest(word, columns) {
+  const number = /^\d+$/.test(word) && new RegExp(`(?<!\\d)0*${word}(?!\\d)`);
+  const searched = columns.filter((one) => !one.metadata && !one.isNumber && one.key !== 'lease');
+  const has = (/** @type {string} */ text) => {
+    if (!number) return lower(text).includes(lower(word));
+    return /^[\da-f]*[.:][\da-f.:]+(\/\d+)?$/.test(text) ? text.endsWith(`.${word}`) :
+      number.test(text);
+  };
+  return (object) => searched.some((column) => has(textOf(column, object))) ||
+    Object.values(object.metadata ?? {}).some(has) || isInMac(word, object.metadata?.mac ?? '');
+}
+
+/**
+ * The part of a filter that the server can apply. It returns at least the objects that match.
+ * @param {Term[]} terms
+ * @param {string[]} words
+ * @param {Fields & {tags?: string[]}} fields
+ */
+function queryOf(terms, words, fields) {
+  /** @type {Record<string, string[]>} */
+  const query = {};
+  const spellings = (/** @type {string} */ value, /** @type {string[]} */ known = []) =>
+    known.filter((one) => isSame(one, value));
+  const texts = [...words];
+  for (const {column: {key, metadata}, operator, value} of terms) {
+    if (operator !== '=') continue;
+    const isRepeated = terms.filter(({column}) => column.key === key).length > 1;
+    if (metadata && metadata !== 'mac')
+      (query[`metadata.${metadata}`] ??= []).push(value, ...spellings(value, fields.get(metadata)));
+    else if (key === 'tags' && value && spellings(value, fields.tags).length < 2)
+      (query.tag ??= []).push(spellings(value, fields.tags)[0] ?? value);
+    else if (!isRepeated && ['mac', 'name', 'description', 'owner', 'ip', 'cidr'].includes(key))
+      texts.push(value);
+  }
+  // The server ignores the case of ASCII letters only.
+  const [q] = texts.flatMap((text) => text.split(/[^ -~]/)).sort((a, b) => b.length - a.length);
+  return {...query, q};
+}
+
+/** @param {string} text an address or a CIDR @returns {bigint | null} its position among others */
+export function addressOrder(text) {
+  const one = parsePrefix(text) ?? parseAddress(text);
+  return one &&
+    ((BigInt(one.family) << 128n) + one.value) * 256n + BigInt(text.split('/')[1] ?? 255);
+}
+
+/**
+ * Numbers within strings are compared by their value, and empty values come last.
+ * @param {any[]} objects
+ * @param {Column} column
+ * @param {number} direction 1 or -1
+ */
+function sorted(objects, column, direction) {
+  const {compare} = new Intl.Collator('en', {numeric: true});
+  const keyOf = (/** @type {any} */ object) => {
+    const value = (column.order ?? column.value)(object) ?? '';
+    return (column.isMono && typeof value === 'string' && addressOrder(value)) || value;
+  };
+  return objects.map((object) => ({object, key: keyOf(object)})).sort(({key: a}, {key: b}) => {
+    if (a === '' || b === '') return Number(a === '') - Number(b === '');
+    if (typeof a === 'string' || typeof b === 'string')
+      return direction * compare(String(a), String(b));
+    return direction * (a < b ? -1 : Number(a > b));
+  }).map(({object}) => object);
+}
+
+/**
+ * @param {ReturnType<NonNullable<import('./table.js').Options['list']>>} list
+ * @param {Record<string, any>} narrowing further parameters
+ * @param {number} max
+ * @param {() => boolean} isObsolete
+ * @returns {Promise<{objects: any[], warning: string}>}
+ */
+async function readList({path, query, keep = () => true, fullest}, narrowing, max, isObsolete) {
+  const parameters = {...query, ...narrowing, limit: pageSize};
+  try {
+    let {data: objects, next} = await read(path, parameters);
+    while (next && objects.length < max && !isObsolete()) {
+      const answer = await readNext(next);
+      [objects, next] = [objects.concat(answer.data), answer.next];
+    }
+    if (!next || isObsolete()) return {objects: objects.filter(keep), warning: ''};
+    const cidr = await fullest?.() ?? [];
+    const warning = `Only the first ${objects.length.toLocaleString('en')} ` +
+      `${cidr.length > 0 ? `and the ${cidr.length} fullest ` : ''}are included. Narrow the filter.`;
+    if (cidr.length > 0) {
+      const all = [...objects, ...(await read(path, {...parameters, cidr})).data];
+      objects = [...new Map(all.map((one) => [one.id, one])).values()];
+    }
+    return {objects: objects.filter(keep), warning};
+  } catch (error) {
+    if (!(error instanceof Refusal) || error.status !== 400) throw error;
+    return {objects: [], warning: error.message};
+  }
+}
+
+/**
+ * Returns the objects that match the filter of the table, in its sort order.
+ * @param {import('./table.js').Table} table
+ * @param {() => boolean} isObsolete whether the result is no longer needed
+ * @returns {Promise<Found>}
+ */
+export async function find(table, isObsolete, max = objectsMax) {
+  const {options: {type, list, objects: given}, state: {filter, sort}} = table;
+  const fields = await fieldsOf(filter ? type : undefined);
+  let objects = await given?.() ?? [];
+  const sortKey = sort.replace(/^-/, '');
+  const columns = table.columnsWith([...fields.keys(),
+    ...objects.flatMap((object) => Object.keys(object.metadata ?? {}))]);
+  const {terms, meaning, ...parsed} = parse(filter, columns, fields);
+  const isNarrowed = list && type !== 'vlan';
+  const within = isNarrowed ? parsed.words.find(parsePrefix) : undefined;
+  const contains = type === 'network' ? parsed.words.find(parseAddress) : undefined;
+  const words = parsed.words.filter((word) => word !== within && word !== contains);
+  let warning = '';
+  if (list) {
+    const narrowing = {...(isNarrowed && queryOf(terms, words, fields)), ...(within && {within})};
+    ({objects, warning} = await readList(list(), {...narrowing, contains}, max, isObsolete));
+  }
+  const total = (isNarrowed && filter) || warning ? undefined : objects.length;
+  // As in the API, one value of a repeated key is enough, but every tag is required.
+  const tests = [...words.map((word) => wordTest(word, columns)), ...terms.map((term) => {
+    const options = term.operator !== '=' || term.column.key === 'tags' ? [term] :
+      terms.filter(({column, operator}) => column.key === term.column.key && operator === '=');
+    return (/** @type {any} */ object) => options.some((one) => hasValue(one, object));
+  })];
+  objects = objects.filter((object) => tests.every((test) => test(object)));
+  if (isNarrowed) objects = sorted(objects, columns[0], 1);
+  if (sort)
+    objects = sorted(objects, columns.find(({key}) => key === sortKey) ??
+      metadataColumn(sortKey.replace(/^metadata\./, '')), sort === sortKey ? 1 : -1);
+  return {objects, total, meaning, warning};
+}

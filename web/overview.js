@@ -1,0 +1,147 @@
+// The overview, which is shown while no network is selected: totals, the fullest networks, recent
+// changes, and the health of the server if there is a problem.
+import {shortNumber} from './addresses.js';
+import {Refusal, isPast, read, screenOf} from './api.js';
+import {fill, make} from './elements.js';
+import {go, isNetworkView, linkTo, place} from './place.js';
+
+const fullestMax = 6;
+const changesMax = 6;
+const nearlyFullPercent = 90;
+// Counting examines every allocation, so a server that has issued more IDs shows no such total.
+const countedMax = 500_000;
+
+/**
+ * @typedef {{vrf: string, at: string, makeNetwork: (cidr: string) => void,
+ *   changed: () => Promise<void>}} Options
+ */
+
+/** @type {(text: string, onclick: () => unknown, name?: string) => HTMLElement} */
+const button = (text, onclick, name = 'do') =>
+  make('button', {class: name, 'data-writes': true, onclick}, text);
+
+/** @param {Options} options @param {any} stored the VRF */
+function actionsOf({vrf, makeNetwork, changed}, stored) {
+  const onVrf = async (/** @type {'makeVrf' | 'editVrf' | 'deleteVrf'} */ name) => {
+    const result = await (await screenOf('network-forms'))[name](vrf);
+    if (!result) return;
+    go({vrf: result.name ?? 'default', view: 'net', cidr: ''});
+    await changed();
+  };
+  return [button('New network', () => makeNetwork(''), 'do first'),
+    button('Paste a list', async () => (await screenOf('import')).importText(vrf, changed)),
+    button('Import a file', async () => (await screenOf('import')).chooseFile(vrf, changed)),
+    button('New VRF', () => onVrf('makeVrf')), button('Edit VRF', () => onVrf('editVrf')),
+    stored.network_count === 0 && vrf !== 'default' &&
+      button('Delete VRF', () => onVrf('deleteVrf'))];
+}
+
+/** @param {Element} element */
+async function showHealth(element) {
+  const problem = await read('health').then(({data}) => data.warning, (error) => {
+    if (!(error instanceof Refusal)) throw error;
+    return error.status === 503 && error.message;
+  });
+  fill(element, problem && make('p', {class: 'notice bad', role: 'status'},
+      `The server needs attention: ${problem} `,
+      make('a', {href: linkTo({view: 'system', cidr: ''})}, 'Open System')));
+}
+
+/**
+ * @param {Element} element
+ * @param {Options} options
+ * @param {any[]} vrfs
+ */
+async function showTotals(element, {vrf}, vrfs) {
+  // A token that is limited to VRFs cannot count everything.
+  const count = (/** @type {string} */ path, /** @type {Record<string, string>} */ query = {}) =>
+    read(path, {...query, count: 'true', limit: 1}).then(({total}) => total, (error) => {
+      if (!(error instanceof Refusal) || error.status === 0) throw error;
+      return null;
+    });
+  const countAllocations = async () => {
+    const {data: [newest]} = await read('allocations', {sort: '-id', limit: 1});
+    return Number(newest?.id.split('-')[1]) > countedMax ? null :
+      count('allocations', {vrf: vrfs.length > 1 ? vrf : ''});
+  };
+  const [networks, allocations, vlans, sites] = await Promise.all([
+    isPast() ? count('networks', {vrf}) : vrfs.find(({name}) => name === vrf)?.network_count,
+    countAllocations(),
+    ...(isPast() ? [] : [count('vlans'), count('labels', {kind: 'site'})])]);
+  const total = (/** @type {string} */ name, /** @type {any} */ number, /** @type {any} */ to) =>
+    typeof number === 'number' && make(to ? 'a' : 'div', {href: to && linkTo(to)},
+        make('b', {}, number.toLocaleString('en')), make('span', {class: 'quiet'}, name));
+  const scope = vrfs.length > 1 ? ' in all VRFs' : '';
+  fill(element, total('Networks', networks, null), total('Allocations', allocations, null),
+      total(`VLANs${scope}`, vlans, {view: 'vlans', cidr: ''}),
+      total(`Sites${scope}`, sites, {view: 'vlans', cidr: 'labels'}));
+}
+
+/** @param {any} network */
+function forecastOf({available_ips: free, exhaustion_date: date, growth_per_day: growth}) {
+  if (Number(free) === 0) return 'Full';
+  if (!date) return make('span', {class: 'quiet'}, 'No steady growth');
+  return make('span', {}, `Full around ${date} `,
+      make('span', {class: 'growth'}, `+${Number(growth.toPrecision(2))}/day`));
+}
+
+/** @param {Element} element @param {Options} options */
+async function showFullest(element, {vrf}) {
+  const {data} = await read('stats/fullest', {vrf, limit: fullestMax});
+  const row = (/** @type {any} */ network) => {
+    const {cidr, description, metadata, used_percent: used} = network;
+    const isFull = network.threshold_reached || used >= nearlyFullPercent;
+    return make('tr', {class: isFull && 'nearly-full'},
+        make('td', {}, make('a', {class: 'mono', href: linkTo({view: 'net', cidr})}, cidr), ' ',
+            [description, metadata?.site].filter(Boolean).join(', ')),
+        make('td', {class: 'mono figure'},
+            make('span', {class: 'gauge'}, make('i', {style: {width: `${used}%`}})),
+            used < 1 ? '<1%' : `${Math.floor(used)}%`),
+        make('td', {class: 'mono figure'}, shortNumber(network.available_ips)),
+        make('td', {}, forecastOf(network)));
+  };
+  fill(element, make('h2', {}, 'Fullest networks'), data.length === 0 ?
+    make('p', {class: 'quiet'}, 'No addresses are in use yet.') :
+    make('table', {'aria-label': 'Fullest networks'}, make('thead', {}, make('tr', {},
+        ...['network', 'used', 'free', 'forecast'].map((name, i) =>
+          make('th', {scope: 'col', class: (i === 1 || i === 2) && 'figure'}, name)))),
+    make('tbody', {}, ...data.map(row))));
+}
+
+/**
+ * @param {Element} element
+ * @param {Options} options
+ */
+export async function showOverview(element, options) {
+  const {vrf, at} = options;
+  const [{data: vrfs}, {showChanges}] = await Promise.all([read('vrfs'), screenOf('activity')]);
+  const stored = vrfs.find((/** @type {any} */ one) => one.name === vrf) ?? {};
+  const isEmpty = stored.network_count === 0 && !at;
+  const now = place();
+  if (now.cidr || !isNetworkView(now.view) || now.vrf !== vrf || now.at !== at) return;
+  const layout = JSON.stringify([vrf, at, isEmpty, stored.description, vrfs.length]);
+  let page = element.firstElementChild;
+  if (!page || page.getAttribute('data-layout') !== layout) {
+    page = make('div', {class: 'screen overview', 'data-layout': layout});
+    fill(element, page);
+    const actions = at ? [] : actionsOf(options, stored);
+    fill(page, make('div', {class: 'health'}), ...(isEmpty ? [
+      make('div', {class: 'welcome'}, make('h1', {}, 'No networks yet'),
+          make('p', {}, 'Create a network, paste a list of networks, or drop a file here. ' +
+            'You can import spreadsheets, CSV, JSON, and exports from tools such as NetBox or ' +
+            'phpIPAM. You will see a preview before anything is imported.'),
+          make('div', {class: 'buttons'}, ...actions))] : [
+      make('div', {class: 'title'}, make('h1', {}, 'Overview'),
+          make('span', {class: 'quiet'}, [vrfs.length > 1 && `VRF ${vrf}`, stored.description]
+              .filter(Boolean).join(': ')), make('span', {class: 'actions'}, ...actions)),
+      make('div', {class: 'totals'}), make('section', {class: 'fullest'}),
+      make('section', {class: 'recent'}, make('h2', {},
+          at && vrfs.length > 1 ? 'Recent changes in all VRFs ' : 'Recent changes ',
+          make('a', {href: linkTo({view: 'activity', cidr: ''})}, 'Show all')))]));
+  }
+  const [health, , totals, fullest, recent] = page.children;
+  await Promise.all([showHealth(health), ...(isEmpty ? [] : [
+    showTotals(totals, options, vrfs), !at && showFullest(fullest, options),
+    // Changes of VLANs and labels belong to no VRF.
+    showChanges(recent, vrfs.length > 1 ? {vrf} : {}, {at, limit: changesMax})])]);
+}

@@ -1,0 +1,114 @@
+// The dialog for pasting a list of hosts into one network. Each value is recognized by its form, so
+// the columns can be in any order. A host without an address gets the next free one.
+import {parseAddress} from './addresses.js';
+import {Refusal, screenOf, write} from './api.js';
+import {counted, hostName, make} from './elements.js';
+
+const {Objection, ask} = await screenOf('dialogs');
+const [{bodyOf, invalid, tagsField}, {explain, hostOf, overridesOf}] =
+  await Promise.all([screenOf('fields'), screenOf('address-forms')]);
+
+const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
+const addressForm = /^(\d+(\.\d+){2,}|[0-9a-f.]*(:[0-9a-f.]*){2,})$/i;
+const heading = /^(ip|(ip|mac)?[ _]?address|host[ _]?name|host|name|mac|description|comments?)$/i;
+
+/** @typedef {{line: number, values: Record<string, string>}} Host */
+
+/**
+ * The first value that is neither an address nor a MAC address is the name. Any other values
+ * become the description.
+ * @param {string[]} cells
+ * @param {number} line
+ * @returns {Host}
+ */
+function hostIn(cells, line) {
+  /** @type {Record<string, string>} */
+  const values = {};
+  const texts = [];
+  for (const cell of cells) {
+    const address = cell.replace(/\/\d+$/, '');
+    const key = macForm.test(cell) ? 'mac' : parseAddress(address) ? 'ip' : '';
+    if (!key && addressForm.test(address))
+      throw invalid(`Line ${line}: "${cell}" is not a valid IP address or MAC address.`);
+    if (key in values)
+      throw invalid(`Line ${line} has two ${key.toUpperCase()} addresses. Use one line for each.`);
+    if (key) values[key] = key === 'ip' ? address : cell;
+    else texts.push(cell);
+  }
+  return {line, values: {...values, ...hostOf(texts[0] ?? ''),
+    description: texts.slice(1).join(' ')}};
+}
+
+/** @param {string} text */
+function hostsIn(text) {
+  const lines = text.split('\n').map((line, i) => {
+    const separator = ['\t', ';', ','].find((one) => line.includes(one)) ?? /\s+/;
+    return {line: i + 1, cells: line.split(separator).map(
+        (cell) => cell.trim().replace(/^"(.*)"$/, '$1')).filter(Boolean)};
+  }).filter(({cells}) => cells.length > 0 && !cells[0].startsWith('#'));
+  if (lines[0]?.cells.every((cell) => heading.test(cell))) lines.shift();
+  if (lines.length === 0) throw invalid('The list contains no hosts.');
+  return lines.map(({cells, line}) => hostIn(cells, line));
+}
+
+/** @param {any[]} allocations */
+const tableOf = (allocations) =>
+  make('div', {class: 'preview-rows', tabindex: 0, role: 'region', 'aria-label': 'Hosts'},
+      make('table', {}, make('thead', {}, make('tr', {},
+          ...['address', 'name', 'MAC', 'description'].map((name) => make('th', {scope: 'col'}, name)))),
+      make('tbody', {}, ...allocations.map((one) => make('tr', {},
+          make('td', {class: 'mono'}, one.ip), make('td', {}, hostName(one)),
+          make('td', {class: 'mono'}, one.mac), make('td', {}, one.description))))));
+
+/**
+ * Performs a dry run. Returns its allocations, and the operations that create exactly those.
+ * @param {string} networkId
+ * @param {Record<string, string>} values of the form
+ * @param {Set<string>} accepted
+ */
+async function preview(networkId, {rows, ...shared}, accepted) {
+  // Hosts with an address come first, so that no other host is given one of their addresses.
+  const hosts = hostsIn(rows).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
+  const operations = hosts.map(({values}) => {
+    const body = bodyOf({...values, ...shared, network_id: networkId});
+    return {op: 'allocation.create', ...body, ...overridesOf(body, accepted)};
+  });
+  try {
+    /** @type {{data: any[]}} */
+    const {data: made} =
+      await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
+    return {made, operations: operations.map((one, i) => ({...one, ip: made[i].ip}))};
+  } catch (error) {
+    const host = error instanceof Refusal && hosts[error.problem.operation];
+    if (!host) throw error;
+    error.message = error.message.replace(/^operations\[\d+\]: /, '');
+    return explain(error, 'ip' in host.values, `Line ${host.line}: `).catch((explained) => {
+      if (explained instanceof Objection) explained.button = 'Continue anyway';
+      throw explained;
+    });
+  }
+}
+
+/** @param {{id: string, cidr: string}} network */
+export async function pasteHosts(network) {
+  /** @type {Record<string, string>} */
+  let typed = {};
+  for (;;) {
+    const plan = await ask(`Paste hosts into ${network.cidr}`, 'Preview', [
+      {name: 'rows', label: 'Hosts', type: 'lines', rows: 10, required: true,
+        hint: 'web-01\nweb-02, 10.0.0.12\n10.0.0.13, web-03, 00:1c:c4:78:ec:46, Shop'},
+      tagsField(), {name: 'owner', label: 'Owner'},
+    ].map((field) => ({...field, value: typed[field.name]})),
+    (values, once) => preview(network.id, typed = values, once.accepted),
+    {isWide: true, text: 'Enter one host per line. A line can have a name, an address, a MAC ' +
+      'address and a description. A host without an address gets the next free one.'});
+    if (!plan) return null;
+    let isBack = false;
+    const hosts = counted(plan.made.length, 'host');
+    const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
+      write('POST', 'transactions', {operations: plan.operations}, once),
+    {isWide: true, text: tableOf(plan.made), back: () => (isBack = true),
+      said: () => `Added ${hosts} to ${network.cidr}.`});
+    if (!isBack) return done;
+  }
+}

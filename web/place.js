@@ -1,0 +1,69 @@
+// The URL of the current view. Everything that a link must reproduce is stored in its fragment:
+// `#/vrf/default/net/10.0.0.0/16?sel=10.0.0.7&networks.filter=site%3DLondon`.
+import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
+
+/**
+ * @typedef {{vrf: string, view: string, cidr: string, sel: string, at: string, by: string,
+ *   draft: string, zoom: string, q: string} & Record<string, string>} Place
+ *   `view` is `net`, `addresses`, `reservations`, `plan` or `history` for the network `cidr`, or
+ *   else `activity`, `system`, `vlans` or `search`. `sel` is the open address, `at` is a time in
+ *   UTC, `by` is a user, `draft` belongs to the planner, `zoom` to the map, and `q` to the search.
+ *   The other names, such as `addresses.sort`, hold the state of the tables.
+ */
+
+const viewParts = {sel: '', by: '', draft: '', zoom: '', q: ''};
+
+export const isNetworkView = (/** @type {string} */ view) =>
+  !['activity', 'system', 'vlans', 'search'].includes(view);
+
+/** @param {string} text */
+function decoded(text) {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text; // A truncated link still opens.
+  }
+}
+
+/** A time without a zone is in UTC, so that a link means the same to every reader. */
+function utcOf(/** @type {string} */ text) {
+  const time = new Date(/T[\d:.]+$/.test(text) ? `${text}Z` : text);
+  return Number.isNaN(time.getTime()) ? '' : time.toISOString().replace('.000', '');
+}
+
+/** @returns {Place} */
+export function place() {
+  const [, path, query] = /^([^?]*)\??(.*)$/.exec(location.hash) ?? [];
+  const [, vrf = 'default', view = 'net', name = ''] =
+    /^#\/vrf\/([^/]+)(?:\/([a-z]+)?(?:\/(.+))?)?$/.exec(path) ?? [];
+  const more = Object.fromEntries(new URLSearchParams(query));
+  const prefix = parsePrefix(decoded(name));
+  const address = parseAddress(more.sel ?? '');
+  return {...viewParts, ...more, vrf: decoded(vrf), view, at: utcOf(more.at ?? ''),
+    cidr: prefix ? formatPrefix(prefix) : decoded(name),
+    sel: address ? formatAddress(address) : ''};
+}
+
+/**
+ * Returns a link to the current place with some parts changed. A change of the view or the network
+ * drops the parts that belong to it. The tree keeps its filter, and tables keep their columns.
+ * @param {Partial<Place>} change
+ */
+export function linkTo(change) {
+  const now = place();
+  const isLeaving = ['vrf', 'view', 'cidr'].some((part) =>
+    part in change && change[part] !== now[part] && (part !== 'cidr' || isNetworkView(now.view)));
+  if ('view' in change) Object.assign(now, {sel: '', by: '', draft: ''});
+  if (isLeaving && !(now.view === 'vlans' && change.view === 'vlans')) {
+    Object.assign(now, viewParts);
+    for (const name of Object.keys(now))
+      if (name.endsWith('.filter') && name !== 'networks.filter') delete now[name];
+  }
+  const {vrf, view, cidr, ...rest} = /** @type {Place} */ ({...now, ...change});
+  const more = new URLSearchParams(Object.entries(rest).filter(([, value]) => value)).toString()
+      .replace(/%3A|%2C/g, decodeURIComponent);
+  const path = view === 'net' && !cidr ? '' : `/${view}${cidr && `/${cidr}`}`;
+  return `#/vrf/${encodeURIComponent(vrf)}${path}${more && `?${more}`}`;
+}
+
+export const go = (/** @type {Partial<Place>} */ change) => void (location.hash = linkTo(change));

@@ -1,0 +1,148 @@
+// The parts of a table that are loaded on first use: the column menu, column resizing, the actions
+// for a selection, and the CSV export.
+import {saveFile, screenOf} from './api.js';
+import {counted, fill, make, say} from './elements.js';
+import {fieldsOf, find, objectsMax} from './filter.js';
+import {textOf} from './table.js';
+
+const exportedMax = 100_000; // rows of a file that is built in the browser's memory
+const columnWidthMin = 40;
+
+/** @typedef {import('./table.js').Table} Table */
+
+const keysOf = (/** @type {any[]} */ objects) =>
+  objects.flatMap((object) => Object.keys(object?.metadata ?? {}));
+
+/**
+ * Lists every column, including the metadata keys of objects that are not in the table yet.
+ * @param {Table} table
+ * @param {HTMLDetailsElement} details
+ * @param {Element} menu
+ */
+export async function showMenu(table, details, menu) {
+  const fields = await fieldsOf(table.options.type);
+  const columns = table.columnsWith([...fields.keys(),
+    ...keysOf(table.rows.map((row) => row.object)),
+    ...table.columns.flatMap((column) => column.metadata ?? [])]);
+  const check = (/** @type {string} */ label, /** @type {boolean} */ checked,
+      /** @type {(isOn: boolean) => void} */ change) =>
+    make('label', {}, make('input', {type: 'checkbox', checked,
+      onchange: (/** @type {any} */ event) => change(event.target.checked)}), label);
+  const shownKeys = () => table.chosenColumns ?? table.columns.map(({key}) => key);
+  const setShown = (/** @type {string} */ key, /** @type {boolean} */ isOn) => table.setState({
+    columns: [...shownKeys().filter((one) => one !== key), ...(isOn ? [key] : [])]
+        .map((one) => one.replaceAll(',', '%2C')).join(',')}, true);
+  const reset = () => {
+    table.widths = {};
+    localStorage.removeItem(`ipam-widths-${table.options.name}`);
+    table.setState({columns: ''}, true);
+    table.arrange();
+    details.open = false;
+  };
+  fill(menu, table.options.showsFree !== undefined && make('div', {class: 'switch'},
+      check('Show free space', table.showsFree,
+          (isOn) => table.setState({free: isOn ? 'on' : 'off'}, true))),
+  ...columns.slice(1).map(({key, label}) =>
+    check(label, shownKeys().includes(key), (isOn) => setShown(key, isOn))),
+  make('button', {class: 'plain', onclick: reset}, 'Reset columns'));
+
+  const closing = new AbortController();
+  const {signal} = closing;
+  details.addEventListener('toggle', () => closing.abort(), {signal});
+  document.addEventListener('pointerdown', ({target}) => {
+    if (!details.contains(/** @type {Node} */ (target))) details.open = false;
+  }, {signal});
+  details.addEventListener('keydown', (event) => {
+    if (event.key !== 'Escape') return;
+    event.stopPropagation();
+    details.open = false;
+    details.querySelector('summary')?.focus();
+  }, {signal});
+}
+
+/**
+ * Follows the pointer while it drags the edge of a column.
+ * @param {Table} table
+ * @param {string} key
+ * @param {PointerEvent} start
+ */
+export function resize(table, key, start) {
+  const width = /** @type {Element} */ (start.target).parentElement?.offsetWidth ?? 0;
+  const dragging = new AbortController();
+  document.addEventListener('pointermove', ({clientX, buttons}) => {
+    if (buttons === 0) return dragging.abort();
+    table.widths[key] = Math.max(columnWidthMin, Math.round(width + clientX - start.clientX));
+    localStorage.setItem(`ipam-widths-${table.options.name}`, JSON.stringify(table.widths));
+    return table.arrange();
+  }, {signal: dragging.signal});
+}
+
+/** Selects every object that the table counts, even if its row is not loaded. */
+export async function selectAll(/** @type {Table} */ table) {
+  const {objects, warning} = table.found ?? await find(table, () => false);
+  table.select(objects);
+  if (warning) say(`Only the first ${counted(objects.length, 'row')} were selected.`);
+}
+
+const types = {net: 'network', alloc: 'allocation', res: 'reservation', vlan: 'vlan'};
+
+/** The type of the selected objects, or null if they have different types. */
+function selectedType(/** @type {Table} */ table) {
+  const prefixes = new Set([...table.selected.values()].map(({id}) => id.split('-')[0]));
+  return prefixes.size === 1 ? types[/** @type {keyof types} */ ([...prefixes][0])] : null;
+}
+
+/** @param {Table} table @param {boolean} isRemoval */
+export async function changeSelected(table, isRemoval) {
+  const type = /** @type {any} */ (selectedType(table));
+  if (!type) return void say('Select objects of one type to change them together.');
+  const bulk = await screenOf('bulk');
+  if (!await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, [...table.selected.values()]))
+    return;
+  table.select([]);
+  table.grid.focus();
+  await table.options.changed();
+}
+
+/** @param {Table} table */
+export function showBulk(table) {
+  const type = selectedType(table);
+  const text = `${table.selected.size.toLocaleString('en')} selected`;
+  if (table.bulk.dataset.shown === text + type) return;
+  table.bulk.dataset.shown = text + type;
+  const button = (/** @type {string} */ verb, /** @type {boolean} */ isRemoval) =>
+    make('button', {class: 'do', 'data-writes': true,
+      onclick: () => changeSelected(table, isRemoval)}, `${verb} selected`);
+  fill(table.bulk, make('b', {role: 'status'}, text), button('Edit', false),
+      button(type === 'allocation' ? 'Release' : 'Delete', true),
+      make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));
+}
+
+/** An apostrophe stops a spreadsheet from running a value as a formula. An import removes it. */
+function csvField(/** @type {string} */ value) {
+  const text = /^'*[=+\-@\t\r]/.test(value) ? `'${value}` : value;
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/**
+ * Downloads the rows that match the filter, in their order. The visible columns come first, and
+ * every other field or metadata key that has a value follows them.
+ * @param {Table} table
+ */
+export async function exportCsv(table) {
+  const isComplete = table.found && !table.found.warning;
+  if (!isComplete && (table.options.total?.() ?? 0) > objectsMax) say('Preparing the export …');
+  const {objects, warning} =
+    (isComplete && table.found) || await find(table, () => false, exportedMax);
+  const others = table.columnsWith(keysOf(objects)).filter((column) =>
+    !table.columns.some(({key}) => key === column.key) &&
+      objects.some((object) => textOf(column, object)));
+  const columns = [...table.columns, ...others];
+  const lines = [columns.map(({key}) => key),
+    ...objects.map((object) => columns.map((column) => textOf(column, object)))];
+  // Excel needs the byte order mark to recognize UTF-8.
+  saveFile(new Blob(['\ufeff', ...lines.map((line) => `${line.map(csvField).join(',')}\r\n`)],
+      {type: 'text/csv'}), `${table.options.name}.csv`);
+  say(`Exported ${counted(objects.length, 'row')}.`,
+      warning && ' The file is incomplete. Narrow the filter, or export everything under System.');
+}
