@@ -470,6 +470,25 @@ void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Find
   }
 }
 
+// NetboxRecords::name_of() calls a site "#2" if the document has only its number.
+void warn_of_unnamed_sites(const std::vector<Row>& rows, Findings& findings) {
+  const auto has_unnamed_site = [](const auto& object) {
+    if constexpr (requires { object.metadata; }) {
+      const auto site = object.metadata.find("site");
+      return site != object.metadata.end() && site->second.size() > 1 && site->second[0] == '#' &&
+             site->second.find_first_not_of("0123456789", 1) == std::string::npos;
+    } else {
+      return false;
+    }
+  };
+  const auto first = std::ranges::find_if(
+      rows, [&](const Row& row) { return std::visit(has_unnamed_site, row.object); });
+  if (first != rows.end())
+    findings.warn(first->position,
+                  "the file does not contain the names of its sites, so they are imported as "
+                  "numbers such as \"#2\". To get the names, add dcim.site to the dumpdata command");
+}
+
 }  // namespace
 
 void NetboxReader::document(const json::value& document, Findings& findings) {
@@ -499,6 +518,7 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       rows.push_back({record.position, std::move(object)});
     }
   add_catalog_rows(records, rows, findings);
+  warn_of_unnamed_sites(rows, findings);
   for (Row& row : rows) findings.add(row.position, std::move(row.object));
   for (const NetboxRecord& record : records.all())
     if (record.model != "ipam.vlan" && !label_kind_of(record.model) &&

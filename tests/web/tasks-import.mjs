@@ -81,12 +81,17 @@ await flow('task: import a workbook or a Windows CSV file', async (page) => {
 
 await flow('task: import NetBox data', async (page) => {
   const record = (model, pk, fields) => ({model, pk, fields});
+  await upload(page, 'no-sites.json',
+      JSON.stringify([record('ipam.prefix', 1, {prefix: '10.112.129.0/24', site: 2})]));
+  await page.getByText('add dcim.site').waitFor();
+  await submit(page, 'Cancel');
   await upload(page, 'netbox.json', JSON.stringify([
     record('dcim.site', 2, {name: 'DM-Akron', slug: 'dm-akron'}),
     record('ipam.vlan', 1, {vid: 100, name: 'Data', site: 2, status: 'active'}),
     record('ipam.vlan', 2, {vid: 200, name: 'Unused', site: 2, status: 'active'}),
     record('ipam.prefix', 1, {prefix: '10.112.129.0/24', site: 2, vlan: 1, status: 'active'})]));
   await page.getByText('Read as netbox').waitFor();
+  checkEqual(await page.getByText('add dcim.site').count(), 0);
   await submit(page, 'Import');
   checkEqual((await api('vlans?group=DM-Akron')).map(({vid, network_count: count}) => [vid, count]),
       [[100, 1], [200, 0]]);

@@ -77,6 +77,7 @@ Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) 
   }
   if (!filter.vlan_ids.empty()) {
     std::vector<ipam::Term> links;
+    links.reserve(filter.vlan_places.size());
     for (const ipam::VlanPlace& place : filter.vlan_places)
       links.push_back(ipam::Term::link(place));
     groups_.push_back(is_in_network ? Group{{}, links, {}, gathering} : Group{links});

@@ -39,6 +39,12 @@ bool is_other_list(const std::vector<std::string_view>& words) {
   return is_mac || ipam::parse_address(words[1]) || std::ranges::any_of(words, is_state);
 }
 
+// A pasted list often has a MAC address after the hostname. Twelve digits without separators stay
+// an alias, because Docker names its containers like that.
+std::optional<std::string> pasted_mac(std::string_view word) {
+  return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
+}
+
 class HostsReader final : public ListReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,
@@ -57,6 +63,8 @@ class HostsReader final : public ListReader {
     for (std::size_t i = 1; i < words.size(); ++i) {
       if (names.hostname.empty())
         names.hostname = words[i];
+      else if (const auto mac = pasted_mac(words[i]); mac && names.mac.empty())
+        names.mac = *mac;
       else if (words[i] != names.hostname)
         append(names.aliases, " ", words[i]);
     }
@@ -70,7 +78,8 @@ class HostsReader final : public ListReader {
                   {"ip", ipam::to_string(address), {}},
                   {"hostname", names.hostname, {}},
                   {"description", names.comment, {}},
-                  {"", names.aliases, "aliases"}},
+                  {"", names.aliases, "aliases"},
+                  {"", names.mac, "mac"}},
                  names.first_line, findings);
     }
   }
@@ -80,6 +89,7 @@ class HostsReader final : public ListReader {
     std::uint64_t first_line = 0;
     std::string hostname = {};
     std::string aliases = {};
+    std::string mac = {};
     std::string comment = {};
   };
   std::map<ipam::Address, Names> hosts_;

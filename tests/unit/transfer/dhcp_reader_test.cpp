@@ -32,6 +32,12 @@ TEST_CASE("an address has several names in a hosts file, in one line or in sever
   CHECK(errors_of(Format::hosts, "web 10.0.0.5\n") == "1: \"web\" is not an IP address\n");
 }
 
+TEST_CASE("a MAC address after a hostname is not an alias") {
+  const Read hosts = read(Format::hosts, "10.0.0.5\tswx\t00:11:22:33:44:10\t3f2a9c0b1d4e\n");
+  CHECK(metadata_of(hosts, 0) ==
+        ipam::Metadata{{"aliases", "3f2a9c0b1d4e"}, {"mac", "00:11:22:33:44:10"}});
+}
+
 TEST_CASE("dnsmasq: hosts in all notations; a mask of a range says which network it is in") {
   const std::string text =
       "# office\ndomain-needed\ninterface=eth0\n"

@@ -11,7 +11,9 @@
 #include "transfer/workbook/workbook_reader.hpp"
 #include "transfer/workbook/xlsx_writer.hpp"
 
-namespace transfer::workbook {
+using namespace transfer;
+using namespace transfer::workbook;
+
 namespace {
 
 using Parts = std::map<std::string, std::string>;
@@ -291,4 +293,3 @@ TEST_CASE("an xlsx export continues on further sheets and reads back the same") 
 }
 
 }  // namespace
-}  // namespace transfer::workbook
