@@ -486,7 +486,7 @@ void warn_of_unnamed_sites(const std::vector<Row>& rows, Findings& findings) {
   if (first != rows.end())
     findings.warn(first->position,
                   "the file does not contain the names of its sites, so they are imported as "
-                  "numbers such as \"#2\". To get the names, add dcim.site to the dumpdata command");
+                  "numbers such as \"#2\". For the names, add dcim.site to the dumpdata command");
 }
 
 }  // namespace
