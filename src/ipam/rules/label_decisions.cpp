@@ -218,6 +218,8 @@ Outcome Decision::decide(const UpdateLabel& command) {
     return *std::move(error);
   }
   attempt.keep();
+  // A network may still need the old name as the group of its VLAN.
+  if (is_renamed) plan.touch(LabelName{before->kind, before->name});
   return after;
 }
 
