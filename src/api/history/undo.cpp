@@ -173,9 +173,10 @@ class UndoSurvey : public ListReader {
         ipam::set_container(**version, latest_ids.at(*container).number);
     }
     ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
-    if (change.after) {
+    const auto now = current_object(state, reversal.id);
+    // An implicit record may have ended with its last user, which is not a conflict.
+    if (change.after && (now || !ipam::is_implied(*change.after))) {
       // If the content differs, the precondition fails and the state machine names the conflict.
-      const auto now = current_object(state, reversal.id);
       const bool is_as_left = now && ipam::has_same_content(*now, *change.after);
       reversal.if_revision = is_as_left ? ipam::revision_of(*now) : undo_.revision;
     }
