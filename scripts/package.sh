@@ -66,6 +66,12 @@ for row in json.load(sys.stdin)["settings"]:
         print("\n# {help}\n#{variable}={default}".format(**row))
 ' >"$tree/etc/ipam/ipam.env"
 
+install -D -m 644 /dev/stdin "$tree/usr/share/lintian/overrides/ipam" <<'TEXT'
+# The binary is linked statically, so that the same file runs on other distributions.
+ipam: embedded-library expat [usr/bin/ipam]
+ipam: embedded-library zlib [usr/bin/ipam]
+TEXT
+
 cat >"$doc/copyright" <<'TEXT'
 Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: ipam
