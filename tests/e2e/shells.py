@@ -49,8 +49,8 @@ def specifications(env):
 # A line up to the cursor, and what must come; None: whatever the first word before it says.
 LINES = (
     ('ipam net', ['network']),
-    ('ipam network ', ['add', 'carve', 'children', 'delete', 'edit', 'free', 'list', 'merge',
-                       'release', 'show', 'split']),
+    ('ipam network ', ['add', 'carve', 'children', 'delete', 'edit', 'free', 'fullest', 'list',
+                       'merge', 'release', 'show', 'split']),
     ('ipam network add --desc', ['--description']),
     ('ipam --output ', ['csv', 'json', 'table']),
     ('ipam --output=j', ['json']),

@@ -276,7 +276,7 @@ TEST_CASE("a migration that only adds tables and indexes rewrites no row") {
   int changed_pages = 0;
   for (std::size_t at = 0; at < before.size(); at += page_bytes)
     if (before.compare(at, page_bytes, after, at, page_bytes) != 0) ++changed_pages;
-  CHECK(changed_pages <= 3);  // The file header, the last page of the schema, and `meta`.
+  CHECK(changed_pages <= 4);  // The file header, two pages of the schema, and `meta`.
 }
 
 TEST_CASE("snapshots work in both directions until a migration is activated") {

@@ -1,5 +1,6 @@
 // Random requests: whatever comes, the answer is one of the documented ones and valid JSON.
 #include <doctest/doctest.h>
+#include <sstream>
 
 #include "api/core/route_table.hpp"
 #include "both_apis.hpp"
@@ -281,7 +282,12 @@ TEST_CASE("edge addresses and extreme values never cause a crash or a server err
       INFO(http::to_string(sent.method), " ", sent.path, "?", sent.query, " ", sent.body);
       const http::Response response = send(world, sent);
       REQUIRE_MESSAGE(response.status < 500, response.body);
-      if (response.content_type.ends_with("json") && !response.stream) parsed(response);
+      if (response.content_type.ends_with("ndjson")) {
+        std::istringstream lines(response.body);
+        for (std::string line; std::getline(lines, line);) (void)boost::json::parse(line);
+      } else if (response.content_type.ends_with("json") && !response.stream) {
+        parsed(response);
+      }
       if (response.status < 300) ++successes;
     }
   });
