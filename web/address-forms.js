@@ -1,11 +1,11 @@
-// The forms that allocate, edit, renew and release addresses, and the forms for reservations.
+// The forms that allocate, edit, move, renew and release addresses, and the forms for reservations.
 import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read, screenOf, write} from './api.js';
 import {hostName, localTime} from './elements.js';
 
 const {Objection, ask, form} = await screenOf('dialogs');
-const {bodyOf, invalid, labelField, patchOf, readOptional, tagsField, textField, withMetadata} =
-  await screenOf('fields');
+const {bodyOf, fullAddress, invalid, labelField, patchOf, readOptional, tagsField, textField,
+  withMetadata} = await screenOf('fields');
 
 /**
  * @typedef {import('./dialogs.js').Once} Once
@@ -74,13 +74,11 @@ const newFields = () => withMetadata([...commonFields(),
 
 /** @type {(networkId: string, values: Values, once: Once) => Promise<any>} */
 async function makeAllocation(networkId, {host, ...values}, once) {
-  // Routers show an address with its prefix length.
-  const ip = values.ip.replace(/\/\d+$/, '');
   /** @type {any} */
-  const body = bodyOf({...values, ...hostOf(host), ip, network_id: networkId});
+  const body = bodyOf({...values, ...hostOf(host), network_id: networkId});
   await checkMac(body, once);
   return (await write('POST', 'allocations', {...body, ...overridesOf(body, once.accepted)}, once)
-      .catch((error) => explain(error, ip !== ''))).data;
+      .catch((error) => explain(error, values.ip !== ''))).data;
 }
 
 const allocated = (/** @type {any} */ one) =>
@@ -95,7 +93,9 @@ export const allocate = (network, ip, next) =>
   ask(`Allocate an address in ${network.cidr}`, 'Allocate', [nameField,
     {name: 'ip', label: 'Address', value: ip, hint: `Next free${next ? `: ${next}` : ' address'}`},
     ...newFields(), {name: 'count', label: 'Block size', type: 'number', hint: '1 address'}],
-  (values, once) => makeAllocation(network.id, values, once), {said: allocated});
+  (values, once) =>
+    makeAllocation(network.id, {...values, ip: fullAddress(values.ip, network.cidr)}, once),
+  {said: allocated});
 
 /**
  * The form that the address panel shows for an address without a holder.
@@ -139,28 +139,69 @@ export function release(allocation) {
         `${holder ? ` from ${holder}` : ''}?`, said: () => `Released ${rangeText(ip, end)}.`});
 }
 
+/**
+ * The API cannot change the address of an allocation, so one transaction releases the old address
+ * and allocates the new one with the same details.
+ * @param {{id: string}} allocation of a single address
+ * @param {{cidr: string, vrf: string}} network
+ * @returns {Promise<{ip: string, cidr: string} | null>} the new address and its network
+ */
+export async function move({id}, {cidr, vrf}) {
+  const path = `allocations/${id}`;
+  const {data: old, etag} = await read(path);
+  const details = Object.fromEntries(['hostname', 'name', 'description', 'owner', 'comments',
+    'tags', 'metadata'].filter((key) => old[key]).map((key) => [key, old[key]]));
+  return ask(`Move ${hostName(old) || old.ip} to another address`, 'Move',
+      [{name: 'ip', label: 'New address', required: true}], async (values, once) => {
+        const typed = fullAddress(values.ip, cidr);
+        if (!parseAddress(typed)) throw invalid(`"${typed}" is not a complete IP address.`);
+        const {ip, network} = (await read(`addresses/${typed}`, {vrf})).data;
+        if (!network) throw invalid(`No network in VRF ${vrf} contains ${ip}.`);
+        if (ip === old.ip) throw invalid(`${ip} is the current address. Enter another one.`);
+        // A transaction does not accept If-Match.
+        if (!once.isRepeat && (await read(path)).etag !== etag)
+          throw invalid(`Someone else changed ${old.ip}. Click Cancel to see their change.`);
+        await write('POST', 'transactions', {operations: [{op: 'allocation.release', id},
+          {op: 'allocation.create', ...details, network_id: network.id, ip,
+            ...(once.accepted.has('force') && {force: true})},
+          ...(old.expires_at ?
+            [{op: 'allocation.update', id: '$1.id', expires_at: old.expires_at}] : []),
+        ]}, once).catch((error) => explain(error, true));
+        return {ip, cidr: network.cidr};
+      }, {text: `${old.ip} will be released, and its details will be copied to the new address. ` +
+        'The new address can be in any network of this VRF.',
+      said: ({ip}) => `Moved ${hostName(old) || 'the allocation'} from ${old.ip} to ${ip}.`});
+}
+
 /** @param {any} allocation */
-export const renew = ({id, ip}) =>
+export const renew = ({id, ip, expires_at: end}) =>
   ask(`Renew ${ip}`, 'Renew', [
     {name: 'ttl', label: 'New lease duration', required: true, value: '1 d', hint: '8 h, 7 d'},
-  ], async (values, once) =>
-    (await write('POST', `allocations/${id}/renew`, bodyOf(values), once)).data,
-  {said: () => `Renewed ${ip}.`});
+  ], async (values, once) => {
+    const body = bodyOf(values);
+    if (Date.now() + body.ttl * 1000 < Date.parse(end) && !once.accepted.has('shorter'))
+      throw new Objection('shorter', `A duration of ${values.ttl} would end the lease earlier.`,
+          'Shorten the lease');
+    return (await write('POST', `allocations/${id}/renew`, body, once)).data;
+  }, {text: `The lease ends on ${localTime(end).slice(0, 16)}. The new duration counts from now.`,
+    said: () => `Renewed ${ip}.`});
 
 /**
  * Accepts two addresses, a range such as `10.0.0.100-200`, or a CIDR.
  * @param {string} first
  * @param {string} last
+ * @param {string} cidr of the network
  */
-function rangeOf(first, last) {
+function rangeOf(first, last, cidr) {
   const prefix = !last && parsePrefix(first);
   if (prefix && parseAddress(first.split('/')[0])?.value === prefix.value)
     return {start: formatAddress(prefix), end: formatAddress(lastOf(prefix))};
   const parts = [...first.split(/\s*[-–]\s*/), ...(last ? [last] : [])];
-  const [start, short = start] = parts;
+  const [start, short = start] = parts.map((part) => fullAddress(part, cidr));
   const end = parseAddress(short) ? short :
     start.replace(/[^.:]*$/, () => short.replace(/^[.:]/, ''));
-  if (parts.length > 2 || !parseAddress(start) || !parseAddress(end))
+  if (parts.length > 2 || parts.some((part) => part.includes('/')) ||
+      !parseAddress(start) || !parseAddress(end))
     throw invalid(`"${parts.join('-')}" is not an address or a range. ` +
       'Use a form such as 10.0.0.100 or 10.0.0.100-200.');
   return {start, end};
@@ -179,12 +220,12 @@ const reservationFields = (start = '') => withMetadata([
 export const reserve = (network, first) =>
   ask(`Reserve addresses in ${network.cidr}`, 'Reserve', reservationFields(first),
       async (values, once) => (await write('POST', `networks/${network.id}/reservations`,
-          bodyOf({...values, ...rangeOf(values.start, values.end)}), once)).data,
+          bodyOf({...values, ...rangeOf(values.start, values.end, network.cidr)}), once)).data,
       {said: ({start, end}) => `Reserved ${rangeText(start, end)}.`});
 
 /**
  * The API cannot change the range of a reservation, so one transaction replaces the reservation.
- * @param {{id: string}} network
+ * @param {{id: string, cidr: string}} network
  * @param {{id: string}} reservation
  */
 export async function editReservation(network, {id}) {
@@ -198,7 +239,8 @@ export async function editReservation(network, {id}) {
         if (start === undefined && end === undefined) return write('PATCH', path, patch, once);
         // A transaction does not accept If-Match.
         if (!once.isRepeat && (await read(path)).etag !== once.etag) throw new Refusal(412, '', '');
-        const range = rangeOf(start ?? old.start, end ?? (/[-–/]/.test(start) ? '' : old.end));
+        const range = rangeOf(start ?? old.start, end ?? (/[-–/]/.test(start) ? '' : old.end),
+            network.cidr);
         const metadata = Object.fromEntries(Object.entries({...old.metadata, ...patch.metadata})
             .filter(([, value]) => value !== null));
         return write('POST', 'transactions', {operations: [{op: 'reservation.delete', id},

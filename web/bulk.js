@@ -1,11 +1,12 @@
 // The dialogs that edit, release or delete the selected rows of a table in one write.
 import {screenOf, write} from './api.js';
-import {counted} from './elements.js';
+import {counted, hostName, make} from './elements.js';
 
 const {ask} = await screenOf('dialogs');
 const {bodyOf, invalid, labelField, tagsField, textField, vlanField} = await screenOf('fields');
 
 const namedMax = 8;
+const listedMax = 500;
 const unchanged = 'Unchanged';
 
 /** @typedef {'network' | 'allocation' | 'reservation' | 'vlan'} Type */
@@ -15,10 +16,18 @@ const countOf = (type, {length}) => (type === 'allocation' ?
   `${length.toLocaleString('en')} ${length === 1 ? 'address' : 'addresses'}` :
   counted(length, type === 'vlan' ? 'VLAN' : type));
 
+const keyOf = (/** @type {any} */ one) => one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`;
+
 /** @param {any[]} objects */
-const namesOf = (objects) => objects.slice(0, namedMax).map(
-    (one) => one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`).join(', ') +
+const namesOf = (objects) => objects.slice(0, namedMax).map(keyOf).join(', ') +
   (objects.length > namedMax ? ` and ${objects.length - namedMax} more` : '');
+
+/** Lists the objects with their names, so that a wrong selection is noticed. */
+const listOf = (/** @type {any[]} */ objects) => make('ul', {class: 'affected', tabindex: 0},
+    ...objects.slice(0, listedMax).map((one) => make('li', {},
+        make('span', {class: 'mono'}, keyOf(one), one.end_ip && ` – ${one.end_ip}`), ' ',
+        hostName(one) || one.description || one.reason || one.owner)),
+    objects.length > listedMax && make('li', {}, `and ${objects.length - listedMax} more`));
 
 /** @param {Type} type */
 function fieldsOf(type) {
@@ -64,7 +73,7 @@ export function bulkRemove(type, objects) {
   return ask(`${verb} ${countOf(type, objects)}`, verb, [], async (_, once) =>
     (await write('POST', 'bulk', {op: `${type}.${verb.toLowerCase()}`,
       ids: objects.map(({id}) => id)}, once)).data,
-  {text: `${verb} ${namesOf(objects)}?` +
-    (type === 'network' ? ' Their reservations will be deleted too.' : ''),
+  {text: make('div', {}, listOf(objects),
+      type === 'network' && 'Their reservations will be deleted too.'),
   said: () => `${verb}d ${countOf(type, objects)}.`});
 }

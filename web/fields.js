@@ -1,5 +1,6 @@
 // The fields that several forms share, their suggestions, and the conversion of form values to the
 // body of an API request.
+import {formatAddress, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read} from './api.js';
 
 const suggestionsMax = 500;
@@ -125,9 +126,27 @@ export function withMetadata(fields) {
         .filter(isShown).map(([key, value]) => `${key}=${value}`).join('\n')}];
 }
 
-/** Parses "90 min", "8 h", "7 d" or a number of seconds. @param {string} text */
+/**
+ * Completes a short address, such as ".254" or "::11", with the prefix of a network, and removes a
+ * prefix length as routers show it. Other text, including an ambiguous short address, is unchanged.
+ * @param {string} typed
+ * @param {string} cidr
+ */
+export function fullAddress(typed, cidr) {
+  const text = typed.replace(/\/\d+$/, '');
+  const network = parsePrefix(cidr);
+  if (network?.family === 4 && /^(\.\d+){1,3}$/.test(text)) {
+    const kept = 5 - text.split('.').length;
+    if (kept * 8 <= network.length) return cidr.split('.').slice(0, kept).join('.') + text;
+  }
+  const host = network?.family === 6 && text.startsWith('::') && parseAddress(text);
+  if (!host || host.value >> BigInt(128 - network.length) !== 0n) return text;
+  return formatAddress({...host, value: network.value | host.value});
+}
+
+/** Parses "90 min", "8 h", "2 weeks" or a number of seconds. @param {string} text */
 function secondsOf(text) {
-  const match = /^(\d+)\s*(s|sec|m|min|h|d|w)?$/i.exec(text);
+  const match = /^(\d+)\s*([smhdw]|(?:sec|second|min|minute|hr|hour|day|week)s?)?$/i.exec(text);
   if (!match) throw invalid(`"${text}" is not a duration. Use a form such as 90 min, 8 h or 7 d.`);
   const units = {s: 1, m: 60, h: 3600, d: 86400, w: 604800};
   return Number(match[1]) * units[/** @type {keyof units} */ ((match[2] ?? 's')[0].toLowerCase())];

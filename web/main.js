@@ -169,6 +169,8 @@ async function showNetwork(wanted, changes) {
   if (network?.cidr !== cidr)
     return fill(element('network'), make('div', {class: 'welcome'},
         make('h1', {}, `Network ${cidr} does not exist`),
+        network && make('p', {}, 'Its addresses are part of ',
+            make('a', {href: linkTo({cidr: network.cidr})}, network.cidr), '.'),
         make('button', {class: 'do first', 'data-writes': true, onclick: () => makeNetwork(cidr)},
             'Create network')));
   const part = ['net', 'addresses'].includes(view) ? null :
@@ -176,7 +178,7 @@ async function showNetwork(wanted, changes) {
     // What somebody types stays, whatever others do.
     const isTyping = inside.contains(document.activeElement) &&
       document.activeElement?.matches('input[type=text], input:not([type])');
-    if (changes === null || !isTyping) await showPart(inside, network, view);
+    if (changes === null || !isTyping) await showPart(inside, network, view, data.at(-2)?.cidr);
   };
   return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
     pane.show(network, view, part)]);
@@ -186,10 +188,12 @@ async function showNetwork(wanted, changes) {
  * @param {Element} part
  * @param {any} network
  * @param {string} view
+ * @param {string} [parent] the CIDR of the parent network
  */
-async function showPart(part, network, view) {
+async function showPart(part, network, view, parent) {
   if (view === 'plan')
     return (await screenOf('planner')).showPlanner(part, network, {
+      parent,
       draft: () => place().draft,
       change: (draft) => go({draft}),
       applied: async () => {

@@ -3,8 +3,8 @@ import {Refusal, read, screenOf, write} from './api.js';
 import {counted, duration} from './elements.js';
 
 const {Objection, ask} = await screenOf('dialogs');
-const {bodyOf, groupOf, labelField, patchOf, readOptional, tagsField, textField, vlanField,
-  withMetadata} = await screenOf('fields');
+const {bodyOf, fullAddress, groupOf, labelField, patchOf, readOptional, tagsField, textField,
+  vlanField, withMetadata} = await screenOf('fields');
 
 const labelFields = () => [labelField('site'), labelField('tenant'), labelField('role'),
   vlanField(), {...labelField('vlan_group'), hint: 'Same as the site'}];
@@ -45,7 +45,7 @@ export const makeNetwork = (vrf, cidr, preset = {}) =>
     textField('description', 'Description'), ...labelFields(), textField('gateway', 'Gateway'),
     tagsField(), statusField(),
   ]).map((field) => ({value: preset[field.name], ...field})), async (values, once) => {
-    const body = bodyOf({...values, vrf});
+    const body = bodyOf({...values, vrf, gateway: fullAddress(values.gateway, values.cidr)});
     await checkVlan(values.cidr, body, once);
     return (await write('POST', 'networks', body, once)).data;
   }, {said: (network) => `Created ${network.cidr}.`});
@@ -100,6 +100,7 @@ export async function editNetwork(version) {
     type: 'checkbox', of: (network) => (network.pool ? 'on' : '')});
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = patchOf(values, version.data, fields);
+    body.gateway &&= fullAddress(body.gateway, body.cidr ?? version.data.cidr);
     await checkVlan(version.data.cidr, body, once, version.data);
     return (await write('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`});

@@ -4,12 +4,14 @@ import {contains, formatAddress, formatPrefix, lastOf, shortNumber, sizeOf}
   from './addresses.js';
 import {read, screenOf, write} from './api.js';
 import {counted, fill, make} from './elements.js';
+import {linkTo} from './place.js';
 
 const {ask} = await screenOf('dialogs');
 const {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
   rowsOf, textOf} = await screenOf('draft');
 
 const rowsMax = 300;
+const blocksMax = 1000;
 
 /**
  * @typedef {import('./addresses.js').Prefix} Prefix
@@ -17,7 +19,7 @@ const rowsMax = 300;
  * @typedef {import('./draft.js').Kind} Kind
  * @typedef {import('./draft.js').Row} Row
  * @typedef {import('./draft.js').Bar} Bar
- * @typedef {{draft: () => string, change: (draft: string) => void,
+ * @typedef {{draft: () => string, change: (draft: string) => void, parent?: string,
  *   applied: () => Promise<void>}} Actions `draft`: as the page's address has it now
  */
 
@@ -29,7 +31,7 @@ const rowsMax = 300;
 export async function showPlanner(element, network, actions) {
   const [{data: networks, next}, {data: blocks}] = await Promise.all([
     read(`networks/${network.id}/children`, {limit: rowsMax, stats: 'true'}),
-    read(`networks/${network.id}/free`, {limit: 1000})]);
+    read(`networks/${network.id}/free`, {limit: blocksMax})]);
   // It was drawn at once, and who types a note already goes on.
   const typed = /** @type {HTMLInputElement} */ (document.activeElement);
   if (element.contains(typed) && typed.matches('input') && typed.value !== typed.defaultValue &&
@@ -104,8 +106,15 @@ function draw(element, network, networks, blocks, actions) {
           said: () => `Applied ${counted(steps.length, 'change')} to ${network.cidr}.`});
     if (done) await actions.applied();
   };
+  // A block without a subnet can still contain allocations, reservations or the gateway.
+  const free = blocks.map(prefixOf);
+  const spaceOf = (/** @type {Prefix} */ prefix) => (free.some((one) => contains(one, prefix)) ?
+    'free' : free.length < blocksMax ? 'has used addresses' : 'no subnet');
+  const parent = networks.length === 0 && actions.parent && make('p', {class: 'quiet'},
+      `To split ${network.cidr} itself or merge it with a neighbor, use the `,
+      make('a', {href: linkTo({cidr: actions.parent})}, `planner of ${actions.parent}`), '.');
   const focused = element.contains(document.activeElement) && document.activeElement?.id;
-  fill(element, need, problem, tableOf(whole, rows, {divide, join, mark}),
+  fill(element, need, problem, tableOf(whole, rows, {divide, join, mark, spaceOf}), parent,
       make('div', {class: 'buttons'}, make('span', {class: 'quiet'}, steps.length === 0 ?
         'Nothing changes until you click Apply. Use your browser\'s Back button to undo a step.' :
         `${counted(steps.length, 'change')} not yet applied`),
@@ -119,9 +128,10 @@ function draw(element, network, networks, blocks, actions) {
  * @param {Prefix} whole
  * @param {Row[]} rows
  * @param {{divide: (row: Row) => void, join: (bar: Bar) => void,
+ *   spaceOf: (prefix: Prefix) => string,
  *   mark: (row: Row, isMade?: boolean, note?: string) => void}} actions
  */
-function tableOf(whole, rows, {divide, join, mark}) {
+function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
   const bars = barsOf(whole, rows);
   const columns = Math.max(0, ...bars.map((bar) => bar.column + 1));
   const barCells = (/** @type {number} */ at) => Array.from({length: columns}, (_, column) => {
@@ -146,10 +156,11 @@ function tableOf(whole, rows, {divide, join, mark}) {
         make('td', {class: 'mono number'}, shortNumber(sizeOf(prefix))),
         make('td', {class: 'note'}, isSpace && !isWhole ?
             make('input', {id: `note-${cidr}`, 'aria-label': `Description of ${cidr}`,
-          value: note, placeholder: kind === 'free' ? 'free' : 'Description', autocomplete: 'off',
+          value: note, placeholder: kind === 'free' ? spaceOf(prefix) : 'Description',
+          autocomplete: 'off',
           onchange: (/** @type {Event} */ event) =>
             mark(row, true, /** @type {HTMLInputElement} */ (event.target).value)}) :
-          kind === 'merged' ? 'merged' : note || (isSpace ? 'free' : '')),
+          kind === 'merged' ? 'merged' : note || (isSpace ? spaceOf(prefix) : '')),
         make('td', {}, canDivide(row) && make('button', {class: 'plain', id: `divide-${cidr}`,
           'aria-label': `${kind === 'merged' ? 'Unmerge' : 'Split'} ${cidr}`,
           onclick: () => divide(row)},

@@ -1,6 +1,7 @@
 // The address panel: the current holder of an address, its previous holders, and its actions.
 import {canWrite, read, screenOf} from './api.js';
 import {copy, fill, hostName, icon, localTime, make, tagList, timeLeft} from './elements.js';
+import {go} from './place.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
 const [forms] = await Promise.all([screenOf('address-forms'), screenOf('network-forms'),
@@ -50,7 +51,7 @@ export class Sheet {
         make('button', {class: 'plain', 'aria-label': 'Close', onclick: this.actions.close},
             icon('close'))),
     this.body);
-    fill(this.body, data.allocation ? this.holder(data.allocation) : this.nobody(data),
+    fill(this.body, data.allocation ? this.holder(data) : this.nobody(data),
         history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)),
         (data.allocation || data.history.length > 0) && make('a',
             {href: `#/vrf/${encodeURIComponent(vrf)}/activity/${data.ip}`}, 'Show all changes'));
@@ -64,8 +65,8 @@ export class Sheet {
     document.body.classList.toggle('aside', isOpen);
   }
 
-  /** @param {any} allocation */
-  holder(allocation) {
+  /** @param {any} data */
+  holder({allocation, network}) {
     const fact = (/** @type {string} */ name, /** @type {any} */ value) =>
       value && [make('dt', {}, name), make('dd', {}, value)];
     const {mac, ...metadata} = allocation.metadata ?? {};
@@ -84,6 +85,8 @@ export class Sheet {
     make('div', {class: 'buttons'},
         make('button', {class: 'do', 'data-writes': true, onclick: () => this.edit()},
             make('u', {}, 'E'), 'dit'),
+        !allocation.end_ip && make('button', {class: 'do', 'data-writes': true,
+          onclick: () => this.move(allocation, network)}, 'Move'),
         allocation.expires_at && make('button', {class: 'do', 'data-writes': true,
           onclick: () => this.after(forms.renew(allocation))}, 'Renew'),
         make('button', {class: 'do', 'data-writes': true, onclick: () => this.release()},
@@ -123,6 +126,14 @@ export class Sheet {
   /** @param {Promise<any>} done */
   async after(done) {
     if (await done) await this.actions.changed();
+  }
+
+  /** @param {any} allocation @param {any} network */
+  async move(allocation, network) {
+    const moved = await forms.move(allocation, network);
+    if (!moved) return;
+    go({view: 'net', cidr: moved.cidr, sel: moved.ip});
+    await this.actions.changed();
   }
 
   /** In place: each field where its value stood. */

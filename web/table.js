@@ -11,6 +11,7 @@ const foldWidth = 18;
 const checkWidth = 28;
 const cellPadding = 12;
 const automaticKeysMax = 30; // metadata keys that are considered for the default columns
+const samplesMax = 20; // distinct values that are measured for the width of a column
 const phone = matchMedia('screen and (max-width: 600px)');
 const paper = matchMedia('print');
 
@@ -282,13 +283,16 @@ export class Table {
       ...named.map((key) => key.replace(/^metadata\./, ''))]);
     this.measured = columns.map((column, i) => {
       let [longest, inset] = ['', 0];
+      const samples = new Set(); // Strings of the same length can differ in width.
       for (const {object, depth = 0} of rows) {
         const text = textOf(column, object);
+        if (samples.size < samplesMax) samples.add(text);
         const own = i === 0 ? depth * indent : 0;
         if (text.length + own / 7.5 > longest.length + inset / 7.5) [longest, inset] = [text, own];
       }
       const isEmpty = longest === '';
-      let width = widthOf(longest, column.isMono) + inset;
+      let width = Math.max(widthOf(longest, column.isMono) + inset,
+          ...[...samples].map((text) => widthOf(text, column.isMono)));
       if (i === 0 && this.options.isTree) width += foldWidth;
       if (column.key === 'tags') width += 16;
       width = column.width ?? Math.min(width, i === 0 ? 420 : column.grows ? 400 : 200);
