@@ -1,5 +1,6 @@
 // Random requests: whatever comes, the answer is one of the documented ones and valid JSON.
 #include <doctest/doctest.h>
+
 #include <sstream>
 
 #include "api/core/route_table.hpp"
