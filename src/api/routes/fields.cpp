@@ -9,6 +9,7 @@
 #include "api/filter/candidates.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "base/ascii.hpp"
+#include "base/stable_sort.hpp"
 
 namespace api {
 namespace {
@@ -147,7 +148,7 @@ class FieldCounter : public PinnedReader {
   void write_use(JsonWriter& json, const FieldUse& use) const {
     std::vector<std::pair<std::string_view, std::uint64_t>> values(use.values.begin(),
                                                                    use.values.end());
-    std::ranges::stable_sort(values, [](auto& a, auto& b) { return a.second > b.second; });
+    base::stable_sort(values, [](auto& a, auto& b) { return a.second > b.second; });
     json.count("count", use.count);
     json.boolean("truncated", use.lacks_values || values.size() > wanted_.limit);
     values.resize(std::min<std::size_t>(values.size(), wanted_.limit));

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "base/ascii.hpp"
+#include "base/stable_sort.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -96,7 +97,7 @@ void sort_by_column(boost::json::array& rows, const Column& column, bool is_desc
   for (const auto& row : rows) keys.push_back(sort_key(column.text(row.as_object())));
   std::vector<std::size_t> order(rows.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::stable_sort(order, [&](std::size_t a, std::size_t b) {
+  base::stable_sort(order, [&](std::size_t a, std::size_t b) {
     return is_descending && keys[a].kind == keys[b].kind ? keys[b] < keys[a] : keys[a] < keys[b];
   });
   boost::json::array sorted;
