@@ -80,7 +80,10 @@ struct Perform {
   }
   http::Response operator()(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
-    if (dry_run.survey) ASSERT((*this)(api::ReadList{{}, dry_run.survey}).status == 204);
+    if (dry_run.survey) {
+      http::Response surveyed = (*this)(api::ReadList{{}, dry_run.survey});
+      if (surveyed.status != 204) return surveyed;
+    }
     if (dry_run.prepare)
       if (auto refusal = dry_run.prepare(state, version, dry_run.command))
         return *std::move(refusal);
@@ -174,9 +177,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   state.apply(ipam::Revision(4), 1000, {.body = std::move(token)});
   const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr};
   const bool is_netbox = netbox::has_path(request.path);
-  const auto route = is_netbox ? netbox::route : api::route;
+  const api::Identity identity = api::Authentication(rules, request).identify(state, 1000);
   const api::Action action =
-      route(request, api::Authentication(rules, request).identify(state, 1000));
+      is_netbox ? netbox::route(request, identity) : api::route(request, identity, 1000);
   http::Response response = std::visit(Perform{state}, action.body);
   if (is_netbox) response = netbox::translated(std::move(response));
   ASSERT(response.status >= 200 && response.status < 600 && response.status != 500);
