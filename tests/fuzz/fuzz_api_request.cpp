@@ -65,7 +65,10 @@ struct Perform {
   http::Response operator()(const api::Answer& answer) { return answer.response; }
   http::Response operator()(const api::Write& asked) {
     api::Write write = asked;
-    if (write.survey) ASSERT((*this)(api::ReadList{{}, write.survey}).status == 204);
+    if (write.survey) {
+      http::Response surveyed = (*this)(api::ReadList{{}, write.survey});
+      if (surveyed.status != 204) return surveyed;
+    }
     if (write.prepare)
       if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
     const auto decoded = ipam::decode_command(*ipam::encode(write.command, version));
