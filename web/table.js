@@ -376,12 +376,12 @@ export class Table {
     return phone.matches ? 44 : 28;
   }
 
-  /** The rows that are elements: those on the screen and a few around them. */
+  /** The rows that are elements: those on the screen, and one more on each side. */
   range() {
     if (this.isPrinting) return [0, this.rows.length];
-    const first = Math.max(0, Math.floor(this.grid.scrollTop / this.rowHeight) - 5);
+    const first = Math.max(0, Math.floor(this.grid.scrollTop / this.rowHeight) - 1);
     return [first, Math.min(this.rows.length,
-        first + Math.ceil(this.grid.clientHeight / this.rowHeight) + 10)];
+        first + Math.ceil(this.grid.clientHeight / this.rowHeight) + 2)];
   }
 
   draw() {
