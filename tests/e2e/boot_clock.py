@@ -94,6 +94,9 @@ def clock_that_is_wrong_at_boot_and_corrected_keeps_every_remaining_time(env):
 def history_is_found_by_time_after_the_clock_was_set_back(env):
     machine = with_network(env)
     lease = machine.lease(HOUR)
+    # A correction leaves the time slightly behind the clock, which must not reach the first lease.
+    granted = time.time()
+    wait_until('the clock has moved on', lambda: time.time() > granted + 0.3)
     machine.set_clock(24 * HOUR)
     for _ in range(20):
         machine.lease(HOUR)
