@@ -12,6 +12,9 @@ await flow('two pages show each other what is done, within a second', async (pag
   const times = [];
   for (const [from, to, ip] of [[page, other, '10.5.0.1'], [other, page, '10.5.0.2'],
     [page, other, '10.5.0.3']]) {
+    // A page pauses after each update to limit its request rate, so each trial reloads it.
+    await to.reload();
+    await live(to);
     await from.getByRole('button', {name: `Allocate ${ip}`}).click();
     const seen = to.locator(`.object[data-key="${ip}"]`).waitFor().then(() => Date.now());
     await from.getByRole('button', {name: 'Allocate', exact: true}).click();
