@@ -9,9 +9,9 @@ namespace transfer {
 // Like word_of(), but accented Latin letters and Cyrillic letters are in lower case too.
 std::string folded_word(std::string_view text);
 
-// The text stands in for a missing value, such as "-" or "TBD".
+// Whether the text is a placeholder for a missing value, such as "-" or "TBD".
 bool is_placeholder(std::string_view text);
-// The text stands in for the address of a host that has no fixed one, such as "DHCP".
+// Whether the text says that a host has no fixed address, as "DHCP" does.
 bool says_no_address(std::string_view text);
 bool says_free(std::string_view text);
 bool says_yes(std::string_view text);

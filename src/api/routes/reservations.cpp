@@ -70,8 +70,8 @@ http::Response render_deleted_reservation(const ipam::Outcome& outcome) {
   return no_content();
 }
 
-// The list is ordered by address. It has no pages because reservations have no history from which
-// a later page could be read.
+// The list is ordered by address. It has no pages, because a network has at most reservations_max
+// reservations.
 class ReservationList : public PinnedReader {
  public:
   ReservationList(ipam::NetworkId network, Caller caller, Filter filter)

@@ -102,7 +102,9 @@ base::Result<const NetworkState*, Error> select_network(
   }
   if (choice.best() != nullptr) return choice.best();
   if (choice.matches() == 0)
-    return base::fail(Error{ErrorCode::network_not_found, "no network matches the filter"});
+    return base::fail(Error{ErrorCode::network_not_found,
+                            "no network matches the filter; check the spelling and the letter case "
+                            "of its values"});
   return base::fail(Error{
       ErrorCode::network_full,
       choice.matches() == 1
