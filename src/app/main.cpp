@@ -25,6 +25,8 @@
 #include "server/datadir/local_token.hpp"
 #include "server/datadir/machine_servers.hpp"
 #include "server/serve.hpp"
+#include "syncer/dhcp/command.hpp"
+#include "syncer/dns/command.hpp"
 
 namespace {
 
@@ -122,6 +124,7 @@ int main(int argc, char** argv) {
   hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
+  hooks.further_commands = {syncer::dns::commands, syncer::dhcp::commands};
   hooks.commit = server::source_commit();
   hooks.check_backup = server::check_backup;
   hooks.read_cluster_config = read_endpoint;

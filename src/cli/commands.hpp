@@ -37,6 +37,9 @@ struct Command {
   bool cluster_command = false;
   // In place of `perform` where the command speaks to nobody.
   CommandResult (*perform_alone)(const Arguments&, OutputFormat, const Hooks&, Io&) = nullptr;
+  // Whether this call runs for a long time. It then requires a running server, because opening the
+  // database directly would lock everyone else out. May be null.
+  bool (*needs_server)(const Arguments&) = nullptr;
 };
 
 // Each in a file of its own: vrf_commands, network_commands, allocation_commands, lease_commands,

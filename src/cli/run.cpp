@@ -141,6 +141,8 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
+  for (const auto commands : hooks.further_commands)
+    for (Command& command : commands()) table.own.push_back(std::move(command));
   for (Command& command : table.own) add_shared_options(command.spec);
   table.foreign = {
       {"server", "Run a standalone server or a cluster node.", hooks.run_server},

@@ -58,6 +58,8 @@ struct BackupFacts {
   std::uint64_t rows = 0;  // of all tables
 };
 
+struct Command;
+
 // All must be set.
 struct Hooks {
   std::string commit;  // from which the binary was built; empty if it is not known
@@ -85,6 +87,8 @@ struct Hooks {
   std::function<int(const std::vector<std::string>& args)> cluster_join;
   std::function<int(const std::vector<std::string>& args)> cluster_recover;
   std::function<int(const std::vector<std::string>& args)> restore;
+  // The commands of the folders that build on the CLI, such as `dns sync`.
+  std::vector<std::vector<Command> (*)()> further_commands = {};
   // How these are called, for completions and man pages.
   std::vector<CommandSpec> foreign_specs = {};
   // Reads and checks all of a backup. The error names the file.

@@ -34,6 +34,7 @@ LAYERS = {
     # A client needs a socket, and its answers are JSON.
     'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
+    'src/syncer': {'cli', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
                    'boost/json', 'openssl'},
@@ -45,6 +46,7 @@ SUBFOLDERS = {
     'ipam': ('model', 'index', 'rules', 'undo'),
     'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'routes'),
     'cli': ('common', 'client', 'support', 'commands'),
+    'syncer': ('follow', 'dns', 'dhcp'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
 FOLDER_FILES_MAX = 30

@@ -1,0 +1,1 @@
+#include "syncer/follow/follower.hpp"

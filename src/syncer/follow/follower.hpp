@@ -1,0 +1,55 @@
+// Follows the change stream of a cluster for a long-running client. It uses the next node if one
+// fails, and it notices SIGTERM and SIGINT. It blocks, and it runs on the command's only thread.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/client/client.hpp"
+
+namespace syncer {
+
+using Clock = std::chrono::steady_clock;
+
+// Why wait() returned.
+struct Wakeup {
+  enum class Kind : std::uint8_t {
+    changes,   // `events` holds everything that has arrived.
+    deadline,  // Nothing arrived in time.
+    lost,      // The stream failed, ended or fell silent. Read the plan again, then call follow().
+    stop,      // The process was asked to end.
+  };
+  Kind kind = Kind::deadline;
+  std::vector<std::string> events = {};  // The JSON of each event, oldest first.
+  std::uint64_t revision = 0;            // The stream has covered everything up to this revision.
+  std::string reason = {};               // Why the stream was lost.
+};
+
+class Follower {
+ public:
+  // `client` outlives the follower. SIGTERM and SIGINT are caught for as long as the follower lives.
+  explicit Follower(cli::Client& client);
+  Follower(const Follower&) = delete;
+  Follower& operator=(const Follower&) = delete;
+  ~Follower();
+
+  // Follows /watch after `revision`, with the further parameters in `query`, and replaces any earlier
+  // stream. A failure is reported by the next wait().
+  void follow(std::uint64_t revision, const cli::Query& query = {});
+
+  // Returns as soon as something happens. Without a stream, it waits for the deadline or a signal.
+  // After `lost` there is no stream, and the client prefers the next node.
+  Wakeup wait(Clock::time_point deadline);
+
+  // Long work checks this between its steps.
+  bool is_stopping() const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace syncer

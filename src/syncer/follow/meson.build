@@ -1,0 +1,2 @@
+syncer_follow = declare_dependency(dependencies: cli,
+  link_with: static_library('syncer_follow', files('follower.cpp'), dependencies: [usual, cli]))
