@@ -14,7 +14,9 @@ cli_sources = files(
   'commands/vlan_commands.cpp', 'support/xls_cells.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp',
-  'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp')
+  'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp',
+  'client/connection.cpp', 'client/failover_connection.cpp', 'client/resend.cpp',
+  'client/wait_limits.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

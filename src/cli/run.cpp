@@ -277,7 +277,9 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
     const auto done = command.perform_alone(*arguments, *format, hooks, io);
     return done ? 0 : fail_with(io, done.error());
   }
-  auto target = choose_target(*arguments, environment, hooks, command.cluster_command);
+  const bool needs_server = command.needs_server != nullptr && command.needs_server(*arguments);
+  auto target =
+      choose_target(*arguments, environment, hooks, command.cluster_command, needs_server);
   if (!target) return fail_with(io, target.error());
   if (token->empty()) *token = std::move(target->token);
   Client client(*target->connection, target->name, std::move(*token));

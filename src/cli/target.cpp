@@ -6,6 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "cli/client/failover_connection.hpp"
+
 namespace cli {
 
 namespace {
@@ -14,15 +16,26 @@ using TargetResult = base::Result<Target, CommandError>;
 
 TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
                         const std::string& text) {
-  auto url = parse_server_url(text);
-  if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, text, url.error())));
+  const bool is_list = text.find(',') != std::string::npos;
+  std::vector<ServerUrl> urls;
+  for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
+    auto url = parse_server_url(item);
+    if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
+    urls.push_back(std::move(*url));
+  }
+  if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
   net::TlsContext::Pointer context;
-  if (url->tls) {
+  if (std::ranges::any_of(urls, &ServerUrl::tls)) {
     auto made = net::TlsContext::client(tls);
     if (!made) return base::fail(failed(made.error()));
     context = std::move(*made);
   }
-  return Target{hooks.connect(*url, std::move(context)), to_string(*url)};
+  std::vector<FailoverConnection::Node> nodes;
+  nodes.reserve(urls.size());
+  for (const ServerUrl& url : urls)
+    nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
+  if (nodes.size() == 1) return Target{std::move(nodes[0].connection), nodes[0].name};
+  return Target{std::make_unique<FailoverConnection>(std::move(nodes)), text};
 }
 
 // A server of this machine: it knows whoever can read its local token, and we know its certificate,
@@ -57,8 +70,15 @@ TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls&
 }
 
 TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
-                        const std::string& data_dir) {
+                        const std::string& data_dir, bool needs_server) {
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);
+  if (needs_server) {
+    return base::fail(CommandError{
+        ExitCode::not_reachable,
+        fmt::format("this command requires a running server, but none is running with the data "
+                    "directory {}; start one with `ipam server`, or choose one with --server URL",
+                    data_dir)});
+  }
   auto embedded = hooks.open_embedded(data_dir);
   // A server may have taken the directory between the two questions: what was opened may be that.
   if (embedded)
@@ -107,7 +127,7 @@ base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments
 }  // namespace
 
 TargetResult choose_target(const Arguments& arguments, const Environment& environment,
-                           const Hooks& hooks, bool cluster_command) {
+                           const Hooks& hooks, bool cluster_command, bool needs_server) {
   bool cluster = cluster_command || arguments.has("cluster");
   if (!cluster) {
     if (const auto text = environment.get("IPAM_CLUSTER_MODE")) {
@@ -119,9 +139,9 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   const auto choice = choose_tls(arguments, environment);
   if (!choice) return base::fail(choice.error());
   const net::ClientTls& tls = *choice;
-  const auto directory = [&hooks, &tls, cluster](const std::string& data_dir) {
+  const auto directory = [&hooks, &tls, cluster, needs_server](const std::string& data_dir) {
     return cluster ? cluster_node_of_directory(hooks, tls, data_dir)
-                   : standalone(hooks, tls, data_dir);
+                   : standalone(hooks, tls, data_dir, needs_server);
   };
   if (const auto url = arguments.get("server")) return connect_to(hooks, tls, "--server", *url);
   if (const auto file = arguments.get("config")) return cluster_node_of_config(hooks, tls, *file);

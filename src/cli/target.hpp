@@ -21,9 +21,12 @@ struct Target {
 // default is the data directory below this one, and where that has no database, the service of the
 // machine.
 // `cluster_command`: the command makes sense on a cluster only, as if --cluster were given.
+// `needs_server`: the database is never opened directly.
+// --server and IPAM_SERVER may have several URLs, between which the connection fails over.
 base::Result<Target, CommandError> choose_target(const Arguments& arguments,
                                                  const Environment& environment,
-                                                 const Hooks& hooks, bool cluster_command);
+                                                 const Hooks& hooks, bool cluster_command,
+                                                 bool needs_server);
 
 // --token or IPAM_TOKEN; empty where there is none.
 base::Result<std::string, CommandError> choose_token(const Arguments& arguments,

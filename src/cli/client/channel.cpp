@@ -16,29 +16,24 @@ namespace {
 
 constexpr std::size_t receive_bytes = 16384;
 
+// How long each wait for a socket may take.
+struct SocketWait {
+  std::chrono::milliseconds timeout;
+  WaitLimits limits;
+};
+
 // Waits until the socket can do what `events` says; the reason where it cannot in time.
-std::optional<std::string> wait_for(const Socket& socket, short events,
-                                    std::chrono::milliseconds timeout) {
-  using Clock = std::chrono::steady_clock;
-  const auto deadline = Clock::now() + timeout;
-  while (true) {
-    const auto left =
-        std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
-    pollfd poll_socket{socket.get(), events, 0};
-    const int ready = ::poll(&poll_socket, 1, left > 0 ? static_cast<int>(left) : 0);
-    if (ready > 0) return std::nullopt;
-    if (ready == 0) return "timed out";
-    if (errno != EINTR) return std::strerror(errno);
-  }
+std::optional<std::string> wait_for(const Socket& socket, short events, const SocketWait& wait) {
+  return wait.limits.wait(socket.get(), events, WaitLimits::Clock::now() + wait.timeout);
 }
 
 base::Result<Socket, std::string> connect_address(const addrinfo& address,
-                                                  std::chrono::milliseconds timeout) {
+                                                  const SocketWait& wait) {
   Socket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (socket.get() < 0) return base::fail(std::string(std::strerror(errno)));
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return socket;
   if (errno != EINPROGRESS) return base::fail(std::string(std::strerror(errno)));
-  if (auto reason = wait_for(socket, POLLOUT, timeout)) return base::fail(*reason);
+  if (auto reason = wait_for(socket, POLLOUT, wait)) return base::fail(*reason);
   int error = 0;
   socklen_t size = sizeof error;
   if (::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
@@ -48,7 +43,7 @@ base::Result<Socket, std::string> connect_address(const addrinfo& address,
 
 // Tries the addresses of the name in turn; the error is the last one's.
 base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
-                                             std::chrono::milliseconds timeout) {
+                                             const SocketWait& wait) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
@@ -59,7 +54,7 @@ base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, ::freeaddrinfo);
   std::string reason = "no address";
   for (const addrinfo* address = found; address != nullptr; address = address->ai_next) {
-    auto socket = connect_address(*address, timeout);
+    auto socket = connect_address(*address, wait);
     if (socket) return socket;
     reason = socket.error();
   }
@@ -67,7 +62,7 @@ base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
 }
 
 std::optional<std::string> send_all(const Socket& socket, std::string_view bytes,
-                                    std::chrono::milliseconds timeout) {
+                                    const SocketWait& wait) {
   while (!bytes.empty()) {
     const ssize_t sent = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent > 0) {
@@ -76,19 +71,19 @@ std::optional<std::string> send_all(const Socket& socket, std::string_view bytes
     }
     if (errno == EINTR) continue;
     if (errno != EAGAIN && errno != EWOULDBLOCK) return std::strerror(errno);
-    if (auto reason = wait_for(socket, POLLOUT, timeout)) return reason;
+    if (auto reason = wait_for(socket, POLLOUT, wait)) return reason;
   }
   return std::nullopt;
 }
 
 // At least one byte; 0 at the end.
 base::Result<std::size_t, std::string> receive_some(const Socket& socket, std::span<char> into,
-                                                    std::chrono::milliseconds timeout) {
+                                                    const SocketWait& wait) {
   while (true) {
     const ssize_t received = ::recv(socket.get(), into.data(), into.size(), 0);
     if (received >= 0) return static_cast<std::size_t>(received);
     if (errno == EAGAIN || errno == EWOULDBLOCK) {
-      if (auto reason = wait_for(socket, POLLIN, timeout)) return base::fail(*reason);
+      if (auto reason = wait_for(socket, POLLIN, wait)) return base::fail(*reason);
     } else if (errno != EINTR) {
       return base::fail(std::string(std::strerror(errno)));
     }
@@ -104,10 +99,11 @@ std::string names_text(const std::vector<std::string>& names) {
 }  // namespace
 
 base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
-                                                 net::TlsContext::Pointer tls, Timeout timeout) {
-  auto socket = connect_to(endpoint, timeout);
+                                                 net::TlsContext::Pointer tls, Timeout timeout,
+                                                 WaitLimits limits) {
+  auto socket = connect_to(endpoint, SocketWait{timeout, limits});
   if (!socket) return base::fail(socket.error());
-  Channel channel(std::move(*socket), endpoint);
+  Channel channel(std::move(*socket), endpoint, limits);
   if (!tls) return channel;
   channel.tls_ = std::make_unique<net::TlsEngine>(std::move(tls), endpoint.host);
   if (auto reason = channel.handshake(timeout)) return base::fail(*reason);
@@ -166,12 +162,12 @@ std::string Channel::advice() {
 std::optional<std::string> Channel::send_output(Timeout timeout) {
   std::string bytes;
   tls_->take_output(bytes);
-  return send_all(socket_, bytes, timeout);
+  return send_all(socket_, bytes, {timeout, limits_});
 }
 
 std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
   std::array<char, receive_bytes> bytes;
-  const auto received = receive_some(socket_, bytes, timeout);
+  const auto received = receive_some(socket_, bytes, {timeout, limits_});
   if (!received) return received.error();
   ended = *received == 0;
   tls_->feed({bytes.data(), *received});
@@ -179,13 +175,13 @@ std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
 }
 
 std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout) {
-  if (!tls_) return send_all(socket_, bytes, timeout);
+  if (!tls_) return send_all(socket_, bytes, {timeout, limits_});
   if (tls_->write(bytes) != net::TlsEngine::Step::done) return advice();
   return send_output(timeout);
 }
 
 base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
-  if (!tls_) return receive_some(socket_, into, timeout);
+  if (!tls_) return receive_some(socket_, into, {timeout, limits_});
   while (true) {
     std::size_t size = 0;
     const auto step = tls_->read(into, size);

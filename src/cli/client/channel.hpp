@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/result.hpp"
+#include "cli/client/wait_limits.hpp"
 #include "cli/common/endpoint.hpp"
 #include "net/tls_engine.hpp"
 
@@ -39,22 +40,25 @@ class Channel {
   using Timeout = std::chrono::milliseconds;
 
   // Connects, and performs the handshake where there is a context, each within `timeout`. The
-  // error says what the user can do about it where that is known.
+  // error says what the user can do about it where that is known. `limits` apply to every wait of
+  // the channel.
   static base::Result<Channel, std::string> open(const Endpoint& endpoint,
-                                                 net::TlsContext::Pointer tls, Timeout timeout);
+                                                 net::TlsContext::Pointer tls, Timeout timeout,
+                                                 WaitLimits limits = {});
 
   // Sends all of it, or says why not; a server may answer and close before it has read everything.
   // `timeout` is for each wait.
   std::optional<std::string> send(std::string_view bytes, Timeout timeout);
   // At least one byte; 0 at the end, which TLS tells from a connection that was cut off.
+  // After the error `wait_timed_out`, it may be called again.
   base::Result<std::size_t, std::string> receive(std::span<char> into, Timeout timeout);
 
   // The server has refused to speak TLS with us, so that nothing that was sent has been read.
   bool refused() const { return refused_; }
 
  private:
-  Channel(Socket socket, Endpoint endpoint)
-      : socket_(std::move(socket)), endpoint_(std::move(endpoint)) {}
+  Channel(Socket socket, Endpoint endpoint, WaitLimits limits)
+      : socket_(std::move(socket)), endpoint_(std::move(endpoint)), limits_(limits) {}
   std::optional<std::string> handshake(Timeout timeout);
   std::optional<std::string> send_output(Timeout timeout);
   std::optional<std::string> feed(Timeout timeout, bool& ended);
@@ -62,6 +66,7 @@ class Channel {
 
   Socket socket_;
   Endpoint endpoint_;
+  WaitLimits limits_;
   std::unique_ptr<net::TlsEngine> tls_;
   bool has_received_ = false;
   bool refused_ = false;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/client/advice.hpp"
+#include "cli/client/resend.hpp"
 #include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
 
@@ -45,22 +46,15 @@ http::Request make_get(std::string_view path, const Query& query) {
   return request;
 }
 
-// A proxy that lost the server while it waited says 502 or 504 in words of its own; a server says
-// 504 where it does not know.
-bool is_in_doubt(const http::Response& response) {
-  return response.status == 502 || response.status == 504;
-}
-
-// What does not depend on the request, and so says nothing of an earlier attempt.
-bool is_about_sender(const http::Response& response) {
-  return response.status == 401 || response.status == 403 || response.status == 429;
-}
-
-// More requests than --requests-per-second allows: one of the next second may be sent again. After
-// too many wrong tokens it is a minute.
-bool is_held_up(const http::Response& response) {
-  const std::string* const seconds = response.header("Retry-After");
-  return response.status == 429 && seconds != nullptr && *seconds == "1";
+// `doubt` is appended if the request may have been applied.
+CommandError error_of_connection(const ConnectionError& error, std::string_view doubt = {}) {
+  if (error.kind == ConnectionError::Kind::not_reachable) {
+    return {ExitCode::not_reachable,
+            error.message +
+                " (is `ipam server` running at that address, and is --server correct?)"};
+  }
+  if (error.kind == ConnectionError::Kind::unavailable) return failed(error.message);
+  return failed(fmt::format("{}{}", error.message, doubt));
 }
 
 }  // namespace
@@ -78,6 +72,7 @@ base::Result<http::Response, CommandError> Client::post_exactly_once(
     http::Request request, const std::string& key, const std::function<void()>& pause) {
   if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
   request.headers.push_back({"Idempotency-Key", key});
+  ASSERT(is_safe_to_resend(request));
   bool is_unknown = false;  // an attempt may have been carried out
   for (int attempt = 1;; ++attempt) {
     auto answer = connection_.perform(request);
@@ -85,14 +80,16 @@ base::Result<http::Response, CommandError> Client::post_exactly_once(
                                        : answer.error().kind == ConnectionError::Kind::no_answer);
     if (answer) note_write(request, *answer);
     const bool is_known = answer && answer->status != 503 && !is_in_doubt(*answer);
-    const bool is_last = is_known && !is_held_up(*answer);
-    if (is_last && !(is_unknown && is_about_sender(*answer))) return std::move(*answer);
+    const bool is_last = answer ? is_known && !is_held_up(*answer) : answer.error().is_final;
+    if (answer && is_last && !(is_unknown && is_about_sender(*answer))) return std::move(*answer);
     if (!is_last && attempt < attempts_max) {
       pause();
       continue;
     }
     CommandError error = answer ? refused(*answer)
                                 : CommandError{ExitCode::not_reachable, answer.error().message};
+    if (!answer && answer.error().kind == ConnectionError::Kind::unavailable)
+      error.code = ExitCode::failed;
     if (is_unknown) {
       error.code = ExitCode::failed;
       error.message +=
@@ -121,6 +118,16 @@ base::Result<std::string, CommandError> Client::get_after_work(std::string_view 
 base::Result<http::Response, CommandError> Client::stream(std::string_view path, const Query& query,
                                                           const Connection::TakeBytes& take) {
   return exchange(make_get(path, query), take);
+}
+
+base::Result<std::unique_ptr<BodyReader>, CommandError> Client::open(std::string_view path,
+                                                                     const Query& query) {
+  http::Request request = make_get(path, query);
+  if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
+  auto opened = connection_.open(request);
+  if (!opened) return base::fail(error_of_connection(opened.error()));
+  if (!opened->body) return base::fail(refused(opened->head));
+  return std::move(opened->body);
 }
 
 base::Result<http::Response, CommandError> Client::stream_post(
@@ -194,19 +201,11 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
                                                             Wait wait) {
   if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
   auto answer = take ? connection_.stream(request, wait, take) : connection_.perform(request);
-  const bool is_write = request.method != http::Method::get && !take;
+  const bool is_write = !is_read_only(request);
   const std::string_view doubt =
       is_write ? "; the change may or may not have been made, so check the current state before "
                  "you try again" : "";
-  if (!answer) {
-    const ConnectionError& error = answer.error();
-    if (error.kind == ConnectionError::Kind::not_reachable) {
-      return base::fail(CommandError{
-          ExitCode::not_reachable,
-          error.message + " (is `ipam server` running at that address, and is --server correct?)"});
-    }
-    return base::fail(failed(fmt::format("{}{}", error.message, doubt)));
-  }
+  if (!answer) return base::fail(error_of_connection(answer.error(), doubt));
   if (is_write) note_write(request, *answer);
   if (answer->status >= 200 && answer->status <= 299) return std::move(*answer);
   CommandError error = refused(*answer);
@@ -244,14 +243,19 @@ CommandError Client::refused(const http::Response& response) const {
     }
   }
   const std::string_view phrase = http::reason_phrase(response.status);  // may be empty
-  return failed(fmt::format("{} returned {}{}{}", server_, response.status,
+  return failed(fmt::format("{} returned {}{}{}", server_name(), response.status,
                             phrase.empty() ? "" : " ", phrase));
+}
+
+std::string Client::server_name() const {
+  const std::string node = connection_.node_in_use();
+  return node.empty() ? server_ : node;
 }
 
 CommandError Client::not_ipam() const {
   return failed(
       fmt::format("the response from {} does not look like an ipam response; check the URL in "
-                  "--server", server_));
+                  "--server", server_name()));
 }
 
 base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {

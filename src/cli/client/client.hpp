@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,7 +40,10 @@ class Client {
   // Returns the status and the headers.
   base::Result<http::Response, CommandError> stream(std::string_view path, const Query& query,
                                                     const Connection::TakeBytes& take);
-  // The same of a POST without a body that changes nothing, and makes a file first; gives the head.
+  // Returns as soon as the headers of a 200 have arrived. The caller reads the body when it likes.
+  base::Result<std::unique_ptr<BodyReader>, CommandError> open(std::string_view path,
+                                                               const Query& query);
+  // Like stream(), for a POST without a body that changes nothing and makes a file first.
   base::Result<http::Response, CommandError> stream_post(std::string_view path, const Query& query,
                                                          const Connection::TakeBytes& take);
   base::Result<std::string, CommandError> post(std::string_view path,
@@ -59,6 +63,8 @@ class Client {
                                                                const std::function<void()>& pause);
   CommandError refused(const http::Response& response) const;
 
+  Connection& connection() { return connection_; }
+
   // Records the CIDR by which the user named a network, so that errors use it instead of the id.
   void remember_network(std::string id, std::string cidr) {
     networks_.emplace_back(std::move(id), std::move(cidr));
@@ -75,6 +81,7 @@ class Client {
       http::Request request, const Connection::TakeBytes& take = nullptr, Wait wait = Wait::usual);
   base::Result<std::string, CommandError> send(http::Request request);
   CommandError not_ipam() const;
+  std::string server_name() const;
   void note_write(const http::Request& request, const http::Response& response);
 
   Connection& connection_;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/result.hpp"
+#include "cli/client/wait_limits.hpp"
 #include "http/message.hpp"
 
 namespace cli {
@@ -18,9 +19,30 @@ struct ConnectionError {
   enum class Kind : unsigned char {
     not_reachable,  // nothing was sent: the request was certainly not performed
     no_answer,      // sent, but the answer did not come or was broken: a write may have happened
+    unavailable,    // Several nodes were tried. None served the request, and nothing was changed.
   };
   Kind kind = Kind::not_reachable;
   std::string message;  // names the server and the reason: "cannot reach http://…: …"
+  bool is_final = false;  // The connection has already retried for as long as that is useful.
+};
+
+// The body of a long response, for a caller that does other work between its reads.
+class BodyReader {
+ public:
+  struct Piece {
+    std::string bytes;  // It may be empty, for example if nothing arrived in time.
+    bool is_last = false;
+  };
+
+  virtual ~BodyReader() = default;
+  // Returns what has arrived, and waits for it at most until `until`.
+  // REQUIRES: no earlier call returned an error or the last piece.
+  virtual base::Result<Piece, ConnectionError> read(WaitLimits::Clock::time_point until) = 0;
+};
+
+struct OpenResponse {
+  http::Response head;               // It includes the body unless the status is 200.
+  std::unique_ptr<BodyReader> body;  // It is set if the status is 200.
 };
 
 class Connection {
@@ -40,6 +62,16 @@ class Connection {
     if (response && response->status == 200) take(std::exchange(response->body, {}));
     return response;
   }
+  // Returns as soon as the headers of a 200 have arrived. By default, it waits for the whole body.
+  virtual base::Result<OpenResponse, ConnectionError> open(const http::Request& request);
+
+  // Applies `limits` to all later requests, if this connection waits for a network.
+  virtual void limit_waits(WaitLimits /*limits*/) {}
+  // Prefers another node than the one that served the latest stream. Returns false if there is no
+  // other node.
+  virtual bool leave_streaming_node() { return false; }
+  // The name of the node that gets the next request. It is empty if there is no choice of nodes.
+  virtual std::string node_in_use() const { return {}; }
 };
 
 }  // namespace cli

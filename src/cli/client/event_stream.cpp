@@ -1,6 +1,9 @@
 #include "cli/client/event_stream.hpp"
 
+#include <boost/json.hpp>
 #include <utility>
+
+#include "cli/common/output.hpp"
 
 namespace cli {
 
@@ -38,6 +41,14 @@ void EventStream::take_line(std::string_view line) {
   }
   if (name == "event") event_.type = value;
   if (name == "id" && value.find('\0') == std::string_view::npos) event_.id = value;
+}
+
+std::string reason_of_error_event(const std::string& data) {
+  boost::system::error_code error;
+  const boost::json::value problem = boost::json::parse(data, error);
+  const std::string detail =
+      error || !problem.is_object() ? std::string() : text_of(problem.as_object(), "detail");
+  return detail.empty() ? "the server ended the watch" : printable(detail);
 }
 
 }  // namespace cli

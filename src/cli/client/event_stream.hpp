@@ -22,7 +22,9 @@ class EventStream {
   void feed(std::string_view bytes) { buffer_.append(bytes); }
   std::optional<Event> next();
   // The bytes of an event that is not whole are beyond the limit.
-  bool too_large() const { return buffer_.size() - consumed_ > event_bytes_max; }
+  bool too_large() const {
+    return buffer_.size() - consumed_ + event_.data.size() > event_bytes_max;
+  }
 
  private:
   void take_line(std::string_view line);
@@ -33,5 +35,8 @@ class EventStream {
   Event event_;
   bool has_data_ = false;
 };
+
+// Returns the explanation in the data of an `error` event.
+std::string reason_of_error_event(const std::string& data);
 
 }  // namespace cli

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <limits>
+#include <memory>
 #include <optional>
 
 #include "cli/client/channel.hpp"
@@ -16,26 +18,82 @@ constexpr std::size_t body_bytes_max = std::size_t{1} << 30;  // the list of ten
 // One that is handed over as it comes takes no memory.
 constexpr std::size_t streamed_bytes_max = std::numeric_limits<std::int64_t>::max();
 
-base::Result<http::Response, std::string> receive(Channel& channel, http::Method method,
-                                                  std::chrono::milliseconds timeout,
-                                                  const Connection::TakeBytes& take) {
-  http::Limits limits;
-  limits.body_bytes_max = take ? streamed_bytes_max : body_bytes_max;
-  http::ResponseParser parser(limits);
-  parser.expect(method);
-  using Step = http::ResponseParser::Step;
-  while (true) {
-    const auto received = channel.receive(parser.prepare(), timeout);
-    if (!received) return base::fail(received.error());
-    parser.commit(*received);
-    const Step step = *received > 0 ? parser.next() : parser.finish();
-    if (take && parser.has_head() && parser.head().status == 200 &&
-        !take(parser.take_body_so_far()))
-      return parser.take_response();
-    if (step == Step::response) return parser.take_response();
-    if (step == Step::error) return base::fail(std::string(parser.error()));
+// One request and its response, on a connection of their own.
+class HttpExchange : public BodyReader {
+ public:
+  using Clock = WaitLimits::Clock;
+
+  static base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(
+      const ServerUrl& url, const net::TlsContext::Pointer& tls, const Timeouts& timeouts,
+      WaitLimits wait_limits, const http::Request& request, bool is_streamed) {
+    auto channel =
+        Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect, wait_limits);
+    if (!channel) {
+      return base::fail(
+          ConnectionError{ConnectionError::Kind::not_reachable,
+                          fmt::format("cannot reach {}: {}", to_string(url), channel.error())});
+    }
+    http::Limits limits;
+    limits.body_bytes_max = is_streamed ? streamed_bytes_max : body_bytes_max;
+    auto exchange = std::make_unique<HttpExchange>(std::move(*channel), to_string(url), limits,
+                                                   timeouts.silence);
+    exchange->parser_.expect(request.method);
+    exchange->unsent_ = exchange->channel_.send(serialize_request(request, url), timeouts.idle);
+    return exchange;
   }
-}
+
+  HttpExchange(Channel channel, std::string server, const http::Limits& limits,
+               std::chrono::milliseconds silence)
+      : channel_(std::move(channel)), server_(std::move(server)), parser_(limits),
+        silence_(silence) {}
+
+  // Receives and parses the next bytes, or returns why it cannot.
+  std::optional<std::string> receive(std::chrono::milliseconds timeout) {
+    using Step = http::ResponseParser::Step;
+    const auto received = channel_.receive(parser_.prepare(), timeout);
+    if (!received) return received.error();
+    heard_ = Clock::now();
+    parser_.commit(*received);
+    const Step step = *received > 0 ? parser_.next() : parser_.finish();
+    if (step == Step::error) return std::string(parser_.error());
+    is_complete_ = step == Step::response;
+    return std::nullopt;
+  }
+
+  base::Result<Piece, ConnectionError> read(Clock::time_point until) override {
+    std::string bytes = parser_.take_body_so_far();
+    if (!bytes.empty() || is_complete_) return Piece{std::move(bytes), is_complete_};
+    const auto now = Clock::now();
+    const Clock::time_point silence_end = heard_ + silence_;
+    const auto left = std::max(std::min(until, silence_end), now) - now;
+    const auto reason = receive(std::chrono::ceil<std::chrono::milliseconds>(left));
+    if (!reason) return Piece{parser_.take_body_so_far(), is_complete_};
+    if (*reason != wait_timed_out) return base::fail(failure(*reason));
+    if (Clock::now() < silence_end) return Piece{};
+    return base::fail(failure(fmt::format("the stream was silent for {:g} seconds",
+                                          std::chrono::duration<double>(silence_).count())));
+  }
+
+  bool is_complete() const { return is_complete_; }
+  bool has_head_of_200() const { return parser_.has_head() && parser_.head().status == 200; }
+  http::ResponseParser& parser() { return parser_; }
+
+  ConnectionError failure(const std::string& reason) const {
+    // A server that refuses our certificate says so behind our handshake, and reads no request.
+    return {channel_.refused() ? ConnectionError::Kind::not_reachable
+                               : ConnectionError::Kind::no_answer,
+            fmt::format("no answer from {}: {}", server_, unsent_.value_or(reason))};
+  }
+
+ private:
+  Channel channel_;
+  const std::string server_;
+  http::ResponseParser parser_;
+  const std::chrono::milliseconds silence_;
+  Clock::time_point heard_ = Clock::now();
+  std::optional<std::string> unsent_;  // Why the request was not sent completely.
+  bool is_complete_ = false;
+};
 
 }  // namespace
 
@@ -55,24 +113,31 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
 
 base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     const http::Request& request, Wait wait, const TakeBytes& take) {
-  auto channel = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, timeouts_.connect);
-  if (!channel) {
-    return base::fail(ConnectionError{
-        ConnectionError::Kind::not_reachable,
-        fmt::format("cannot reach {}: {}", to_string(url_), channel.error())});
-  }
-  const auto unsent = channel->send(serialize_request(request, url_), timeouts_.idle);
+  const auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, request, take != nullptr);
+  if (!begun) return base::fail(begun.error());
+  HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
-  auto response = receive(*channel, request.method, idle, take);
-  if (!response) {
-    // A server that refuses our certificate says so behind our handshake, and reads no request.
-    return base::fail(
-        ConnectionError{channel->refused() ? ConnectionError::Kind::not_reachable
-                                           : ConnectionError::Kind::no_answer,
-                        fmt::format("no answer from {}: {}", to_string(url_),
-                                    unsent ? *unsent : response.error())});
+  while (!current.is_complete()) {
+    if (const auto reason = current.receive(idle)) return base::fail(current.failure(*reason));
+    if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
   }
-  return std::move(*response);
+  return current.parser().take_response();
+}
+
+base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
+  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, request, true);
+  if (!begun) return base::fail(begun.error());
+  HttpExchange& current = **begun;
+  while (!current.is_complete() && !current.has_head_of_200()) {
+    if (const auto reason = current.receive(timeouts_.idle))
+      return base::fail(current.failure(*reason));
+  }
+  OpenResponse opened{current.parser().head(), nullptr};
+  if (opened.head.status == 200) {
+    opened.head.body.clear();
+    opened.body = std::move(*begun);
+  }
+  return opened;
 }
 
 }  // namespace cli

@@ -18,6 +18,8 @@ struct Timeouts {
   // The same of Wait::long_work: a node copies its database before it sends a backup, and reads
   // all of it before it says whether it is whole (ten million allocations: more than a minute).
   std::chrono::milliseconds idle_of_long_work{600000};
+  // How long a response from open() may be silent. A watch sends a line every 15 seconds.
+  std::chrono::milliseconds silence{45000};
 };
 
 class HttpConnection : public Connection {
@@ -34,6 +36,8 @@ class HttpConnection : public Connection {
                                                        const TakeBytes& take) override {
     return exchange(request, wait, take);
   }
+  base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
+  void limit_waits(WaitLimits limits) override { limits_ = limits; }
 
  private:
   base::Result<http::Response, ConnectionError> exchange(const http::Request& request, Wait wait,
@@ -42,6 +46,7 @@ class HttpConnection : public Connection {
   const ServerUrl url_;
   const net::TlsContext::Pointer tls_;
   const Timeouts timeouts_;
+  WaitLimits limits_;
 };
 
 // The bytes of a request, with Host, Content-Length and Connection: close. Pure.

@@ -35,8 +35,18 @@ class Printer {
   }
 
   bool finished() const { return left_ == 0 && error_.empty(); }
+  // Whether the stream had begun, and ended for a reason that another node may not have.
+  bool can_resume() const { return has_id_ && error_.empty(); }
+  const std::string& last_id() const { return last_id_; }
+  // Discards the incomplete event of the previous stream.
+  void begin_stream() {
+    events_ = {};
+    server_error_.clear();
+    has_id_ = false;
+  }
   // The text that says why it ended, and how to go on.
   std::string ended(std::string why) const {
+    if (!server_error_.empty()) why = server_error_;
     if (!error_.empty()) why = error_;
     if (last_id_.empty()) return why;
     return fmt::format("{} (resume with: ipam watch --since {})", why, last_id_);
@@ -47,8 +57,9 @@ class Printer {
     events_.feed(bytes);
     while (const auto event = events_.next()) {
       if (!event->id.empty()) seen_id_ = event->id;
+      has_id_ = !event->id.empty();
       if (event->type == "error") {
-        error_ = detail_of(event->data);
+        server_error_ = reason_of_error_event(event->data);
         return false;
       }
       if (event->data.empty()) {
@@ -61,13 +72,6 @@ class Printer {
     }
     if (events_.too_large()) error_ = "the server's response is not a valid event stream";
     return error_.empty();
-  }
-
-  static std::string detail_of(const std::string& data) {
-    boost::system::error_code error;
-    const boost::json::value problem = boost::json::parse(data, error);
-    if (error || !problem.is_object()) return "the server ended the watch";
-    return printable(text_of(problem.as_object(), "detail"));
   }
 
   bool print(const std::string& data) {
@@ -117,7 +121,9 @@ class Printer {
   std::string seen_id_;
   std::string last_id_;       // of what is printed for sure
   bool is_printing_ = false;  // what came since then
+  bool has_id_ = false;       // The current stream has sent an id.
   std::string error_;
+  std::string server_error_;  // The explanation in an `error` event.
   bool headed_ = false;
 };
 
@@ -128,13 +134,19 @@ CommandResult watch(Context& context) {
   if (const auto text = context.arguments.get("count"))
     count = *parse_number("--count", *text, 1, UINT64_MAX);
   Printer printer(context, count);
-  const auto streamed = context.client.stream(
-      "/watch", query, [&printer](std::string_view bytes) { return printer.take(bytes); });
-  if (printer.finished()) return base::Ok{};
-  if (!streamed)
-    return base::fail(
-        CommandError{streamed.error().code, printer.ended(streamed.error().message)});
-  return base::fail(failed(printer.ended("the server ended the watch")));
+  while (true) {
+    const std::string began_at = printer.last_id();
+    if (!began_at.empty()) query = Query{{"since", began_at}};
+    printer.begin_stream();
+    const auto streamed = context.client.stream(
+        "/watch", query, [&printer](std::string_view bytes) { return printer.take(bytes); });
+    if (printer.finished()) return base::Ok{};
+    if (!printer.can_resume() || !context.client.connection().leave_streaming_node()) {
+      const CommandError why = streamed ? failed("the server ended the watch") : streamed.error();
+      return base::fail(CommandError{why.code, printer.ended(why.message)});
+    }
+    if (printer.last_id() == began_at) context.io.pause();
+  }
 }
 
 }  // namespace

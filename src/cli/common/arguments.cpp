@@ -19,7 +19,8 @@ const std::vector<OptionSpec>& global_options() {
       {"db", 0, "DIR", "data directory", {}, "ipam-data", "IPAM_DB_PATH"},
       {"cluster", 0, "",
        "connect to the cluster node on this machine", {}, "", "IPAM_CLUSTER_MODE"},
-      {"server", 0, "URL", "URL of the server to connect to", {}, "", "IPAM_SERVER"},
+      {"server", 0, "URL", "URL of the server, or the comma-separated URLs of several cluster "
+                           "nodes to try in turn", {}, "", "IPAM_SERVER"},
       {"ca-cert", 0, "FILE", "verify the server's certificate with the CA certificate in this file "
                              "instead of the system's CAs", {}, "",
        "IPAM_CA_CERT"},

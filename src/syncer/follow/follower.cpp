@@ -1,1 +1,118 @@
 #include "syncer/follow/follower.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+#include "cli/client/event_stream.hpp"
+#include "syncer/follow/stop_signals.hpp"
+
+namespace syncer {
+
+namespace {
+
+// One wait() stops reading after this many bytes. The rest stays in the socket, so that a slow
+// caller slows the server down instead of using more memory.
+constexpr std::size_t wakeup_bytes_max = std::size_t{4} << 20;
+
+}  // namespace
+
+struct Follower::State {
+  explicit State(cli::Client& followed) : client(followed) {}
+
+  void lose(std::string reason) {
+    body = nullptr;
+    failure = std::move(reason);
+    client.connection().leave_streaming_node();
+  }
+
+  // Adds the complete events to `wakeup`.
+  void take(std::string_view bytes, Wakeup& wakeup) {
+    parser.feed(bytes);
+    while (auto event = parser.next()) {
+      if (event->type == "error") return lose(cli::reason_of_error_event(event->data));
+      // With view=touched, the opening id is ahead of the event that reports the missed changes.
+      const bool is_opening = std::exchange(is_new, false) && event->data.empty();
+      if (is_opening) opening_id = event->id;
+      if (event->data.empty() && event->id == opening_id) continue;
+      std::uint64_t id = 0;
+      std::from_chars(event->id.data(), event->id.data() + event->id.size(), id);
+      wakeup.revision = std::max(wakeup.revision, id);
+      if (!event->data.empty()) wakeup.events.push_back(std::move(event->data));
+    }
+    if (parser.too_large()) lose("the server's response is not a valid event stream");
+  }
+
+  // Waits for the first event until `deadline`, and then takes only what has already arrived.
+  void read(Clock::time_point deadline, Wakeup& wakeup) {
+    std::size_t bytes = 0;
+    while (body) {
+      const auto piece = body->read(wakeup.events.empty() ? deadline : Clock::now());
+      if (!piece) return lose(piece.error().message);
+      take(piece->bytes, wakeup);
+      if (body && piece->is_last) return lose("the server ended the watch");
+      bytes += piece->bytes.size();
+      const bool has_enough = piece->bytes.empty() || bytes >= wakeup_bytes_max;
+      if (has_enough && (!wakeup.events.empty() || Clock::now() >= deadline)) return;
+    }
+  }
+
+  cli::Client& client;
+  const StopSignals signals;
+  const cli::WaitLimits limits{.interrupt = signals.descriptor()};
+  std::unique_ptr<cli::BodyReader> body;  // It is null if there is no stream.
+  cli::EventStream parser;
+  bool is_new = false;  // The stream has not had an event yet.
+  std::string opening_id;
+  std::optional<std::string> failure;  // It has not been reported yet.
+  std::uint64_t revision = 0;
+};
+
+Follower::Follower(cli::Client& client) : state_(std::make_unique<State>(client)) {
+  client.connection().limit_waits(state_->limits);
+}
+
+Follower::~Follower() { state_->client.connection().limit_waits({}); }
+
+void Follower::follow(std::uint64_t revision, const cli::Query& query) {
+  State& state = *state_;
+  state.body = nullptr;
+  state.parser = {};
+  state.is_new = true;
+  state.opening_id.clear();
+  state.failure.reset();
+  state.revision = revision;
+  cli::Query parameters{{"since", std::to_string(revision)}};
+  parameters.insert(parameters.end(), query.begin(), query.end());
+  auto body = state.client.open("/watch", parameters);
+  if (body)
+    state.body = std::move(*body);
+  else
+    state.lose(body.error().message);
+}
+
+Wakeup Follower::wait(Clock::time_point deadline) {
+  State& state = *state_;
+  Wakeup wakeup{.revision = state.revision};
+  if (state.body && !is_stopping())
+    state.read(deadline, wakeup);
+  else if (!state.failure)
+    state.limits.sleep_until(deadline);
+  if (is_stopping()) return {.kind = Wakeup::Kind::stop, .revision = state.revision};
+  state.revision = wakeup.revision;
+  // The events that arrived before a failure are delivered first.
+  if (!wakeup.events.empty()) {
+    wakeup.kind = Wakeup::Kind::changes;
+  } else if (state.failure) {
+    wakeup.kind = Wakeup::Kind::lost;
+    wakeup.reason = std::move(*state.failure);
+    state.failure.reset();
+  }
+  return wakeup;
+}
+
+bool Follower::is_stopping() const { return state_->limits.are_reached(); }
+
+}  // namespace syncer

@@ -14,7 +14,7 @@ TEST_CASE("man prints the page of the whole, of a command, or all commands as da
   CHECK(world.run({"man"}) == 0);
   CHECK(world.out.starts_with(".TH \"IPAM\" \"1\""));
   CHECK(world.out.find(".B IPAM_SERVER\nsame as \\-\\-server URL: "
-                       "URL of the server to connect to\n") !=
+                       "URL of the server, or the comma") !=
         std::string::npos);
   CHECK(world.run({"man", "network", "add"}) == 0);
   CHECK(world.out.find(".B ipam network add\n\\fICIDR\\fR\n") != std::string::npos);

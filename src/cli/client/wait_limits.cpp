@@ -1,0 +1,30 @@
+#include "cli/client/wait_limits.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+
+namespace cli {
+
+std::optional<std::string> WaitLimits::wait(int descriptor, short events,
+                                            Clock::time_point until) const {
+  constexpr std::chrono::hours poll_time_max{1};  // poll(2) takes its milliseconds as an int.
+  while (true) {
+    const auto now = Clock::now();
+    if (now >= deadline) return "the deadline for the request has passed";
+    const auto end = std::clamp<Clock::time_point>(std::min(until, deadline), now,
+                                                   now + poll_time_max);
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - now);
+    std::array<pollfd, 2> polled{{{descriptor, events, 0}, {interrupt, POLLIN, 0}}};
+    const int ready = ::poll(polled.data(), polled.size(), static_cast<int>(left.count()));
+    if (ready < 0 && errno != EINTR) return std::strerror(errno);
+    if (polled[1].revents != 0) return "interrupted by a signal";
+    if (ready > 0) return std::nullopt;
+    if (ready == 0 && Clock::now() >= until) return std::string(wait_timed_out);
+  }
+}
+
+}  // namespace cli

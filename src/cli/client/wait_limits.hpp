@@ -1,0 +1,29 @@
+// The conditions that end a blocking wait before its own timeout.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace cli {
+
+// The reason that WaitLimits::wait() returns if only its own time has run out.
+inline constexpr std::string_view wait_timed_out = "timed out";
+
+struct WaitLimits {
+  using Clock = std::chrono::steady_clock;
+
+  Clock::time_point deadline = Clock::time_point::max();
+  // Every wait ends while this descriptor is readable. It is -1 if there is none.
+  int interrupt = -1;
+
+  // Waits until `descriptor` is ready for the poll(2) `events`, or returns why it is not. With the
+  // descriptor -1, it only waits.
+  std::optional<std::string> wait(int descriptor, short events, Clock::time_point until) const;
+  // Returns false if the deadline or an interrupt ended the sleep.
+  bool sleep_until(Clock::time_point until) const { return wait(-1, 0, until) == wait_timed_out; }
+  bool are_reached() const { return !sleep_until(Clock::now()); }
+};
+
+}  // namespace cli

@@ -1,0 +1,25 @@
+// Catches SIGTERM and SIGINT for as long as it lives. A process has at most one at a time.
+#pragma once
+
+#include <csignal>
+
+namespace syncer {
+
+class StopSignals {
+ public:
+  // Throws std::system_error if the process has no free descriptor.
+  StopSignals();
+  StopSignals(const StopSignals&) = delete;
+  StopSignals& operator=(const StopSignals&) = delete;
+  ~StopSignals();
+
+  // This descriptor becomes readable when a signal arrives, and it stays readable.
+  int descriptor() const { return descriptor_; }
+
+ private:
+  int descriptor_;
+  struct sigaction earlier_terminate_ {};
+  struct sigaction earlier_interrupt_ {};
+};
+
+}  // namespace syncer
