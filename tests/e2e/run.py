@@ -20,7 +20,7 @@ import harness  # noqa: E402
 import jobs  # noqa: E402
 
 MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_input',
-           'terminal',
+           'terminal', 'failover',
            'cluster_script', 'balancers', 'openapi', 'watch', 'contest', 'leases', 'clocks',
            'restarts', 'drills', 'rolling', 'disks', 'histories', 'shells', 'packaging',
            'installing', 'reference', 'documents', 'importing', 'exporting', 'monitoring', 'security',

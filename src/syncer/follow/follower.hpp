@@ -30,14 +30,14 @@ struct Wakeup {
 
 class Follower {
  public:
-  // `client` outlives the follower. SIGTERM and SIGINT are caught for as long as the follower lives.
+  // `client` outlives the follower. SIGTERM and SIGINT are caught while the follower lives.
   explicit Follower(cli::Client& client);
   Follower(const Follower&) = delete;
   Follower& operator=(const Follower&) = delete;
   ~Follower();
 
-  // Follows /watch after `revision`, with the further parameters in `query`, and replaces any earlier
-  // stream. A failure is reported by the next wait().
+  // Follows /watch after `revision`, with the further parameters in `query`, and replaces any
+  // earlier stream. A failure is reported by the next wait().
   void follow(std::uint64_t revision, const cli::Query& query = {});
 
   // Returns as soon as something happens. Without a stream, it waits for the deadline or a signal.

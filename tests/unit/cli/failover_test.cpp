@@ -1,0 +1,181 @@
+#include <doctest/doctest.h>
+
+#include "api/core/route_table.hpp"
+#include "cli/client/failover_connection.hpp"
+#include "cli/client/resend.hpp"
+#include "cli/target.hpp"
+#include "world.hpp"
+
+namespace {
+
+using FailureKind = cli::ConnectionError::Kind;
+
+// The results of the attempts, in order. A positive number is an HTTP status.
+constexpr int refuses = -1;
+constexpr int breaks = -2;
+constexpr int breaks_in_body = -3;
+
+struct ScriptedCluster {
+  class Member : public cli::Connection {
+   public:
+    Member(ScriptedCluster& cluster, std::string name)
+        : cluster_(cluster), name_(std::move(name)) {}
+    World::Answer perform(const http::Request& request) override {
+      return stream(request, Wait::usual, [](std::string_view) { return true; });
+    }
+    World::Answer stream(const http::Request& request, Wait, const TakeBytes& take) override {
+      cluster_.tried += name_;
+      const std::string* const key = request.header("Idempotency-Key");
+      cluster_.keys.push_back(key != nullptr ? *key : "");
+      REQUIRE_FALSE(cluster_.script.empty());
+      const int result = cluster_.script.front();
+      cluster_.script.pop_front();
+      if (result > 0) return http::Response{result, "application/json", {}, "{}", {}};
+      if (result != refuses) take(result == breaks_in_body ? "x" : "");
+      return base::fail(cli::ConnectionError{
+          result == refuses ? FailureKind::not_reachable : FailureKind::no_answer,
+          name_ + " failed"});
+    }
+
+   private:
+    ScriptedCluster& cluster_;
+    std::string name_;
+  };
+
+  explicit ScriptedCluster(std::deque<int> results, std::chrono::seconds retry_time = {})
+      : script(std::move(results)), connection(members(), {.retry_time = retry_time, .pause = {}}) {
+  }
+  std::vector<cli::FailoverConnection::Node> members() {
+    std::vector<cli::FailoverConnection::Node> nodes;
+    for (const char* name : {"a", "b", "c"})
+      nodes.push_back({name, std::make_unique<Member>(*this, name)});
+    return nodes;
+  }
+
+  std::deque<int> script;
+  std::string tried;
+  std::vector<std::string> keys;
+  cli::FailoverConnection connection;
+  cli::Client client{connection, "a,b,c", ""};
+};
+
+bool warns_of_doubt(const cli::CommandError& error) {
+  return error.message.find("may or may not") != std::string::npos;
+}
+
+}  // namespace
+
+TEST_CASE("a read goes to the next node, and the node that worked is remembered") {
+  for (const int failure : {refuses, breaks, 502, 503, 504}) {
+    ScriptedCluster cluster({failure, 200, 404});
+    CHECK(cluster.client.get("/networks").ok());
+    CHECK(cluster.client.get("/networks").error().message == "b returned 404 Not Found");
+    CHECK(cluster.tried == "abb");
+    CHECK(cluster.keys[0].empty());
+  }
+}
+
+TEST_CASE("a write keeps its key through an election, and the next write has another") {
+  ScriptedCluster cluster({breaks, 503, 504, refuses, 201, 201}, std::chrono::seconds(60));
+  CHECK(cluster.client.post("/allocations", {}).ok());
+  CHECK(cluster.client.post("/allocations", {}).ok());
+  REQUIRE(cluster.tried == "abcabb");
+  CHECK(cluster.keys[0].size() == 32);
+  CHECK(std::ranges::count(cluster.keys, cluster.keys[0]) == 5);
+  CHECK(cluster.keys[5] != cluster.keys[0]);
+}
+
+TEST_CASE("a write without a key is repeated only if it was certainly not applied") {
+  for (const char* path : {"/tokens", "/cluster/nodes", "/cluster/transfer-leader"}) {
+    for (const int failure : {breaks, 502, 504}) {
+      ScriptedCluster cluster({failure});
+      CHECK(warns_of_doubt(cluster.client.post(path, {}).error()));
+      CHECK(cluster.keys == std::vector<std::string>{""});
+    }
+    ScriptedCluster cluster({refuses, 503, 201});
+    CHECK(cluster.client.post(path, {}).ok());
+  }
+}
+
+TEST_CASE("every writing route of the API is known to honor the key or not") {
+  for (const api::Route& route : api::route_table()) {
+    http::Request request;
+    request.method = route.method;
+    request.path = "/api/v1" + std::string(route.pattern);
+    CAPTURE(request.path);
+    const bool is_read = route.method == http::Method::get || route.reads_data;
+    const bool has_no_key = route.pattern.starts_with("/cluster/") || route.pattern == "/tokens";
+    CHECK(cli::is_read_only(request) == is_read);
+    CHECK(cli::honors_idempotency_key(request) == (!is_read && !has_no_key));
+  }
+}
+
+TEST_CASE("the error names every node and tells whether the write may have been applied") {
+  ScriptedCluster down({refuses, refuses, refuses}, std::chrono::seconds(60));
+  cli::CommandError error = down.client.post("/allocations", {}).error();
+  CHECK(error.code == cli::ExitCode::not_reachable);
+  CHECK(error.message.starts_with("a failed; b failed; c failed"));
+
+  ScriptedCluster leaderless({refuses, 503, 503});
+  error = leaderless.client.post("/allocations", {}).error();
+  CHECK(error.code == cli::ExitCode::failed);
+  CHECK(error.message == "a failed; b returned 503; c returned 503");
+
+  for (const int later : {refuses, 401, 429, 500, 503}) {
+    ScriptedCluster cluster({breaks, later, later});
+    error = cluster.client.post("/allocations", {}).error();
+    CHECK(error.code == cli::ExitCode::failed);
+    CHECK(warns_of_doubt(error));
+  }
+  ScriptedCluster full({breaks, 409});
+  CHECK_FALSE(warns_of_doubt(full.client.post("/allocations", {}).error()));
+}
+
+TEST_CASE("an import keeps its own key and does not repeat an exhausted failover") {
+  ScriptedCluster cluster({breaks, 503, 503});
+  const auto answer =
+      cluster.client.post_exactly_once(cli::text_post("/import", "", "text/csv", ""), "k", [] {});
+  CHECK(warns_of_doubt(answer.error()));
+  CHECK(cluster.keys == std::vector<std::string>{"k", "k", "k"});
+}
+
+TEST_CASE("a stream is not restarted after its first bytes") {
+  ScriptedCluster cluster({breaks, breaks_in_body});
+  CHECK_FALSE(cluster.client.stream("/export", {}, [](std::string_view) { return true; }).ok());
+  CHECK(cluster.tried == "ab");
+}
+
+TEST_CASE("--server and IPAM_SERVER take a list of URLs") {
+  World world;
+  world.environment["IPAM_SERVER"] = "a:1, http://b:2";
+  world.answer(503, "{}");
+  world.answer(200, "[]");
+  CHECK(world.run({"network", "list"}) == 0);
+  CHECK(world.opened == std::vector<std::string>{"server http://a:1", "server http://b:2"});
+  CHECK(world.run({"network", "list", "--server", "a:1,b"}) == 2);
+  CHECK(world.err == "Error: --server 'b' has no port\n");
+  CHECK(world.run({"network", "list", "--server", ","}) == 2);
+}
+
+TEST_CASE("watch resumes after the last complete event, also past a node that lacks the events") {
+  World world;
+  world.answer(200, "id: 4\n\nid: 5\ndata: {\"revision\":5}\n\nid: 6\ndata: {\"rev");
+  world.answer_problem(410, "compacted");
+  world.answer(200, "id: 5\n\nid: 6\ndata: {\"revision\":6}\n\n");
+  CHECK(world.run({"watch", "--count", "2", "--output", "json", "--server", "a:1,b:1,c:1"}) == 0);
+  CHECK(world.out == "{\"revision\":5}\n{\"revision\":6}\n");
+  CHECK(world.requests.back() == "GET /api/v1/watch?since=5");
+}
+
+TEST_CASE("a command that needs a server never opens the database") {
+  cli::Hooks hooks;
+  hooks.has_database = [](const std::string&) { return true; };
+  hooks.server_of = [](const std::string&) { return std::optional<cli::RunningServer>(); };
+  const cli::Environment environment{
+      [](const std::string&) { return std::optional<std::string>(); }};
+  const auto arguments = cli::parse_arguments(cli::CommandSpec{"sync", ""}, {});
+  const auto target = cli::choose_target(*arguments, environment, hooks, false, true);
+  REQUIRE_FALSE(target.ok());
+  CHECK(target.error().code == cli::ExitCode::not_reachable);
+  CHECK(target.error().message.find("start one with `ipam server`") != std::string::npos);
+}
