@@ -4,11 +4,15 @@
 
 #include <memory>
 
+#include "api/core/problems.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/mac.hpp"
 
 namespace api {
 namespace {
+
+constexpr std::string_view mac_on_block =
+    "a block of addresses cannot have a MAC address. Allocate each address separately";
 
 struct VlanLink {
   ipam::VlanId id = {};
@@ -38,6 +42,10 @@ std::optional<std::string> read_mac_field(Fields& fields) {
     fields.complain(Problem::invalid_field,
                     fmt::format("\"mac\" must be a MAC address such as 00:1c:c4:78:ec:46, not {}",
                                 quoted(text)));
+  if (mac && !ipam::is_interface_mac(*mac))
+    fields.complain(Problem::invalid_field,
+                    fmt::format("\"mac\" must be the address of one interface, but {} is a "
+                                "multicast or all-zero address", *mac));
   return mac;
 }
 
@@ -115,6 +123,23 @@ void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch) {
   if (!fields.given("mac")) return;
   put_metadata_field(fields, (patch ? *patch : patch.emplace()).entries, ipam::mac_key,
                      read_mac_field(fields));
+}
+
+void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command) {
+  if (command.count > 1 && !(command.options && command.options->scattered) &&
+      read_mac_field(fields))
+    fields.complain(Problem::invalid_field, std::string(mac_on_block));
+}
+
+Write refusing_mac_on_block(Fields& fields, Write write) {
+  if (!read_mac_field(fields)) return write;
+  write.prepare = [](const ipam::StateMachine& state, ipam::CommandVersion,
+                     ipam::Command& command) -> std::optional<http::Response> {
+    const auto allocation = state.allocation(std::get<ipam::UpdateAllocation>(command.body).id);
+    if (!allocation || allocation->first == allocation->last) return std::nullopt;
+    return problem(Problem::invalid_field, mac_on_block);
+  };
+  return write;
 }
 
 Write warning_of_duplicate_mac(const Fields& fields, Write write) {

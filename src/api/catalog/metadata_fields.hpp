@@ -21,6 +21,10 @@ Write keeping_vlan_name(Fields& fields, Write write);
 
 void read_mac(Fields& fields, ipam::Metadata& metadata);
 void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
+// Only a single address can have `mac`. The first function checks a new allocation, and the second
+// an UpdateAllocation that was read from `fields`.
+void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
+Write refusing_mac_on_block(Fields& fields, Write write);
 // If the request sets `mac`, the response gets a Warning header when another allocation in the
 // network has that address. It is not in the body, because a retry must get its first body.
 Write warning_of_duplicate_mac(const Fields& fields, Write write);

@@ -131,6 +131,7 @@ Body create_allocation(const Call& call) {
   command.tags = fields->tags("tags");
   command.ttl_seconds = read_ttl(*fields);
   command.options = read_options(*fields);
+  refuse_mac_on_block(*fields, command);
   if (command.ttl_seconds && command.options && command.options->expires_at)
     fields->complain(Problem::invalid_field, "give ttl or expires_at, not both");
   const bool dry_run = fields->boolean("dry_run").value_or(false);

@@ -36,6 +36,12 @@ std::optional<std::string> parse_mac(std::string_view text) {
   return mac;
 }
 
+// The lowest bit of the first byte marks a multicast address.
+bool is_interface_mac(std::string_view mac) {
+  return std::string_view("02468ace").find(mac[1]) != std::string_view::npos &&
+         mac != "00:00:00:00:00:00";
+}
+
 std::optional<std::string> mac_of(const Allocation& allocation) {
   const std::string* const text = find_value(metadata_of(allocation), mac_key);
   return text != nullptr ? parse_mac(*text) : std::nullopt;

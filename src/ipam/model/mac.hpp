@@ -14,6 +14,9 @@ namespace ipam {
 // case, with any colons, hyphens, dots or spaces between them, and six groups without leading
 // zeros as macOS prints them.
 std::optional<std::string> parse_mac(std::string_view text);
+// Returns false for a multicast address and for 00:00:00:00:00:00, which no interface can have.
+// REQUIRES: parse_mac() returned the text.
+bool is_interface_mac(std::string_view mac);
 // Returns nullopt if the allocation has no `metadata.mac`, or one that is not a MAC address.
 std::optional<std::string> mac_of(const Allocation& allocation);
 
