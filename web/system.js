@@ -123,7 +123,13 @@ export async function showSystem(element) {
           make('div', {class: 'buttons'}, save('Export CSV', 'export?format=csv', 'ipam.csv'),
               save('Export JSON', 'export?format=json', 'ipam.json'),
               save('Export hosts file', 'export?format=hosts', 'hosts'),
-              save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST')))));
+              save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST')),
+          make('p', {class: 'quiet'},
+              'A file for a DHCP server covers the networks of the default VRF that have the ' +
+            'tag "dhcp".'),
+          make('div', {class: 'buttons'}, save('Export for Kea', 'export?format=kea', 'ipam.json'),
+              save('Export for dnsmasq', 'export?format=dnsmasq', 'dnsmasq.hosts'),
+              save('Export for dhcpd', 'export?format=dhcpd', 'ipam.conf')))));
   const timer = setInterval(() => {
     if (!status.isConnected) clearInterval(timer);
     else if (document.visibilityState === 'visible') void showStatus();

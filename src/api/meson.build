@@ -15,7 +15,7 @@ api_sources = files(
   'routes/subnets.cpp', 'routes/system.cpp', 'routes/tokens.cpp', 'routes/transactions.cpp',
   'routes/vrfs.cpp', 'routes/watch.cpp', 'watch/change_places.cpp', 'watch/touched_watch.cpp',
   'watch/watch_event.cpp', 'watch/watch_hub.cpp', 'watch/watch_ring.cpp',
-  'routes/export_rows.cpp',
+  'export/export_rows.cpp',
   'catalog/catalog_json.cpp', 'catalog/catalog_reads.cpp', 'catalog/catalog_routes.cpp',
   'catalog/catalog_view.cpp', 'catalog/labels.cpp', 'catalog/metadata_fields.cpp',
   'catalog/vlan_groups.cpp', 'catalog/vlans.cpp',
@@ -23,7 +23,8 @@ api_sources = files(
   'filter/candidates.cpp', 'filter/filter.cpp', 'filter/where.cpp', 'query/search_terms.cpp',
   'routes/bulk.cpp', 'routes/fields.cpp',
   'history/object_changes.cpp', 'history/history.cpp', 'history/undo.cpp',
-  'filter/search_text.cpp', 'routes/import_report.cpp')
+  'filter/search_text.cpp', 'routes/import_report.cpp',
+  'export/dhcp_export.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

@@ -182,7 +182,8 @@ const OperationText operations[] = {
      "INVALID_PARAMETER INVALID_ARGUMENT BODY_TOO_LARGE NETWORK_EXISTS ADDRESS_IN_USE "
      "CHILD_HOLDS_ALLOCATIONS NETWORK_NOT_FOUND VRF_NOT_FOUND IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/export",
-     "Export data as CSV, JSON, an Excel workbook, a hosts file or a DNS zone file", "", 200,
+     "Export data as CSV, JSON, a workbook, a hosts file, a DNS zone or a DHCP configuration",
+     "", 200,
      "@text/csv application/x-ndjson text/plain text/dns "
      "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
      "INVALID_PARAMETER INVALID_CIDR VRF_NOT_FOUND NETWORK_NOT_FOUND"},
@@ -399,7 +400,9 @@ const FieldText parameters[] = {
     {"actor", R"({"type":"string"})", "Return only changes made by this user", R"("system")"},
     {"dry_run", R"({"type":"boolean","default":false})",
      "Report the expected result without changing anything", "true"},
-    {"format", R"({"type":"string","default":"json","enum":["json","csv","xlsx","hosts","zone"]})",
+    {"format",
+     R"({"type":"string","default":"json",)"
+     R"("enum":["json","csv","xlsx","hosts","zone","kea","dnsmasq","dhcpd"]})",
      "The file format", R"("json")"},
     {"encoding", R"({"type":"string"})",
      "The character encoding of a non-Unicode file, by any name that iconv knows",
@@ -536,6 +539,9 @@ const FieldText parameters[] = {
      R"("active","container","reserved","deprecated"]})",
      "Return only results with this status. allocated, released and expired apply to "
      "allocations, and the other values apply to networks", ""},
+    {"/export tag", R"({"type":"string"})",
+     "Export only objects with this tag. For kea, dnsmasq and dhcpd, it selects the networks, and "
+     "the default is dhcp", R"("production")"},
     {"tag", R"({"type":"string"})", "Return only results with this tag", R"("production")"},
     {"vlan", R"({"type":"string"})", "Return only results with this VID", R"("120")"},
     {"vlan_group", R"({"type":"string"})", "Return only results in this VLAN group", R"("Campus")"},

@@ -26,6 +26,9 @@ transfer_sources += files('devices/clouds.cpp', 'devices/inventory.cpp', 'device
   'devices/readers.cpp', 'devices/windows_dhcp.cpp', 'devices/xml_tree.cpp',
   'devices/zone_file.cpp')
 
+# Exports for DHCP servers.
+transfer_sources += files('dhcp/export_writer.cpp')
+
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])
 transfer = declare_dependency(link_with: transfer_lib,

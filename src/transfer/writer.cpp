@@ -201,6 +201,9 @@ std::optional<ExportFormat> parse_export_format(std::string_view text) {
   if (text == "hosts") return ExportFormat::hosts;
   if (text == "zone") return ExportFormat::zone;
   if (text == "xlsx") return ExportFormat::xlsx;
+  if (text == "kea") return ExportFormat::kea;
+  if (text == "dnsmasq") return ExportFormat::dnsmasq;
+  if (text == "dhcpd") return ExportFormat::dhcpd;
   return std::nullopt;
 }
 
@@ -208,6 +211,9 @@ std::string_view media_type(ExportFormat format) {
   switch (format) {
     case ExportFormat::csv: return "text/csv; charset=utf-8";
     case ExportFormat::json: return "application/x-ndjson";
+    case ExportFormat::kea:  // Its comments are not JSON.
+    case ExportFormat::dnsmasq:
+    case ExportFormat::dhcpd:
     case ExportFormat::hosts: return "text/plain; charset=utf-8";
     case ExportFormat::zone: return "text/dns";
     case ExportFormat::xlsx:

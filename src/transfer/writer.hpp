@@ -19,8 +19,17 @@ enum class ExportFormat : std::uint8_t {
   hosts,  // hosts(5)
   zone,   // a master file of RFC 1035 §5, of a forward or a reverse zone
   xlsx,   // an Excel workbook with the columns of csv
+  kea,    // the value of subnet4 in Kea's configuration
+  dnsmasq,  // a file for dhcp-hostsfile
+  dhcpd,    // host declarations for ISC dhcpd
 };
-inline constexpr std::string_view export_format_names = "csv, json, xlsx, hosts or zone";
+inline constexpr std::string_view export_format_names =
+    "csv, json, xlsx, hosts, zone, kea, dnsmasq or dhcpd";
+// dhcp/export_writer.hpp writes these formats.
+inline bool is_dhcp_format(ExportFormat format) {
+  return format == ExportFormat::kea || format == ExportFormat::dnsmasq ||
+         format == ExportFormat::dhcpd;
+}
 std::optional<ExportFormat> parse_export_format(std::string_view text);
 std::string_view media_type(ExportFormat format);
 
@@ -33,7 +42,7 @@ enum class ForWhom : std::uint8_t { people, programs };
 
 class Writer {
  public:
-  // REQUIRES: the format is not zone or xlsx, which ZoneWriter and XlsxWriter write.
+  // REQUIRES: the format is csv, json or hosts. The others have their own writers.
   explicit Writer(ExportFormat format, ForWhom readers = ForWhom::people)
       : format_(format), readers_(readers) {}
 

@@ -44,7 +44,7 @@ LAYERS = {
 # The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
 SUBFOLDERS = {
     'ipam': ('model', 'index', 'rules', 'undo'),
-    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'routes'),
+    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'export', 'routes'),
     'cli': ('common', 'client', 'support', 'commands'),
     'syncer': ('follow', 'dns', 'dhcp'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
@@ -57,6 +57,7 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 # the files named; they alone see asio there.
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
+                  r'src/syncer/dhcp/(?:config_text|decisions|kea_base)\.|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'
                   r'src/http/(?!session|server|spawn|handler))')
 

@@ -12,11 +12,13 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/export/dhcp_export.hpp"
+#include "api/export/export_rows.hpp"
 #include "api/filter/filter.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
-#include "api/routes/export_rows.hpp"
 #include "ipam/pinned_view.hpp"
+#include "transfer/dhcp/export_writer.hpp"
 
 namespace api {
 
@@ -210,6 +212,9 @@ std::string file_name(const WantedExport& wanted) {
     case transfer::ExportFormat::json: return "ipam.ndjson";
     case transfer::ExportFormat::hosts: return "hosts";
     case transfer::ExportFormat::xlsx: return "ipam.xlsx";
+    case transfer::ExportFormat::kea: return "ipam.json";
+    case transfer::ExportFormat::dnsmasq: return "dnsmasq.hosts";
+    case transfer::ExportFormat::dhcpd: return "ipam.conf";
     case transfer::ExportFormat::zone: break;
   }
   std::string name = wanted.zone.name + ".zone";
@@ -217,9 +222,10 @@ std::string file_name(const WantedExport& wanted) {
   return name;
 }
 
-// hosts(5) and DNS know one address space: the default VRF's where none is named.
+// hosts(5), DNS and DHCP know one address space: the default VRF's where none is named.
 bool knows_vrfs(transfer::ExportFormat format) {
-  return format != transfer::ExportFormat::hosts && format != transfer::ExportFormat::zone;
+  return format != transfer::ExportFormat::hosts && format != transfer::ExportFormat::zone &&
+         !transfer::is_dhcp_format(format);
 }
 
 base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
@@ -262,6 +268,14 @@ http::Response render_export(const ipam::StateMachine& state, const Caller& call
   auto selection = selection_of(state, caller, wanted);
   if (!selection) return selection.error();
   http::Response response = with_file_headers({}, wanted);
+  if (transfer::is_dhcp_format(wanted.format)) {
+    const std::vector<std::string>& tags = wanted.filter.tags;
+    auto source = dhcp_export(state, wanted.format, selection->vrf.value_or(ipam::vrf_default),
+                              tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front());
+    if (!source) return source.error();
+    response.stream = *std::move(source);
+    return response;
+  }
   response.stream = std::make_shared<ExportSource>(state, *std::move(selection),
                                                    file_of(wanted, state.counters().now));
   return response;
@@ -440,6 +454,13 @@ base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query
   return zone;
 }
 
+// A DHCP server needs complete subnets, because it would lease an address that a filter hides.
+bool is_dhcp_selection(const WantedExport& wanted) {
+  Filter others = wanted.filter;
+  others.tags.clear();
+  return !wanted.network && !wanted.within && others.is_empty() && wanted.filter.tags.size() <= 1;
+}
+
 }  // namespace
 
 Body export_rows(const Call& call) {
@@ -474,6 +495,9 @@ Body export_rows(const Call& call) {
   wanted.filter = *std::move(filter);
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
+  if (transfer::is_dhcp_format(wanted.format) && (*moment || !is_dhcp_selection(wanted)))
+    return Answer{invalid_parameter("an export for a DHCP server contains complete subnets as they "
+                                    "are now, so select them only by VRF and by one tag")};
   if (*moment && !wanted.filter.vlan_ids.empty())
     return Answer{invalid_parameter("vlan_id cannot be combined with at in an export. Filter by "
                                     "vlan and site instead")};

@@ -53,6 +53,7 @@ CommandResult export_rows(Context& context) {
     query.emplace_back("network_id", *id);
   }
   for (const auto& [option, parameter] : {std::pair{"vrf", "vrf"},
+                                          {"tag", "tag"},
                                           {"within", "within"},
                                           {"zone", "zone"},
                                           {"name-server", "name_server"},
@@ -86,10 +87,14 @@ std::vector<Command> export_commands() {
         "Export networks, allocations and VLANs to standard output.",
         {},
         {{"format", 'f', "FORMAT",
-          "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file) or "
-          "zone (a DNS zone file). ipam import restores the data from json, csv and xlsx",
-          {"json", "csv", "xlsx", "hosts", "zone"}},
+          "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file), "
+          "zone (a DNS zone file), or kea, dnsmasq or dhcpd (a file for that DHCP server). "
+          "ipam import restores the data from json, csv and xlsx",
+          {"json", "csv", "xlsx", "hosts", "zone", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
+         {"tag", 0, "TAG",
+          "export only objects with this tag. For a DHCP server, it selects the networks, and the "
+          "default is dhcp"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          at_option(),
@@ -107,6 +112,7 @@ std::vector<Command> export_commands() {
           "with --format csv: do not add an apostrophe before values that a spreadsheet would "
           "treat as formulas"}},
         {"ipam export --format csv > ipam.csv", "ipam export --format xlsx > ipam.xlsx",
+         "ipam export --format kea > /etc/kea/ipam.json",
          "ipam export --format zone --zone example.com > example.com.zone",
          "ipam export --format zone --zone 2.0.192.in-addr.arpa --domain example.com "
          "> 192.0.2.zone"}},

@@ -10,6 +10,7 @@
 #include "base/stable_sort.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/lines.hpp"
+#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/fields.hpp"
 
 namespace transfer::devices {
@@ -36,6 +37,9 @@ void extend_list(std::string& list, std::string_view separator, std::string_view
   if (!list.empty()) list += separator;
   list += item;
 }
+
+// Other ranges hold virtual addresses, or may serve a VPN.
+bool is_dhcp_pool(const Span& pool) { return pool.reason == "DHCP"; }
 
 // Sorts the spans and joins those that overlap.
 std::vector<Span> united(std::vector<Span> spans) {
@@ -262,8 +266,11 @@ void Inventory::finish_pools() {
                 fmt::format("{}-{}", to_string(span.range.first), to_string(span.range.last)));
     pools = subtracted(pools, outside);
   }
-  for (const Span& pool : pools)
-    findings_.add(pool.line, ReservationRow{{}, pool.range.first, pool.range.last, pool.reason});
+  for (const Span& pool : pools) {
+    ReservationRow row{{}, pool.range.first, pool.range.last, pool.reason};
+    if (is_dhcp_pool(pool)) row.tags = {std::string(dhcp::dhcp_tag)};
+    findings_.add(pool.line, std::move(row));
+  }
 }
 
 void Inventory::finish_host(const ipam::Address& at, const Entry& entry) {
@@ -295,6 +302,9 @@ void Inventory::finish() {
     if (network_of(single.address) == nullptr)
       add_network(single.line, {single.address, ipam::bits_of(single.address.family)}, {});
   choose_gateways();
+  for (const Span& pool : pools_)
+    if (Network* const network = network_of(pool.range.first); network && is_dhcp_pool(pool))
+      network->row.tags = {std::string(dhcp::dhcp_tag)};
   for (auto& entry : networks_) {
     NetworkRow& row = entry.second.row;
     const auto device = row.metadata.find("interface");

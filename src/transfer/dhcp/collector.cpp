@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/model/timestamp.hpp"
+#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
 
@@ -227,6 +228,7 @@ void Collector::write(std::uint64_t line, Subnet& subnet) {
   std::vector<Field> fields = std::move(subnet.fields);
   fields.push_back({"type", "network", {}});
   fields.push_back({"cidr", ipam::to_string(subnet.prefix), {}});
+  fields.push_back({"tags", std::string(dhcp_tag), {}});
   if (subnet.is_implied) fields.push_back({"implied", "true", {}});
   if (state.gateway) fields.push_back({"gateway", ipam::to_string(*state.gateway), {}});
   fields.push_back({"", state.other_routers, state.gateway ? "more routers" : "routers"});
@@ -247,6 +249,7 @@ void Collector::write(std::uint64_t line, const Pool& pool) {
     fields.push_back({"start", ipam::to_string(part.first), {}});
     fields.push_back({"end", ipam::to_string(part.last), {}});
     fields.push_back({"reason", is_first ? pool.reason : "DHCP", {}});
+    if (pool.is_leased) fields.push_back({"tags", std::string(dhcp_tag), {}});
     add_object(std::move(fields), line, findings_);
   }
 }
@@ -292,7 +295,8 @@ void Collector::write(std::uint64_t line, const Router& router) {
   if (state != nullptr && state->gateway == *parsed) return;
   const bool has_network =
       state != nullptr || outside_blocks_.contains(block_around(*parsed, usual_length));
-  if (has_network && !is_recorded(*parsed)) write(line, Pool{.range = alone, .reason = "router"});
+  if (has_network && !is_recorded(*parsed))
+    write(line, Pool{.range = alone, .reason = "router", .is_leased = false});
   if (state != nullptr) return;
   findings_.warn(line, fmt::format("the router {} is in no subnet that the file declares, so it "
                                    "was {}: set the gateway of its network manually",
@@ -305,7 +309,9 @@ void Collector::write(std::uint64_t line, const Mention& mention) {
   const SubnetState* const state = subnet_of(named.first);
   const bool is_inside = state != nullptr && state->subnet->prefix.contains(named.last);
   if (mention.is_delegated) {
-    if (is_inside) return write(line, Pool{.range = named, .reason = "DHCP prefix delegation"});
+    if (is_inside)
+      return write(line,
+                   Pool{.range = named, .reason = "DHCP prefix delegation", .is_leased = false});
     findings_.ignore(mention.setting);
     return findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the "
                                             "file and were not imported: add a network for them",

@@ -28,6 +28,7 @@ struct Pool {
   std::vector<Field> fields = {};
   std::string reason = "DHCP";
   bool is_filler = false;  // It covers only the addresses that the other pools leave.
+  bool is_leased = true;   // The server leases its addresses, so it gets the tag of a pool.
 };
 
 struct Host {

@@ -54,6 +54,7 @@ TEST_CASE("dnsmasq: hosts in all notations; a mask of a range says which network
   CHECK(hosts_of(all) ==
         "10.0.0.9 \n10.0.0.10 3com\n2001:db8::10 3com\n10.0.0.11 bert\n10.0.0.12 \n");
   CHECK(all.rows[0].object == Object(NetworkRow{.prefix = *ipam::parse_prefix("10.0.0.0/24"),
+                                                .tags = {"dhcp"},
                                                 .is_implied = true}));
   CHECK(std::get<NetworkRow>(all.rows[2].object).prefix == *ipam::parse_prefix("2001:db8::/64"));
   CHECK(metadata_of(all, 4) == ipam::Metadata{{"mac", "00:1c:c4:78:ec:46 00:1c:c4:78:ec:47"}});

@@ -1,4 +1,4 @@
-#include "api/routes/export_rows.hpp"
+#include "api/export/export_rows.hpp"
 
 #include <utility>
 

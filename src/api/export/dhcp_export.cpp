@@ -1,0 +1,149 @@
+#include "api/export/dhcp_export.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "api/core/list_reader.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/text.hpp"
+#include "ipam/index/catalog.hpp"
+#include "ipam/pinned_view.hpp"
+#include "transfer/dhcp/export_writer.hpp"
+
+namespace api {
+namespace {
+
+bool carries_tag(const auto& object, std::string_view tag) {
+  return std::ranges::find(object.tags, tag) != object.tags.end();
+}
+
+class DhcpSource final : public http::BodySource {
+ public:
+  DhcpSource(const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
+             std::string tag)
+      : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format) {
+    writer_.begin(out_);
+  }
+
+  void next(std::function<void(Piece)> done) override {
+    if (is_cancelled_ || !plan_.is_valid()) return done({{}, After::broken});
+    for (left_ = list_visits_max; left_ > 0 && stage_ != Stage::done;) {
+      --left_;
+      step();
+    }
+    done({std::exchange(out_, {}), stage_ == Stage::done ? After::end : After::more});
+  }
+  void cancel() override { is_cancelled_ = true; }
+
+ private:
+  // The networks of a subnet are visited twice, because the writer needs all pools first.
+  enum class Stage : std::uint8_t { search, pools, allocations, output, done };
+
+  void step() {
+    if (stage_ == Stage::output) {
+      if (!writer_.write_more(out_)) stage_ = Stage::search;
+      return;
+    }
+    const ipam::Network* const network = next_network();
+    if (stage_ == Stage::search) return search(network);
+    if (network != nullptr && subnet_.contains(network->prefix)) return read(*network);
+    if (stage_ == Stage::pools) next_ = subnet_;
+    stage_ = stage_ == Stage::pools ? Stage::allocations : Stage::output;
+  }
+
+  // Networks are sorted by address, and a network comes before its children.
+  const ipam::Network* next_network() const {
+    ipam::NetworkId found;
+    plan_.visit_networks_from(vrf_, next_, [&found](const ipam::Network& network) {
+      found = network.id;
+      return false;
+    });
+    return found ? plan_.network(found) : nullptr;
+  }
+
+  void pass(const ipam::Network& network) {
+    next_ = {network.prefix.base, network.prefix.length + 1};
+  }
+
+  void search(const ipam::Network* network) {
+    if (network == nullptr) {
+      writer_.end(out_);
+      stage_ = Stage::done;
+    } else if (carries_tag(*network, tag_)) {
+      writer_.open_subnet(out_, *network);
+      subnet_ = network->prefix;
+      stage_ = Stage::pools;
+    } else {
+      pass(*network);
+    }
+  }
+
+  void read(const ipam::Network& network) {
+    const ipam::U128 from = resume_at_.value_or(network.prefix.base.value);
+    resume_at_.reset();
+    if (stage_ == Stage::pools) {
+      plan_.visit_reservations_in(network.id, from, [this](const ipam::Reservation& reservation) {
+        if (!has_time_for(reservation.first)) return false;
+        if (carries_tag(reservation, transfer::dhcp::dhcp_tag)) writer_.add_pool(reservation);
+        return true;
+      });
+    } else {
+      plan_.visit_allocations_in(network.id, from, [this](const ipam::Allocation& allocation) {
+        if (!has_time_for(allocation.first)) return false;
+        writer_.add_allocation(allocation);
+        return true;
+      });
+    }
+    if (resume_at_) return;
+    const auto gateway = network.gateway();
+    if (gateway && stage_ == Stage::allocations) writer_.add_gateway(*gateway);
+    pass(network);
+  }
+
+  // If this returns false, the next piece begins with the object at this address.
+  bool has_time_for(const ipam::Address& first) {
+    if (left_ == 0) {
+      resume_at_ = first.value;
+      return false;
+    }
+    --left_;
+    return true;
+  }
+
+  const ipam::PinnedView plan_;
+  const ipam::VrfId vrf_;
+  const std::string tag_;
+  transfer::dhcp::ExportWriter writer_;
+  std::string out_;
+  std::size_t left_ = 0;  // The number of steps and objects that still fit into this piece.
+  Stage stage_ = Stage::search;
+  ipam::Prefix subnet_;
+  ipam::Prefix next_;  // The next network is not less than this.
+  std::optional<ipam::U128> resume_at_;
+  bool is_cancelled_ = false;
+};
+
+}  // namespace
+
+base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
+    const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
+    const std::string& tag) {
+  bool is_found = false;
+  state.catalog().terms(ipam::Table::networks).visit(ipam::Term::tag(tag), 0, [&](auto id) {
+    const ipam::Network* const network = state.network(ipam::NetworkId(id));
+    is_found = network != nullptr && network->vrf == vrf &&
+               network->prefix.base.family == ipam::Family::ipv4 && carries_tag(*network, tag);
+    return !is_found;
+  });
+  if (!is_found)
+    return base::fail(problem(
+        Problem::network_not_found,
+        fmt::format("no IPv4 network in the VRF {} has the tag {}. Add that tag to the networks "
+                    "that the DHCP server serves, or choose another tag or VRF",
+                    quoted(state.vrf(vrf)->name), quoted(tag))));
+  return std::shared_ptr<http::BodySource>(std::make_shared<DhcpSource>(state, format, vrf, tag));
+}
+
+}  // namespace api
