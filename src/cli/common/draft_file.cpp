@@ -65,6 +65,23 @@ bool DraftFile::fail(const std::string& file, std::string_view what) {
   return false;
 }
 
+bool DraftFile::inherit_access() {
+  if (!error_.empty()) return false;
+  struct stat old{};
+  if (::stat(file_.c_str(), &old) != 0) {
+    if (errno != ENOENT) return fail(file_, "read");
+    return ::fchmod(descriptor_, 0644) == 0 || fail(draft_, "written");
+  }
+  // Only root can give a file away. Anybody else must at least keep it readable for its readers.
+  const bool is_readable =
+      ::fchown(descriptor_, old.st_uid, old.st_gid) == 0 ||
+      (::fchown(descriptor_, static_cast<uid_t>(-1), old.st_gid) == 0 &&
+       (old.st_mode & S_IRGRP) != 0) ||
+      (old.st_mode & S_IROTH) != 0;
+  if (!is_readable) return fail(draft_, fmt::format("given the owner and group of {}", file_));
+  return ::fchmod(descriptor_, old.st_mode & 0777) == 0 || fail(draft_, "written");
+}
+
 bool DraftFile::write(std::string_view bytes) {
   if (!error_.empty()) return false;
   while (!bytes.empty()) {

@@ -20,6 +20,9 @@ class DraftFile {
   const std::string& draft() const { return draft_; }  // "FILE.part"
   // The first failure of any of these, as a text for the user; from then on nothing is done.
   const std::string& error() const { return error_; }
+  // The draft is private to its owner. This gives it the owner, group and mode of the file that it
+  // will replace, or the mode 0644 if there is none, so that another service can read it.
+  bool inherit_access();
   bool write(std::string_view bytes);
   bool sync();
   // REQUIRES: sync(). Without `replace` a file of that name is an error. A pipe or a device

@@ -1,0 +1,88 @@
+#include "syncer/dhcp/config_text.hpp"
+
+#include <algorithm>
+
+#include "base/ascii.hpp"
+#include "ipam/model/mac.hpp"
+#include "transfer/dhcp/export_writer.hpp"
+#include "transfer/dhcp/kea_parser.hpp"
+#include "transfer/dhcp/syntax.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+constexpr std::ptrdiff_t mac_colons = 5;
+constexpr std::string_view token_ends = " \t\r\n\"#/,;{}[]?=";
+
+std::size_t string_bytes(std::string_view text) {
+  std::size_t end = 1;
+  while (end < text.size() && text[end] != '"' && text[end] != '\n')
+    end += text[end] == '\\' ? 2 : 1;
+  return std::min(end + 1, text.size());
+}
+
+// Visits each word, quoted string and punctuation mark outside comments. Kea's comments include
+// those of the other two servers.
+void visit_tokens(std::string_view text, const std::function<void(std::string_view)>& visit) {
+  while (!text.empty()) {
+    std::size_t bytes = transfer::dhcp::kea_blank_bytes(text);
+    if (bytes == 0) {
+      bytes = text.front() == '"'
+                  ? string_bytes(text)
+                  : std::clamp<std::size_t>(text.find_first_of(token_ends), 1, text.size());
+      visit(text.substr(0, bytes));
+    }
+    text.remove_prefix(bytes);
+  }
+}
+
+bool is_quoted(std::string_view token) {
+  return token.size() >= 2 && token.front() == '"' && token.back() == '"';
+}
+
+std::string_view unquoted(std::string_view token) {
+  return is_quoted(token) ? token.substr(1, token.size() - 2) : token;
+}
+
+}  // namespace
+
+std::vector<std::string> hosts_in(std::string_view text) {
+  std::vector<std::string> macs;
+  visit_tokens(text, [&macs](std::string_view token) {
+    if (std::ranges::count(token, ':') != mac_colons) return;
+    if (auto mac = ipam::parse_mac(unquoted(token))) macs.push_back(*std::move(mac));
+  });
+  std::ranges::sort(macs);
+  return macs;
+}
+
+std::vector<std::string> left_out_in(std::string_view text) {
+  using transfer::dhcp::left_out_comment;
+  std::vector<std::string> comments;
+  for (const std::string_view line : transfer::dhcp::parts_of(text, "\n"))
+    if (line.starts_with(left_out_comment))
+      comments.emplace_back(line.substr(left_out_comment.size()));
+  return comments;
+}
+
+std::optional<std::string> with_include_replaced(
+    std::string_view configuration, const std::function<bool(std::string_view)>& is_file,
+    std::string_view replacement) {
+  std::string result;
+  std::size_t copied = 0;
+  bool follows_include = false;
+  visit_tokens(configuration, [&](std::string_view token) {
+    if (follows_include && is_quoted(token) && is_file(unquoted(token))) {
+      const auto quote = static_cast<std::size_t>(token.data() - configuration.data());
+      result += configuration.substr(copied, quote + 1 - copied);
+      result += replacement;
+      copied = quote + token.size() - 1;
+    }
+    follows_include = base::lower_case(token) == "include";
+  });
+  if (copied == 0) return std::nullopt;
+  result += configuration.substr(copied);
+  return result;
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,65 @@
+#include "syncer/dhcp/decisions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+#include "syncer/dhcp/config_text.hpp"
+#include "transfer/dhcp/syntax.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+constexpr std::string_view last_success_gauge = "ipam_dhcp_last_success_timestamp_seconds";
+
+std::string gauge_text(std::string_view name, std::string_view help, std::int64_t value) {
+  return fmt::format("# HELP {0} {1}\n# TYPE {0} gauge\n{0} {2}\n", name, help, value);
+}
+
+}  // namespace
+
+base::Result<base::Ok, std::string> check_removals(std::string_view present,
+                                                   std::string_view wanted) {
+  const std::vector<std::string> hosts = hosts_in(present);
+  std::vector<std::string> removed;
+  std::ranges::set_difference(hosts, hosts_in(wanted), std::back_inserter(removed));
+  if (removed.size() <= unguarded_removals_max || removed.size() * 2 <= hosts.size())
+    return base::Ok{};
+  return base::fail(fmt::format("the new file would remove {} of {} hosts. Check --vrf and --tag. "
+                                "If the removal is intended, run the command with --once --force",
+                                removed.size(), hosts.size()));
+}
+
+void Schedule::round_ended(Round round, Time now) {
+  ended_ = now;
+  if (round != Round::unchanged) earliest_ = now + pause;
+  next_ = now + (round == Round::no_export ? pause : interval);
+}
+
+void Schedule::plan_changed() { next_ = std::min(next_, earliest_); }
+
+// The pause prevents a busy loop if exports succeed while the stream keeps failing.
+void Schedule::stream_lost() { next_ = std::min(next_, ended_ + pause); }
+
+std::string metrics_text(const Gauges& gauges) {
+  return gauge_text("ipam_dhcp_in_sync",
+                    "1 if the last round left the DHCP server equal to the address plan.",
+                    gauges.is_in_sync ? 1 : 0) +
+         gauge_text("ipam_dhcp_hosts", "The number of hosts in the DHCP server's file.",
+                    static_cast<std::int64_t>(gauges.hosts)) +
+         gauge_text(last_success_gauge, "The time of the last successful round.",
+                    gauges.last_success_seconds);
+}
+
+std::int64_t last_success_in(std::string_view metrics) {
+  for (const std::string_view line : transfer::dhcp::parts_of(metrics, "\n")) {
+    const auto words = transfer::dhcp::parts_of(line, " ");
+    if (words.size() == 2 && words[0] == last_success_gauge)
+      return transfer::dhcp::decimal_of(words[1]).value_or(0);
+  }
+  return 0;
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,58 @@
+// Decides what a round of `ipam dhcp sync` does, when the next one starts and what the metrics say.
+// Pure.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+
+namespace syncer::dhcp {
+
+// Up to this many hosts can always be removed at once, so that small networks need no --force.
+inline constexpr std::size_t unguarded_removals_max = 10;
+
+// Refuses a new file that lacks more than half of the present hosts. A host is identified by its
+// MAC address, so a new IP address is not a removal.
+base::Result<base::Ok, std::string> check_removals(std::string_view present,
+                                                   std::string_view wanted);
+
+// Says when the next round starts. Times count from any fixed moment.
+class Schedule {
+ public:
+  using Time = std::chrono::milliseconds;
+  // Kea drops requests while it reloads, so reloads are spaced out. Retries use the same pause.
+  static constexpr Time pause = std::chrono::seconds(5);
+  // A round without any event notices changes to the local files.
+  static constexpr Time interval = std::chrono::seconds(60);
+
+  enum class Round : std::uint8_t {
+    unchanged,  // The file was already correct.
+    attempted,  // The DHCP server was checked or reloaded, successfully or not.
+    no_export,
+  };
+  void round_ended(Round round, Time now);
+  void plan_changed();
+  void stream_lost();
+  Time next_round() const { return next_; }
+
+ private:
+  Time ended_{0};
+  Time earliest_{0};
+  Time next_{0};
+};
+
+struct Gauges {
+  bool is_in_sync = false;
+  std::size_t hosts = 0;
+  std::int64_t last_success_seconds = 0;  // Seconds since 1970, or 0 before the first success.
+};
+// Returns the Prometheus text format.
+std::string metrics_text(const Gauges& gauges);
+// Returns the time of the last success in such a text, or 0.
+std::int64_t last_success_in(std::string_view metrics);
+
+}  // namespace syncer::dhcp

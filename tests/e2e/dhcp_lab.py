@@ -1,0 +1,92 @@
+"""A bridge with real DHCP servers and a real client, for the tests and the benchmark.
+
+The caller must be root in network and mount namespaces of its own, with an empty /run.
+"""
+import json
+import os
+import shutil
+import socket
+
+from harness import Skip, private_network, wait_until
+
+KEA_SOCKET = '/run/kea/kea4-ctrl-socket'
+
+
+def need_programs(env, *names):
+    if not private_network() or os.geteuid() != 0:
+        raise Skip('it needs root and a private network namespace')
+    env.variables['PATH'] += ':/usr/sbin:/sbin'
+    for name in (*names, 'busybox'):
+        if not shutil.which(name, path=env.variables['PATH']):
+            raise Skip(f'{name} is not installed')
+
+
+def kea_command(name):
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(20)
+        connection.connect(KEA_SOCKET)
+        connection.sendall(json.dumps({'command': name}).encode())
+        return json.loads(connection.makefile('rb').read())
+
+
+class Lab:
+    """The bridge `lan` has the address 10.77.0.1/24. The DHCP server's file is `self.file`."""
+
+    def __init__(self, env, program):
+        need_programs(env, program)
+        self.env, self.file = env, env.path('generated')
+        os.chmod(env.directory, 0o755)  # dnsmasq gives up its privileges.
+        os.makedirs('/run/kea', 0o750)
+        for name in ('PIDFILE', 'LOCKFILE', 'CONTROL_SOCKET'):
+            env.variables[f'KEA_{name}_DIR'] = '/run/kea'
+        for command in ('link add lan type bridge', 'link set lan address 02:00:00:00:ff:01 up',
+                        'address add 10.77.0.1/24 dev lan', 'netns add client',
+                        'link add port type veth peer name eth0 netns client',
+                        'link set port master lan up', '-n client link set eth0 up'):
+            env.run(['ip', *command.split()])
+        self.write('bound.sh', '#!/bin/sh\n[ "$1" != bound ] || echo "$ip ${router:--}"\n')
+        os.chmod(env.path('bound.sh'), 0o755)
+        # Kea opens no socket on a bridge without a carrier.
+        wait_until('the bridge has a carrier',
+                   lambda: 'state UP' in env.run(['ip', 'link', 'show', 'lan']).stdout)
+
+    def write(self, name, text):
+        with open(self.env.path(name), 'w', encoding='utf-8') as file:
+            file.write(text)
+
+    def read(self, name):
+        with open(self.env.path(name), encoding='utf-8') as file:
+            return file.read()
+
+    def lease(self, mac, attempts=5):
+        """Returns the address and the router that a client with this MAC address gets, or ''."""
+        self.env.run(['ip', '-n', 'client', 'link', 'set', 'eth0', 'address', mac])
+        return self.env.run(['ip', 'netns', 'exec', 'client', 'busybox', 'udhcpc', '-i', 'eth0',
+                             '-f', '-q', '-n', '-t', str(attempts), '-T', '1',
+                             '-s', self.env.path('bound.sh')], expect=None).stdout.strip()
+
+    def address(self, mac, attempts=5):
+        return self.lease(mac, attempts).partition(' ')[0]
+
+    def configure_kea(self, interface='lan'):
+        """Returns the arguments of the matching sync command, as start_dnsmasq() does."""
+        settings = json.dumps({'Dhcp4': {
+            'interfaces-config': {'interfaces': [interface]},
+            'control-socket': {'socket-type': 'unix', 'socket-name': KEA_SOCKET},
+            'lease-database': {'type': 'memfile', 'persist': False}, 'subnet4': 'INCLUDE'}})
+        self.write('kea.conf', settings.replace('"INCLUDE"', f'<?include "{self.file}"?>'))
+        return ['dhcp', 'sync', 'kea', '--file', self.file, '--dhcp-config', 'kea.conf']
+
+    def start_kea(self):
+        kea = self.env.start('kea', ['kea-dhcp4', '-c', self.env.path('kea.conf')])
+        wait_until('Kea has started', lambda: kea_command('status-get'))
+        return kea
+
+    def start_dnsmasq(self, pool):
+        dnsmasq = self.env.start('dnsmasq', [
+            'dnsmasq', '-k', '-C', '/dev/null', '--port=0', '--interface=lan', '--no-ping',
+            '--log-facility=-', '--pid-file=', f'--dhcp-leasefile={self.env.path("leases")}',
+            f'--dhcp-range={pool},1h', f'--dhcp-hostsfile={self.file}'])
+        wait_until('dnsmasq has started', lambda: f'read {self.file}' in dnsmasq.log())
+        return ['dhcp', 'sync', 'dnsmasq', '--file', self.file,
+                '--reload', f'kill -HUP {dnsmasq.popen.pid}']

@@ -1,0 +1,114 @@
+// Tests the pure parts of `ipam dhcp sync`.
+#include "syncer/dhcp/decisions.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <boost/json.hpp>
+
+#include "syncer/dhcp/config_text.hpp"
+#include "syncer/dhcp/kea_base.hpp"
+
+using namespace syncer::dhcp;
+
+namespace {
+
+std::string host_lines(int from, int to, int subnet = 0) {
+  std::string text;
+  for (int i = from; i < to; ++i)
+    text += fmt::format("02:00:00:00:00:{:02x},10.0.{}.{}\n", i, subnet, i);
+  return text;
+}
+
+base::Result<std::string, std::string> merged_with(const std::string& base_text) {
+  const std::string exported = R"([{"id": 1, "subnet": "10.0.0.0/24",
+    "option-data": [{"name": "routers", "data": "10.0.0.1"}],
+    "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []}])";
+  return merge_with_base(exported, "base",
+                         [&](std::string_view path) -> base::Result<std::string, std::string> {
+                           if (path == "base") return base_text;
+                           if (path == "more") return std::string(R"({"subnet": "10.9.0.0/24"})");
+                           return base::fail(std::string("missing"));
+                         });
+}
+
+}  // namespace
+
+TEST_CASE("hosts are found in all three formats, but not in comments") {
+  CHECK(hosts_in("02:00:00:00:00:02,10.0.0.2\nid:ipam-10.0.0.3,10.0.0.3\n# 02:00:00:00:00:09\n"
+                 "host a { hardware ethernet 2:0:0:0:0:A; } /* 02:00:00:00:00:08 */\n"
+                 R"({"hw-address":"02:00:00:00:00:01"} // "02:00:00:00:00:07")") ==
+        std::vector<std::string>{"02:00:00:00:00:01", "02:00:00:00:00:02", "02:00:00:00:00:0a"});
+}
+
+TEST_CASE("a removal is refused if it takes more than half of the hosts and more than ten") {
+  CHECK(check_removals(host_lines(0, 10), "").ok());
+  CHECK_FALSE(check_removals(host_lines(0, 11), "").ok());
+  CHECK(check_removals(host_lines(0, 40), host_lines(0, 20)).ok());
+  CHECK(check_removals(host_lines(0, 40), host_lines(0, 19)).error().find("21 of 40") !=
+        std::string::npos);
+  // Other hosts do not make up for the removed ones, but a renumbered host still exists.
+  CHECK_FALSE(check_removals(host_lines(0, 40), host_lines(40, 90)).ok());
+  CHECK(check_removals(host_lines(0, 40), host_lines(0, 40, 1)).ok());
+}
+
+TEST_CASE("only active includes of the file are replaced") {
+  const auto replaced = [](std::string_view text) {
+    return with_include_replaced(text, [](std::string_view path) { return path == "/a"; }, "/b")
+        .value_or("none");
+  };
+  CHECK(replaced(R"({"x": "#/a", "subnet4": <?include "/a"?>})") ==
+        R"({"x": "#/a", "subnet4": <?include "/b"?>})");
+  CHECK(replaced("include \"/a.key\";\ninclude\n\"/a\";") ==
+        "include \"/a.key\";\ninclude\n\"/b\";");
+  CHECK(replaced("# include \"/a\";\n/* <?include \"/a\"?> */ filename \"/a\";") == "none");
+  CHECK(replaced("include \"/a") == "none");
+}
+
+TEST_CASE("reloads are five seconds apart, and a quiet plan is compared every minute") {
+  using std::chrono::seconds;
+  Schedule schedule;
+  schedule.round_ended(Schedule::Round::attempted, seconds(100));
+  CHECK(schedule.next_round() == seconds(160));
+  schedule.plan_changed();
+  CHECK(schedule.next_round() == seconds(105));
+  schedule.round_ended(Schedule::Round::unchanged, seconds(106));
+  schedule.plan_changed();
+  CHECK(schedule.next_round() <= seconds(106));
+  schedule.round_ended(Schedule::Round::unchanged, seconds(110));
+  schedule.stream_lost();
+  CHECK(schedule.next_round() == seconds(115));
+  schedule.round_ended(Schedule::Round::no_export, seconds(115));
+  CHECK(schedule.next_round() == seconds(120));
+}
+
+TEST_CASE("the time of the last success is read back from the metrics") {
+  CHECK(last_success_in(metrics_text({true, 7, 1'800'000'000})) == 1'800'000'000);
+  CHECK(last_success_in("") == 0);
+}
+
+TEST_CASE("a base entry keeps its settings and gets the pools, hosts and router of the plan") {
+  const auto text = merged_with(R"([ // Kea allows comments and extra commas.
+    <?include "more"?>,
+    {"subnet": "10.0.0.1/24", "id": 7, "t1-percent": 0.5, "comment": "a \"b\"",
+     "option-data": [{"name": "domain-name", "data": "lan"}],
+     "pools": [{"pool": "10.0.0.0/25"}], "reservations": [{"hostname": "old"}]},])");
+  REQUIRE(text.ok());
+  CHECK(boost::json::parse(*text) == boost::json::parse(R"([
+    {"subnet": "10.0.0.1/24", "id": 7, "t1-percent": 0.5, "comment": "a \"b\"",
+     "option-data": [{"name": "domain-name", "data": "lan"},
+                     {"name": "routers", "data": "10.0.0.1"}],
+     "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []},
+    {"subnet": "10.9.0.0/24"}])"));
+  const auto with_router =
+      merged_with(R"([{"subnet": "10.0.0.0/24", "option-data": [{"code": 3, "data": "x"}]}])");
+  CHECK(with_router->find("routers") == std::string::npos);
+  CHECK(with_router->find(R"("id": 1)") != std::string::npos);
+}
+
+TEST_CASE("a base file that is not a complete list of subnets is refused") {
+  for (const char* const text : {"", "{}", "[1]", "[] []", "[{}", R"([<?include "absent"?>])"}) {
+    CAPTURE(text);
+    CHECK(merged_with(text).error().starts_with("base"));
+  }
+}

@@ -1,0 +1,75 @@
+// Tests replacing a DHCP server's file in a temporary folder. A shell command stands in for the
+// server, and appends the file to a log at each reload.
+#include "syncer/dhcp/installer.hpp"
+
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <filesystem>
+
+using namespace syncer::dhcp;
+
+namespace {
+
+class Site {
+ public:
+  Site() {
+    REQUIRE(::mkdtemp(folder_.data()) != nullptr);
+    server.file = folder_ + "/hosts";
+    server.reload_command = "cd " + folder_ + "; cat hosts >> log; ! grep bad hosts";
+  }
+  ~Site() {
+    std::error_code ec;
+    std::filesystem::remove_all(folder_, ec);
+  }
+  Site(const Site&) = delete;
+  Site& operator=(const Site&) = delete;
+
+  std::string reloads() const { return *read_file(folder_ + "/log"); }
+  bool is_pending() const { return std::filesystem::exists(server.file + ".reload"); }
+  int mode() const { return static_cast<int>(std::filesystem::status(server.file).permissions()); }
+
+  Server server;
+
+ private:
+  std::string folder_ = (std::filesystem::temp_directory_path() / "ipam-dhcp-XXXXXX").string();
+};
+
+}  // namespace
+
+TEST_CASE("a file is reloaded only if it has changed or a reload is pending") {
+  const Site site;
+  CHECK(*install(site.server, "a", false) == Installed::reloaded);
+  CHECK(*install(site.server, "a", false) == Installed::unchanged);
+  CHECK(site.reloads() == "a");
+  REQUIRE(replace_file(site.server.file + ".reload", "").ok());  // A crash leaves this behind.
+  CHECK(*install(site.server, "a", false) == Installed::reloaded);
+  CHECK(site.reloads() == "aa");
+  CHECK_FALSE(site.is_pending());
+}
+
+TEST_CASE("a new file is readable by everyone, and a replaced file keeps its mode") {
+  const Site site;
+  REQUIRE(install(site.server, "a", false).ok());
+  CHECK(site.mode() == 0644);
+  std::filesystem::permissions(site.server.file, static_cast<std::filesystem::perms>(0640));
+  REQUIRE(install(site.server, "b", false).ok());
+  CHECK(site.mode() == 0640);
+}
+
+TEST_CASE("a failed reload restores and reloads the previous file") {
+  const Site site;
+  REQUIRE(install(site.server, "a ", false).ok());
+  CHECK(install(site.server, "bad ", false).error().ends_with("exited with code 1\n  bad"));
+  CHECK(site.reloads() == "a bad a ");
+  CHECK_FALSE(site.is_pending());
+}
+
+TEST_CASE("the reload stays pending while Kea is not running") {
+  Site site;
+  site.server.reload_command.clear();
+  site.server.socket = site.server.file + ".socket";
+  CHECK(*install(site.server, "[]", false) == Installed::reload_pending);
+  CHECK(*read_file(site.server.file) == "[]");
+  CHECK(site.is_pending());
+}
