@@ -116,7 +116,8 @@ Description: IP address manager, standalone or as a Raft cluster
  nodes that keeps working when one of them fails.
  .
  ipam.service starts a standalone server, and ipam-cluster@N.service starts
- node N of a cluster.
+ node N of a cluster. ipam-dns-sync.service and ipam-dhcp-sync.service keep DNS
+ zones and DHCP reservations equal to the address plan.
 TEXT
 echo /etc/ipam/ipam.env >"$tree/DEBIAN/conffiles"
 
@@ -133,7 +134,8 @@ cat >"$tree/DEBIAN/prerm" <<'TEXT'
 #!/bin/sh
 set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
-  deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' >/dev/null || true
+  deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' \
+    ipam-dns-sync.service ipam-dhcp-sync.service >/dev/null || true
 fi
 TEXT
 cat >"$tree/DEBIAN/postrm" <<'TEXT'
@@ -141,7 +143,9 @@ cat >"$tree/DEBIAN/postrm" <<'TEXT'
 set -e
 if [ "$1" = purge ]; then
   # The links that `systemctl enable` made: it does not know units that are gone.
-  rm -f /etc/systemd/system/*.wants/ipam.service /etc/systemd/system/*.wants/ipam-cluster@*.service
+  rm -f /etc/systemd/system/*.wants/ipam.service /etc/systemd/system/*.wants/ipam-cluster@*.service \
+    /etc/systemd/system/*.wants/ipam-dns-sync.service \
+    /etc/systemd/system/*.wants/ipam-dhcp-sync.service
 fi
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   systemctl --system daemon-reload >/dev/null || true

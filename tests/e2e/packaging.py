@@ -10,7 +10,9 @@ import subprocess
 from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
 
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
-UNITS = ('ipam.service', 'ipam-cluster@.service')
+ROOT_EXPOSURE_MAX = '22'  # The DHCP synchronization must run as root to reload the DHCP server.
+SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
+UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS)
 
 
 def made(env, name):
@@ -80,6 +82,7 @@ def debian_package(env):
         check(holder in notices, f'the third-party notices lack {holder}')
     for script in ('postinst', 'prerm', 'postrm'):
         env.run(['sh', '-n', os.path.join(control, script)])
+    sync_units_are_opt_in(tree, control)
     links_lead_somewhere(tree)
     starts_with_its_settings(env, tree)
     if shutil.which('lintian'):
@@ -89,6 +92,25 @@ def debian_package(env):
                              seconds_max=300, expect=None).stdout
         check_equal(complaints, '', 'what lintian says')
     env.notes.append(f'{len(found)} files, {os.path.getsize(package)} bytes')
+
+
+def sync_units_are_opt_in(tree, control):
+    """The package does not enable the units, but it stops and disables them when it is removed."""
+    def read(*parts):
+        with open(os.path.join(*parts), encoding='utf-8') as file:
+            return file.read()
+    found = files_below(tree)
+    check(not [name for name in found if '.wants/' in name], 'the package enables a unit')
+    for unit in SYNC_UNITS:
+        check(unit not in read(control, 'postinst'), f'the installation starts {unit}')
+        for script in ('prerm', 'postrm'):
+            check(unit in read(control, script), f'{script} forgets {unit}')
+        text = read(tree, 'lib/systemd/system', unit)
+        check('--token' not in text, f'{unit} has the token on its command line')
+        settings = re.search(r'^EnvironmentFile=/etc/ipam/(.*)', text, re.M)[1]
+        page = re.search(r'^Documentation=man:(.*)\(1\)', text, re.M)[1]
+        for name in (f'doc/ipam/examples/dns-dhcp/{settings}', f'man/man1/{page}.1.gz'):
+            check(f'usr/share/{name}' in found, f'the package lacks {name}')
 
 
 def starts_with_its_settings(env, tree):
@@ -132,10 +154,11 @@ def systemd_units_are_valid_and_confined(env):
         path = env.path(name)
         with open(path, 'w', encoding='utf-8') as file:
             file.write(text.replace('/usr/bin/ipam', '/bin/true'))
-        done = env.run([analyze, 'verify', path], expect=None)
+        done = env.run([analyze, 'verify', '--man=no', path], expect=None)
         complaints = [line for line in done.stderr.split('\n') if name in line]
         check(not complaints, f'{unit}: {complaints}')
-        done = env.run([analyze, 'security', '--offline=true', f'--threshold={EXPOSURE_MAX}',
+        threshold = ROOT_EXPOSURE_MAX if unit == 'ipam-dhcp-sync.service' else EXPOSURE_MAX
+        done = env.run([analyze, 'security', '--offline=true', f'--threshold={threshold}',
                         '--no-pager', path], expect=None)
         line = next((line for line in done.stdout.split('\n') if 'Overall exposure' in line),
                     done.stderr)

@@ -1,0 +1,44 @@
+# Prometheus alert rules for `ipam dns sync` and `ipam dhcp sync`. docs/monitoring.md says how to collect
+# the metrics and what to do about each alert.
+# Test the rules with `promtool test rules ipam-sync-alerts-test.yml`.
+#
+# The metrics of a stopped service either stop changing or disappear. max_over_time() covers both cases.
+# An alert for metrics that have disappeared ends after one day.
+groups:
+  - name: ipam-sync
+    rules:
+      # The threshold is three times the default --interval. Raise it if you use a longer interval.
+      - alert: IpamDnsSyncStopped
+        expr: time() - max_over_time(ipam_dns_last_success_timestamp_seconds[1d]) > 900
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has not synchronized the zone {{ $labels.zone }} for more than 15 minutes"
+
+      - alert: IpamDnsOutOfSync
+        expr: ipam_dns_in_sync == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot update the zone {{ $labels.zone }}"
+
+      - alert: IpamDnsConflicts
+        expr: ipam_dns_conflicts > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Conflicts keep {{ $value }} of the planned records out of the zone {{ $labels.zone }}"
+
+      - alert: IpamDhcpSyncStopped
+        expr: time() - max_over_time(ipam_dhcp_last_success_timestamp_seconds[1d]) > 900
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has not synchronized its DHCP server for more than 15 minutes"
+
+      - alert: IpamDhcpOutOfSync
+        expr: ipam_dhcp_in_sync == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot update its DHCP server"
