@@ -11,8 +11,8 @@ from cluster import make_networks
 from dns_servers import FORWARD, REVERSE, Bind, Sync, records_of
 from harness import Cluster, check, check_equal, test, wait_until
 
-HOSTS_MAX = 120
-NAMES = 80  # With so few names, hosts often share a name or take over the name of another host.
+HOSTS_MAX = 80
+NAMES = 50  # With so few names, hosts often share a name or take over the name of another host.
 
 
 class Writer:

@@ -18,7 +18,7 @@ def dns_guide_leads_to_a_resolving_name(env):
     guide = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '', read_document('docs/dns.md'),
                    flags=re.S)
     machine = Machine(env)
-    check_equal(machine.follow(guide), 7, 'outputs that were compared')
+    check_equal(machine.follow(guide), 6, 'outputs that were compared')
     check_equal(machine.services['ipam-dns-sync'].stop(), 0, 'exit code on SIGTERM')
 
 

@@ -183,16 +183,16 @@ def dns_leaves_foreign_records_alone_and_adopts_identical_ones(env):
     # The process has not seen these records, so only its prerequisites can protect them.
     dns.update(f'add shared.{FORWARD} 300 A 203.0.113.2', f'add taken.{FORWARD} 60 A 203.0.113.3')
     foreign |= forward(records_of({'203.0.113.2': 'shared', '203.0.113.3': 'taken'}))
-    plan.name({'10.8.0.7': 'taken', '10.8.0.8': 'free'})
+    plan.name({'10.8.0.7': 'taken', '10.8.0.8': 'fresh'})
     conflicts.add((f'taken.{FORWARD}', 'A', '10.8.0.7'))
     dns.wait_for(foreign | plan.records() - conflicts, 'a name that was taken in the meantime')
 
     plan.run('network', 'release', '10.8.0.0/24', '--yes')
     foreign.remove((f'nas.{FORWARD}', 'A', '10.8.0.4'))
     dns.wait_for(foreign, 'only foreign records and the address of the name server remain')
-    dns.update(f'add free.{FORWARD} 300 A 10.8.0.8')
+    dns.update(f'add fresh.{FORWARD} 300 A 10.8.0.8')
     sync.once()
-    check_records(dns.records(), foreign | {(f'free.{FORWARD}', 'A', '10.8.0.8')},
+    check_records(dns.records(), foreign | {(f'fresh.{FORWARD}', 'A', '10.8.0.8')},
                   'zones after an administrator has added a former record again')
 
 
