@@ -101,7 +101,7 @@ def change_seconds(client: Client, dns_port: int, count: int) -> list[float]:
         elif kind == 1:
             client.expect(200, 'PATCH', path, {'hostname': name})
         else:
-            client.delete(path)
+            client.expect(204, 'POST', f'{path}/release')
             name = f'change{number - 1}'
         while resolves(dns_port, name) != (kind != 2):
             if time.monotonic() - start > WAIT_SECONDS_MAX:
