@@ -29,6 +29,9 @@ transfer_sources += files('devices/clouds.cpp', 'devices/inventory.cpp', 'device
 # Exports for DHCP servers.
 transfer_sources += files('dhcp/export_writer.cpp')
 
+# The naming rules that the zone export shares with `ipam dns sync`.
+transfer_sources += files('zone_record.cpp')
+
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])
 transfer = declare_dependency(link_with: transfer_lib,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/ascii.hpp"
+#include "transfer/zone_record.hpp"
 
 namespace transfer {
 
@@ -198,26 +199,18 @@ void ZoneWriter::begin(std::string& out) const {
 void ZoneWriter::write(std::string& out, const Object& object) {
   const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->hostname.empty()) return;
-  if (reverse_ && !reverse_->contains(row->first)) return;
-  std::string host = canonical_name(row->hostname);
-  if (host.find('.') == std::string::npos) {
-    if (options_.domain.empty()) return leave_out(out, *row, "has no domain");
-    host += "." + options_.domain;
-  }
-  const auto relative = without_suffix(host, options_.name);
-  // "*.apps.example.com" has addresses, but no address is called so.
-  const std::string_view name = std::string_view(host).substr(
-      !reverse_ && host.starts_with("*.") ? 2 : 0);
-  if (!reverse_ && !relative && is_domain_name(name)) return;  // of another zone
-  if (!is_host_name(name)) return leave_out(out, *row, "is not a valid host name");
+  const std::string host = qualified_name(row->hostname, options_.domain);
+  const auto record = zone_record(options_.name, reverse_, row->first, host);
+  if (!record) return;
+  if (!record->defect.empty()) return leave_out(out, *row, record->defect);
   if (reverse_) {
-    out += fmt::format("{}. IN PTR {}.\n", owner_of(row->first), host);
+    out += fmt::format("{}. IN PTR {}.\n", record->name, host);
     return;
   }
+  const auto relative = without_suffix(host, options_.name);
   has_server_address_ = has_server_address_ || host == options_.name_server;
   out += fmt::format("{} IN {} {}\n", relative->empty() ? "@" : *relative,
-                     row->first.family == ipam::Family::ipv4 ? "A" : "AAAA",
-                     ipam::to_string(row->first));
+                     row->first.family == ipam::Family::ipv4 ? "A" : "AAAA", record->value);
 }
 
 void ZoneWriter::end(std::string& out) const {
@@ -232,14 +225,6 @@ void ZoneWriter::end(std::string& out) const {
   const bool is_inside = !reverse_ && without_suffix(server, options_.name);
   if (is_server_named_ && is_inside && !has_server_address_)
     out += fmt::format("; BIND refuses this zone until a host has the name {}\n", server);
-}
-
-// In a part of a /24, whose name the address is not below.
-std::string ZoneWriter::owner_of(const ipam::Address& address) const {
-  const bool is_part = reverse_->length > 24 &&
-                       options_.name.find_first_of("/-") < options_.name.find('.');
-  if (!is_part) return reverse_name(address);
-  return fmt::format("{}.{}", static_cast<unsigned>(address.value) & 0xff, options_.name);
 }
 
 // What could end the line, and so the comment, is escaped.

@@ -15,7 +15,7 @@
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
-#include "transfer/zone.hpp"
+#include "transfer/zone_record.hpp"
 
 namespace transfer::devices {
 namespace {
@@ -97,19 +97,6 @@ std::string field_text(const ldns_rdf* field) {
   std::string result = text ? text.get() : "";
   if (result.ends_with('.')) result.pop_back();
   return result;
-}
-
-// Also reads the names of RFC 2317, which have one more label: 70.64/26.2.0.192.in-addr.arpa.
-std::optional<ipam::Address> address_of_pointer(const std::string& owner) {
-  std::string name = base::lower_case(owner);
-  constexpr std::ptrdiff_t classless_dots = 6;
-  if (name.ends_with(".in-addr.arpa") && std::ranges::count(name, '.') == classless_dots) {
-    const std::size_t dot = name.find('.');
-    name.erase(dot, name.find('.', dot + 1) - dot);
-  }
-  const auto prefix = reverse_prefix(name);
-  if (!prefix || prefix->length != ipam::bits_of(prefix->base.family)) return std::nullopt;
-  return prefix->base;
 }
 
 // Formats the "offset,width,base" of a $GENERATE substitution.
@@ -257,7 +244,7 @@ class ZoneFile {
 
   void add_pointer(std::uint64_t line, const std::string& owner, bool is_absolute,
                    const std::string& target) {
-    if (const auto address = address_of_pointer(owner))
+    if (const auto address = pointer_address(owner))
       return inventory_.add_host(line, *address, {target});
     const bool is_service = has_text(owner, "_");  // RFC 6763
     if (!is_absolute && !is_service)

@@ -1,0 +1,34 @@
+// Decides which DNS record a host has in a zone. The zone export and `ipam dns sync` share these
+// rules. Names are in lower case and have no final dot. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ipam/model/address.hpp"
+
+namespace transfer {
+
+struct ZoneRecord {
+  std::string name;
+  std::string value;
+  std::string_view defect = {};  // Says why the host must be left out. It is usually empty.
+};
+
+// Appends `domain`, which may be empty, to a hostname that has no dot.
+std::string qualified_name(std::string_view hostname, std::string_view domain);
+
+// Returns whether `name` is `zone` or lies below it.
+bool is_in_zone(std::string_view name, std::string_view zone);
+
+// Returns the address record or PTR record of a host, or nothing if the host belongs to another
+// zone. REQUIRES: `reverse` is reverse_prefix(zone), and `host` comes from qualified_name().
+std::optional<ZoneRecord> zone_record(std::string_view zone,
+                                      const std::optional<ipam::Prefix>& reverse,
+                                      const ipam::Address& address, std::string_view host);
+
+// Returns the address that an owner name in a reverse zone stands for.
+std::optional<ipam::Address> pointer_address(std::string_view owner);
+
+}  // namespace transfer
