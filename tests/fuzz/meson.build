@@ -12,6 +12,7 @@ fuzzers = [
   ['outcome', [ipam]],
   ['state_tags', [state]],
   ['event_stream', [cli]],
+  ['dns_sync', [syncer_dns]],
   ['tls', [net]],
   ['frame', [raft_transport]],
   ['message', [raft_transport]],

@@ -58,6 +58,7 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
                   r'src/syncer/dhcp/(?:config_text|decisions|kea_base)\.|'
+                  r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'
                   r'src/http/(?!session|server|spawn|handler))')
 

@@ -209,6 +209,7 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
   if (is_write) note_write(request, *answer);
   if (answer->status >= 200 && answer->status <= 299) return std::move(*answer);
   CommandError error = refused(*answer);
+  error.status = answer->status;
   // ipam's own 504 says what to do.
   if (is_in_doubt(*answer) && !answer->content_type.starts_with("application/problem+json"))
     error.message += doubt;

@@ -15,6 +15,7 @@ enum class ExitCode : int { ok = 0, failed = 1, usage = 2, not_reachable = 3 };
 struct CommandError {
   ExitCode code = ExitCode::failed;
   std::string message;
+  int status = 0;  // It is the HTTP status if the server refused the request.
 };
 
 inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }

@@ -1,7 +1,153 @@
 #include "syncer/dns/command.hpp"
 
-namespace syncer::dns {
+#include <fmt/format.h>
 
-std::vector<cli::Command> commands() { return {}; }
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+
+#include "ipam/model/address.hpp"
+#include "syncer/dns/runner.hpp"
+#include "transfer/zone.hpp"
+
+namespace syncer::dns {
+namespace {
+
+constexpr std::size_t key_file_bytes_max = 64 * 1024;
+constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
+// The bookmark is refreshed by a comparison, and it should not become much older than a day.
+constexpr std::uint64_t interval_seconds_max = 86'400;
+
+base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
+  std::ifstream in(file, std::ios::binary);
+  std::string text(key_file_bytes_max + 1, '\0');
+  if (in) in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!in.is_open() || in.bad())
+    return base::fail(cli::usage(fmt::format("cannot read the key file {}: {}. Check --key-file",
+                                             file, std::strerror(errno))));
+  const auto size = static_cast<std::size_t>(in.gcount());
+  auto key = parse_key_file(std::string_view(text).substr(0, size > key_file_bytes_max ? 0 : size));
+  if (!key)
+    return base::fail(cli::usage(fmt::format("cannot use the key file {}: {}", file, key.error())));
+  return *std::move(key);
+}
+
+base::Result<cli::Endpoint, std::string> parse_dns_server(const std::string& text) {
+  constexpr std::uint16_t dns_port = 53;
+  if (ipam::parse_address(text)) return cli::Endpoint{text, dns_port};
+  const bool has_port = text.find(':') != std::string::npos && !text.ends_with(']');
+  return cli::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, dns_port));
+}
+
+base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments& arguments) {
+  Options options;
+  for (const std::string& text : arguments.positionals()) {
+    const auto zone = transfer::parse_zone_name(text);
+    if (!zone)
+      return base::fail(cli::usage(fmt::format("invalid zone '{}': {}", text, zone.error())));
+    if (std::ranges::count(options.zones, *zone) == 0) options.zones.push_back(*zone);
+  }
+  if (arguments.has("once")) options.mode = Mode::once;
+  if (arguments.has("dry-run")) options.mode = Mode::dry_run;
+  options.resets = arguments.has("reset");
+  if (options.resets && options.mode == Mode::follow)
+    return base::fail(cli::usage("--reset requires --once or --dry-run"));
+  const auto number = [&arguments](const std::string& name, std::uint64_t fallback,
+                                   std::uint64_t minimum, std::uint64_t maximum) {
+    return cli::parse_number("--" + name, arguments.get(name).value_or(std::to_string(fallback)),
+                             minimum, maximum);
+  };
+  const auto ttl = number("ttl", options.ttl_seconds, 0, ttl_seconds_max);
+  const auto interval = number("interval", options.interval_ms / 1000, 1, interval_seconds_max);
+  const auto percent = number("max-deletions", options.deletions_percent_max, 0, 100);
+  for (const auto* const parsed : {&ttl, &interval, &percent})
+    if (!*parsed) return base::fail(cli::usage(parsed->error()));
+  options.ttl_seconds = static_cast<std::uint32_t>(*ttl);
+  options.interval_ms = static_cast<std::int64_t>(*interval) * 1000;
+  options.deletions_percent_max = *percent;
+  return options;
+}
+
+// Reads everything except the key, whose file may be a pipe that can be read only once.
+base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arguments& arguments) {
+  auto options = read_sync_options(arguments);
+  if (!options) return base::fail(options.error());
+  const auto server_text = arguments.get("dns-server");
+  if (!server_text)
+    return base::fail(cli::usage("--dns-server is required; give the primary server of the zones"));
+  if (!arguments.has("key-file"))
+    return base::fail(cli::usage("--key-file is required; create a key with `tsig-keygen ipam`"));
+  const auto server = parse_dns_server(*server_text);
+  if (!server)
+    return base::fail(cli::usage(fmt::format("--dns-server must be HOST or HOST:PORT, but '{}' {}",
+                                             *server_text, server.error())));
+  const auto forward = std::ranges::find_if(
+      options->zones, [](const std::string& zone) { return !transfer::reverse_prefix(zone); });
+  std::string domain = forward != options->zones.end() ? *forward : "";
+  if (const auto text = arguments.get("domain")) {
+    const auto parsed = transfer::parse_host_name(*text);
+    if (!parsed)
+      return base::fail(cli::usage(
+          fmt::format("--domain must be a domain name such as example.com, not '{}'", *text)));
+    domain = *parsed;
+  }
+  return Configuration{*std::move(options), *server, {}, arguments.get("vrf").value_or("default"),
+                       std::move(domain), arguments.get("metrics-file").value_or("")};
+}
+
+cli::CommandResult check_sync(const cli::Arguments& arguments) {
+  const auto configuration = read_configuration(arguments);
+  if (!configuration) return base::fail(configuration.error());
+  return base::Ok{};
+}
+
+cli::CommandResult perform_sync(cli::Context& context) {
+  Configuration configuration = *read_configuration(context.arguments);
+  auto key = read_key_file(context.arguments.get("key-file").value_or(""));
+  if (!key) return base::fail(key.error());
+  configuration.key = *std::move(key);
+  return run(context, configuration);
+}
+
+bool keeps_running(const cli::Arguments& arguments) {
+  return !arguments.has("once") && !arguments.has("dry-run");
+}
+
+cli::CommandSpec sync_spec() {
+  return {
+      "dns sync",
+      "Keep the A, AAAA and PTR records of DNS zones equal to the address plan.",
+      {{.name = "ZONE",
+        .help = "an existing forward or reverse zone, such as example.com or 10.in-addr.arpa",
+        .repeats = true}},
+      {{"dns-server", 0, "HOST[:PORT]", "primary DNS server of the zones (required)"},
+       {"key-file", 0, "FILE",
+        "TSIG key, as tsig-keygen prints it or as one line hmac-sha256:NAME:SECRET (required)"},
+       {"vrf", 0, "VRF", "VRF whose allocations are published", {}, "default"},
+       {"domain", 0, "NAME", "domain of hostnames without a dot (default: the first forward zone)"},
+       {"ttl", 0, "SECONDS", "TTL of new record sets", {}, "300"},
+       {"interval", 0, "SECONDS", "time between full comparisons of the zones", {}, "300"},
+       {"max-deletions", 0, "PERCENT",
+        "stop updating a zone if a change deletes more than 20 records and more than this share "
+        "of the records that ipam owns; 100 disables the check", {}, "50"},
+       {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"},
+       {"once", 0, "", "make one pass and exit, instead of following changes"},
+       {"dry-run", 0, "", "show what one pass would do, and change nothing"},
+       {"reset", 0, "",
+        "ignore the revision stored in the zones: adopt matching records and delete none "
+        "(requires --once or --dry-run)"}},
+      {"ipam dns sync example.com 10.in-addr.arpa --dns-server ns1.example.com --key-file ipam.key",
+       "ipam dns sync example.com --dns-server ns1.example.com --key-file ipam.key --dry-run"}};
+}
+
+}  // namespace
+
+std::vector<cli::Command> commands() {
+  return {{.spec = sync_spec(),
+           .check = check_sync,
+           .perform = perform_sync,
+           .needs_server = keeps_running}};
+}
 
 }  // namespace syncer::dns

@@ -1,0 +1,124 @@
+#include "syncer/dns/api_source.hpp"
+
+#include <fmt/format.h>
+
+#include "cli/common/arguments.hpp"
+#include "syncer/dns/plan_json.hpp"
+
+namespace syncer::dns {
+namespace {
+
+// The JSON tree of a page then takes a few megabytes.
+constexpr std::string_view page_objects = "5000";
+
+SourceError malformed_response() {
+  return {SourceError::Kind::failed,
+          "the response does not look like an ipam response; check the URL in --server"};
+}
+
+SourceError source_error(const cli::CommandError& error) {
+  constexpr int gone = 410;
+  if (error.code == cli::ExitCode::not_reachable)
+    return {SourceError::Kind::not_reachable, error.message};
+  return {error.status == gone ? SourceError::Kind::no_such_revision : SourceError::Kind::failed,
+          error.message};
+}
+
+}  // namespace
+
+base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
+                                                          const cli::Query& query) {
+  std::string body;
+  const auto response = client_.stream(path, query, [&body](std::string_view bytes) {
+    body += bytes;
+    return true;
+  });
+  if (!response) return base::fail(source_error(response.error()));
+  boost::system::error_code error;
+  Page page{boost::json::parse(
+      body, error, boost::json::make_shared_resource<boost::json::monotonic_resource>())};
+  if (error) return base::fail(malformed_response());
+  if (page.body.is_array()) {
+    const std::string* const header = response->header("X-Ipam-Revision");
+    const auto revision = cli::parse_number("", header != nullptr ? *header : "", 0, UINT64_MAX);
+    if (!revision) return base::fail(malformed_response());
+    page.revision = *revision;
+  }
+  if (const std::string* const link = response->header("Link")) {
+    constexpr std::string_view key = "cursor=";
+    const std::size_t found = link->rfind(key);
+    if (found != std::string::npos) page.cursor = link->substr(found + key.size());
+    page.cursor = page.cursor.substr(0, page.cursor.find_first_of("&>"));
+  }
+  return page;
+}
+
+std::optional<SourceError> ApiSource::read_list(
+    std::string_view path, const Plan& plan,
+    const std::function<bool(const boost::json::value&)>& take) {
+  std::string cursor;
+  do {
+    cli::Query query = {{"vrf", fmt::format("vrf-{}", plan.vrf())},
+                        {"at", std::to_string(plan.revision())},
+                        {"limit", std::string(page_objects)}};
+    if (!cursor.empty()) query.emplace_back("cursor", cursor);
+    const auto page = get(path, query);
+    if (!page) return page.error();
+    if (!page->body.is_array() || page->revision != plan.revision()) return malformed_response();
+    for (const boost::json::value& object : page->body.get_array())
+      if (!take(object)) return malformed_response();
+    cursor = page->cursor;
+  } while (!cursor.empty());
+  return std::nullopt;
+}
+
+base::Result<Plan, SourceError> ApiSource::fill(Plan plan) {
+  const auto load = [&plan](const auto& object) {
+    if (object) plan.load(*object);
+    return object.has_value();
+  };
+  auto error = read_list("/networks", plan, [&load](const boost::json::value& one) {
+    return load(read_network(one));
+  });
+  if (!error)
+    error = read_list("/allocations", plan, [&load](const boost::json::value& one) {
+      return load(read_allocation(one));
+    });
+  if (error) return base::fail(*std::move(error));
+  return plan;
+}
+
+base::Result<Plan, SourceError> ApiSource::current() {
+  const auto caller = get("/whoami", {});
+  if (!caller) return base::fail(caller.error());
+  if (!caller->body.is_object()) return base::fail(malformed_response());
+  const auto* const limits = caller->body.get_object().if_contains("vrfs");
+  if (limits != nullptr && limits->is_array() && !limits->get_array().empty())
+    return base::fail(SourceError{SourceError::Kind::failed,
+                                  "the token is limited to some VRFs. Create one without --vrf: "
+                                  "ipam token create dns --role viewer"});
+  const auto vrf = get("/vrfs/" + vrf_, {});
+  if (!vrf) return base::fail(vrf.error());
+  const auto newest = get("/networks", {{"sort", "-id"}, {"limit", "1"}});
+  if (!newest) return base::fail(newest.error());
+  const auto vrf_id = read_id(vrf->body, "id");
+  const auto* const networks = newest->body.if_array();
+  if (!vrf_id || networks == nullptr) return base::fail(malformed_response());
+  const auto network_id_max = networks->empty() ? 0 : read_id(networks->front(), "id").value_or(0);
+  return fill(Plan(*vrf_id, domain_, newest->revision, network_id_max));
+}
+
+base::Result<Plan, SourceError> ApiSource::at(std::uint64_t vrf, std::uint64_t revision) {
+  return fill(Plan(vrf, domain_, revision, 0));
+}
+
+base::Result<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {
+  cli::Query query = {{"limit", "1"}};
+  if (revision) query.emplace_back("at", std::to_string(*revision));
+  const auto page = get("/allocations", query);
+  if (!page) return base::fail(page.error());
+  if (!page->body.is_array()) return base::fail(malformed_response());
+  return page->revision;
+}
+
+}  // namespace syncer::dns

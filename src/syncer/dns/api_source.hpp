@@ -1,0 +1,43 @@
+// Reads the address plan through the API, one page at a time and all pages at the same revision.
+#pragma once
+
+#include <boost/json.hpp>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "cli/client/client.hpp"
+#include "syncer/dns/plan.hpp"
+
+namespace syncer::dns {
+
+class ApiSource : public PlanSource {
+ public:
+  // `client` outlives the source. `vrf` is a name or an id.
+  ApiSource(cli::Client& client, std::string vrf, std::string domain)
+      : client_(client), vrf_(std::move(vrf)), domain_(std::move(domain)) {}
+
+  base::Result<Plan, SourceError> current() override;
+  base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override;
+  base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override;
+
+ private:
+  struct Page {
+    boost::json::value body;
+    std::uint64_t revision = 0;
+    std::string cursor = {};  // It is empty on the last page.
+  };
+  base::Result<Page, SourceError> get(std::string_view path, const cli::Query& query);
+  // `take` returns false for a malformed object.
+  std::optional<SourceError> read_list(std::string_view path, const Plan& plan,
+                                       const std::function<bool(const boost::json::value&)>& take);
+  base::Result<Plan, SourceError> fill(Plan plan);
+
+  cli::Client& client_;
+  const std::string vrf_;
+  const std::string domain_;
+};
+
+}  // namespace syncer::dns

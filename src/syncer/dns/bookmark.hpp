@@ -1,0 +1,30 @@
+// The bookmark is the TXT record that says which revision of the address plan a zone follows:
+//   _ipam-vrf-1.example.com. 0 TXT "v=1 revision=71204 sum=9f2c41d07ab3e655 time=1798262400000"
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace syncer::dns {
+
+struct Bookmark {
+  std::uint64_t revision = 0;
+  std::string sum;           // It covers the records that the plan implied at that revision.
+  std::int64_t time_ms = 0;  // It increases with every message.
+
+  friend bool operator==(const Bookmark&, const Bookmark&) = default;
+};
+
+std::string bookmark_name(std::uint64_t vrf, std::string_view zone);
+
+// Both use the wire format of a TXT record, in which a length byte precedes the string.
+std::string to_rdata(const Bookmark& bookmark);
+std::optional<Bookmark> parse_bookmark(std::string_view rdata);
+
+// REQUIRES: `lines` holds the sorted lines "name type value\n".
+std::string sum_of(std::string_view lines);
+
+}  // namespace syncer::dns

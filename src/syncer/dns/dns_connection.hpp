@@ -1,0 +1,53 @@
+// Sends signed DNS requests over one reusable TCP connection and verifies every response. ldns
+// encodes and decodes the messages. One request is in flight at a time.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "cli/client/channel.hpp"
+#include "syncer/dns/key_file.hpp"
+#include "syncer/dns/message.hpp"
+
+namespace syncer::dns {
+
+class DnsConnection {
+ public:
+  DnsConnection(cli::Endpoint server, Key key) : server_(std::move(server)), key_(std::move(key)) {}
+
+  void start(const Request& request);
+  // Returns nothing if the response is still incomplete after `patience`. REQUIRES: start().
+  std::optional<Response> poll(std::chrono::milliseconds patience);
+
+ private:
+  using Time = std::chrono::steady_clock::time_point;
+
+  void send();
+  void take_buffered();
+  void take_message(std::string_view wire);
+  void fail(std::string error, Response::Kind kind = Response::Kind::failed);
+  void fail_transport(const std::string& reason);
+
+  const cli::Endpoint server_;
+  const Key key_;
+  std::optional<cli::Channel> channel_;
+  Time active_at_;
+
+  // These describe the request in flight.
+  Request::Kind kind_ = Request::Kind::transfer;
+  std::uint16_t id_ = 0;
+  std::string output_;
+  std::string input_;
+  std::string mac_;          // The signature of each message covers that of the previous one.
+  bool may_resend_ = false;  // The connection is reused, and the server may have closed it.
+  bool is_first_ = true;
+  bool is_complete_ = false;
+  int soa_count_ = 0;
+  Response response_;
+};
+
+}  // namespace syncer::dns

@@ -1,0 +1,61 @@
+// Defines what the decision logic exchanges with a DNS server, independently of the wire format.
+// Names are in lower case and have no final dot.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace syncer::dns {
+
+// The synchronization manages the first three types and only reads the others.
+enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt };
+
+inline std::string_view type_name(Type type) {
+  constexpr std::array<std::string_view, 7> names = {"A",     "AAAA", "PTR", "CNAME",
+                                                     "DNAME", "NS",   "TXT"};
+  return names.at(static_cast<std::size_t>(type));
+}
+
+struct Record {
+  std::string name;
+  Type type = Type::a;
+  std::string value;  // This is an address, a name, or the RDATA of a TXT record in wire format.
+  std::uint32_t ttl = 0;
+};
+
+struct RRsetChange {
+  std::string name;
+  Type type = Type::a;
+  std::uint32_t ttl = 0;  // It applies to the additions.
+  // The RRset must have exactly these values. If there are none, the name must have no CNAME.
+  std::vector<std::string> before = {};
+  std::vector<std::string> deletions = {};
+  std::vector<std::string> additions = {};
+
+  bool deletes_rrset() const { return !before.empty() && deletions.size() == before.size(); }
+};
+
+struct Request {
+  enum class Kind : std::uint8_t { transfer, update, query };
+  Kind kind = Kind::transfer;
+  std::string zone;
+  std::string name = {};                  // A query requests the TXT records of this name.
+  std::vector<RRsetChange> changes = {};  // An update has these. The last one is the bookmark.
+};
+
+struct Response {
+  enum class Kind : std::uint8_t {
+    ok,
+    prerequisite_failed,
+    rejected,  // The server returned REFUSED or SERVFAIL with a valid signature.
+    failed,    // The outcome of an update is unknown.
+  };
+  Kind kind = Kind::ok;
+  std::string error = {};
+  std::vector<Record> records = {};
+};
+
+}  // namespace syncer::dns

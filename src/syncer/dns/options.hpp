@@ -1,0 +1,75 @@
+// Defines what the user chooses, what the synchronization reports, and how it measures time.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/random.hpp"
+#include "syncer/dns/message.hpp"
+
+namespace syncer::dns {
+
+enum class Mode : std::uint8_t { follow, once, dry_run };
+
+struct Options {
+  std::vector<std::string> zones;
+  Mode mode = Mode::follow;
+  bool resets = false;
+  std::uint32_t ttl_seconds = 300;
+  std::int64_t interval_ms = 300'000;
+  std::uint64_t deletions_percent_max = 50;
+};
+
+// The action is add, delete, conflict, skip or unknown.
+struct Row {
+  std::string_view action;
+  Record record;
+  std::string reason = {};
+};
+
+struct Observer {
+  std::function<void(const std::string& zone, const Row& row)> on_row;
+  std::function<void(const std::string& message)> on_error;
+};
+
+struct ZoneStatus {
+  std::string zone;
+  bool is_in_sync = false;
+  std::uint64_t records = 0;
+  std::uint64_t conflicts = 0;
+  std::int64_t last_success_ms = 0;
+
+  friend bool operator==(const ZoneStatus&, const ZoneStatus&) = default;
+};
+
+struct Now {
+  std::int64_t steady_ms = 0;  // Deadlines use this clock.
+  std::int64_t wall_ms = 0;    // Bookmarks and metrics use this clock.
+};
+
+inline constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
+
+// The delay doubles from one second to 30 seconds. The jitter separates two competing processes.
+class Backoff {
+ public:
+  explicit Backoff(std::uint64_t seed) : random_(seed) {}
+
+  std::int64_t next_ms() {
+    delay_ms_ = std::clamp(2 * delay_ms_, first_ms, last_ms);
+    return static_cast<std::int64_t>(random_.between(delay_ms_ - delay_ms_ / 4, delay_ms_));
+  }
+  void reset() { delay_ms_ = 0; }
+
+ private:
+  static constexpr std::uint64_t first_ms = 1000;
+  static constexpr std::uint64_t last_ms = 30'000;
+  base::Random random_;
+  std::uint64_t delay_ms_ = 0;
+};
+
+}  // namespace syncer::dns

@@ -1,0 +1,172 @@
+#include "syncer/dns/runner.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <deque>
+#include <fstream>
+#include <random>
+
+#include "syncer/dns/api_source.hpp"
+#include "syncer/dns/dns_connection.hpp"
+#include "syncer/dns/plan_json.hpp"
+#include "syncer/dns/report.hpp"
+#include "syncer/dns/synchronizer.hpp"
+#include "syncer/follow/follower.hpp"
+
+namespace syncer::dns {
+namespace {
+
+// Requests normally run one after another on one connection. A request that takes longer than this
+// continues in the background, and the other zones use another connection.
+constexpr std::chrono::milliseconds foreground_patience(200);
+constexpr std::chrono::milliseconds background_patience(5);
+// BIND allows ten concurrent transfers by default, and the secondaries need some of them.
+constexpr std::size_t dns_connections_max = 4;
+constexpr std::int64_t wait_max_ms = 60'000;
+
+Now read_clocks() {
+  const auto milliseconds = [](auto time) -> std::int64_t {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch()).count();
+  };
+  return {milliseconds(Clock::now()), milliseconds(std::chrono::system_clock::now())};
+}
+
+// The file is not synced to disk, because it is rewritten after every change.
+std::optional<std::string> replace_metrics(const std::string& file, const std::string& text) {
+  const std::string draft = fmt::format("{}.{}.part", file, ::getpid());
+  std::ofstream out(draft);
+  out << text;
+  out.close();
+  if (out.good() && std::rename(draft.c_str(), file.c_str()) == 0) return std::nullopt;
+  std::string error = fmt::format("cannot write {}: {}. Check --metrics-file", file,
+                                  std::strerror(errno));
+  ::unlink(draft.c_str());
+  return error;
+}
+
+class Runner {
+ public:
+  Runner(cli::Context& context, const Configuration& configuration)
+      : io_(context.io),
+        configuration_(configuration),
+        follows_(configuration.options.mode == Mode::follow),
+        follower_(context.client),
+        source_(context.client, configuration.vrf, configuration.domain),
+        report_(context.io.out, context.format),
+        synchronizer_(configuration.options, source_,
+                      {[this](const std::string& zone, const Row& row) { report_.add(zone, row); },
+                       [this](const std::string& message) { note_error(message); }},
+                      std::random_device()()) {}
+
+  cli::CommandResult run() {
+    while (!follower_.is_stopping()) {
+      exchange();
+      if (synchronizer_.is_finished()) break;
+      if (follows_) {
+        if (report_.has_rows()) report_.print();
+        write_metrics();
+        if (const auto revision = synchronizer_.take_stream_start()) follower_.follow(*revision);
+      }
+      wait();
+    }
+    if (!follows_) report_.print();
+    if (configuration_.options.mode == Mode::once) write_metrics();
+    if (last_error_.empty()) return base::Ok{};
+    return base::fail(cli::CommandError{
+        synchronizer_.was_unreachable() ? cli::ExitCode::not_reachable : cli::ExitCode::failed,
+        last_error_});
+  }
+
+ private:
+  struct Slot {
+    Slot(const cli::Endpoint& server, const Key& key) : connection(server, key) {}
+    DnsConnection connection;
+    std::optional<std::size_t> zone;  // It is set while a request is in flight.
+  };
+
+  std::size_t in_flight() const {
+    return std::ranges::count_if(slots_, [](const Slot& slot) { return slot.zone.has_value(); });
+  }
+
+  void collect(Slot& slot, std::chrono::milliseconds patience) {
+    if (auto response = slot.connection.poll(patience))
+      synchronizer_.take(*std::exchange(slot.zone, {}), *std::move(response), read_clocks());
+  }
+
+  // Continues the slow requests, and sends at most one new request.
+  void exchange() {
+    for (Slot& slot : slots_)
+      if (slot.zone) collect(slot, background_patience);
+    if (in_flight() == dns_connections_max) return;
+    const auto task = synchronizer_.next(read_clocks());
+    if (!task) return;
+    const auto idle = std::ranges::find_if(slots_, [](const Slot& slot) { return !slot.zone; });
+    Slot& slot = idle != slots_.end()
+                     ? *idle
+                     : slots_.emplace_back(configuration_.dns_server, configuration_.key);
+    slot.zone = task->zone;
+    slot.connection.start(task->request);
+    collect(slot, foreground_patience);
+  }
+
+  void wait() {
+    // With a request in flight, exchange() does the waiting.
+    const std::int64_t now_ms = read_clocks().steady_ms;
+    const std::int64_t due_ms = in_flight() > 0 ? now_ms : synchronizer_.due_ms();
+    const std::int64_t pause_ms = std::clamp<std::int64_t>(due_ms - now_ms, 0, wait_max_ms);
+    const Wakeup wakeup = follower_.wait(Clock::now() + std::chrono::milliseconds(pause_ms));
+    if (wakeup.kind == Wakeup::Kind::lost)
+      return synchronizer_.lose_stream(wakeup.reason, read_clocks());
+    if (wakeup.kind != Wakeup::Kind::changes) return;
+    for (const std::string& json : wakeup.events) {
+      const auto event = read_event(json);
+      if (!event) return synchronizer_.lose_stream("an event is malformed", read_clocks());
+      synchronizer_.apply(*event);
+    }
+    synchronizer_.apply({wakeup.revision});
+  }
+
+  // A single pass keeps its last error, which becomes the result of the command.
+  void note_error(const std::string& message) {
+    if (follower_.is_stopping()) return;  // A signal interrupts the requests to ipam.
+    const std::string line = follows_ ? message : std::exchange(last_error_, message);
+    if (!line.empty()) io_.err << "Error: " << line << '\n' << std::flush;
+    has_new_error_ = true;
+  }
+
+  void write_metrics() {
+    if (configuration_.metrics_file.empty() || follower_.is_stopping()) return;
+    const std::vector<ZoneStatus> statuses = synchronizer_.statuses();
+    if (!std::exchange(has_new_error_, false) && statuses == written_) return;
+    const auto error = replace_metrics(configuration_.metrics_file, metrics_text(statuses));
+    if (error && !has_metrics_error_) note_error(*error);
+    has_metrics_error_ = error.has_value();
+    written_ = statuses;
+  }
+
+  cli::Io& io_;
+  const Configuration& configuration_;
+  const bool follows_;
+  Follower follower_;
+  ApiSource source_;
+  Report report_;
+  Synchronizer synchronizer_;
+  std::deque<Slot> slots_;
+  std::string last_error_;
+  std::vector<ZoneStatus> written_ = synchronizer_.statuses();
+  bool has_new_error_ = false;
+  bool has_metrics_error_ = false;
+};
+
+}  // namespace
+
+cli::CommandResult run(cli::Context& context, const Configuration& configuration) {
+  return Runner(context, configuration).run();
+}
+
+}  // namespace syncer::dns

@@ -1,0 +1,142 @@
+#include "syncer/dns/synchronizer.hpp"
+
+#include <algorithm>
+
+namespace syncer::dns {
+namespace {
+
+// A stream that ends sooner than this counts as a failed attempt, so that retries slow down.
+constexpr std::int64_t healthy_stream_ms = 5000;
+
+}  // namespace
+
+Synchronizer::Synchronizer(Options options, PlanSource& source, Observer observer,
+                           std::uint64_t seed)
+    : options_(std::move(options)),
+      source_(source),
+      observer_(std::move(observer)),
+      backoff_(seed) {
+  for (const std::string& zone : options_.zones)
+    zones_.emplace_back(zone, options_, observer_, ++seed);
+}
+
+std::optional<Task> Synchronizer::next(Now now) {
+  if (now.steady_ms >= load_ms_) load_plan(now);
+  if (!plan_) return std::nullopt;
+  std::optional<Task> task;
+  for (std::size_t tried = 0; tried < zones_.size() && !task; ++tried) {
+    const std::size_t zone = turn_++ % zones_.size();
+    if (auto request = zones_[zone].next(*plan_, now)) task = Task{zone, *std::move(request)};
+  }
+  if (has_all_results()) {
+    past_.reset();
+    // The interval starts after a comparison, so that a slow one is not interrupted by the next.
+    if (load_ms_ == never && options_.mode == Mode::follow)
+      load_ms_ = now.steady_ms + options_.interval_ms;
+  }
+  return task;
+}
+
+void Synchronizer::take(std::size_t zone, Response response, Now now) {
+  ZoneSync& sync = zones_.at(zone);
+  if (!sync.take(response, now) || !plan_) return;
+  // Another process may have seen a newer plan, and the bookmark must never move backwards.
+  const std::uint64_t revision = sync.revision_in(response.records, plan_->vrf()).value_or(0);
+  if (revision > plan_->revision()) {
+    const auto latest = source_.probe(std::nullopt);
+    if (!latest) return fail_plan(latest.error(), now);
+    if (*latest >= revision) load_plan(now);
+    if (!plan_) return;
+  }
+  const auto error = sync.compare(
+      std::move(response.records), *plan_,
+      [this](std::uint64_t at, bool is_needed) { return past_plan(at, is_needed); }, now);
+  if (error && error->kind == SourceError::Kind::not_reachable) was_unreachable_ = true;
+}
+
+base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t revision,
+                                                               bool is_needed) {
+  if (revision == plan_->revision()) return &*plan_;
+  if (past_ && past_->revision() == revision) return &*past_;
+  if (!is_needed) {
+    const auto probed = source_.probe(revision);
+    if (!probed) return base::fail(probed.error());
+    return nullptr;
+  }
+  past_.reset();
+  auto past = source_.at(plan_->vrf(), revision);
+  if (!past) return base::fail(past.error());
+  return &past_.emplace(*std::move(past));
+}
+
+void Synchronizer::apply(const Event& event) {
+  if (!plan_) return;
+  const auto changes = plan_->apply(event);
+  if (!changes) return drop_plan();
+  if (changes->empty()) return;
+  backoff_.reset();
+  for (ZoneSync& zone : zones_) zone.note(*changes);
+}
+
+// The next node may have another database, so nothing is written before a new comparison.
+void Synchronizer::lose_stream(const std::string& reason, Now now) {
+  if (!plan_) return;
+  observer_.on_error("the change stream was lost, so all zones will be compared again: " + reason);
+  drop_plan();
+  if (now.steady_ms - loaded_ms_ < healthy_stream_ms)
+    load_ms_ = now.steady_ms + backoff_.next_ms();
+  else
+    backoff_.reset();
+}
+
+void Synchronizer::drop_plan() {
+  plan_.reset();
+  past_.reset();
+  stream_start_.reset();
+  load_ms_ = 0;
+  for (ZoneSync& zone : zones_) zone.invalidate();
+}
+
+void Synchronizer::load_plan(Now now) {
+  drop_plan();
+  auto plan = source_.current();
+  if (!plan) return fail_plan(plan.error(), now);
+  plan_ = *std::move(plan);
+  stream_start_ = plan_->revision();
+  loaded_ms_ = now.steady_ms;
+  load_ms_ = never;
+}
+
+void Synchronizer::fail_plan(const SourceError& error, Now now) {
+  drop_plan();
+  for (ZoneSync& zone : zones_) zone.mark_out_of_sync();
+  was_unreachable_ = error.kind == SourceError::Kind::not_reachable;
+  has_given_up_ = options_.mode != Mode::follow;
+  load_ms_ = has_given_up_ ? never : now.steady_ms + backoff_.next_ms();
+  observer_.on_error("cannot read the address plan: " + error.message);
+}
+
+std::int64_t Synchronizer::due_ms() const {
+  if (!plan_) return load_ms_;
+  if (load_ms_ == never && has_all_results()) return 0;  // next() starts the interval.
+  std::int64_t due = load_ms_;
+  for (const ZoneSync& zone : zones_) due = std::min(due, zone.due_ms());
+  return due;
+}
+
+bool Synchronizer::has_all_results() const {
+  return std::ranges::all_of(zones_, &ZoneSync::has_result);
+}
+
+bool Synchronizer::is_finished() const {
+  return options_.mode != Mode::follow && (has_given_up_ || has_all_results());
+}
+
+std::vector<ZoneStatus> Synchronizer::statuses() const {
+  std::vector<ZoneStatus> all;
+  all.reserve(zones_.size());
+  for (const ZoneSync& zone : zones_) all.push_back(zone.status());
+  return all;
+}
+
+}  // namespace syncer::dns

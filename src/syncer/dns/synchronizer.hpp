@@ -1,0 +1,67 @@
+// Coordinates the zones, which share one copy of the address plan. The caller sends the requests
+// that next() returns, passes in the change stream, and supplies the time. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "syncer/dns/zone_sync.hpp"
+
+namespace syncer::dns {
+
+struct Task {
+  std::size_t zone = 0;
+  Request request;
+};
+
+class Synchronizer {
+ public:
+  // `source` outlives this object. The seed determines the jitter of retries.
+  Synchronizer(Options options, PlanSource& source, Observer observer, std::uint64_t seed);
+  Synchronizer(const Synchronizer&) = delete;
+  Synchronizer& operator=(const Synchronizer&) = delete;
+
+  // Returns the next request. The zones take turns, and each has at most one request in flight.
+  std::optional<Task> next(Now now);
+  void take(std::size_t zone, Response response, Now now);
+
+  // Returns a revision after the plan has been read. The change stream must restart after it.
+  std::optional<std::uint64_t> take_stream_start() { return std::exchange(stream_start_, {}); }
+  void apply(const Event& event);
+  void lose_stream(const std::string& reason, Now now);
+
+  // Returns when next() has something to do, unless a response or an event arrives earlier.
+  std::int64_t due_ms() const;
+  // Returns whether a single pass is over. It is never true in Mode::follow.
+  bool is_finished() const;
+  bool was_unreachable() const { return was_unreachable_; }
+  std::vector<ZoneStatus> statuses() const;
+
+ private:
+  bool has_all_results() const;
+  void drop_plan();
+  void load_plan(Now now);
+  void fail_plan(const SourceError& error, Now now);
+  base::Result<const Plan*, SourceError> past_plan(std::uint64_t revision, bool is_needed);
+
+  const Options options_;
+  PlanSource& source_;
+  const Observer observer_;
+  Backoff backoff_;
+  std::deque<ZoneSync> zones_;
+  std::size_t turn_ = 0;
+  std::optional<Plan> plan_;
+  std::optional<Plan> past_;  // It is kept during a comparison, because bookmarks often agree.
+  std::int64_t load_ms_ = 0;  // The plan is read again at this time.
+  std::int64_t loaded_ms_ = 0;
+  std::optional<std::uint64_t> stream_start_;
+  bool has_given_up_ = false;
+  bool was_unreachable_ = false;
+};
+
+}  // namespace syncer::dns

@@ -1,0 +1,24 @@
+// The parsers of `ipam dns sync`: a key or a bookmark that is accepted survives a round trip, and
+// any event that is accepted can be applied to a plan.
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/assert.hpp"
+#include "syncer/dns/bookmark.hpp"
+#include "syncer/dns/key_file.hpp"
+#include "syncer/dns/plan_json.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace syncer::dns;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  if (const auto key = parse_key_file(text)) {
+    const auto again = parse_key_file(key->algorithm + ":" + key->name + ":" + key->secret);
+    ASSERT(again.ok() && again->name == key->name && again->secret == key->secret);
+  }
+  for (const std::string& rdata : {std::string(text), static_cast<char>(size) + std::string(text)})
+    if (const auto bookmark = parse_bookmark(rdata))
+      ASSERT(parse_bookmark(to_rdata(*bookmark)) == bookmark);
+  if (const auto event = read_event(text)) Plan(1, "example.test", 0, 0).apply(*event);
+  return 0;
+}

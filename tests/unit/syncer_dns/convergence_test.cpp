@@ -1,0 +1,216 @@
+// Two processes run under random changes, crashes, lost and late messages, foreign records and
+// restored zones. Safety is checked after every update, and equality with the plan at the end.
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <memory>
+
+#include "../rounds.hpp"
+#include "model.hpp"
+
+using namespace dns_model;
+
+namespace {
+
+class Simulation {
+ public:
+  explicit Simulation(std::uint64_t seed) : random_(seed), is_large_(seed % 10 == 0) {
+    for (Actor& actor : actors_) restart(actor);
+  }
+
+  void run() {
+    for (int step = 0; step < (is_large_ ? 250 : 600); ++step) {
+      now_.steady_ms += static_cast<std::int64_t>(random_.below(400));
+      now_.wall_ms = 1'000'000 + static_cast<std::int64_t>(random_.below(1000));  // It can go back.
+      Actor& actor = actors_.at(random_.below(2));
+      const std::uint64_t dice = random_.below(100);
+      if (dice < 10) change_plan();
+      else if (dice < 12) add_foreign();
+      else if (dice < 14) restart(actor);
+      else if (dice < 15) restore_zone();
+      else if (dice < 16) actor.process->sync.lose_stream("lost", now_);
+      else if (dice < 17) damage_zone();
+      else if (dice < 35) actor.process->read_events(random_.between(1, 4));
+      else advance(actor);
+      ipam_.is_down = random_.chance(3);
+    }
+    finish();
+  }
+
+  std::size_t split_deletions = 0;  // It counts the updates that left deletions for later.
+  std::size_t lost_races = 0;
+
+ private:
+  struct Exchange {
+    Task task;
+    std::optional<Response> response = {};
+  };
+  struct Actor {
+    std::unique_ptr<Process> process;
+    std::vector<Exchange> exchanges;
+  };
+  struct Backup {
+    Lines lines;
+    Lines foreign;
+  };
+
+  const std::string& any_zone() { return random_.chance(50) ? forward_zone : reverse_zone; }
+  std::uint64_t any_host() { return random_.below(is_large_ ? 700 : 24); }
+  std::string any_name() { return fmt::format("h{}", random_.below(is_large_ ? 5000 : 16)); }
+
+  // A request of a crashed process can still reach the server later.
+  void restart(Actor& actor) {
+    for (const Exchange& exchange : actor.exchanges)
+      if (!exchange.response) strays_.push_back(exchange.task.request);
+    actor.exchanges.clear();
+    actor.process = std::make_unique<Process>(
+        ipam_, Options{.zones = {forward_zone, reverse_zone},
+                       .interval_ms = 40'000,
+                       .deletions_percent_max = 100});
+  }
+
+  void change_plan() {
+    Ipam::Hosts changes;
+    for (auto count = random_.between(1, is_large_ ? 600 : 3); count > 0; --count)
+      changes[any_host()] = random_.chance(30) ? "" : any_name();
+    ipam_.write(changes);
+  }
+
+  // No plan ever implies these values, so they can never be adopted.
+  void add_foreign() {
+    const std::string& zone = any_zone();
+    Line line{pointer_of(any_host()), Type::ptr, "manual.other.test"};
+    if (zone == forward_zone) {
+      const std::string name = any_name() + "." + zone;
+      if (!server_.values(zone, name, Type::cname).empty()) return;
+      line = {name, Type::a, "198.51.100.1"};
+      if (server_.values(zone, name, Type::a).empty() && random_.chance(30))
+        line = {name, Type::cname, "other.test"};
+    }
+    server_.zones[zone].insert(line);
+    foreign_[zone].insert(line);
+  }
+
+  void damage_zone() {
+    const std::string& zone = any_zone();
+    const Lines implied = ipam_.implied(zone);
+    if (!implied.empty()) server_.zones[zone].erase(*implied.begin());
+  }
+
+  void restore_zone() {
+    const std::string& zone = any_zone();
+    if (backups_.contains(zone) && random_.chance(60)) {
+      server_.zones[zone] = backups_[zone].lines;
+      foreign_[zone] = backups_[zone].foreign;
+    } else {
+      backups_[zone] = {server_.zones[zone], foreign_[zone]};
+    }
+  }
+
+  // Sends a request, lets the server process one, or delivers a response.
+  void advance(Actor& actor) {
+    if (!strays_.empty() && random_.chance(20)) {
+      serve(strays_.back());
+      strays_.pop_back();
+    }
+    if (auto task = actor.process->sync.next(now_)) actor.exchanges.push_back({*std::move(task)});
+    if (actor.exchanges.empty()) return;
+    const auto exchange = actor.exchanges.begin() +
+                          static_cast<std::ptrdiff_t>(random_.below(actor.exchanges.size()));
+    if (!exchange->response) exchange->response = serve(exchange->task.request);
+    if (random_.chance(40)) return;
+    if (random_.chance(3)) exchange->response = Response{Response::Kind::failed, "timed out"};
+    actor.process->sync.take(exchange->task.zone, *exchange->response, now_);
+    actor.exchanges.erase(exchange);
+  }
+
+  Response serve(const Request& request) {
+    const auto before = server_.bookmark(request.zone);
+    Response response = server_.serve(request);
+    lost_races += response.kind == Response::Kind::prerequisite_failed ? 1 : 0;
+    if (request.kind != Request::Kind::update || response.kind != Response::Kind::ok)
+      return response;
+    const auto after = server_.bookmark(request.zone);
+    REQUIRE(after);
+    REQUIRE(request.changes.size() <= message_rrsets_max + 1);
+    if (before) {
+      REQUIRE(after->revision >= before->revision);
+      REQUIRE(after->time_ms > before->time_ms);
+      if (after->revision == before->revision && !request.changes.front().deletions.empty() &&
+          request.changes.size() > 1)
+        ++split_deletions;
+    }
+    // Every record is either foreign or owned, so a crash at this moment leaves no orphan.
+    Lines allowed = ipam_.implied(request.zone, after->revision);
+    const Lines& foreign = foreign_[request.zone];
+    allowed.insert(foreign.begin(), foreign.end());
+    const Lines present = server_.records(request.zone);
+    REQUIRE(std::ranges::includes(allowed, present));
+    REQUIRE(std::ranges::includes(present, foreign));
+    for (const RRsetChange& change : request.changes)
+      REQUIRE((change.additions.empty() || !is_blocked(request.zone, change.name)));
+    return response;
+  }
+
+  bool is_blocked(const std::string& zone, const std::string& name) {
+    const auto found = foreign_[zone].lower_bound({name, Type::a, ""});
+    return found != foreign_[zone].end() && std::get<0>(*found) == name;
+  }
+
+  // The surviving process gets no restart, so it must recover from whatever state it is in.
+  void finish() {
+    ipam_.is_down = false;
+    Actor& actor = actors_.front();
+    for (const Exchange& exchange : actor.exchanges)
+      actor.process->sync.take(exchange.task.zone, {Response::Kind::failed, "timed out"}, now_);
+    actor.process->settle(server_, now_, 120'000);
+    for (const std::string& zone : {forward_zone, reverse_zone}) {
+      const Lines present = server_.records(zone);
+      Lines expected = foreign_[zone];
+      for (const Line& line : ipam_.implied(zone))
+        if (!is_blocked(zone, std::get<0>(line)) || present.contains(line)) expected.insert(line);
+      REQUIRE(present == expected);
+    }
+    for (const ZoneStatus& status : actor.process->sync.statuses()) {
+      REQUIRE(status.is_in_sync);
+      REQUIRE(status.records + status.conflicts == ipam_.implied(status.zone).size());
+    }
+    for (const std::string& error : actor.process->errors)
+      REQUIRE_MESSAGE(error.find("--reset") == std::string::npos, error);
+  }
+
+  base::Random random_;
+  const bool is_large_;
+  Now now_;
+  Ipam ipam_;
+  Server server_;
+  std::array<Actor, 2> actors_;
+  std::vector<Request> strays_;
+  std::map<std::string, Lines> foreign_;
+  std::map<std::string, Backup> backups_;
+};
+
+std::uint64_t seed_setting(const char* name, std::uint64_t fallback) {
+  const char* const text = std::getenv(name);
+  return text != nullptr ? std::strtoull(text, nullptr, 10) : fallback;
+}
+
+}  // namespace
+
+TEST_CASE("zones converge to the plan under faults, and no foreign record changes") {
+  const std::uint64_t first = seed_setting("IPAM_TEST_SEED", 1);
+  const std::uint64_t count = seed_setting("IPAM_TEST_SEEDS", unit::rounds(300));
+  std::size_t split_deletions = 0;
+  std::size_t lost_races = 0;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    INFO("replay: IPAM_TEST_SEED=", seed,
+         " IPAM_TEST_SEEDS=1 build/tests/unit/syncer_dns/test_syncer_dns");
+    Simulation simulation(seed);
+    simulation.run();
+    split_deletions += simulation.split_deletions;
+    lost_races += simulation.lost_races;
+  }
+  if (count < 30) return;
+  CHECK(split_deletions > 0);
+  CHECK(lost_races > 0);
+}
