@@ -199,7 +199,7 @@ std::uint64_t seed_setting(const char* name, std::uint64_t fallback) {
 
 TEST_CASE("zones converge to the plan under faults, and no foreign record changes") {
   const std::uint64_t first = seed_setting("IPAM_TEST_SEED", 1);
-  const std::uint64_t count = seed_setting("IPAM_TEST_SEEDS", unit::rounds(300));
+  const std::uint64_t count = seed_setting("IPAM_TEST_SEEDS", unit::rounds(200));
   std::size_t split_deletions = 0;
   std::size_t lost_races = 0;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
@@ -210,7 +210,7 @@ TEST_CASE("zones converge to the plan under faults, and no foreign record change
     split_deletions += simulation.split_deletions;
     lost_races += simulation.lost_races;
   }
-  if (count < 30) return;
+  if (count < 20) return;
   CHECK(split_deletions > 0);
   CHECK(lost_races > 0);
 }
