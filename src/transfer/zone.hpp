@@ -40,7 +40,6 @@ class ZoneWriter {
   void end(std::string& out) const;
 
  private:
-  std::string owner_of(const ipam::Address& address) const;
   void leave_out(std::string& out, const AllocationRow& row, std::string_view why);
 
   ZoneOptions options_;
