@@ -96,13 +96,13 @@ base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arg
                        std::move(domain), arguments.get("metrics-file").value_or("")};
 }
 
-cli::CommandResult check_sync(const cli::Arguments& arguments) {
+cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
   const auto configuration = read_configuration(arguments);
   if (!configuration) return base::fail(configuration.error());
   return base::Ok{};
 }
 
-cli::CommandResult perform_sync(cli::Context& context) {
+cli::CommandResult perform_dns_sync(cli::Context& context) {
   Configuration configuration = *read_configuration(context.arguments);
   auto key = read_key_file(context.arguments.get("key-file").value_or(""));
   if (!key) return base::fail(key.error());
@@ -114,7 +114,7 @@ bool keeps_running(const cli::Arguments& arguments) {
   return !arguments.has("once") && !arguments.has("dry-run");
 }
 
-cli::CommandSpec sync_spec() {
+cli::CommandSpec dns_sync_spec() {
   return {
       "dns sync",
       "Keep the A, AAAA and PTR records of DNS zones equal to the address plan.",
@@ -144,9 +144,9 @@ cli::CommandSpec sync_spec() {
 }  // namespace
 
 std::vector<cli::Command> commands() {
-  return {{.spec = sync_spec(),
-           .check = check_sync,
-           .perform = perform_sync,
+  return {{.spec = dns_sync_spec(),
+           .check = check_dns_sync,
+           .perform = perform_dns_sync,
            .needs_server = keeps_running}};
 }
 
