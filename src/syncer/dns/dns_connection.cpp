@@ -8,12 +8,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <memory>
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "ipam/model/address.hpp"
+#include "syncer/dns/signed_message.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -25,11 +25,8 @@ constexpr std::chrono::seconds dns_connect_timeout(3);
 constexpr std::chrono::seconds dns_silence_timeout(15);
 // An older connection is not reused, because a firewall may have forgotten it.
 constexpr std::chrono::seconds dns_idle_max(5);
-constexpr std::uint16_t tsig_fudge_seconds = 300;  // RFC 8945 §10
 constexpr std::size_t tsig_mac_field = 3;
 constexpr std::size_t tsig_error_field = 5;
-// This leaves room for the signature within the 65,535 bytes of a TCP message.
-constexpr std::size_t unsigned_bytes_max = 64'000;
 
 // The order is that of Type.
 constexpr std::array<ldns_rr_type, 7> wire_types = {
@@ -96,16 +93,7 @@ bool push_change(ldns_pkt* packet, const RRsetChange& change) {
   return true;
 }
 
-std::string packet_bytes(const ldns_pkt* packet) {
-  std::uint8_t* data = nullptr;
-  std::size_t size = 0;
-  const ldns_status status = ldns_pkt2wire(&data, packet, &size);
-  const std::unique_ptr<std::uint8_t, void (*)(void*)> owned(data, std::free);
-  ASSERT(status == LDNS_STATUS_OK);
-  return {reinterpret_cast<const char*>(data), size};
-}
-
-// Returns nullptr if a name or the message is too long for DNS.
+// Returns nullptr if a name is too long for DNS.
 Packet request_packet(const Request& request) {
   Packet packet(ldns_pkt_new(), ldns_pkt_free);
   ASSERT(packet != nullptr);
@@ -118,13 +106,8 @@ Packet request_packet(const Request& request) {
   const ldns_rr_type other_type = is_update ? LDNS_RR_TYPE_SOA : LDNS_RR_TYPE_AXFR;
   push_record(packet.get(), LDNS_SECTION_QUESTION, name.get(),
               is_query ? LDNS_RR_TYPE_TXT : other_type, LDNS_RR_CLASS_IN);
-  bool has_large_rrset = false;  // Only the prerequisites are not bounded by the planning.
-  for (const RRsetChange& change : request.changes) {
+  for (const RRsetChange& change : request.changes)
     if (!push_change(packet.get(), change)) return {nullptr, ldns_pkt_free};
-    has_large_rrset = has_large_rrset || change.before.size() > 1 ||
-                      (!change.before.empty() && change.before.front().size() > LDNS_MAX_DOMAINLEN);
-  }
-  if (has_large_rrset && packet_bytes(packet.get()).size() > unsigned_bytes_max) packet.reset();
   return packet;
 }
 
@@ -228,18 +211,15 @@ void DnsConnection::start(const Request& request) {
   is_complete_ = false;
   soa_count_ = 0;
   const Packet packet = request_packet(request);
-  if (!packet)
+  const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  const auto message =
+      packet ? sign_message(packet.get(), key_, static_cast<std::uint64_t>(now)) : std::nullopt;
+  if (!message)
     return fail("the request does not fit into a DNS message, because the zone's name is too long "
                 "or one name has thousands of records. Reduce those records manually");
-  const ldns_status status =
-      ldns_pkt_tsig_sign(packet.get(), key_.name.c_str(), key_.secret.c_str(), tsig_fudge_seconds,
-                         (key_.algorithm + ".").c_str(), nullptr);
-  if (status != LDNS_STATUS_OK)
-    return fail(fmt::format("cannot sign with the key in --key-file: {}",
-                            ldns_get_errorstr_by_id(status)));
   id_ = ldns_pkt_id(packet.get());
-  mac_ = tsig_field(packet.get(), tsig_mac_field);
-  const std::string wire = packet_bytes(packet.get());
+  mac_ = message->mac;
+  const std::string& wire = message->wire;
   output_ = {static_cast<char>(wire.size() >> 8), static_cast<char>(wire.size())};
   output_ += wire;
   if (std::chrono::steady_clock::now() - active_at_ > dns_idle_max) channel_.reset();
