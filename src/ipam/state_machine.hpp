@@ -111,7 +111,7 @@ class StateMachine {
                           const std::function<bool(const Reservation&)>& visit) const;
   std::size_t reservation_count() const;
 
-  // Whether next-free could hand it out. REQUIRES: network_of() has one.
+  // Whether it is free, regardless of observations. REQUIRES: network_of() has one.
   bool is_free(const Address& address, VrfId vrf = vrf_default) const;
   // Networks and active allocations from this id on, until the callback says false. O(visited).
   void visit_networks(NetworkId from, const std::function<bool(const Network&)>& visit) const;
@@ -127,6 +127,13 @@ class StateMachine {
   // Active ones of one network that begin at this address or above, by address. O(visited).
   void visit_allocations_in(NetworkId id, const Address& from,
                             const std::function<bool(const Allocation&)>& visit) const;
+
+  std::optional<Observation> observation(const Address& address, VrfId vrf) const;
+  // Visits the observations of one VRF and of the family of `from`, in ascending order from that
+  // address on, until the callback returns false. O(visited).
+  void visit_observations(VrfId vrf, const Address& from,
+                          const std::function<bool(const Observation&)>& visit) const;
+  std::size_t observation_count() const;
 
   // The VLANs and labels, and the indexes of tags and documented metadata keys.
   const Catalog& catalog() const;
@@ -162,6 +169,7 @@ class StateMachine {
   void load_quarantine(Quarantine quarantine);  // after the allocations; throws like them
   void load_last_held(LastHeld held);           // after the networks; throws like them
   void load_token(Token token);  // throws like them
+  void load_observation(const Observation& observation);  // after the VRFs; throws like them
   void load_outcome(StoredOutcome stored);
   // Gives the names in data of earlier releases their ids (rules/implied_records.hpp).
   void finish_loading();

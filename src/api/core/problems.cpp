@@ -68,6 +68,7 @@ constexpr std::array table{
     ProblemRow{P::label_exists, 409, "LABEL_EXISTS", "Label already exists"},
     ProblemRow{P::label_in_use, 409, "LABEL_IN_USE", "Label is in use"},
     ProblemRow{P::undo_conflict, 409, "UNDO_CONFLICT", "Later changes conflict with the undo"},
+    ProblemRow{P::too_many_observations, 409, "TOO_MANY_OBSERVATIONS", "Too many observations"},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token"},
     ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token"},
 
@@ -264,6 +265,7 @@ Problem problem_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::label_exists: return P::label_exists;
     case ipam::ErrorCode::label_in_use: return P::label_in_use;
     case ipam::ErrorCode::undo_conflict: return P::undo_conflict;
+    case ipam::ErrorCode::too_many_observations: return P::too_many_observations;
     case ipam::ErrorCode::unauthenticated: return P::unauthenticated;
     case ipam::ErrorCode::forbidden: return P::forbidden;
   }

@@ -60,6 +60,7 @@ enum class Problem : std::uint8_t {
   label_exists,
   label_in_use,
   undo_conflict,
+  too_many_observations,
   unauthenticated,
   forbidden,
   // The request is wrong in itself.

@@ -10,6 +10,7 @@
 #include "ipam/model/errors.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/observation.hpp"
 #include "ipam/model/plan_object.hpp"
 #include "ipam/model/vlan.hpp"
 
@@ -147,11 +148,27 @@ struct LabelDeleted {
   friend bool operator==(const LabelDeleted&, const LabelDeleted&) = default;
 };
 
+// Watchers do not see the changes of observations.
+struct ObservationPut {
+  Observation observation;
+  static void fields(auto& it, auto visit) { visit(it.observation); }
+  friend bool operator==(const ObservationPut&, const ObservationPut&) = default;
+};
+// Deletes all observations in a range. VrfDeleted deletes those of its VRF without this change.
+struct ObservationsDeleted {
+  VrfId vrf;
+  Address first;
+  Address last;
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.first, it.last); }
+  friend bool operator==(const ObservationsDeleted&, const ObservationsDeleted&) = default;
+};
+
 using Change =
     std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
                   LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
-                  TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted>;
+                  TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted, ObservationPut,
+                  ObservationsDeleted>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -194,10 +211,19 @@ struct UndoReport {
   friend bool operator==(const UndoReport&, const UndoReport&) = default;
 };
 
+// The outcome of Observe and of ForgetObservations.
+struct ObservationReport {
+  std::uint64_t recorded = 0;   // sightings that created or changed a record
+  std::uint64_t forgotten = 0;  // records that were deleted
+
+  static void fields(auto& it, auto visit) { visit(it.recorded, it.forgotten); }
+  friend bool operator==(const ObservationReport&, const ObservationReport&) = default;
+};
+
 // The result for the client. A command that creates or updates an object returns that object.
-// CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork and Import
-// return a report, and a transaction returns the outcomes of its operations. Every other command
-// returns std::monostate if it succeeds.
+// CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork, Import, Undo
+// and the commands for observations return a report, and a transaction returns the outcomes of its
+// operations. Every other command returns std::monostate if it succeeds.
 struct Outcomes;
 struct ImportReport {
   std::uint64_t created = 0;
@@ -213,7 +239,7 @@ struct ImportReport {
 using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
                               std::vector<Allocation>, Outcomes, ImportReport, VrfView,
                               std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan,
-                              Label, UndoReport>;
+                              Label, UndoReport, ObservationReport>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

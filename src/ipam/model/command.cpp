@@ -201,6 +201,8 @@ bool may_be_operation(const CommandBody& body) {
   return !std::holds_alternative<ExpireLeases>(body) &&
          !std::holds_alternative<AdvanceClock>(body) && !std::holds_alternative<StepClock>(body) &&
          !std::holds_alternative<RecordRefusal>(body) && !std::holds_alternative<Undo>(body) &&
+         !std::holds_alternative<Observe>(body) &&
+         !std::holds_alternative<ForgetObservations>(body) &&
          !std::holds_alternative<RecordEvent>(body) && !std::holds_alternative<Transaction>(body) &&
          !std::holds_alternative<Import>(body) && !std::holds_alternative<CreateToken>(body) &&
          !std::holds_alternative<RevokeToken>(body) && !std::holds_alternative<TouchTokens>(body);

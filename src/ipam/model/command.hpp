@@ -14,6 +14,7 @@
 #include "ipam/model/boot_guard.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/observation.hpp"
 #include "ipam/model/plan_object.hpp"
 #include "ipam/model/vlan.hpp"
 
@@ -471,6 +472,26 @@ struct Undo {
 // A transaction may create transaction_records_max objects and move moves_max others.
 inline constexpr std::size_t undo_objects_max = 40'000;
 
+// Merges the sightings into the observations, in order. It ignores addresses outside all networks,
+// and a future day counts as today. It also deletes old records of unallocated addresses in the
+// networks of the sightings. It leaves no history, audit entry or watch event.
+struct Observe {
+  VrfReference vrf = vrf_default;
+  std::vector<Sighting> sightings = {};  // at most observe_sightings_max
+
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.sightings); }
+  friend bool operator==(const Observe&, const Observe&) = default;
+};
+
+// Deletes the observations in a prefix, which need not be a network. It is audited.
+struct ForgetObservations {
+  VrfReference vrf = vrf_default;
+  Prefix within = {};
+
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.within); }
+  friend bool operator==(const ForgetObservations&, const ForgetObservations&) = default;
+};
+
 // Proposed by the leader when a lease is due; what has expired by the command's timestamp ends.
 struct ExpireLeases {
   static void fields(auto&, auto) {}
@@ -570,7 +591,7 @@ using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release
                                   SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
                                   TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
                                   RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
-                                  UpdateLabel, DeleteLabel, Undo>;
+                                  UpdateLabel, DeleteLabel, Undo, Observe, ForgetObservations>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t {
@@ -659,6 +680,8 @@ inline constexpr CommandVersion command_version_with_boot_guard = 3;
 inline constexpr CommandVersion command_version_with_vlans = 3;
 // The first version with Undo.
 inline constexpr CommandVersion command_version_with_undo = 3;
+// The first version with Observe and ForgetObservations.
+inline constexpr CommandVersion command_version_with_observations = 3;
 // The latest that this program knows.
 inline constexpr CommandVersion command_version_latest = 3;
 

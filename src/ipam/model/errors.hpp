@@ -55,8 +55,9 @@ enum class ErrorCode : std::uint8_t {
   label_exists = 41,              // 409 The name or the slug is taken.
   label_in_use = 42,              // 409
   undo_conflict = 43,             // 409 The detail has one conflict per line.
+  too_many_observations = 44,     // 409
 };
-inline constexpr ErrorCode error_code_last = ErrorCode::undo_conflict;
+inline constexpr ErrorCode error_code_last = ErrorCode::too_many_observations;
 constexpr bool is_valid(ErrorCode code) {
   return code >= ErrorCode::network_not_found && code <= error_code_last;
 }

@@ -47,4 +47,21 @@ std::optional<std::string> mac_of(const Allocation& allocation) {
   return text != nullptr ? parse_mac(*text) : std::nullopt;
 }
 
+MacNumber to_number(std::string_view mac) {
+  MacNumber number = 0;
+  for (const char c : mac)
+    if (c != ':') number = number << 4 | static_cast<MacNumber>(c <= '9' ? c - '0' : c - 'a' + 10);
+  return number;
+}
+
+std::string mac_text(MacNumber mac) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string text;
+  for (int shift = 44; shift >= 0; shift -= 4) {
+    text += digits[(mac >> shift) & 15];
+    if (shift % 8 == 0 && shift > 0) text += ':';
+  }
+  return text;
+}
+
 }  // namespace ipam

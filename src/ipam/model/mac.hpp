@@ -2,6 +2,7 @@
 // any text. Pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,5 +20,12 @@ std::optional<std::string> parse_mac(std::string_view text);
 bool is_interface_mac(std::string_view mac);
 // Returns nullopt if the allocation has no `metadata.mac`, or one that is not a MAC address.
 std::optional<std::string> mac_of(const Allocation& allocation);
+
+using MacNumber = std::uint64_t;  // It has 48 bits, and 0 means that there is no MAC address.
+inline constexpr MacNumber mac_number_max = 0xffff'ffff'ffff;
+// REQUIRES: parse_mac() returned the text.
+MacNumber to_number(std::string_view mac);
+// Returns the address in the form of parse_mac().
+std::string mac_text(MacNumber mac);
 
 }  // namespace ipam

@@ -25,6 +25,7 @@ enum class Kind : std::uint8_t {
   vlan = 15,
   label = 16,
   undo_report = 17,
+  observation_report = 18,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -41,6 +42,7 @@ Kind kind_of(const ReleaseReport&) { return Kind::release_report; }
 Kind kind_of(const Vlan&) { return Kind::vlan; }
 Kind kind_of(const Label&) { return Kind::label; }
 Kind kind_of(const UndoReport&) { return Kind::undo_report; }
+Kind kind_of(const ObservationReport&) { return Kind::observation_report; }
 
 struct Writer {
   base::Encoder& out;
@@ -119,7 +121,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
   const bool is_whole =
       kind == Kind::outcomes || kind == Kind::error || kind == Kind::operation_error ||
       kind == Kind::import_report || kind == Kind::import_update_report ||
-      kind == Kind::undo_report;
+      kind == Kind::undo_report || kind == Kind::observation_report;
   if (in_transaction && is_whole) in.fail();
   if (!in.ok()) return std::monostate();
   switch (kind) {
@@ -140,6 +142,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::vlan: return read<Vlan>(in);
     case Kind::label: return read<Label>(in);
     case Kind::undo_report: return read<UndoReport>(in);
+    case Kind::observation_report: return read<ObservationReport>(in);
   }
   in.fail();
   return std::monostate();

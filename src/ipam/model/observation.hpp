@@ -1,0 +1,66 @@
+// Observations record which hosts were seen on the network, independently of the address plan. They
+// are keyed by VRF and address, and have a resolution of one day. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "ipam/model/mac.hpp"
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+using Day = std::uint32_t;  // UTC days since 1970
+inline constexpr TimeMs day_ms = 86'400'000;
+// REQUIRES: 0 <= time <= time_ms_max.
+constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / day_ms); }
+
+// Automatic allocation skips an address for this many days after the day on which it was seen.
+inline constexpr Day observation_days_max = 30;
+inline constexpr std::size_t observations_max = 1'000'000;
+inline constexpr std::size_t observe_sightings_max = 10'000;  // per command
+// One command deletes at most this many old records. That always makes room for its own.
+inline constexpr std::size_t observations_pruned_max = 2 * observe_sightings_max;
+
+constexpr bool is_recent(Day seen, Day today) { return seen + observation_days_max >= today; }
+
+struct Observation {
+  VrfId vrf = vrf_default;
+  Address address = {};
+  Day first_seen = 0;
+  Day last_seen = 0;
+  std::string hostname = {};
+  // The two latest MAC addresses. The day of an absent one is 0. If both were seen on the same day,
+  // `mac` is the one that was reported first.
+  MacNumber mac = 0;
+  Day mac_seen = 0;
+  MacNumber other_mac = 0;
+  Day other_mac_seen = 0;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.vrf, it.address, it.first_seen, it.last_seen, it.hostname, it.mac, it.mac_seen,
+          it.other_mac, it.other_mac_seen);
+  }
+  friend bool operator==(const Observation&, const Observation&) = default;
+};
+
+// One report that a host used an address.
+struct Sighting {
+  Address address = {};
+  Day day = 0;
+  MacNumber mac = 0;
+  std::string hostname = {};
+
+  static void fields(auto& it, auto visit) { visit(it.address, it.day, it.mac, it.hostname); }
+  friend bool operator==(const Sighting&, const Sighting&) = default;
+};
+
+// Returns the record after the sighting, or nullopt if the sighting changes nothing. `known` is
+// nullptr for a new address. The decision and the node that receives a report both use this rule.
+//
+// Only a later day, a new MAC address or a first hostname changes a record. A hostname is replaced
+// at most once a day, so two sources that disagree about it do not cause a write with each report.
+std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting);
+
+}  // namespace ipam
