@@ -14,6 +14,8 @@ ipam_sources = files(
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
   'rules/vid_ranges.cpp',
-  'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp')
+  'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
+  'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',
+  'rules/observation_decisions.cpp')
 ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

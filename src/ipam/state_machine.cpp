@@ -102,6 +102,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   digest.add(static_cast<std::uint64_t>(counters.now));
   counters.digest = digest.value();
   implementation_->plan.set_revision(revision);
+  implementation_->plan.set_time(counters.now);
   const AddressPlan& plan = implementation_->plan;
   auto beyond_limits = check_limits(command, version);
   if (beyond_limits && version < keys_before_limits) return {std::move(*beyond_limits), {}};
@@ -135,9 +136,11 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     applied.changes.reserve(forgotten + changes_per_operation);
     applied.outcome = decided(decision, command);
     ASSERT(applied.changes.size() == forgotten || !std::holds_alternative<Error>(applied.outcome));
-    if (counters.now != clock.now)
+    if (counters.now != clock.now) {
+      implementation_->plan.set_time(counters.now);
       keys.move_ends(counters.now - clock.now, clock.guard ? clock.guard->revision : Revision(),
                      applied.changes);
+    }
     if (!idempotency.key.empty())
       keys.store(idempotency, revision, counters.now, applied.outcome, applied.changes);
   }
@@ -168,6 +171,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   const Counters counters_before = counters;
   const auto mark = plan.journal().begin();
   counters.now = std::max(counters.now, std::min(timestamp, time_ms_max));
+  plan.set_time(counters.now);
   std::vector<Change> changes;
   const std::vector<VrfId> vrfs = vrfs_of(plan, command);
   Decision decision{plan, counters, version, revision, command.actor, changes, vrfs};
@@ -176,6 +180,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   plan.journal().rollback(mark, plan);
   plan.forget_notes();
   counters = counters_before;
+  plan.set_time(counters.now);
   return outcome;
 }
 
@@ -301,8 +306,9 @@ std::vector<Address> StateMachine::free_addresses(NetworkId id, std::size_t limi
   ASSERT(state != nullptr);
   const Address& base = state->network.prefix.base;
   std::vector<Address> found;
-  while (found.size() < limit && found.size() < state->free.free_count())
-    found.push_back({base.family, state->free.kth_free(base.value, found.size())});
+  const AddressSet& free = implementation_->plan.allocatable(*state);
+  while (found.size() < limit && found.size() < free.free_count())
+    found.push_back({base.family, free.kth_free(base.value, found.size())});
   return found;
 }
 
@@ -441,6 +447,21 @@ void StateMachine::visit_allocations_in(
   visit_from(state->allocations, from.value, visit);
 }
 
+std::optional<Observation> StateMachine::observation(const Address& address, VrfId vrf) const {
+  const PackedObservation found = implementation_->plan.observations().find(vrf, address);
+  return found ? std::optional(found.unpacked(vrf)) : std::nullopt;
+}
+
+void StateMachine::visit_observations(VrfId vrf, const Address& from,
+                                      const std::function<bool(const Observation&)>& visit) const {
+  implementation_->plan.observations().visit(
+      vrf, from, ~U128{0}, [&](PackedObservation one) { return visit(one.unpacked(vrf)); });
+}
+
+std::size_t StateMachine::observation_count() const {
+  return implementation_->plan.observations().size();
+}
+
 const Catalog& StateMachine::catalog() const { return implementation_->plan.catalog(); }
 
 const Token* StateMachine::token(const TokenReference& reference) const {
@@ -486,6 +507,7 @@ const Counters& StateMachine::counters() const { return implementation_->counter
 
 void StateMachine::load_counters(const Counters& counters) {
   implementation_->counters = counters;
+  implementation_->plan.set_time(counters.now);
 }
 
 void StateMachine::load_vrf(Vrf vrf) {
@@ -641,6 +663,22 @@ void StateMachine::load_token(Token token) {
   plan.put_token(std::move(token));
 }
 
+void StateMachine::load_observation(const Observation& observation) {
+  AddressPlan& plan = implementation_->plan;
+  const Observation& one = observation;
+  const auto refuse = [&](std::string_view reason) {
+    throw std::runtime_error(fmt::format("the observation of {} in {}: {}", to_string(one.address),
+                                         to_string(one.vrf), reason));
+  };
+  if (plan.vrf(one.vrf) == nullptr) refuse("its VRF does not exist");
+  if (plan.observations().find(one.vrf, one.address)) refuse("it is duplicated");
+  if (one.hostname.size() > hostname_bytes_max) refuse("its hostname is too long");
+  if (one.last_seen > day_of(time_ms_max) ||
+      std::max({one.first_seen, one.mac_seen, one.other_mac_seen}) > one.last_seen)
+    refuse("its days are out of order");
+  plan.put_observation(one);
+}
+
 void StateMachine::load_outcome(StoredOutcome stored) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("idempotency key {:?}: {}", stored.key, reason));
@@ -689,6 +727,12 @@ std::uint64_t StateMachine::digest() const {
   });
   for (const std::uint64_t next : {counters.next_vlan, counters.next_label})
     if (next > 1) digest.add(next);
+  for (const auto& [id, state] : implementation_->plan.vrfs())
+    for (const Family family : {Family::ipv4, Family::ipv6})
+      visit_observations(id, {family, 0}, [&digest](const Observation& observation) {
+        digest.add(observation);
+        return true;
+      });
   return digest.value();
 }
 

@@ -175,6 +175,7 @@ void Database::prepare_statements() {
   select_cover_ = connection_.prepare(of_cover + "id < ? ORDER BY id DESC");
   select_cover_from_ = connection_.prepare(of_cover + "id >= ? ORDER BY id");
   if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
+  if (format() >= format_with_observations) observations_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -364,6 +365,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::VrfDeleted& deleted) {
                    keep(vrf_versions_, deleted.id, counters_.next_vrf);
                    delete_vrf_.run(deleted.id.value());
+                   if (observations_) observations_->erase(deleted.id);
                  },
                  [&](const ipam::NetworkPut& put_) {
                    new_networks_.flush_around(put_.network.id.value());
@@ -427,6 +429,10 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                      keep(catalog_->reservations, deleted.id, counters_.next_reservation);
                    delete_reservation_.run(deleted.id.value());
                  },
+                 [&](const ipam::ObservationPut& put_) {
+                   observations_.value().write(put_.observation);
+                 },
+                 [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
                  [&](const ipam::TokenPut& put_) { put(put_token_, put_.token); },
                  [&](const ipam::TokenRevoked& gone) { delete_token_.run(gone.id.value()); },
                  [&](const ipam::OutcomeStored& kept) { put(put_outcome_, kept.stored); },

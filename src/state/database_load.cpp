@@ -71,6 +71,10 @@ base::Result<Loaded, std::string> Database::load() {
       for_each_numbered(connection_, "vlans", counters_.next_vlan,
                         [&](const Row& row) { machine.load_vlan(read_vlan(row)); });
     }
+    if (observations_) {
+      sqlite::Statement rows = connection_.prepare("SELECT * FROM observations");
+      while (rows.step()) machine.load_observation(read_observation(rows));
+    }
     for_each_numbered(connection_, "networks", counters_.next_network, [&](const Row& row) {
       machine.load_network(read_network(row));
     });

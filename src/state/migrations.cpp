@@ -8,7 +8,7 @@ namespace {
 
 // Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
 // white space, because verification compares the schema of a file with the text of this SQL.
-constexpr std::array<Migration, 1> migration_table = {{
+constexpr std::array<Migration, 2> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -40,6 +40,13 @@ constexpr std::array<Migration, 1> migration_table = {{
   CREATE TABLE catalog_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_vlan INTEGER NOT NULL,
                             next_label INTEGER NOT NULL, history_begins INTEGER NOT NULL,
                             crc INTEGER NOT NULL);)"},
+    // Format 10 adds the table of observation_rows.hpp.
+    {3, R"(
+  CREATE TABLE observations(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL, ip TEXT NOT NULL,
+                            first_seen INTEGER NOT NULL, last_seen INTEGER NOT NULL,
+                            hostname TEXT NOT NULL, mac TEXT, mac_seen INTEGER NOT NULL,
+                            other_mac TEXT, other_mac_seen INTEGER NOT NULL, crc INTEGER NOT NULL,
+                            PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
 }};
 
 // The released binaries that know this command version open only format_first.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ipam/model/audit_chain.hpp"
+#include "state/observation_rows.hpp"
 #include "state/rows.hpp"
 #include "state/versions.hpp"
 
@@ -36,6 +37,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"old_vlans", check_by_reading<Versions<ipam::Vlan>::read>},
     {"labels", check_by_reading<read_label>},
     {"old_labels", check_by_reading<Versions<ipam::Label>::read>},
+    {"observations", check_by_reading<read_observation>},
     {"tokens", check_by_reading<read_token>},
     {"idempotency", check_by_reading<read_outcome>},
 });

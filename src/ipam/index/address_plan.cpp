@@ -143,7 +143,7 @@ NetworkStats AddressPlan::stats(const NetworkState& state) const {
   const U128 withheld = state.withheld_in(state.usable.first.value, state.usable.last.value);
   stats.delegated = stats.reserved - stats.quarantined - withheld;
   const Family family = state.network.prefix.base.family;
-  const auto first = state.free.first_free();
+  const auto first = allocatable(state).first_free();
   if (first && hands_out_addresses(state.network.status()))
     stats.first_available = Address{family, *first};
   // Allocations do not overlap, so the one that begins last also ends last.
@@ -178,6 +178,7 @@ void AddressPlan::before_change(const NetworkState* state) {
 
 void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
   if (!cut_to_usable(state, first, last)) return;
+  if (state.unobserved.set) take_runs(*state.unobserved.set, first, last);
   if (!state.withheld) return state.free.take(first, last);
   steps_ += take_runs(state.free, first, last);
   steps_ += take_runs(state.withheld->nobodys, first, last);
@@ -185,14 +186,15 @@ void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
 
 void AddressPlan::give_back(NetworkState& state, U128 first, U128 last) {
   if (!cut_to_usable(state, first, last)) return;
-  if (!state.withheld) return state.free.give_back(first, last);
-  while (true) {
-    const Withheld::Part part = state.withheld->part_at(first, last);
+  if (!state.withheld) state.free.give_back(first, last);
+  for (U128 from = first; state.withheld;) {
+    const Withheld::Part part = state.withheld->part_at(from, last);
     ++steps_;
-    (part.is_withheld ? state.withheld->nobodys : state.free).give_back(first, part.last);
-    if (part.last == last) return;
-    first = part.last + 1;
+    (part.is_withheld ? state.withheld->nobodys : state.free).give_back(from, part.last);
+    if (part.last == last) break;
+    from = part.last + 1;
   }
+  refresh_unobserved(state, first, last);
 }
 
 void AddressPlan::delegate(NetworkState& parent, const Prefix& child) {
@@ -220,6 +222,8 @@ void AddressPlan::move_gateway(NetworkState& state, const std::optional<Address>
     withheld.gateway = after->value;
     move_runs(state.free, withheld.nobodys, after->value, after->value);
   }
+  for (const auto& gateway : {before, after})
+    if (is_usable(gateway)) refresh_unobserved(state, gateway->value, gateway->value);
   if (withheld.is_empty()) state.withheld.reset();
 }
 
@@ -242,6 +246,8 @@ void AddressPlan::put_vrf(Vrf vrf) {
 void AddressPlan::remove_vrf(VrfId id) {
   const auto it = vrfs_.find(id);
   ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
+  for (const Family family : {Family::ipv4, Family::ipv6})
+    remove_observations(id, {family, 0}, ~U128{0});
   if (journal_.is_open())
     journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
   superseded_->keep(it->second.vrf);
@@ -442,6 +448,7 @@ const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
   state.withheld->reservations.emplace(added.first.value, &added);
   steps_ += move_runs(state.free, state.withheld->nobodys, added.first.value, added.last.value);
+  refresh_unobserved(state, added.first.value, added.last.value);
   journal_.note([id](AddressPlan& plan) { plan.remove_reservation(id); });
   return added;
 }
@@ -478,6 +485,7 @@ void AddressPlan::remove_reservation(ReservationId id) {
     // The gateway is still kept back.
     if (withheld.gateway)
       move_runs(state.free, withheld.nobodys, *withheld.gateway, *withheld.gateway);
+    refresh_unobserved(state, first, last);
   }
   if (withheld.is_empty()) state.withheld.reset();
   if (journal_.is_open())

@@ -19,6 +19,7 @@
 
 #include "ipam/index/address_set.hpp"
 #include "ipam/index/catalog.hpp"
+#include "ipam/index/observations/observation_table.hpp"
 #include "ipam/index/packed_allocation.hpp"
 #include "ipam/index/prefix_tree.hpp"
 #include "ipam/index/superseded.hpp"
@@ -33,12 +34,22 @@ namespace ipam {
 // Allocations by the hash of their hostname in lower case.
 using HostnameIndex = std::set<std::pair<std::uint64_t, AllocationId>>;
 
+// The cache behind AddressPlan::allocatable(). It is not part of the replicated state.
+struct Unobserved {
+  // The free addresses without an observation that is recent on `day`. If a valid cache has no set,
+  // no free address has an observation of any age.
+  std::unique_ptr<AddressSet> set = {};
+  Day day = 0;
+  bool is_valid = false;
+};
+
 struct NetworkState {
   explicit NetworkState(Network n);
 
   Network network;
   UsableRange usable;
   AddressSet free;
+  mutable Unobserved unobserved;
   std::unique_ptr<Withheld> withheld;  // only where there is a gateway or a reservation
   AllocationsByAddress allocations;
   U128 allocated = 0;  // addresses in `allocations`
@@ -105,9 +116,23 @@ class AddressPlan {
   // All of [first, last] is in the network, and nobody has any of it. O(log n).
   bool is_available(const NetworkState& state, U128 first, U128 last) const;
 
+  // Returns the addresses that automatic allocation chooses from, which are the free ones without a
+  // recent observation. The set stays current while allocations are added. The first call for a
+  // network, and the first one on each day, take O(observations in it), and the others O(1).
+  const AddressSet& allocatable(const NetworkState& state) const;
+  // Sets the replicated clock, which decides whether an observation is recent.
+  void set_time(TimeMs now) { today_ = day_of(now); }
+  Day today() const { return today_; }
+
+  const ObservationTable& observations() const { return observations_; }
+  // Adds the record, or replaces the one of its address. REQUIRES: its VRF exists.
+  void put_observation(const Observation& observation);
+  // Removes those from `first` to the address with the value `last`, and returns their number.
+  std::size_t remove_observations(VrfId vrf, const Address& first, U128 last);
+
   // Adds it, or replaces the one of the same id. REQUIRES: no other VRF has its name.
   void put_vrf(Vrf vrf);
-  // REQUIRES: it exists, has no networks, and is not vrf_default.
+  // Its observations are deleted. REQUIRES: it exists, has no networks, and is not vrf_default.
   void remove_vrf(VrfId id);
 
   // Puts it between its parent and its children. REQUIRES: a valid prefix, the VRF exists, id and
@@ -238,6 +263,10 @@ class AddressPlan {
   void resize_free_set(NetworkState& state, const Prefix& prefix);
   // The network's gateway is another than it was before.
   void move_gateway(NetworkState& state, const std::optional<Address>& before);
+  // Must be called after addresses of this range became free or withheld, or their observations
+  // changed.
+  void refresh_unobserved(const NetworkState& state, U128 first, U128 last) const;
+  void age_unobserved(const NetworkState& state) const;
 
   std::map<VrfId, VrfState> vrfs_;
   std::map<std::string, VrfId, std::less<>> vrf_names_;
@@ -249,6 +278,8 @@ class AddressPlan {
   std::set<QuarantineEnd> quarantine_ends_;
   std::map<OwnerKey, LastHeld> last_held_;
   std::set<std::pair<Revision, OwnerKey>> last_held_by_age_;
+  ObservationTable observations_;
+  Day today_ = 0;
   TokenTable tokens_;
   Catalog catalog_;
   std::map<NetworkId, bool> thresholds_;

@@ -26,6 +26,7 @@ Ranges outside(const UsableRange& from, const UsableRange& other) {
 }  // namespace
 
 void AddressPlan::resize_free_set(NetworkState& state, const Prefix& prefix) {
+  state.unobserved = {};
   const UsableRange before = state.usable;
   const UsableRange after = usable_range(prefix, state.network.is_pool());
   for (const auto& lost : outside(before, after)) {
@@ -127,6 +128,7 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   }
   for (NetworkState* const mover : movers) {
     mover->network.vrf = vrf;
+    mover->unobserved = {};
     const bool is_inserted = to.insert(mover->network.prefix, mover);
     ASSERT(is_inserted);
   }

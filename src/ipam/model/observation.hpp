@@ -12,9 +12,8 @@
 namespace ipam {
 
 using Day = std::uint32_t;  // UTC days since 1970
-inline constexpr TimeMs day_ms = 86'400'000;
 // REQUIRES: 0 <= time <= time_ms_max.
-constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / day_ms); }
+constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / 86'400'000); }
 
 // Automatic allocation skips an address for this many days after the day on which it was seen.
 inline constexpr Day observation_days_max = 30;

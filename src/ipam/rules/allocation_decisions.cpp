@@ -46,12 +46,32 @@ Allocation hand_out(Decision& decision, const NetworkState& state, const Allocat
   return allocation;
 }
 
-Error network_full(const NetworkState& state, std::uint64_t count) {
+// Returns the number of free addresses that the command could have had without observations.
+U128 skipped_count(const AddressPlan& plan, const NetworkState& state, const Allocate& command) {
+  const AddressSet& allocatable = plan.allocatable(state);
+  if (allocatable.free_count() == state.free.free_count()) return 0;
+  const AllocateOptions options = command.options.value_or_default();
+  return Placement(state, state.free, options, 0).free_count() -
+         Placement(state, allocatable, options, 0).free_count();
+}
+
+Error with_skipped(Error error, U128 count) {
+  if (count > 0)
+    error.detail += fmt::format(
+        "; {} skipped because {} seen on the network in the last {} days",
+        count == 1 ? "1 address was" : to_string(count) + " addresses were",
+        count == 1 ? "it was" : "they were", observation_days_max);
+  return error;
+}
+
+Error network_full(const AddressPlan& plan, const NetworkState& state, const Allocate& command) {
+  const std::uint64_t count = command.count;
   std::string detail = "no available IP addresses in " + to_string(state.network.prefix);
   if (count > 1)
     detail += fmt::format(": {} in a row wanted, the longest free run is {}", count,
-                          to_string(state.free.longest_run()));
-  return {ErrorCode::network_full, std::move(detail)};
+                          to_string(plan.allocatable(state).longest_run()));
+  return with_skipped({ErrorCode::network_full, std::move(detail)},
+                      skipped_count(plan, state, command));
 }
 
 std::optional<Error> check_families(const NetworkState& state, const AllocateOptions& options) {
@@ -119,17 +139,19 @@ std::optional<Error> check_free(const Decision& decision, const NetworkState& st
                            to_string(network), to_string(first), to_string(last))};
 }
 
-Error no_room(const NetworkState& state, std::uint64_t count, bool scattered) {
-  return {ErrorCode::network_full,
-          fmt::format("no available IP addresses in {}: {}{} wanted, within what range, exclude "
-                      "and align leave",
-                      to_string(state.network.prefix), count,
-                      count > 1 && !scattered ? " in a row" : "")};
+Error no_room(const AddressPlan& plan, const NetworkState& state, const Allocate& command) {
+  const bool is_block = command.count > 1 && !(command.options && command.options->scattered);
+  return with_skipped(
+      {ErrorCode::network_full,
+       fmt::format("no available IP addresses in {}: {}{} wanted, within what range, exclude and "
+                   "align leave",
+                   to_string(state.network.prefix), command.count, is_block ? " in a row" : "")},
+      skipped_count(plan, state, command));
 }
 
 Outcome hand_out_scattered(Decision& decision, const NetworkState& state, const Allocate& command,
                            Placement& placement) {
-  if (placement.free_count() < command.count) return no_room(state, command.count, true);
+  if (placement.free_count() < command.count) return no_room(decision.plan, state, command);
   std::vector<Allocation> made;
   for (std::uint64_t i = 0; i < command.count; ++i) {
     const auto first = placement.find(1);
@@ -155,6 +177,8 @@ std::optional<U128> sticky_address(const Decision& decision, const NetworkState&
                          (address.value & (options.align - 1)) == 0;
   if (!is_wanted || !state.network.prefix.contains(address)) return std::nullopt;
   if (state.is_withheld(address.value)) return std::nullopt;  // since then: it only waits
+  const PackedObservation seen = decision.plan.observations().find(state.network.vrf, address);
+  if (seen && is_recent(seen.last_seen(), decision.plan.today())) return std::nullopt;
   if (state.free.is_free(address.value, address.value)) return address.value;
   const Quarantine* waits =
       decision.plan.first_quarantine_in(state.network.id, address.value, address.value);
@@ -187,18 +211,18 @@ Outcome allocate_with_options(Decision& decision, const NetworkState& state,
     }
   Digest seed(decision.revision.value());
   seed.add(decision.counters.next_allocation);
-  Placement placement(state, options, seed.value());
+  Placement placement(state, decision.plan.allocatable(state), options, seed.value());
   if (options.scattered) return hand_out_scattered(decision, state, command, placement);
   const auto first = placement.find(command.count);
-  if (!first) return no_room(state, command.count, false);
+  if (!first) return no_room(decision.plan, state, command);
   return hand_out(decision, state, command, *first, command.count);
 }
 
-bool has_room_for(const Allocate& command, const NetworkState& state) {
-  if (!hands_out_addresses(state.network.status()) || state.free.free_count() < command.count)
-    return false;
-  if (!command.options) return state.free.first_fit(command.count).has_value();
-  return command.options->scattered || Placement(state, *command.options, 0).find(command.count);
+bool has_room_for(const Allocate& command, const NetworkState& state, const AddressSet& free) {
+  if (free.free_count() < command.count) return false;
+  if (!command.options) return free.first_fit(command.count).has_value();
+  return command.options->scattered ||
+         Placement(state, free, *command.options, 0).find(command.count);
 }
 
 }  // namespace
@@ -237,11 +261,18 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 Outcome Decision::decide(const Allocate& command) {
   const NetworkState* state = nullptr;
   if (command.where) {
+    U128 skipped = 0;
+    const auto has_room = [&](const NetworkState& one) {
+      if (!hands_out_addresses(one.network.status())) return false;
+      if (has_room_for(command, one, plan.allocatable(one))) return true;
+      skipped += skipped_count(plan, one, command);
+      return false;
+    };
     const auto chosen = select_network(
         *this, *command.where,
         command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
-        [&](const NetworkState& one) { return has_room_for(command, one); });
-    if (!chosen) return chosen.error();
+        has_room);
+    if (!chosen) return with_skipped(chosen.error(), skipped);
     state = chosen.value();
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
@@ -261,8 +292,8 @@ Outcome Decision::decide(const Allocate& command) {
                                        "ip is handed out with force: true");
   if (command.options || (network.extras && network.extras->strategy != Strategy::first))
     return allocate_with_options(*this, *state, command);
-  const auto first = state->free.first_fit(command.count);
-  if (!first) return network_full(*state, command.count);
+  const auto first = plan.allocatable(*state).first_fit(command.count);
+  if (!first) return network_full(plan, *state, command);
   return hand_out(*this, *state, command, *first, command.count);
 }
 

@@ -35,6 +35,7 @@ struct Decision {
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
   bool is_importing = false;
+  bool is_undoing = false;
   ImpliedRecords implied{plan, counters,
                          version >= command_version_with_vlans ? revision : Revision(),
                          version >= command_version_with_vlans ? &changes : nullptr};
@@ -58,6 +59,9 @@ struct Decision {
   void put_quarantine(Quarantine quarantine);
   // Replaces an active allocation and gives it the current revision.
   void put_allocation(Allocation& allocation);
+
+  // Deletes the observations in the range and returns their number.
+  std::size_t delete_observations(VrfId vrf, const Address& first, const Address& last);
 
   // As a command of its own would: also told and audited.
   void delete_reservation(ReservationId id);
@@ -109,6 +113,8 @@ struct Decision {
   Outcome decide(const UpdateLabel& command);
   Outcome decide(const DeleteLabel& command);
   Outcome decide(const Undo& command);
+  Outcome decide(const Observe& command);
+  Outcome decide(const ForgetObservations& command);
 };
 
 // What a decision does from here on, until it is kept or undone: one of the two is called.

@@ -39,6 +39,9 @@ void end_allocation(Decision& decision, AllocationId id, AllocationStatus status
   const Quarantine quarantine{ended.network_id, ended.first, ended.last,
                               decision.counters.now + wait_ms, id};
   remember(decision, ended);
+  // A host is still there after its adoption was undone.
+  if (!decision.is_undoing)
+    decision.delete_observations(state.network.vrf, ended.first, ended.last);
   decision.changes.push_back(AllocationPut{std::move(ended)});
   if (wait_ms > 0) decision.put_quarantine(quarantine);
   decision.audit(std::move(action), to_string(id), std::move(details));

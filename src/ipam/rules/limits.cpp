@@ -202,6 +202,20 @@ struct BodyCheck {
     return invalid(fmt::format("there are at most {} tokens", tokens_max));
   }
 
+  std::optional<Error> operator()(const Observe& command) {
+    if (command.sightings.size() > observe_sightings_max)
+      return invalid(fmt::format("at most {} hosts are recorded at once", observe_sightings_max));
+    for (const Sighting& sighting : command.sightings) {
+      if (sighting.mac > mac_number_max) return invalid("a MAC address has more than 48 bits");
+      if (auto error = check_text("hostname", sighting.hostname, hostname_bytes_max)) return error;
+    }
+    return check_vrf(command.vrf);
+  }
+  std::optional<Error> operator()(const ForgetObservations& command) {
+    if (auto error = check_prefix(command.within)) return error;
+    return check_vrf(command.vrf);
+  }
+
   std::optional<Error> operator()(const CreateNetwork& command) {
     if (auto error = check_vrf(command.vrf)) return error;
     if (auto error = check_prefix(command.prefix)) return error;

@@ -39,9 +39,9 @@ Strategy strategy_of(const Network& network, const AllocateOptions& options) {
   return network.extras ? network.extras->strategy : Strategy::first;
 }
 
-Placement::Placement(const NetworkState& network, const AllocateOptions& options,
-                     std::uint64_t seed)
-    : free_(network.free),
+Placement::Placement(const NetworkState& network, const AddressSet& free,
+                     const AllocateOptions& options, std::uint64_t seed)
+    : free_(free),
       windows_(windows_of(network, options)),
       strategy_(strategy_of(network.network, options)),
       align_bits_(std::countr_zero(options.align)),

@@ -16,8 +16,9 @@ Strategy strategy_of(const Network& network, const AllocateOptions& options);
 class Placement {
  public:
   // REQUIRES: all addresses of the options are of the network's family. `seed` decides for the
-  // strategy `random`. The network outlives this.
-  Placement(const NetworkState& network, const AllocateOptions& options, std::uint64_t seed);
+  // strategy `random`. The addresses are chosen from `free`, which outlives this.
+  Placement(const NetworkState& network, const AddressSet& free, const AllocateOptions& options,
+            std::uint64_t seed);
 
   // The start of `count` addresses in a row; nullopt: there is no room for them.
   std::optional<U128> find(U128 count);

@@ -100,6 +100,8 @@ struct ScopeCheck {
   Result operator()(const Release& command) const { return in(command.id); }
   Result operator()(const UpdateAllocation& command) const { return in(command.id); }
   Result operator()(const RenewLease& command) const { return in(command.id); }
+  Result operator()(const Observe& command) const { return in(command.vrf); }
+  Result operator()(const ForgetObservations& command) const { return in(command.vrf); }
   Result operator()(const Transaction&) const { return std::nullopt; }
   Result operator()(const Import&) const { return std::nullopt; }
   // The decision checks the VRF of each network and of its contents.

@@ -248,6 +248,7 @@ Outcome Undoing::run() {
 }
 
 Outcome Decision::decide(const Undo& command) {
+  is_undoing = true;
   Attempt attempt(*this);
   Outcome outcome = Undoing(*this, command).run();
   if (std::holds_alternative<Error>(outcome))

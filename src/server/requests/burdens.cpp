@@ -35,6 +35,7 @@ struct RecordsOf {
   std::size_t operator()(const ipam::Transaction& all) const { return sum(all.operations); }
   std::size_t operator()(const ipam::Import& all) const { return sum(all.rows); }
   std::size_t operator()(const ipam::Undo& undo) const { return undo.reversals.size(); }
+  std::size_t operator()(const ipam::Observe& observe) const { return observe.sightings.size(); }
   std::size_t operator()(const auto&) const { return 1; }
 
   std::size_t sum(const std::vector<ipam::Operation>& operations) const {

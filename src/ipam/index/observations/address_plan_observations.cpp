@@ -1,0 +1,99 @@
+// The changes to observations, and each network's cache of the free addresses that have no recent
+// observation. Nothing here counts steps(), because the nodes build their caches at different times.
+#include <algorithm>
+#include <vector>
+
+#include "ipam/index/address_plan.hpp"
+
+namespace ipam {
+
+const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
+  if (observations_.size() == 0) return state.free;
+  Unobserved& cache = state.unobserved;
+  if (cache.is_valid && cache.set && cache.day != today_) age_unobserved(state);
+  if (!cache.is_valid) {
+    cache = {.day = today_, .is_valid = true};
+    const UsableRange& usable = state.usable;
+    if (observations_.first_in(state.network.vrf, usable.first, usable.last.value)) {
+      cache.set = std::make_unique<AddressSet>(usable.first.value, usable.last.value);
+      refresh_unobserved(state, usable.first.value, usable.last.value);
+    }
+  }
+  return cache.set ? *cache.set : state.free;
+}
+
+// This reads each record of the network, but changes the set only for those that crossed the limit.
+void AddressPlan::age_unobserved(const NetworkState& state) const {
+  const Day before = std::exchange(state.unobserved.day, today_);
+  bool has_any = false;
+  const auto age = [&](PackedObservation one) {
+    has_any = true;
+    if (is_recent(one.last_seen(), before) != is_recent(one.last_seen(), today_))
+      refresh_unobserved(state, one.value(), one.value());
+    return true;
+  };
+  observations_.visit(state.network.vrf, state.usable.first, state.usable.last.value, age);
+  if (!has_any) state.unobserved.set.reset();
+}
+
+void AddressPlan::refresh_unobserved(const NetworkState& state, U128 first, U128 last) const {
+  Unobserved& cache = state.unobserved;
+  if (!cache.is_valid) return;
+  const VrfId vrf = state.network.vrf;
+  const Family family = state.network.prefix.base.family;
+  if (!cache.set) {
+    cache.is_valid = !observations_.first_in(vrf, {family, first}, last);
+    return;
+  }
+  take_runs(*cache.set, first, last);
+  for (auto run = state.free.run_from(first); run && run->first <= last;
+       run = state.free.run_from(run->last + 1)) {
+    U128 from = std::max(run->first, first);
+    const U128 to = std::min(run->last, last);
+    bool has_rest = true;
+    observations_.visit(vrf, {family, from}, to, [&](PackedObservation one) {
+      if (!is_recent(one.last_seen(), cache.day)) return true;
+      const U128 seen = one.value();
+      if (seen > from) cache.set->give_back(from, seen - 1);
+      has_rest = seen < to;
+      from = seen + 1;
+      return true;
+    });
+    if (has_rest) cache.set->give_back(from, to);
+    if (to == last) break;
+  }
+}
+
+void AddressPlan::put_observation(const Observation& observation) {
+  const VrfId vrf = observation.vrf;
+  const Address& address = observation.address;
+  const NetworkState* const state = network_of(vrf, address);
+  before_change(state);
+  if (journal_.is_open()) {
+    if (const PackedObservation old = observations_.find(vrf, address))
+      journal_.note([was = old.unpacked(vrf)](AddressPlan& plan) { plan.put_observation(was); });
+    else
+      journal_.note([vrf, address](AddressPlan& plan) {
+        plan.remove_observations(vrf, address, address.value);
+      });
+  }
+  observations_.put(observation);
+  if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
+}
+
+std::size_t AddressPlan::remove_observations(VrfId vrf, const Address& first, U128 last) {
+  std::size_t count = 0;
+  while (const PackedObservation old = observations_.first_in(vrf, first, last)) {
+    const Address address{first.family, old.value()};
+    const NetworkState* const state = network_of(vrf, address);
+    before_change(state);
+    if (journal_.is_open())
+      journal_.note([was = old.unpacked(vrf)](AddressPlan& plan) { plan.put_observation(was); });
+    observations_.remove(vrf, address);
+    if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
+    ++count;
+  }
+  return count;
+}
+
+}  // namespace ipam

@@ -1,0 +1,72 @@
+// All observations, ordered by VRF and address. Each one is a single block of bytes, because an
+// Observation would take 112 bytes and a million of them must fit. Pure; owned by the address plan.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "ipam/index/btree.hpp"
+#include "ipam/model/observation.hpp"
+
+namespace ipam {
+
+// A handle of one record. It is valid until the table replaces or removes that record.
+//
+// The bytes are the size of the address (u8), the address, the last day (u32), the size of the rest
+// (u16), and then the other fields as observation_table.cpp writes them.
+class PackedObservation {
+ public:
+  PackedObservation() = default;
+
+  explicit operator bool() const { return bytes_ != nullptr; }
+  U128 value() const;  // of its address
+  Day last_seen() const;
+  Observation unpacked(VrfId vrf) const;
+
+ private:
+  friend class ObservationTable;
+  explicit PackedObservation(const char* bytes) : bytes_(bytes) {}
+  std::size_t address_bytes() const { return static_cast<std::uint8_t>(*bytes_); }
+
+  const char* bytes_ = nullptr;
+};
+
+class ObservationTable {
+ public:
+  ObservationTable() = default;
+  ObservationTable(const ObservationTable&) = delete;
+  ObservationTable& operator=(const ObservationTable&) = delete;
+  ~ObservationTable();
+
+  std::size_t size() const { return size_; }
+  PackedObservation find(VrfId vrf, const Address& address) const;
+  // Returns the lowest record from `first` to the address with the value `last`, if there is one.
+  PackedObservation first_in(VrfId vrf, const Address& first, U128 last) const;
+
+  // Visits that range in ascending order until `visit` returns false. It must not change the table.
+  template <class Visit>
+  void visit(VrfId vrf, const Address& first, U128 last, const Visit& visit) const {
+    const auto space = spaces_.find({vrf, first.family});
+    if (space == spaces_.end()) return;
+    const Tree& tree = space->second;
+    for (auto it = tree.lower_bound(first.value); it != tree.end(); ++it)
+      if ((*it).value() > last || !visit(*it)) return;
+  }
+
+  // Adds the record, or replaces the one of its address.
+  void put(const Observation& observation);
+  // REQUIRES: it exists.
+  void remove(VrfId vrf, const Address& address);
+
+ private:
+  struct ValueOf {
+    U128 operator()(PackedObservation one) const { return one ? one.value() : 0; }
+  };
+  using Tree = BTree<PackedObservation, ValueOf>;
+
+  std::map<std::pair<VrfId, Family>, Tree> spaces_;  // None of the trees is empty.
+  std::size_t size_ = 0;
+};
+
+}  // namespace ipam

@@ -1,0 +1,129 @@
+// Records and deletes observations. This file also defines merged() of model/observation.hpp.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+namespace {
+
+// Keeps the two MAC addresses with the latest days. On a tie, those that are already there stay.
+void merge_mac(Observation& record, MacNumber mac, Day day) {
+  if (mac == record.mac) {
+    record.mac_seen = std::max(record.mac_seen, day);
+  } else if (record.mac == 0 || day > record.mac_seen) {
+    // The hostname belonged to the device that had the address before.
+    if (record.mac != 0) record.hostname.clear();
+    record.other_mac = std::exchange(record.mac, mac);
+    record.other_mac_seen = std::exchange(record.mac_seen, day);
+  } else if (record.other_mac == 0 || day > record.other_mac_seen) {
+    record.other_mac = mac;
+    record.other_mac_seen = day;
+  }
+}
+
+// What an Observe will change. It is worked out first, because the command may still be refused.
+struct ObservedChanges {
+  std::map<Address, Observation> records;
+  std::map<NetworkId, const NetworkState*> networks;  // of the sightings
+  std::size_t new_records = 0;
+  std::uint64_t recorded = 0;
+};
+
+ObservedChanges merge_sightings(const AddressPlan& plan, VrfId vrf, const Observe& command,
+                                Day today) {
+  ObservedChanges found;
+  for (Sighting sighting : command.sightings) {
+    const NetworkState* const state = plan.network_of(vrf, sighting.address);
+    if (state == nullptr) continue;
+    found.networks.emplace(state->network.id, state);
+    sighting.day = std::min(sighting.day, today);
+    std::optional<Observation> known;
+    if (const auto it = found.records.find(sighting.address); it != found.records.end())
+      known = it->second;
+    else if (const PackedObservation stored = plan.observations().find(vrf, sighting.address))
+      known = stored.unpacked(vrf);
+    auto record = merged(known ? &*known : nullptr, vrf, sighting);
+    if (!record) continue;
+    if (!known) ++found.new_records;
+    ++found.recorded;
+    found.records.insert_or_assign(sighting.address, *std::move(record));
+  }
+  return found;
+}
+
+// Returns the unallocated addresses of those networks whose records are old and stay unchanged.
+std::vector<Address> find_outdated(const AddressPlan& plan, VrfId vrf, const ObservedChanges& found,
+                                   Day today) {
+  std::vector<Address> outdated;
+  for (const auto& entry : found.networks) {
+    const NetworkState& state = *entry.second;
+    const Prefix& prefix = state.network.prefix;
+    plan.observations().visit(vrf, prefix.base, prefix.last().value, [&](PackedObservation one) {
+      if (is_recent(one.last_seen(), today)) return true;
+      if (outdated.size() == observations_pruned_max) return false;
+      const Address address{prefix.base.family, one.value()};
+      if (!state.first_allocation_in(address.value, address.value) &&
+          plan.network_of(vrf, address) == &state && !found.records.contains(address))
+        outdated.push_back(address);
+      return true;
+    });
+  }
+  return outdated;
+}
+
+}  // namespace
+
+std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting) {
+  const Day day = sighting.day;
+  Observation record = known != nullptr ? *known : Observation{vrf, sighting.address, day, day};
+  if (sighting.mac != 0) merge_mac(record, sighting.mac, day);
+  const bool is_latest_host = sighting.mac == 0 || sighting.mac == record.mac;
+  const bool may_name = record.hostname.empty() ? day >= record.last_seen : day > record.last_seen;
+  if (is_latest_host && may_name && !sighting.hostname.empty()) record.hostname = sighting.hostname;
+  record.last_seen = std::max(record.last_seen, day);
+  if (known != nullptr && record == *known) return std::nullopt;
+  record.first_seen = std::min(record.first_seen, day);
+  return record;
+}
+
+std::size_t Decision::delete_observations(VrfId vrf, const Address& first, const Address& last) {
+  const std::size_t count = plan.remove_observations(vrf, first, last.value);
+  if (count > 0) changes.push_back(ObservationsDeleted{vrf, first, last});
+  return count;
+}
+
+Outcome Decision::decide(const Observe& command) {
+  const VrfState* const state = plan.vrf(command.vrf);
+  if (state == nullptr) return vrf_not_found(command.vrf);
+  const VrfId vrf = state->vrf.id;
+  const Day today = day_of(counters.now);
+  ObservedChanges found = merge_sightings(plan, vrf, command, today);
+  const std::vector<Address> outdated = find_outdated(plan, vrf, found, today);
+  if (plan.observations().size() - outdated.size() + found.new_records > observations_max)
+    return Error{ErrorCode::too_many_observations,
+                 fmt::format("{} new addresses were not recorded, because the limit is {} "
+                             "observations; forget the observations that you no longer need",
+                             found.new_records, observations_max)};
+  for (const Address& address : outdated) delete_observations(vrf, address, address);
+  for (auto& [address, record] : found.records) {
+    plan.put_observation(record);
+    changes.push_back(ObservationPut{std::move(record)});
+  }
+  return ObservationReport{found.recorded, outdated.size()};
+}
+
+Outcome Decision::decide(const ForgetObservations& command) {
+  const VrfState* const state = plan.vrf(command.vrf);
+  if (state == nullptr) return vrf_not_found(command.vrf);
+  const Vrf& vrf = state->vrf;
+  const std::size_t count = delete_observations(vrf.id, command.within.base, command.within.last());
+  audit("observations_forgotten", to_string(vrf.id),
+        fmt::format("Forgot {} observation{} in {}{}", count, count == 1 ? "" : "s",
+                    to_string(command.within), in_vrf(vrf)));
+  return ObservationReport{0, count};
+}
+
+}  // namespace ipam
