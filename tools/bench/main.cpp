@@ -53,6 +53,7 @@ std::string what_help() {
          "      all        all of these\n"
          "      guard      cost of an allocation and a read; exits with 1 if it is too high\n"
          "      filters    filtered lists with --networks and --records, without a server\n"
+         "      observations  allocation rate with --records observations (at most 1000000)\n"
          "      engine     in-memory components, without starting servers";
 }
 
@@ -80,7 +81,8 @@ const cli::CommandSpec& spec() {
        {"burden", 0, "N", "multiply the work per request, to test that guard fails (default 1)"},
        {"json", 0, "FILE", "write the results, machine details and command line to FILE"},
        {"commit", 0, "TEXT", "commit to record in the --json file"},
-       {"probes", 0, "N", "operations per measurement in engine (default 1000000)"}},
+       {"probes", 0, "N", "operations per measurement in engine and observations "
+                          "(default 1000000)"}},
       {"bench writes --clients 64 --seconds 5", "bench all --json results.json",
        "bench engine --records 1000000"}};
   return spec;
@@ -155,6 +157,9 @@ int run(const cli::Arguments& arguments, const std::string& command) {
     return bench::measure_engine(
         number(arguments, "records", 10'000'000, records_min, 1'000'000'000),
         number(arguments, "probes", 1'000'000, 1, 1'000'000'000));
+  if (what == "observations")
+    return bench::measure_observations(number(arguments, "records", 1'000'000, 1, 1'000'000),
+                                       number(arguments, "probes", 1'000'000, 1, 10'000'000));
   const bench::Settings settings = settings_of(arguments);
   if (what == "filters") return bench::measure_filters(settings.networks, settings.records);
   const std::string json = arguments.get("json").value_or("");

@@ -74,6 +74,9 @@ bool keeps_its_cost(const Settings& settings, Report& report);
 // `bench filters`: filtered lists, and the memory of tags.
 int measure_filters(std::uint64_t networks, std::uint64_t records);
 
+// `bench observations`: the allocation rate with and without observations, and their memory.
+int measure_observations(std::uint64_t records, std::uint64_t probes);
+
 // `bench engine`: the pure parts.
 int measure_engine(std::uint64_t records, std::uint64_t probes);
 // The part of it that no number of records changes: each kind of entry of the log, `count` times.
