@@ -1,6 +1,6 @@
 // The table `observations`, which format 10 adds (migrations.cpp). It has no history. `sort_key` is
 // the family and the address in network byte order, so that one statement deletes a range. Days
-// count from 1970, and an absent MAC address is NULL. Database owns this once the file has the table.
+// count from 1970, and an absent MAC address is NULL. Database owns this from that format on.
 #pragma once
 
 #include "ipam/model/change.hpp"

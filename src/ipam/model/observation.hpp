@@ -20,7 +20,7 @@ inline constexpr Day observation_days_max = 30;
 inline constexpr std::size_t observations_max = 1'000'000;
 inline constexpr std::size_t observe_sightings_max = 10'000;  // per command
 // One command deletes at most this many old records. That always makes room for its own.
-inline constexpr std::size_t observations_pruned_max = 2 * observe_sightings_max;
+inline constexpr std::size_t observations_pruned_max = 20'000;
 
 constexpr bool is_recent(Day seen, Day today) { return seen + observation_days_max >= today; }
 

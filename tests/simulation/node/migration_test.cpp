@@ -17,10 +17,11 @@
 
 namespace {
 
-// The first migration is the real one of format 9, with more tables and an index. The second one
-// replaces these tables with one that has more columns, and rewrites a table that the store has
-// prepared statements for.
-const std::string first_test_migration = std::string(state::known_migrations().front().sql) + R"(
+// The first migration has the real tables of formats 9 and 10, with more tables and an index. The
+// second one replaces the additional tables with one that has more columns, and rewrites a table
+// that the store has prepared statements for.
+const std::string first_test_migration = std::string(state::known_migrations()[0].sql) +
+                                         std::string(state::known_migrations()[1].sql) + R"(
   CREATE TABLE notes(id INTEGER PRIMARY KEY, text TEXT NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE old_notes(id INTEGER NOT NULL, text TEXT NOT NULL, crc INTEGER NOT NULL,
                          until INTEGER NOT NULL, version_crc INTEGER NOT NULL,

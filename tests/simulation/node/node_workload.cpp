@@ -6,6 +6,7 @@
 
 #include "violation.hpp"
 #include "tests/unit/catalog_commands.hpp"
+#include "tests/unit/observation_commands.hpp"
 
 namespace simulation {
 
@@ -214,6 +215,10 @@ ipam::CommandBody NodeWorkload::draw_third_command() {
       std::get<ipam::Allocation>(*earlier).hostname = "restored";
     return undo;
   }
+  const ipam::NetworkId id(1 + second_.below(counters.next_network));
+  const ipam::Network* const network = world_.oracle.machine().network(id);
+  if (network != nullptr && second_.chance(40))
+    return unit::random_observation_command(second_, *network, counters.now);
   return unit::random_catalog_command(second_, counters);
 }
 

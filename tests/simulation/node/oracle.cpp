@@ -119,11 +119,36 @@ void Oracle::apply_command(Index index, base::BytesView data) {
   }
   follow_keys(applied.changes);
   note(index, applied.changes);
+  follow_observations(logged->command, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
   // in an earlier version, whose limits are others.
   if (!idempotency.key.empty() && !ipam::check_limits(logged->command, logged->version))
     check_key(index, idempotency, applied.outcome);
   outcomes_[index] = std::move(applied.outcome);
+}
+
+// The ids of VRFs are never reused, so the records of a deleted VRF can stay.
+void Oracle::follow_observations(const ipam::Command& command,
+                                 const std::vector<ipam::Change>& changes) {
+  const auto* const allocate = std::get_if<ipam::Allocate>(&command.body);
+  const bool is_automatic = allocate != nullptr && !(allocate->options && allocate->options->ip);
+  for (const ipam::Change& change : changes) {
+    if (const auto* const seen = std::get_if<ipam::ObservationPut>(&change))
+      last_seen_[{seen->observation.vrf, seen->observation.address}] = seen->observation.last_seen;
+    if (const auto* const range = std::get_if<ipam::ObservationsDeleted>(&change))
+      last_seen_.erase(last_seen_.lower_bound({range->vrf, range->first}),
+                       last_seen_.upper_bound({range->vrf, range->last}));
+    const auto* const put = std::get_if<ipam::AllocationPut>(&change);
+    if (put == nullptr || !is_automatic) continue;
+    const ipam::Allocation& made = put->allocation;
+    const ipam::VrfId vrf = vrf_of_.at(made.network_id);
+    const auto end = last_seen_.upper_bound({vrf, made.last});
+    for (auto it = last_seen_.lower_bound({vrf, made.first}); it != end; ++it)
+      if (ipam::is_recent(it->second, ipam::day_of(made.allocated_at)))
+        throw Violation("observed_is_skipped",
+                        fmt::format("{} was seen recently, and {} got it",
+                                    ipam::to_string(it->first.second), ipam::to_string(made.id)));
+  }
 }
 
 // Its life is counted by the dates of the log, which check_date() sees to.

@@ -10,6 +10,7 @@
 //   outcome_matches_oracle       and the outcome it was told is the one that it has there
 //   real_time_order              an operation that began after another ended comes after it
 //   no_address_twice             no address has two holders in one VRF
+//   observed_is_skipped          automatic allocation takes no address seen in the last 30 days
 //   one_outcome_per_key          a command that is sent again with its idempotency key, to any
 //                                node, allocates once and has the outcome of the first time,
 //                                for as long as the key is kept
@@ -104,6 +105,7 @@ class Oracle {
 
   void apply(raft::Index index, const Invariants::Committed& entry);
   void apply_command(raft::Index index, base::BytesView data);
+  void follow_observations(const ipam::Command& command, const std::vector<ipam::Change>& changes);
   void follow_keys(const std::vector<ipam::Change>& changes);
   void check_key(raft::Index index, const ipam::IdempotencyKey& idempotency,
                  const ipam::Outcome& outcome);
@@ -151,6 +153,7 @@ class Oracle {
   std::vector<ipam::AuditEntry> audit_;                         // by id - 1
   std::vector<std::vector<ipam::Allocation>> allocations_;      // by id - 1: all versions
   std::map<ipam::NetworkId, ipam::VrfId> vrf_of_;               // of all networks that ever were
+  std::map<std::pair<ipam::VrfId, ipam::Address>, ipam::Day> last_seen_;
   // Active ones by VRF and first address.
   std::map<std::pair<ipam::VrfId, ipam::Address>, ipam::Allocation> held_;
   // Ended allocations of networks with a quarantine, until that is over.

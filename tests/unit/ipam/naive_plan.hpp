@@ -41,9 +41,48 @@ class NaivePlan {
   std::set<NetworkId> pools;  // hand out their first and last address, too
   std::map<ReservationId, Reservation> reservations;
   std::map<std::pair<NetworkId, Address>, Waiting> waiting;
+  std::map<std::pair<VrfId, Address>, Observation> observations;
+  Day today = 0;
+
+  bool was_seen(NetworkId id, U128 value) const {
+    const Place& place = networks.at(id);
+    const auto it = observations.find({place.vrf, {place.prefix.base.family, value}});
+    return it != observations.end() && it->second.last_seen + 30 >= today;
+  }
+  std::size_t forget(VrfId vrf, const Address& first, const Address& last) {
+    return std::erase_if(observations, [&](const auto& entry) {
+      return entry.first.first == vrf && first <= entry.first.second && entry.first.second <= last;
+    });
+  }
+  ObservationReport observe(VrfId vrf, const std::vector<Sighting>& sightings) {
+    ObservationReport report;
+    std::set<std::optional<NetworkId>> touched;
+    std::set<Address> changed;
+    for (Sighting sighting : sightings) {
+      const auto network = most_specific(vrf, sighting.address);
+      if (!network) continue;
+      touched.insert(network);
+      sighting.day = std::min(sighting.day, today);
+      const auto it = observations.find({vrf, sighting.address});
+      const auto after = merged(it == observations.end() ? nullptr : &it->second, vrf, sighting);
+      if (!after) continue;
+      observations[{vrf, sighting.address}] = *after;
+      changed.insert(sighting.address);
+      ++report.recorded;
+    }
+    report.forgotten = std::erase_if(observations, [&](const auto& entry) {
+      const Observation& one = entry.second;
+      if (one.vrf != vrf || one.last_seen + 30 >= today || changed.contains(one.address))
+        return false;
+      const auto network = most_specific(vrf, one.address);
+      return touched.contains(network) && !held_in(network.value()).contains(one.address.value);
+    });
+    return report;
+  }
 
   void end(Allocation allocation, TimeMs now, Revision revision) {
     allocation.revision = revision;
+    forget(networks.at(allocation.network_id).vrf, allocation.first, allocation.last);
     const TimeMs wait = wait_ms.at(allocation.network_id);
     for (Address a = allocation.first; wait > 0 && a <= allocation.last; ++a.value)
       waiting[{allocation.network_id, a}] = {allocation.network_id, now + wait, allocation.id};
@@ -74,6 +113,7 @@ class NaivePlan {
     const auto held = last_held.find({id, owner});
     if (held == last_held.end()) return std::nullopt;
     if (is_withheld(id, held->second.first)) return std::nullopt;
+    if (was_seen(id, held->second.first.value)) return std::nullopt;
     const auto waits = waiting.find({id, held->second.first});
     const bool is_own = waits != waiting.end() && waits->second.after == held->second.id;
     if (!is_own && !free_in(id).contains(held->second.first.value)) return std::nullopt;
@@ -261,6 +301,7 @@ class NaivePlan {
   std::optional<U128> first_fit(NetworkId id, U128 count) const {
     U128 run = 0, previous = 0;
     for (const U128 v : free_in(id)) {
+      if (was_seen(id, v)) continue;
       run = run > 0 && v == previous + 1 ? run + 1 : 1;
       if (run == count) return v - (count - 1);
       previous = v;

@@ -10,6 +10,7 @@
 #include "ipam/state_machine.hpp"
 #include "naive_plan.hpp"
 #include "reshape_steps.hpp"
+#include "tests/unit/observation_commands.hpp"
 #include "tests/unit/rounds.hpp"
 
 namespace {
@@ -24,6 +25,7 @@ struct Stored {
   std::map<std::pair<NetworkId, Address>, Quarantine> quarantines;
   std::map<std::pair<NetworkId, std::string>, LastHeld> last_held;
   std::map<ReservationId, Reservation> reservations;
+  std::map<std::pair<VrfId, Address>, Observation> observations;
   std::uint64_t audits = 0;
 
   void follow(const std::vector<Change>& changes) {
@@ -51,6 +53,12 @@ struct Stored {
         vrfs[vrf->vrf.id] = vrf->vrf;
       } else if (const auto* gone = std::get_if<VrfDeleted>(&change)) {
         REQUIRE(vrfs.erase(gone->id) == 1);
+        std::erase_if(observations, [&](const auto& one) { return one.first.first == gone->id; });
+      } else if (const auto* seen = std::get_if<ObservationPut>(&change)) {
+        observations[{seen->observation.vrf, seen->observation.address}] = seen->observation;
+      } else if (const auto* range = std::get_if<ObservationsDeleted>(&change)) {
+        observations.erase(observations.lower_bound({range->vrf, range->first}),
+                           observations.upper_bound({range->vrf, range->last}));
       } else if (const auto* allocation = std::get_if<AllocationPut>(&change)) {
         active.erase(allocation->allocation.id);
         if (allocation->allocation.status == AllocationStatus::allocated)
@@ -71,6 +79,7 @@ StateMachine loaded_from(const Stored& stored, const Counters& counters, base::R
   StateMachine machine;
   machine.load_counters(counters);
   for (const auto& [id, vrf] : stored.vrfs) machine.load_vrf(vrf);
+  for (const auto& [key, observation] : stored.observations) machine.load_observation(observation);
   std::vector<Network> networks;
   for (const auto& [id, network] : stored.networks) networks.push_back(network);
   std::vector<Allocation> allocations;
@@ -118,6 +127,8 @@ class Comparison {
 
   void step() {
     now_ += static_cast<TimeMs>(500 * random_.below(5));  // often just when a lease ends
+    if (random_.below(300) == 0) now_ += 86'400'000;  // Observations age by one day.
+    if (random_.chance(10)) observe();
     const std::uint64_t choice = random_.below(100);
     if (random_.chance(8))
       reshape();
@@ -178,6 +189,10 @@ class Comparison {
       REQUIRE(machine_.reservation(id) != nullptr);
       REQUIRE(*machine_.reservation(id) == reservation);
     }
+    REQUIRE(stored_.observations == naive_.observations);
+    REQUIRE(machine_.observation_count() == naive_.observations.size());
+    for (const auto& [key, observation] : naive_.observations)
+      REQUIRE(machine_.observation(key.second, key.first) == observation);
     for (int i = 0; i < 20; ++i) check_address(random_prefix(random_).base);
     for (const VrfId vrf : naive_.vrfs) check_nesting(vrf, random_prefix(random_));
   }
@@ -209,6 +224,7 @@ class Comparison {
     REQUIRE(previewed == applied.outcome);
     if (std::holds_alternative<Error>(applied.outcome)) REQUIRE(applied.changes.empty());
     stored_.follow(applied.changes);
+    naive_.today = day_of(now_);
     return applied.outcome;
   }
 
@@ -244,6 +260,20 @@ class Comparison {
       REQUIRE(error_of(outcome) == ErrorCode::vrf_has_networks);
     else
       REQUIRE(naive_.vrfs.erase(id) == 1);
+    std::erase_if(naive_.observations,
+                  [&](const auto& entry) { return !naive_.vrfs.contains(entry.first.first); });
+  }
+
+  void observe() {
+    const Network* const network = machine_.network(some_network());
+    if (network == nullptr) return;
+    const VrfId vrf = network->vrf;
+    const CommandBody body = unit::random_observation_command(random_, *network, now_);
+    const auto report = std::get<ObservationReport>(apply(body));
+    if (const auto* const forget = std::get_if<ForgetObservations>(&body))
+      REQUIRE(report.forgotten == naive_.forget(vrf, forget->within.base, forget->within.last()));
+    else
+      REQUIRE(report == naive_.observe(vrf, std::get<Observe>(body).sightings));
   }
 
   void create() {
@@ -636,8 +666,12 @@ class Comparison {
     REQUIRE((stats.reserved >= naive_.free_in(id, true).size() + stats.quarantined));
     REQUIRE((stats.quarantined == naive_.waiting_in(id)));
     REQUIRE((stats.total == stats.allocated + stats.available + stats.reserved));
-    REQUIRE(stats.first_available.has_value() == !free.empty());
-    if (!free.empty()) REQUIRE((stats.first_available->value == *free.begin()));
+    std::vector<Address> unobserved;
+    for (const U128 value : free)
+      if (!naive_.was_seen(id, value)) unobserved.push_back({prefix.base.family, value});
+    REQUIRE(machine_.free_addresses(id, free.size()) == unobserved);
+    REQUIRE(stats.first_available.has_value() == !unobserved.empty());
+    if (!unobserved.empty()) REQUIRE(stats.first_available == unobserved.front());
     REQUIRE(stats.last_allocated.has_value() == !held.empty());
     if (!held.empty()) REQUIRE((stats.last_allocated->value == *held.rbegin()));
     REQUIRE(machine_.network(prefix, vrf) == machine_.network(id));
@@ -697,7 +731,7 @@ class Comparison {
   StateMachine twin_;
   Stored stored_;
   std::uint64_t revision_ = 0;
-  TimeMs now_ = 1'000'000;
+  TimeMs now_ = 1'700'000'000'000;
   ReshapeCounts reshaped_ = {};
   std::uint64_t moved_ = 0, moved_back_ = 0;
 };

@@ -21,6 +21,7 @@
 #include "state/row_checksum.hpp"
 #include "state/state_store.hpp"
 #include "tests/unit/catalog_commands.hpp"
+#include "tests/unit/observation_commands.hpp"
 
 namespace state_test {
 
@@ -187,6 +188,9 @@ class Node {
     const std::uint64_t kind = random_.below(22);
     const ipam::VrfReference vrf = ipam::VrfId(random_.between(1, 3));
     if (random_.chance(6)) return unit::random_catalog_command(random_, machine_.counters());
+    if (random_.chance(5))
+      if (const ipam::Network* there = machine_.network(network))
+        return unit::random_observation_command(random_, *there, machine_.counters().now);
     if (random_.chance(10))
       if (const ipam::Network* there = machine_.network(network)) return random_reshape(*there);
     if (kind < 3 && random_.chance(30)) return random_vrf_command(vrf);

@@ -1,5 +1,5 @@
 // The changes to observations, and each network's cache of the free addresses that have no recent
-// observation. Nothing here counts steps(), because the nodes build their caches at different times.
+// observation. Nothing here counts steps(), because nodes build their caches at different times.
 #include <algorithm>
 #include <vector>
 

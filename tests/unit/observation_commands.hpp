@@ -1,0 +1,29 @@
+// Random commands for observations, for the model test, the tests of state.db and the simulation.
+#pragma once
+
+#include "base/random.hpp"
+#include "ipam/model/command.hpp"
+
+namespace unit {
+
+// The sightings are mostly at the start of the network, where allocation looks first. Their days
+// are around today and around the limit of 30 days.
+inline ipam::CommandBody random_observation_command(base::Random& random,
+                                                    const ipam::Network& network,
+                                                    ipam::TimeMs now) {
+  if (random.chance(10)) return ipam::ForgetObservations{network.vrf, network.prefix};
+  ipam::Observe command{network.vrf};
+  for (std::uint64_t left = 1 + random.below(8); left > 0; --left) {
+    ipam::Sighting& sighting = command.sightings.emplace_back();
+    sighting.address = network.prefix.base;
+    sighting.address.value += random.below(random.chance(70) ? 12 : 256);
+    const std::uint64_t age = random.chance(50) ? random.below(3) : random.between(29, 33);
+    const ipam::Day tomorrow = ipam::day_of(now) + 1;
+    sighting.day = age < tomorrow ? tomorrow - static_cast<ipam::Day>(age) : 0;
+    sighting.mac = random.below(4);
+    if (random.chance(30)) sighting.hostname = "seen";
+  }
+  return command;
+}
+
+}  // namespace unit

@@ -1,0 +1,56 @@
+// Tests the table of observations and the migration that adds it.
+#include "helpers.hpp"
+#include "state/database.hpp"
+
+using namespace state_test;
+
+TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and stores it") {
+  for (const std::size_t known : {0U, 1U}) {
+    CAPTURE(known);
+    const TemporaryDirectory directory;
+    const fs::path file = directory.path() / "state.db";
+    ipam::StateMachine machine;
+    state::Position position;
+    position.command_version = ipam::command_version_with_observations;
+    constexpr ipam::Day today = 19'000;
+    // Each command reopens the file, and what is loaded afterwards must equal the machine.
+    const auto write = [&](state::Migrations migrations, const ipam::CommandBody& body) {
+      const auto applied = machine.apply(ipam::Revision(++position.index),
+                                         ipam::TimeMs{86'400'000} * today, {"tester", body});
+      REQUIRE_FALSE(std::holds_alternative<ipam::Error>(applied.outcome));
+      auto database = state::Database::open(files, file, sqlite::Check::now, migrations).value();
+      database->append(machine.counters(), position, applied.changes);
+      database->commit();
+      CHECK(database->load().value().state_machine.digest() == machine.digest());
+      CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
+      return database->format();
+    };
+    const auto prefix = [](const char* text) { return ipam::parse_prefix(text).value(); };
+    const state::Migrations all = state::known_migrations();
+    write(all.first(known), ipam::CreateVrf{"red", ""});
+    write(all.first(known), ipam::CreateNetwork{prefix("10.0.0.0/16"), "", {}, 0, "red"});
+    CHECK(write(all.first(known), ipam::CreateNetwork{prefix("a00::/16"), "", {}, 0, "red"}) <
+          state::format_with_observations);
+
+    // The IPv6 address begins with the same bytes as the IPv4 range that is forgotten.
+    ipam::Observe observe{"red"};
+    for (const char* text : {"10.0.0.9", "10.0.0.200", "10.0.1.0", "a00:9::"}) {
+      const ipam::Address address = ipam::parse_address(text).value();
+      observe.sightings.push_back({address, today - 1, 0x0200'0000'00aa});
+      observe.sightings.push_back({address, today, 0x0200'0000'00bb, "printer"});
+    }
+    CHECK(write(all, observe) >= state::format_with_observations);
+    write(all, ipam::ForgetObservations{"red", prefix("10.0.0.0/24")});
+    CHECK(machine.observation_count() == 2);
+
+    const TemporaryDirectory damaged;
+    copy_files(directory.path(), damaged.path());
+    sql(damaged.path(), "UPDATE observations SET last_seen = last_seen + 1");
+    CHECK(contains(refusal(damaged.path()), "of table observations: its checksum is wrong"));
+
+    write(all, ipam::DeleteNetwork{ipam::NetworkId(1)});
+    write(all, ipam::DeleteNetwork{ipam::NetworkId(2)});
+    write(all, ipam::DeleteVrf{"red"});
+    CHECK(machine.observation_count() == 0);
+  }
+}
