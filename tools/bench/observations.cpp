@@ -5,7 +5,7 @@
 #include <malloc.h>
 
 #include <algorithm>
-#include <chrono>
+#include <ctime>
 #include <stdexcept>
 
 #include "bench/measurements.hpp"
@@ -30,14 +30,14 @@ class ObservedNetwork {
     }
   }
 
-  // Returns the time that these allocations take, in seconds.
+  // Returns the CPU time that these allocations take, in seconds.
   double allocate(std::uint64_t count) {
     ipam::Allocate request;
     request.network = ipam::NetworkId(1);
     const ipam::Command command{.body = request};
-    const auto began = std::chrono::steady_clock::now();
+    const std::clock_t began = std::clock();
     for (std::uint64_t i = 0; i < count; ++i) apply(command);
-    return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    return static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC;
   }
 
  private:
