@@ -194,7 +194,7 @@ TEST_CASE("forgetting observations is audited, and a pinned view keeps its first
   CHECK(plan.audited() == Actions{"observations_forgotten"});
   CHECK(plan.has("10.0.0.4"));
   CHECK(plan.first_available(id) == "10.0.0.1");
-  CHECK(before.stats(id).first_available == parse_address("10.0.0.3"));
+  CHECK(before.stats_within(id).first_available == parse_address("10.0.0.3"));
 }
 
 TEST_CASE("observations belong to a VRF, for tokens and for its deletion") {

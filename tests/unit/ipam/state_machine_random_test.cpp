@@ -130,7 +130,7 @@ class Comparison {
     if (random_.below(300) == 0) now_ += 86'400'000;  // Observations age by one day.
     if (random_.chance(10)) observe();
     const std::uint64_t choice = random_.below(100);
-    if (random_.chance(8))
+    if (random_.chance(13))
       reshape();
     else if (random_.chance(2))
       change_vrf();
