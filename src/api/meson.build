@@ -24,7 +24,9 @@ api_sources = files(
   'routes/bulk.cpp', 'routes/fields.cpp',
   'history/object_changes.cpp', 'history/history.cpp', 'history/undo.cpp',
   'filter/search_text.cpp', 'routes/import_report.cpp',
-  'export/dhcp_export.cpp')
+  'export/dhcp_export.cpp',
+  'discovery/census.cpp', 'discovery/false_answers.cpp', 'discovery/finding.cpp',
+  'discovery/observation_reads.cpp', 'discovery/report_route.cpp', 'discovery/report_survey.cpp')
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,

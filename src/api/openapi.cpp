@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/discovery/discovery_routes.hpp"
 #include "api/openapi_text.hpp"
 #include "api/query/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
@@ -78,6 +79,7 @@ struct OperationGroup {
 constexpr OperationGroup operation_groups[] = {
     {"vrfs", "/vrfs"},
     {"reservations", "/reservations"},
+    {"observations", "/observations"},
     {"networks", "/networks /stats"},
     {"vlans", "/vlans /vlan-groups"},
     {"labels", "/labels"},
@@ -139,7 +141,9 @@ void write_parameters(JsonWriter& json, const Route& route) {
     write_parameter(json, route, "path", route.pattern.substr(begin + 1, end - begin - 1), true);
   }
   for (const std::string_view name : route.parameters)
-    if (!name.empty()) write_parameter(json, route, "query", name, false);
+    if (!name.empty())
+      write_parameter(json, route, "query", name,
+                      route.handler == forget_observations && name == "within");
   if (has_vrf_for_cidr(route)) write_parameter(json, route, "query", "vrf", false);
   if (route.reads_data) write_parameter(json, route, "query", "consistency", false);
   if (route.reads_data) write_parameter(json, route, "header", "X-Ipam-Min-Revision", false);

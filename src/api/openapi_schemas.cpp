@@ -160,7 +160,8 @@ const SchemaText schemas[] = {
     {"TransactionResult", R"({"description":"The response that the operation returns on its own",
 "type":["object","array","null"],"required":["id"]})"},
     {"AddressInfo", R"({"type":"object",
-"required":["ip","status","network","allocation","quarantine_ends_at","reservation","history"],
+"required":["ip","status","network","allocation","quarantine_ends_at","reservation","observation",
+"history"],
 "properties":{
 "ip":{"type":"string"},"status":{"type":"string",
 "enum":["unmanaged","unusable","allocated","quarantined","reserved","free"]},
@@ -168,7 +169,32 @@ const SchemaText schemas[] = {
 "allocation":{"oneOf":[{"$ref":"#/components/schemas/Allocation"},{"type":"null"}]},
 "quarantine_ends_at":{"$ref":"#/components/schemas/TimeOrNull"},
 "reservation":{"oneOf":[{"$ref":"#/components/schemas/Reservation"},{"type":"null"}]},
+"observation":{"oneOf":[{"$ref":"#/components/schemas/Observation"},{"type":"null"}]},
 "history":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}}})"},
+    {"Observation", R"({"type":"object","required":["ip","status","mac","other_mac","hostname",
+"first_seen","last_seen","allocation_id","planned_mac"],"properties":{"ip":{"type":"string"},
+"status":{"type":"string","enum":["unseen","reserved","conflict","unknown","mismatch","stale",
+"ok"]},"mac":{"type":["string","null"]},"other_mac":{"type":["string","null"]},
+"hostname":{"type":["string","null"]},"first_seen":{"type":["string","null"],"format":"date"},
+"last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
+"planned_mac":{"type":["string","null"]}}})"},
+    {"ObservationReport", R"({"type":"object",
+"required":["recorded","unchanged","outside","suspect"],"properties":{
+"recorded":{"type":"integer"},"unchanged":{"type":"integer"},"outside":{"type":"integer"},
+"suspect":{"type":"array","items":{"type":"object","required":["network_id","cidr","mac","count"],
+"properties":{"network_id":{"type":"string"},"cidr":{"type":"string"},
+"mac":{"type":["string","null"]},"count":{"type":"integer"}}}}}})"},
+    {"ForgetReport", R"({"type":"object","required":["forgotten"],"properties":{
+"forgotten":{"type":"integer","minimum":0}}})"},
+    {"ObservationSummary", R"({"type":"object",
+"required":["total","unknown","conflict","mismatch","stale","networks"],"properties":{
+"total":{"type":"integer"},"unknown":{"type":"integer"},"conflict":{"type":"integer"},
+"mismatch":{"type":"integer"},"stale":{"type":"integer"},
+"networks":{"type":"array","items":{"type":"object",
+"required":["network_id","cidr","vrf","unknown","conflict","mismatch","stale"],"properties":{
+"network_id":{"type":"string"},"cidr":{"type":"string"},"vrf":{"type":"string"},
+"unknown":{"type":"integer"},"conflict":{"type":"integer"},"mismatch":{"type":"integer"},
+"stale":{"type":"integer"}}}}}})"},
     {"SearchResults", R"({"type":"object","required":["results","next_cursor"],"properties":{
 "results":{"type":"array","items":{"type":"object","required":["type"],"properties":{
 "type":{"type":"string","enum":["network","reservation","allocation","vlan"]},

@@ -171,6 +171,17 @@ const OperationText operations[] = {
      "PRECONDITION_FAILED IDEMPOTENCY_KEY_REUSED"},
     {Method::get, "/addresses/{id}", "Get the current and previous holders of an address", "", 200,
      "AddressInfo", "INVALID_PARAMETER VRF_NOT_FOUND REVISION_COMPACTED"},
+    {Method::post, "/observations", "Report hosts that were seen on the network",
+     "hosts! vrf trust dry_run", 200, "ObservationReport",
+     "INVALID_FIELD UNKNOWN_FIELD BODY_TOO_LARGE VRF_NOT_FOUND TOO_MANY_OBSERVATIONS"},
+    {Method::delete_, "/observations", "Delete the observations of a CIDR or an address", "", 200,
+     "ForgetReport", "INVALID_PARAMETER INVALID_CIDR VRF_NOT_FOUND IDEMPOTENCY_KEY_REUSED"},
+    {Method::get, "/observations/summary",
+     "Count the observed addresses that differ from the address plan", "", 200,
+     "ObservationSummary", "VRF_NOT_FOUND"},
+    {Method::get, "/networks/{id}/observations",
+     "Compare the observed hosts of a network with its allocations, sorted by address", "", 200,
+     "[]Observation", "NETWORK_NOT_FOUND INVALID_PARAMETER"},
     {Method::get, "/search",
      "Search VLANs, networks, reservations and active allocations by address, ID, text or filter",
      "", 200, "SearchResults", "INVALID_PARAMETER"},
@@ -274,6 +285,15 @@ constexpr FieldText fields[] = {
     {"mac", R"({"type":["string","null"]})",
      "The MAC address in any common notation. It is stored in metadata.mac, in lower case with "
      "colons", R"("00:1c:c4:78:ec:46")"},
+    {"hosts",
+     R"({"type":"array","maxItems":65536,"items":{"type":"object","required":["ip"],)"
+     R"("additionalProperties":false,"properties":{"ip":{"type":"string"},)"
+     R"("mac":{"type":["string","null"]},"hostname":{"type":["string","null"]},)"
+     R"("seen_at":{"type":["string","null"],"format":"date-time"}}}})",
+     "The hosts that were seen. Each has an ip, and optionally a mac, a hostname and seen_at",
+     R"([{"ip":"192.168.1.23","mac":"00:1c:c4:78:ec:46"}])"},
+    {"trust", flag_schema,
+     "Record all hosts, even if the answers appear to come from a proxy or a firewall", "false"},
     {"ids", R"({"type":"array","minItems":1,"maxItems":10000,"items":{"type":"string"}})",
      "The IDs of the objects. A merge takes 2 to 1,000 networks that form one CIDR block, and the "
      "merged network inherits the attributes of the first one", R"(["net-2","net-3"])"},
@@ -466,6 +486,14 @@ const FieldText parameters[] = {
      "Return only results whose metadata has this value. Replace KEY with the name of the key", ""},
     {"/vlans status", R"({"type":"string","enum":["active","reserved","deprecated"]})",
      "Return only VLANs with this status", ""},
+    {"/networks/{id}/observations status", R"({"type":"string"})",
+     "Return only addresses with one of these comma-separated statuses: unseen, reserved, "
+     "conflict, unknown, mismatch, stale or ok", R"("unknown,conflict")"},
+    {"/networks/{id}/observations from", R"({"type":"string"})", "The lowest address to return",
+     ""},
+    {"to", R"({"type":"string"})", "The highest address to return", ""},
+    {"/observations within", R"({"type":"string"})",
+     "The CIDR or the address whose observations are deleted", R"("192.168.1.0/24")"},
     {"first", R"({"type":"string"})",
      "The lowest address of the map. The default is the first address of the network", ""},
     {"free", R"({"type":"boolean","default":false})",

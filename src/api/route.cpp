@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/discovery/discovery_routes.hpp"
 #include "api/history/fullest.hpp"
 #include "api/query/first_outcome.hpp"
 #include "api/query/networks_by_cidr.hpp"
@@ -114,6 +115,11 @@ constexpr Route routes[] = {
     {Method::post, "/transactions", create_transaction, edit},
     {Method::post, "/bulk", change_in_bulk, edit},
     {Method::get, "/addresses/{id}", get_address, view, true, {"limit", "vrf", "at"}},
+    {Method::post, "/observations", record_observations, edit},
+    {Method::delete_, "/observations", forget_observations, edit, false, {"within", "vrf"}},
+    {Method::get, "/observations/summary", summarize_observations, view, true, {"vrf"}},
+    {Method::get, "/networks/{id}/observations", list_observations, view, true,
+     {"status", "from", "to", "limit", "cursor"}},
     filtered({Method::get, "/search", search, view, true, {"q", "limit", "cursor"}},
              {"tag", "status", "hostname", "owner", "name", "description", "reason", "vrf",
               "network_id", "within"}),
@@ -327,6 +333,7 @@ void set_idempotency_key(const http::Request& request, const Caller& caller, Bod
   const std::string* const key = request.header("Idempotency-Key");
   if (!key) return;
   auto* const write = std::get_if<Write>(&body);
+  if (write && write->proceed) return;
   const bool is_key = !key->empty() && key->size() <= ipam::idempotency_key_bytes_max &&
                       is_printable_ascii(*key);
   if (std::holds_alternative<IssueToken>(body))

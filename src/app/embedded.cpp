@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <asio/io_context.hpp>
+#include <chrono>
 #include <optional>
 #include <utility>
 
@@ -74,9 +75,11 @@ class EmbeddedConnection : public cli::Connection {
     while (failure_.empty() && instance_->expire_due_leases() && io_.run_one() > 0) {
     }
     std::optional<http::Response> answer;
-    instance_->executor().perform(api::route(request, caller_), [&answer](http::Response response) {
-      answer = std::move(response);
-    });
+    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+        std::chrono::system_clock::now().time_since_epoch());
+    instance_->executor().perform(
+        api::route(request, caller_, now.count()),
+        [&answer](http::Response response) { answer = std::move(response); });
     while (!answer && failure_.empty() && io_.run_one() > 0) {
     }
     if (!answer) return base::fail(no_answer("the database failed: " + failure_));

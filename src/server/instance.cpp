@@ -158,6 +158,7 @@ void Instance::schedule_upkeep() {
     for (const std::string& line : status_->look_at_peers())
       logger_.warning("server", "{}", line);
     give_back_free_memory();
+    status_->resume_counting();
     schedule_upkeep();
   });
 }

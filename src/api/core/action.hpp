@@ -66,6 +66,10 @@ struct Write {
   std::function<std::shared_ptr<ListReader>(const ipam::Outcome&)> replay = {};
   // May be empty. It gets the revision of the command before `replay` and `render` are called.
   std::function<void(ipam::Revision)> on_applied = {};
+  // May be empty. It is for a request that needs several commands and is safe to repeat, so it
+  // ignores Idempotency-Key. It gets each outcome, and returns true after storing the next command.
+  // `render` gets only the last outcome.
+  std::function<bool(const ipam::Outcome&, ipam::Command&)> proceed = {};
 };
 // A Write of a CreateToken for which the shell makes a secret: its hash goes into the command, and
 // it itself into the answer, which is the only one that ever has it.

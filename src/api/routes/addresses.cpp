@@ -10,6 +10,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/discovery/finding.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 
@@ -19,6 +20,8 @@ namespace {
 
 constexpr std::uint64_t history_limit_default = 100;
 constexpr std::uint64_t history_limit_max = 1000;  // some 2 MB of answer
+// Each step of the search for a network's newest observation costs one query of state.db.
+constexpr std::size_t observations_per_look_max = 20'000;
 
 // What memory knows of an address.
 struct Known {
@@ -31,6 +34,8 @@ struct Known {
   bool vrf_exists = true;
   std::optional<ipam::TimeMs> quarantine_ends_at;
   std::optional<ipam::Reservation> reservation;  // that covers the address, whoever has it
+  std::optional<Finding> finding;                // if the address was observed
+  ipam::Day newest_day = 0;                      // of the network's observations
 };
 
 // What the VRFs and networks say.
@@ -69,6 +74,8 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
   const ipam::VrfId vrf = known.network->vrf;
   if (const ipam::Reservation* reservation = state.reservation_of(address, vrf))
     known.reservation = *reservation;
+  if (auto seen = state.observation(address, vrf))
+    known.finding = find_at(state, *known.network, address, std::move(seen));
   if ((known.allocation = state.allocation_of(address, vrf))) {
     known.status = "allocated";
   } else if (const ipam::Quarantine* quarantine = state.quarantine_of(address, vrf)) {
@@ -111,6 +118,11 @@ std::string address_json(const ipam::Address& address, const Known& known,
     write_reservation(json, *known.reservation);
   else
     json.raw("null");
+  json.key("observation");
+  if (known.finding)
+    write_finding(json, *known.finding, status_of(*known.finding, known.newest_day));
+  else
+    json.null();
   json.key("history");
   json.begin_array();
   for (const ipam::Allocation& allocation : holders) {
@@ -234,12 +246,19 @@ class AddressNow {
 
   void look(const ipam::StateMachine& state, ipam::HistoryQuery& query) {
     known_ = look_at(state, address_, vrf_, caller_);
+    const bool may_be_stale =
+        known_.finding && known_.network &&
+        status_of(*known_.finding, ipam::day_of(state.counters().now)) == FindingStatus::stale;
+    is_searching_ = may_be_stale && !newest_.advance(state, *state.network(known_.network->id),
+                                                     observations_per_look_max);
+    known_.newest_day = newest_.day();
     ipam::AddressQuery of_address{.address = address_, .limit = holders_asked, .only_ended = true};
     if (is_crowded_) of_address.networks = known_.networks;
     query = std::move(of_address);
   }
   std::optional<http::Response> render(const ipam::HistoryAnswer& answer) {
     if (!known_.vrf_exists) return vrf_not_found(vrf_);
+    if (is_searching_) return std::nullopt;
     const auto* const holders = std::get_if<std::vector<ipam::Allocation>>(&answer);
     ASSERT(holders);
     if (!is_crowded_ && holders->size() == holders_asked && known_.networks.is_given()) {
@@ -255,6 +274,8 @@ class AddressNow {
   const Caller caller_;
   const std::uint64_t limit_;
   Known known_;
+  NewestDay newest_;
+  bool is_searching_ = false;  // The newest day is needed but not known yet.
   bool is_crowded_ = false;  // so many in all VRFs that some of this one may be missing
 };
 

@@ -280,6 +280,8 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
   if (write.prepare) return prepare(std::move(write), std::move(reply));
   if (const std::string why = status_.two_histories(); !why.empty())
     return reply(api::problem(api::Problem::not_ready, why));
+  if (write.proceed)
+    return perform_series(std::make_shared<api::Write>(std::move(write)), std::move(reply), false);
   if (!write.command.idempotency.key.empty())
     write.command.idempotency.retention_seconds = spec_.idempotency_seconds;
   const bool is_allocate = std::holds_alternative<ipam::Allocate>(write.command.body);
@@ -304,6 +306,26 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
                               decided.first_revision));
   };
   replica_.write(write.command, std::move(finished));
+}
+
+// Each command waits for its own turn. After the first one, a failure must not be reported as a
+// 503, which promises that nothing was changed.
+void Executor::perform_series(const std::shared_ptr<api::Write>& write, Reply&& reply,
+                              bool has_written) {
+  auto finished = [this, write, has_written, began = std::chrono::steady_clock::now(),
+                   reply = std::move(reply)](WriteResult result) mutable {
+    metrics_.on_write(false, result, seconds_since(began));
+    if (const auto* failure = std::get_if<WriteFailure>(&result))
+      return reply(has_written ? api::problem_outcome_unknown() : problem_of(*failure));
+    const ipam::Outcome& outcome = std::get<Decided>(result).outcome;
+    if (!write->proceed(outcome, write->command)) return reply(write->render(outcome));
+    // The next command must not be proposed while this entry is being applied.
+    asio::post(io_, [this, write, waiting = std::move(reply)]() mutable {
+      line_up(burden_of(write->command, replica_.state_machine()), std::move(waiting),
+              [this, write](Reply now) { perform_series(write, std::move(now), true); });
+    });
+  };
+  replica_.write(write->command, std::move(finished));
 }
 
 // The secret is in this process until the answer is sent, and nowhere else.

@@ -78,6 +78,7 @@ class Executor {
   void perform_for(ipam::TokenId token, api::Body&& body, Reply&& reply);
   void perform_now(api::Body&& body, Reply&& reply);
   void perform(api::Write&& write, Reply&& reply);
+  void perform_series(const std::shared_ptr<api::Write>& write, Reply&& reply, bool has_written);
   void perform(api::IssueToken&& issue, Reply&& reply);
   void perform(api::DryRun&& dry_run, Reply&& reply);
   void perform(api::Read&& read, Reply&& reply);

@@ -238,6 +238,17 @@ void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks&
                   {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
 }
 
+void write_observations(TextWriter& page, const NodeReadings& readings) {
+  page.single("ipam_observations", Type::gauge, "Number of stored observations",
+              std::uint64_t{readings.plan->observation_count()});
+  if (!readings.findings) return;
+  page.single("ipam_unknown_hosts", Type::gauge,
+              "Observed addresses that are neither allocated nor reserved",
+              readings.findings->unknown);
+  page.single("ipam_address_conflicts", Type::gauge,
+              "Addresses that two MAC addresses used on the same day", readings.findings->conflict);
+}
+
 std::uint64_t size_of(const std::filesystem::path& file) {
   std::error_code missing;
   const auto bytes = std::filesystem::file_size(file, missing);
@@ -298,6 +309,7 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_writes(page, metrics, readings);
   write_raft(page, metrics, readings);
   write_plan(page, readings, fullest);
+  write_observations(page, readings);
   write_disk(page, readings);
   write_process(page);
   if (const auto used = memory_in_use())

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "api/core/action.hpp"
+#include "api/discovery/census.hpp"
 #include "http/counts.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/snapshot_transfer.hpp"
@@ -30,6 +31,7 @@ struct NodeReadings {
   const raft::RefusalCounts* refusals = nullptr;  // at the raft port; none in standalone mode
   std::filesystem::path data_dir;
   std::size_t other_histories = 0;  // raft::Node::forks()
+  std::optional<api::FindingCounts> findings;  // absent until the first count is complete
 };
 
 std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& readings,

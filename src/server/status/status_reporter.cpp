@@ -60,6 +60,7 @@ http::Response StatusReporter::metrics_response() {
   readings.snapshot = node_.snapshot_progress();
   readings.data_dir = spec_.data_dir;
   readings.other_histories = node_.forks().size();
+  readings.findings = findings_.read(replica_.state_machine());
   http::Response response;
   response.content_type = metrics::content_type;
   response.body = metrics_page(metrics_, readings, fullest_);

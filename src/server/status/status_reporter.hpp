@@ -15,6 +15,7 @@
 #include "raft/node/node.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/replica.hpp"
+#include "server/status/finding_gauges.hpp"
 #include "server/status/fullest_networks.hpp"
 #include "server/status/node_metrics.hpp"
 #include "server/status/peer_watch.hpp"
@@ -45,6 +46,8 @@ class StatusReporter {
   std::string two_histories() const;
   // Call this once a second. It returns the lines to log about peer connections and readiness.
   std::vector<std::string> look_at_peers();
+  // Call this once a second. It continues a count of observations that a scrape has started.
+  void resume_counting() { findings_.resume(replica_.state_machine()); }
 
   // Sets the source of the HTTP server's counters for the metrics.
   void count_connections(std::function<http::Counts()> connections) {
@@ -65,6 +68,7 @@ class StatusReporter {
   api::WatchHub& hub_;
   NodeMetrics& metrics_;
   FullestNetworks fullest_;
+  FindingGauges findings_;
   PeerWatch peer_watch_;
   Readiness readiness_;  // A standalone server does not use it.
   std::vector<std::string> standing_warnings_;

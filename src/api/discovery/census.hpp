@@ -1,0 +1,66 @@
+// Counts the observed addresses that differ from the address plan, in bounded steps. The summary
+// route and the metrics use it. Each step reads the current state. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "ipam/model/observation.hpp"
+#include "ipam/state_machine.hpp"
+
+namespace api {
+
+inline constexpr std::size_t census_networks_max = 100;  // bounds the size of a summary
+
+struct FindingCounts {
+  std::uint64_t total = 0;
+  std::uint64_t unknown = 0;
+  std::uint64_t conflict = 0;
+  std::uint64_t mismatch = 0;
+  std::uint64_t stale = 0;
+};
+
+struct NetworkFindings {
+  ipam::NetworkId id;
+  FindingCounts counts = {};
+
+  // Networks with conflicts come first, then those with the most unknown and mismatched hosts.
+  bool operator<(const NetworkFindings& other) const;
+};
+
+class Census {
+ public:
+  // Counts these VRFs, given in ascending order, or all VRFs if there are none.
+  explicit Census(std::vector<ipam::VrfId> vrfs = {}) : vrfs_(std::move(vrfs)) {}
+
+  // Examines at most `visits_max` more observations and VRFs. Returns true when it has finished.
+  bool advance(const ipam::StateMachine& state, std::size_t visits_max);
+
+  // These are complete once advance() has returned true.
+  const FindingCounts& counts() const { return counts_; }
+  const std::set<NetworkFindings>& networks() const { return networks_; }
+
+ private:
+  // A network whose end has not been reached, so its newest observation is not known yet.
+  struct OpenNetwork {
+    NetworkFindings findings;
+    ipam::Prefix prefix;
+    ipam::Day newest = 0;
+    std::map<ipam::Day, std::uint64_t> agreeing = {};  // counts by the day last seen
+  };
+
+  bool select_vrf(const ipam::StateMachine& state);
+  void count(const ipam::StateMachine& state, const ipam::Observation& seen);
+  void close_network();
+
+  std::vector<ipam::VrfId> vrfs_;
+  ipam::VrfId vrf_ = ipam::vrf_default;
+  ipam::Address next_;
+  std::vector<OpenNetwork> open_;  // Each contains the next one.
+  FindingCounts counts_;
+  std::set<NetworkFindings> networks_;
+};
+
+}  // namespace api

@@ -1,0 +1,148 @@
+// POST /observations and DELETE /observations.
+#include <fmt/format.h>
+
+#include <boost/json/value.hpp>
+#include <limits>
+#include <memory>
+
+#include "api/core/field_parsers.hpp"
+#include "api/core/render.hpp"
+#include "api/discovery/discovery_routes.hpp"
+#include "api/discovery/report_survey.hpp"
+#include "ipam/model/mac.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::size_t report_body_bytes_max = 8u << 20;  // as http::Limits::body_bytes_max
+// The JSON parser accepts no longer array, which is enough for a /16.
+constexpr std::size_t report_hosts_max = 65'536;
+static_assert(report_hosts_max == json_body_bytes_max);
+
+// Stores one field of a host. If the value is invalid, this returns what it must be.
+std::optional<std::string_view> read_host_field(std::string_view name, std::string_view text,
+                                                ipam::Sighting& sighting) {
+  if (name == "ip") {
+    const auto address = ipam::parse_address(text);
+    if (!address) return "an IPv4 or IPv6 address";
+    sighting.address = *address;
+  } else if (name == "mac" && !text.empty()) {
+    const auto mac = ipam::parse_mac(text);
+    if (!mac || !ipam::is_interface_mac(*mac))
+      return "a unicast MAC address such as 00:1c:c4:78:ec:46";
+    sighting.mac = ipam::to_number(*mac);
+  } else if (name == "seen_at") {
+    const auto time = ipam::parse_rfc3339(text);
+    if (!time) return "an RFC 3339 time such as 2030-01-31T12:00:00Z";
+    sighting.day = ipam::day_of(*time);
+  } else if (name == "hostname" && !check_hostname(name, text)) {
+    sighting.hostname = without_root(text);
+  }
+  return std::nullopt;
+}
+
+// Records a complaint in `fields` if the host is invalid.
+ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host,
+                                  std::size_t index) {
+  ipam::Sighting sighting{};
+  sighting.day = std::numeric_limits<ipam::Day>::max();  // A future day counts as today.
+  const boost::json::object* const object = host.if_object();
+  if (object == nullptr || !object->contains("ip") || object->at("ip").is_null()) {
+    fields.complain(Problem::invalid_field,
+                    fmt::format("\"hosts[{}]\" must be an object with the field \"ip\"", index));
+    return sighting;
+  }
+  for (const auto& member : *object) {
+    const std::string_view name(member.key().data(), member.key().size());
+    if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at") {
+      fields.complain(Problem::unknown_field,
+                      fmt::format("unknown field {} in hosts[{}]; known fields: ip, mac, hostname, "
+                                  "seen_at", quoted(name), index));
+    } else if (const boost::json::string* const value = member.value().if_string()) {
+      const std::string_view text(value->data(), value->size());
+      if (const auto expected = read_host_field(name, text, sighting))
+        fields.complain(Problem::invalid_field, fmt::format("\"hosts[{}].{}\" must be {}, not {}",
+                                                            index, name, *expected, quoted(text)));
+    } else if (!member.value().is_null()) {
+      fields.complain(Problem::invalid_field,
+                      fmt::format("\"hosts[{}].{}\" must be a string", index, name));
+    }
+    if (fields.problem()) break;
+  }
+  return sighting;
+}
+
+Write report_write(const std::shared_ptr<ReportSurvey>& survey) {
+  const auto has_written = std::make_shared<bool>(false);
+  Write write{{.body = ipam::Observe{}}, [survey, has_written](const ipam::Outcome& outcome) {
+                const auto* const error = std::get_if<ipam::Error>(&outcome);
+                if (error == nullptr) return survey->response();
+                if (!*has_written) return problem(*error);
+                return problem(problem_of(error->code),
+                               "the first hosts of the report were recorded, but the others were "
+                               "refused: " + error->detail);
+              }};
+  write.survey = survey;
+  write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion,
+                           ipam::Command& command) -> std::optional<http::Response> {
+    command.body = survey->take_command();
+    return std::nullopt;
+  };
+  write.proceed = [survey, has_written](const ipam::Outcome& outcome, ipam::Command& command) {
+    if (std::holds_alternative<ipam::Error>(outcome) || !survey->has_changes()) return false;
+    *has_written = true;
+    command.body = survey->take_command();
+    return true;
+  };
+  return write;
+}
+
+http::Response render_forgotten(const ipam::Outcome& outcome) {
+  if (const auto* const error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  return json_response(200, fmt::format(R"({{"forgotten":{}}})",
+                                        std::get<ipam::ObservationReport>(outcome).forgotten));
+}
+
+}  // namespace
+
+Body record_observations(const Call& call) {
+  auto fields = Fields::read(call, {"hosts", "vrf", "trust", "dry_run"}, report_body_bytes_max);
+  if (!fields) return Answer{std::move(fields.error())};
+  ReportSurvey::Report report{.now = call.now,
+                              .is_trusted = fields->boolean("trust").value_or(false)};
+  if (fields->has("vrf")) report.vrf = parse_vrf(fields->text("vrf", ipam::vrf_name_bytes_max));
+  const bool dry_run = fields->boolean("dry_run").value_or(false);
+  if (const boost::json::array* const hosts = fields->array("hosts")) {
+    report.sightings.reserve(hosts->size());
+    for (std::size_t i = 0; i < hosts->size() && !fields->problem(); ++i)
+      report.sightings.push_back(read_reported_host(*fields, (*hosts)[i], i));
+  } else {
+    fields->complain(Problem::invalid_field, "hosts is required");
+  }
+  if (const auto& refusal = fields->problem()) return Answer{*refusal};
+  return write_or_dry_run(
+      dry_run, report_write(std::make_shared<ReportSurvey>(std::move(report), call.caller)));
+}
+
+Body forget_observations(const Call& call) {
+  const std::string* const within = call.query.find("within");
+  if (within == nullptr)
+    return Answer{invalid_parameter("within is required: give the CIDR or the address whose "
+                                    "observations you want to delete")};
+  ipam::ForgetObservations command{ipam::vrf_default, {}};
+  if (const auto address = ipam::parse_address(*within)) {
+    command.within = {*address, ipam::bits_of(address->family)};
+  } else {
+    const auto prefix = parse_cidr(*within);
+    if (!prefix) return Answer{invalid_cidr(prefix.error())};
+    command.within = *prefix;
+  }
+  if (const std::string* const vrf = call.query.find("vrf")) {
+    if (const Complaint complaint = check_text("vrf", *vrf, ipam::vrf_name_bytes_max))
+      return Answer{invalid_parameter(*complaint)};
+    command.vrf = parse_vrf(*vrf);
+  }
+  return Write{{.body = std::move(command)}, render_forgotten};
+}
+
+}  // namespace api

@@ -1,0 +1,82 @@
+// Compares a report of hosts with the state in bounded steps, drops false answers and keeps the
+// sightings that would change something. Pure; lives on the io thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "api/core/caller.hpp"
+#include "api/core/list_reader.hpp"
+#include "ipam/model/observation.hpp"
+
+namespace api {
+
+class ReportSurvey final : public ListReader {
+ public:
+  struct Report {
+    ipam::VrfReference vrf = ipam::vrf_default;
+    std::vector<ipam::Sighting> sightings = {};  // Days after `now` count as `now`.
+    std::optional<ipam::TimeMs> now = {};        // The default is the replicated clock.
+    bool is_trusted = false;
+  };
+
+  ReportSurvey(Report report, Caller caller)
+      : report_(std::move(report)), caller_(std::move(caller)) {}
+
+  // The last step is 204 if there are changes to propose, and otherwise the final response.
+  Step next(const View& view) override;
+  void take(const ipam::HistoryAnswer&) override {}
+  ipam::Revision revision() const override { return revision_; }
+
+  // Removes as many of the changes as fit into one command.
+  ipam::Observe take_command();
+  bool has_changes() const { return taken_ < changes_.size(); }
+  http::Response response() const;
+
+ private:
+  // Everything that the report says about one address.
+  struct Reported {
+    ipam::NetworkId network_id;
+    bool is_allocated = false;
+    bool is_gateway = false;
+    bool is_in_pool = false;
+    ipam::MacNumber planned_mac = 0;
+    std::vector<ipam::Sighting> sightings = {};
+  };
+  // The answers for the unallocated addresses of one network.
+  struct Answers {
+    std::uint64_t addresses = 0;
+    std::map<ipam::MacNumber, std::uint64_t> by_mac = {};  // 0 counts only outside pools.
+  };
+  struct Suspect {
+    ipam::Prefix prefix;
+    std::uint64_t dropped = 0;
+  };
+  using Source = std::pair<ipam::NetworkId, ipam::MacNumber>;
+
+  void locate(const ipam::StateMachine& state, ipam::Sighting sighting);
+  void judge(const ipam::StateMachine& state, ipam::NetworkId id, const Answers& answers);
+  void compare(const ipam::StateMachine& state, const ipam::Address& address, Reported& reported);
+  bool drop_if_false(const Reported& reported, const ipam::Sighting& sighting);
+
+  Report report_;
+  const Caller caller_;
+  ipam::Revision revision_;
+  ipam::VrfId vrf_;
+  ipam::Day today_ = 0;
+
+  std::size_t located_ = 0;  // how many of the report's sightings
+  std::map<ipam::Address, Reported> addresses_;
+  std::set<std::pair<ipam::Address, ipam::MacNumber>> claims_;
+  std::map<ipam::NetworkId, Answers> answers_;
+  std::map<Source, Suspect> suspects_;
+
+  std::vector<ipam::Sighting> changes_;
+  std::size_t taken_ = 0;  // how many of the changes
+  std::uint64_t unchanged_ = 0;
+  std::uint64_t outside_ = 0;
+};
+
+}  // namespace api
