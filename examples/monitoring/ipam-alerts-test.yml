@@ -107,3 +107,27 @@ tests:
             exp_annotations: {summary: "10.0.0.0/24 (net-1, VRF default) is nearly full"}
           - exp_labels: {severity: warning, network: net-2, cidr: 10.1.0.0/24, vrf: default}
             exp_annotations: {summary: "10.1.0.0/24 (net-2, VRF default) is nearly full"}
+  - interval: 1m
+    input_series:
+      - {series: 'ipam_address_conflicts{job="ipam",instance="a"}', values: '0x4 2x70'}
+      - {series: 'ipam_address_conflicts{job="ipam",instance="b"}', values: '0x4 2x70'}
+      - {series: 'ipam_unknown_hosts{job="ipam",instance="a"}', values: '0x4 3x70'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: IpamAddressConflict
+      - eval_time: 7m
+        alertname: IpamAddressConflict
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ipam}
+            exp_annotations:
+              summary: "Addresses that two hosts use: 2"
+              description: "Request /api/v1/observations/summary to find the networks, and run `ipam observation list CIDR --status conflict`."
+      - eval_time: 60m
+        alertname: IpamUnknownHosts
+      - eval_time: 70m
+        alertname: IpamUnknownHosts
+        exp_alerts:
+          - exp_labels: {severity: info, job: ipam}
+            exp_annotations:
+              summary: "Hosts that use an address without an allocation: 3"
+              description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."

@@ -101,6 +101,22 @@ groups:
         annotations:
           summary: "{{ $labels.cidr }} ({{ $labels.network }}, VRF {{ $labels.vrf }}) is nearly full"
 
+      - alert: IpamAddressConflict
+        expr: max by (job) (ipam_address_conflicts) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Addresses that two hosts use: {{ $value }}"
+          description: "Request /api/v1/observations/summary to find the networks, and run `ipam observation list CIDR --status conflict`."
+
+      - alert: IpamUnknownHosts
+        expr: max by (job) (ipam_unknown_hosts) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "Hosts that use an address without an allocation: {{ $value }}"
+          description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."
+
       - alert: IpamCertificateEnds
         expr: ipam_tls_certificate_expiry_seconds - time() < 14 * 86400
         for: 1m

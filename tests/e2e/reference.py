@@ -179,7 +179,8 @@ EXAMPLE_IDS = {'/networks/': 'net-1', '/allocations/': 'alloc-1', '/vrfs/': 'red
 # Of bodies that are not JSON, which have no examples in the document.
 EXAMPLE_TEXTS = {'text/plain': '10.9.0.0/16', 'text/csv': 'cidr,description'}
 # Where a request says something only with a parameter that is not required by itself.
-EXAMPLE_QUERIES = {'/import': 'format=prefixes', '/search': 'q=192.168.1.1'}
+EXAMPLE_QUERIES = {'/import': 'format=prefixes', '/search': 'q=192.168.1.1',
+                   'delete /observations': 'within=192.168.1.0/24'}
 
 
 def curl(method, path, operation):
@@ -194,8 +195,8 @@ def curl(method, path, operation):
              for item in operation.get('parameters', [])
              if item['in'] == 'query' and item.get('required') and 'example' in item]
     url = f'http://localhost:8080/api/v1{path if path != "/" else ""}'
-    if path in EXAMPLE_QUERIES and not query:
-        query = [EXAMPLE_QUERIES[path]]
+    query = query or [EXAMPLE_QUERIES[key] for key in (path, f'{method} {path}')
+                      if key in EXAMPLE_QUERIES]
     url += '?' + '&'.join(query) if query else ''
     words = ['curl'] + ([] if method == 'get' else ['-X', method.upper()]) + [f'"{url}"']
     for kind, media in operation.get('requestBody', {}).get('content', {}).items():

@@ -178,6 +178,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // "Bearer t" is limited to the default VRF; who sends none may do everything.
   ipam::CreateToken token{"t", ipam::Role::editor, {ipam::vrf_default}, base::sha256("t"), {}, {}};
   state.apply(ipam::Revision(4), 1000, {.body = std::move(token)});
+  state.apply(ipam::Revision(5), 1000, {.body = ipam::Observe{.sightings = {{reserved, 0, 2}}}});
   const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr};
   const bool is_netbox = netbox::has_path(request.path);
   const api::Identity identity = api::Authentication(rules, request).identify(state, 1000);

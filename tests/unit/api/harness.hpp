@@ -124,12 +124,16 @@ class World {
     }
     if (write.prepare)
       if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
+    return propose(write);
+  }
+  http::Response propose(api::Write& write) {
     const auto bytes = ipam::encode(write.command, version);
     if (!bytes) return api::problem_too_new();
     const auto decoded = ipam::decode_command(*bytes);
     if (!decoded || !(decoded->command == write.command))
       throw std::runtime_error("codec lost a command");
     const ipam::Applied applied = apply(decoded->command);
+    if (write.proceed && write.proceed(applied.outcome, write.command)) return propose(write);
     if (write.on_applied) write.on_applied(revision_);
     if (auto reader = applied.replayed && write.replay ? write.replay(applied.outcome) : nullptr)
       return run(api::ReadList{{}, std::move(reader)});

@@ -60,6 +60,13 @@ std::string target_of(std::string_view pattern) {
                                                                           : "2");
 }
 
+// The same with the parameters that the route requires.
+std::string target_of(const api::Route& route) {
+  const bool needs_within =
+      route.method == http::Method::delete_ && route.pattern == "/observations";
+  return target_of(route.pattern) + (needs_within ? "?within=192.168.1.0/24" : "");
+}
+
 // Something of each kind, for the examples to find. net-2 is empty, and one block with net-3.
 void fill_for_each_route(World& world) {
   world.status.cluster_mode = true;
@@ -163,7 +170,7 @@ TEST_CASE("the fields of each body are those that the handler takes") {
     }
     World world;
     const auto answer = world.perform(
-        api_test::request(route.method, target_of(route.pattern), R"({"no_such_field":1})"));
+        api_test::request(route.method, target_of(route), R"({"no_such_field":1})"));
     if (answer.status != 400) {  // takes no body at all
       CHECK(described.empty());
       continue;
@@ -178,7 +185,7 @@ TEST_CASE("every example is answered as described") {
   const json::value described = document();
   for (const api::Route& route : api::route_table()) {
     const OperationText& text = *text_of(route);
-    std::string target = target_of(route.pattern);
+    std::string target = target_of(route);
     if (route.pattern == "/search") target += "?q=web";  // required
     const json::object& body = example_of(described, route);
     if (route.method == http::Method::delete_ && route.pattern == "/networks/{id}")
@@ -224,7 +231,7 @@ TEST_CASE("a dry run is answered with a status that is described") {
     json::object body = example_of(described, route);
     body["dry_run"] = true;
     const auto answer = world.perform(
-        api_test::request(route.method, target_of(route.pattern), json::serialize(body)));
+        api_test::request(route.method, target_of(route), json::serialize(body)));
     CHECK(answer.status == 200);
     std::string method(http::to_string(route.method));
     for (char& c : method) c = static_cast<char>(c - 'A' + 'a');
@@ -238,7 +245,7 @@ TEST_CASE("the routes that are said to take an Idempotency-Key are those that do
   for (const api::Route& route : api::route_table()) {
     CAPTURE(std::string(route.pattern));
     CAPTURE(std::string(http::to_string(route.method)));
-    auto request = api_test::request(route.method, target_of(route.pattern));
+    auto request = api_test::request(route.method, target_of(route));
     request.headers.push_back({"Idempotency-Key", "\x7f"});  // no key that is taken
     const json::object& body = example_of(described, route);
     if (!body.empty()) request.body = json::serialize(body);

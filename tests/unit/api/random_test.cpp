@@ -110,6 +110,7 @@ const std::map<std::string, Strings> edge_fields = {
     {"labels", {"kind", "name", "|", "slug", "dry_run"}},
     {"labels/{id}", {"|", "name", "slug", "dry_run"}},
     {"undo", {"|", "dry_run"}},
+    {"observations", {"hosts", "|", "vrf", "trust", "dry_run"}},
     {"tokens", {"name", "role", "|", "ttl", "ttl_hours", "expires_at"}},
     {"nodes", {"node_id", "addr"}},
     {"import", {"|", "cidr", "ip", "end_ip", "start", "end", "pool", "gateway", "expires_at"}},
@@ -179,10 +180,11 @@ class EdgeRequests {
       return random_.chance(5) ? "none" : one_of(random_, edge_prefixes);
     if (is({"contains", "q", "address"}))
       return one_of(random_, random_.chance(50) ? edge_addresses : edge_prefixes);
-    if (is({"ip", "end_ip", "first", "last", "from", "start", "end", "gateway", "range_start",
-            "range_end"}) && random_.chance(90))
+    if (is({"ip", "end_ip", "first", "last", "from", "to", "start", "end", "gateway",
+            "range_start", "range_end"}) && random_.chance(90))
       return one_of(random_, edge_addresses);
-    if (is({"pool", "is_pool", "force", "contiguous", "dry_run", "stats", "free", "all", "raw"}))
+    if (is({"pool", "is_pool", "force", "contiguous", "dry_run", "stats", "free", "all", "raw",
+            "trust"}))
       return one_of(random_, {"true", "true", "false"});
     if (is({"at", "since", "until", "expires_at"}) && random_.chance(60))
       return one_of(random_, edge_times);
@@ -211,6 +213,11 @@ class EdgeRequests {
       return fmt::format(R"(["{}","{}"])", first, network_id());
     }
     if (name == "where") return fmt::format(R"({{"within":"{}"}})", value_of("within"));
+    if (name == "hosts") {
+      const std::string ip = value_of("ip");
+      return fmt::format(R"([{{"ip":"{}"}},{{"ip":"{}","mac":"2:0:0:0:0:1"}}])", ip,
+                         value_of("ip"));
+    }
     if (name == "exclude") {
       const std::string first = value_of("ip");
       return fmt::format(R"(["{}-{}"])", first, value_of("ip"));

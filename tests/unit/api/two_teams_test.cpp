@@ -335,6 +335,14 @@ class Teams {
                    fmt::format(R"({{"vlan":{0},"metadata":{{"site":"s","tenant":"of {1}",)"
                                R"("vlan_name":"of {1}"}}}})",
                                random_.between(1, 2), vrf));
+    if (random_.chance(8)) {
+      const std::string ip = address();
+      const std::string_view target = random_.chance(80) ? vrf : "red";
+      if (random_.chance(25)) return del(fmt::format("observations?within={}&vrf={}", ip, target));
+      return post("observations",
+                  fmt::format(R"({{"vrf":"{}","hosts":[{{"ip":"{}","hostname":"{}"}}]}})", target,
+                              ip, vrf));
+    }
     switch (random_.below(33)) {
       case 0:
       case 1:

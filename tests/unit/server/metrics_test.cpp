@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "base/random.hpp"
+#include "server/status/finding_gauges.hpp"
 
 namespace {
 
@@ -114,6 +115,30 @@ TEST_CASE("reserved addresses count for the fullest networks and their used rati
   const std::string labels = R"({network="net-1",cidr="10.0.0.0/24",vrf="default"})";
   CHECK(has_line(page, "ipam_network_used_ratio" + labels + " 1"));
   CHECK(has_line(page, "ipam_network_utilization_ratio" + labels + " 0"));
+}
+
+TEST_CASE("unknown hosts are counted in bounded steps after a scrape") {
+  Plan plan;
+  plan.add_network(0, 2);
+  ipam::Observe observe;
+  for (unsigned host = 1; host <= 25; ++host)
+    observe.sightings.push_back({*ipam::parse_address(fmt::format("10.0.0.{}", host)),
+                                 ipam::day_of(plan.machine.counters().now)});
+  plan.apply(observe);
+  server::NodeMetrics metrics;
+  server::FullestNetworks fullest;
+  server::FindingGauges gauges(10);
+  const auto page = [&] {
+    server::NodeReadings readings = readings_of(plan);
+    readings.findings = gauges.read(plan.machine);
+    return server::metrics_page(metrics, readings, fullest);
+  };
+  CHECK(page().find("ipam_unknown_hosts") == std::string::npos);
+  for (int second = 0; second < 3; ++second) gauges.resume(plan.machine);
+  const std::string complete = page();
+  CHECK(has_line(complete, "ipam_observations 25"));
+  CHECK(has_line(complete, "ipam_unknown_hosts 23"));
+  CHECK(has_line(complete, "ipam_address_conflicts 0"));
 }
 
 TEST_CASE("a network that is gone is not on the page") {
