@@ -64,6 +64,8 @@ void ReportSurvey::locate(const ipam::StateMachine& state, ipam::Sighting sighti
       ++answers.by_mac[sighting.mac];
   }
   sighting.day = std::min(sighting.day, today_);
+  if (!allocation && !ipam::is_recent(sighting.day, today_) && state.observation(address, vrf_))
+    repeats_outdated_.insert(reported.network_id);
   reported.sightings.push_back(std::move(sighting));
 }
 
@@ -94,8 +96,9 @@ void ReportSurvey::compare(const ipam::StateMachine& state, const ipam::Address&
   const std::size_t changes_before = changes_.size();
   for (ipam::Sighting& sighting : reported.sightings) {
     if (drop_if_false(reported, sighting)) continue;
-    // The state machine would delete such a record at once, so every report would propose it.
-    const bool has_expired = !reported.is_allocated && !ipam::is_recent(sighting.day, today_);
+    // Adding an old record deletes the other old ones, which the next report would add again.
+    const bool has_expired = !reported.is_allocated && !ipam::is_recent(sighting.day, today_) &&
+                             repeats_outdated_.contains(reported.network_id);
     auto next =
         has_expired ? std::nullopt : ipam::merged(known ? &*known : nullptr, vrf_, sighting);
     if (!next) {

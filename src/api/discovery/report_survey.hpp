@@ -72,6 +72,8 @@ class ReportSurvey final : public ListReader {
   std::set<std::pair<ipam::Address, ipam::MacNumber>> claims_;
   std::map<ipam::NetworkId, Answers> answers_;
   std::map<Source, Suspect> suspects_;
+  // The networks in which the report repeats an old record that the next command would delete.
+  std::set<ipam::NetworkId> repeats_outdated_;
 
   std::vector<ipam::Sighting> changes_;
   std::size_t taken_ = 0;  // how many of the changes

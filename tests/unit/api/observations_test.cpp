@@ -99,11 +99,18 @@ TEST_CASE("an unchanged report and a dry run write nothing") {
   http::Request again = post("observations", R"({"hosts":[)" + hosts + "]}");
   again.headers.push_back({"Idempotency-Key", "scan"});
   CHECK(world.perform(again).body == R"({"recorded":0,"unchanged":4,"outside":2,"suspect":[]})");
-  CHECK(text_at(world.report(seen_host("10.0.0.4", 0, R"(,"seen_at":"2020-01-01T00:00:00Z")")),
-                "unchanged") == "1");
   CHECK(world.revision() == before);
   CHECK(world.perform(del("observations?within=10.0.0.3")).body == R"({"forgotten":1})");
   CHECK(world.statuses() == "2 conflict");
+}
+
+TEST_CASE("a repeated report of old hosts does not add and delete them in turn") {
+  ObservedWorld world;
+  constexpr std::string_view old = R"(,"seen_at":"2020-01-01T00:00:00Z")";
+  CHECK(text_at(world.report(seen_host("10.0.0.4", 0, old)), "recorded") == "1");
+  const ipam::Revision before = world.revision();
+  world.report(seen_host("10.0.0.4", 0, old) + "," + seen_host("10.0.0.5", 0, old));
+  CHECK(world.revision() == before);
 }
 
 TEST_CASE("a large report takes several commands and is read in steps and pages") {
