@@ -8,8 +8,10 @@
 namespace api {
 namespace {
 
+constexpr ipam::TimeMs utc_day_ms = 86'400'000;
+
 void write_utc_day(JsonWriter& json, std::string_view name, ipam::Day day) {
-  const std::string time = ipam::to_rfc3339(ipam::TimeMs{day} * ipam::day_ms);
+  const std::string time = ipam::to_rfc3339(ipam::TimeMs{day} * utc_day_ms);
   json.text(name, std::string_view(time).substr(0, time.find('T')));
 }
 

@@ -79,7 +79,7 @@ TEST_CASE("each observed address has the first status that applies") {
         R"({"network_id":"net-1","cidr":"10.0.0.0/24","vrf":"default","unknown":1,"conflict":1,)"
         R"("mismatch":1,"stale":1},{"network_id":"net-2","cidr":"10.0.0.128/25","vrf":"default",)"
         R"("unknown":1,"conflict":0,"mismatch":0,"stale":0}]})");
-  world.now += ipam::day_ms;
+  world.now += 86'400'000;
   world.report(seen_host("10.0.0.20", 22));
   CHECK(world.statuses("from=10.0.0.14&to=10.0.0.20") == "14 stale, 20 unknown");
 }
