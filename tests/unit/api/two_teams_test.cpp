@@ -429,7 +429,11 @@ class Teams {
 TEST_CASE("what a team is told has nothing to do with what another one does") {
   int answers = 0;
   std::set<const api::Route*> routes;
-  for (std::uint64_t seed = 1; seed <= unit::rounds(40U); ++seed) {
+  // Some writes rarely succeed, so a full run adds seeds until it has covered every route.
+  const auto needs_more = [&routes](std::uint64_t seed) {
+    return !unit::is_short && seed <= 400 && routes.size() < api::route_table().size();
+  };
+  for (std::uint64_t seed = 1; seed <= unit::rounds(40U) || needs_more(seed); ++seed) {
     CAPTURE(seed);
     Teams teams(seed);
     teams.routes = routes;
