@@ -7,7 +7,7 @@ const {difference} = await screenOf('activity');
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
-  'mikrotik', 'openwrt', 'neighbors'];
+  'mikrotik', 'openwrt', 'neighbors', 'nmap'];
 // In these formats, the position of a row is a line number.
 const lineFormats = ['csv', 'prefixes', 'markdown', 'phpipam', 'hosts', 'zone', 'dnsmasq', 'dhcpd'];
 const encodings = ['auto', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',

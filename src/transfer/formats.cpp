@@ -60,6 +60,7 @@ const auto format_table = std::to_array<FormatEntry>({
      devices::make_whole_file<devices::read_openwrt>},
     {Format::neighbors, "neighbors", devices::match_neighbors,
      devices::make_whole_file<devices::read_neighbors>},
+    {Format::nmap, "nmap", devices::match_nmap, devices::make_whole_file<devices::read_nmap>},
 });
 
 }  // namespace

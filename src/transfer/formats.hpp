@@ -36,6 +36,7 @@ enum class Format : std::uint8_t {
   mikrotik,
   openwrt,
   neighbors,
+  nmap,
   automatic,  // detected from the beginning of the file
 };
 

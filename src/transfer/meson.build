@@ -22,7 +22,7 @@ transfer_sources += files('dhcp/collector.cpp', 'dhcp/dhcpd_lexer.cpp', 'dhcp/dh
 
 # Other servers, clouds and routers.
 transfer_sources += files('devices/clouds.cpp', 'devices/inventory.cpp', 'devices/lines.cpp',
-  'devices/mikrotik.cpp', 'devices/neighbors.cpp', 'devices/openwrt.cpp', 'devices/pfsense.cpp',
+  'devices/mikrotik.cpp', 'devices/seen_hosts.cpp', 'devices/openwrt.cpp', 'devices/pfsense.cpp',
   'devices/readers.cpp', 'devices/windows_dhcp.cpp', 'devices/xml_tree.cpp',
   'devices/zone_file.cpp')
 
@@ -31,6 +31,10 @@ transfer_sources += files('dhcp/export_writer.cpp')
 
 # The naming rules that the zone export shares with `ipam dns sync`.
 transfer_sources += files('zone_record.cpp')
+
+# Scans, neighbor tables and lease files as observations.
+transfer_sources += files('dhcp/lease_records.cpp', 'sightings/leases.cpp',
+  'sightings/neighbors.cpp', 'sightings/nmap.cpp', 'sightings/reader.cpp')
 
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])

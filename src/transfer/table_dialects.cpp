@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "transfer/dhcp/lease_records.hpp"
 #include "transfer/columns.hpp"
 #include "transfer/table_row.hpp"
 #include "transfer/values.hpp"
@@ -133,15 +134,14 @@ void name_kea_column(TableColumn& column) {
 
 // The lease file has numbers for states and types, and a dump of the database has their names.
 bool translate_kea(std::vector<Field>& fields, Findings& findings) {
-  constexpr std::string_view infinite_lifetime = "4294967295";
   const std::string state = labelled_value(fields, "state");
   const std::string lifetime = labelled_value(fields, "valid_lifetime");
-  if (lifetime == "0" || is_one_of(state, {"2", "3", "expired-reclaimed", "released"})) {
+  if (dhcp::is_ended_kea_lease(state, lifetime)) {
     findings.ignore(std::string(ended_lease_kind));
     return false;
   }
-  if (is_one_of(state, {"1", "declined"})) fields.push_back({"", "declined", "state"});
-  if (lifetime == infinite_lifetime)
+  if (dhcp::is_declined_kea_lease(state)) fields.push_back({"", "declined", "state"});
+  if (lifetime == dhcp::kea_infinite_lifetime)
     std::erase_if(fields, [](const Field& field) { return field.name == "expires_at"; });
   if (Field* const end = filled_field(fields, "expires_at")) {
     ipam::TimeMs seconds = 0;

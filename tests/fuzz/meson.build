@@ -8,6 +8,7 @@ fuzzers = [
   ['cidr', [ipam]],
   ['transfer', [transfer]],
   ['workbook', [transfer]],
+  ['sightings', [transfer]],
   ['command', [ipam]],
   ['outcome', [ipam]],
   ['state_tags', [state]],

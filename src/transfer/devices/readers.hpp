@@ -42,6 +42,8 @@ void read_zone(std::string_view text, Inventory& inventory);
 
 Match match_neighbors(std::string_view head);
 void read_neighbors(std::string_view text, Inventory& inventory);
+Match match_nmap(std::string_view head);
+void read_nmap(std::string_view text, Inventory& inventory);
 
 // The files of these three contain passwords and keys. Their readers copy only known fields, and
 // no message or kind of ignored data quotes the file.

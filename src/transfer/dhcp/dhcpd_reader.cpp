@@ -10,6 +10,7 @@
 #include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
+#include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/document_reader.hpp"
@@ -50,18 +51,6 @@ void normalize(Statement& statement) {
     words.erase(words.begin());
   else
     words.front().text = "option";
-}
-
-// Reads "ends 4 2030/01/31 12:00:00", which is in UTC, or "ends epoch 1896091200".
-std::optional<std::int64_t> lease_end_seconds(const Statement& statement) {
-  if (statement.keyword(1) == "epoch") return decimal_of(statement.text(2));
-  const auto date = parts_of(statement.text(2), "/");
-  const auto clock = parts_of(statement.text(3), ":");
-  if (date.size() != 3 || clock.size() != 3) return std::nullopt;
-  const auto end_ms = ipam::parse_rfc3339(fmt::format(
-      "{}-{:0>2}-{:0>2}T{:0>2}:{:0>2}:{:0>2}Z", date[0], date[1], date[2], clock[0], clock[1],
-      clock[2]));
-  return end_ms ? std::optional(*end_ms / 1000) : std::nullopt;
 }
 
 class DhcpdParser {
@@ -131,7 +120,8 @@ class DhcpdParser {
     }
     if (statement.end == '{') return begin_block(statement);
     if (statement.words.empty() || current().kind == Kind::opaque) return;
-    if (current().kind == Kind::lease) return read_lease_statement(statement, blocks_.back().host);
+    if (current().kind == Kind::lease)
+      return read_lease_statement(statement, blocks_.back().host, findings_);
     if (current().kind == Kind::association) return;
     if (current().kind == Kind::host && read_host_statement(statement, blocks_.back())) return;
     read_statement(statement);
@@ -246,21 +236,6 @@ class DhcpdParser {
       return false;
     }
     return true;
-  }
-
-  void read_lease_statement(const Statement& statement, Host& lease) {
-    const std::string name = statement.keyword(0);
-    const std::string& last = statement.words.back().text;
-    if (name == "hardware") lease.macs = ipam::parse_mac(last).value_or(last);
-    if (name == "client-hostname") lease.hostname = last;
-    if (name == "abandoned" ||
-        (name == "binding" && !is_one_of(statement.keyword(2), {"active", "bootp", "reserved"})))
-      lease.kind = Host::Kind::ended;
-    if (name != "ends" || statement.keyword(1) == "never") return;
-    lease.end_seconds = lease_end_seconds(statement);
-    if (!lease.end_seconds)
-      findings_.refuse(statement.line, "the end of the lease is not a time such as "
-                                       "\"4 2030/01/31 12:00:00\"");
   }
 
   void read_statement(const Statement& statement) {

@@ -10,6 +10,7 @@
 #include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
+#include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/limits.hpp"
@@ -267,12 +268,7 @@ class DnsmasqParser {
   void read_lease(const std::vector<std::string_view>& words, std::uint64_t number) {
     const auto range = collector_.range(number, words[2], words[2]);
     if (!range) return;
-    Host lease{.range = *range, .kind = Host::Kind::lease};
-    if (words[0] != "0") lease.end_seconds = decimal_of(words[0]);
-    lease.macs = dnsmasq_mac(words[1]).value_or("");
-    if (words[3] != "*") lease.hostname = words[3];
-    if (words[4] != "*") lease.fields.push_back({"", std::string(words[4]), "client-id"});
-    collector_.add(number, std::move(lease));
+    collector_.add(number, dnsmasq_lease(*range, words));
   }
 
   void include(const DnsmasqLine& line, std::uint64_t number) {

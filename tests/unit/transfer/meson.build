@@ -6,4 +6,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'device_readers_test.cpp',
   'sheet_reader_test.cpp',
   'workbook_test.cpp',
+  'sightings_test.cpp',
   dependencies: [calm, unit, transfer]))

@@ -1,0 +1,115 @@
+// Reads ARP and IPv6 neighbor tables: `ip neigh`, `arp -a` and `arp -n` on Unix and Windows, and
+// `show ip arp` on routers. In all of them, an entry is a line with an IP and a MAC address.
+#include "ipam/model/mac.hpp"
+#include "transfer/devices/lines.hpp"
+#include "transfer/sightings/parsers.hpp"
+#include "transfer/values.hpp"
+
+namespace transfer::sightings {
+namespace {
+
+using devices::has_text;
+using devices::Lines;
+using devices::words_in;
+
+// Windows prints "Interface: 192.0.2.5 --- 0x4" above each table, with its own address.
+bool is_interface_heading(std::string_view line) { return has_text(line, " --- 0x"); }
+
+bool is_neighbor_heading(std::string_view line) {
+  return is_interface_heading(line) || line.starts_with("IP ARP Table") ||
+         (line.starts_with("Address ") && has_text(line, " HWtype ")) ||
+         (line.starts_with("IP address ") && has_text(line, " HW type ")) ||
+         (line.starts_with("Protocol ") && has_text(line, " Hardware Addr ")) ||
+         (line.starts_with("IPv6 Address ") && has_text(line, " Link-layer Addr "));
+}
+
+bool is_neighbor_entry(std::string_view line) {
+  const std::vector<std::string_view> words = words_in(line);
+  if (words.size() < 3) return false;
+  if (ipam::parse_address(words[0]))
+    return words[1] == "lladdr" ||
+           (words[1] == "dev" && words.size() > 3 &&
+            is_one_of(words[3], {"lladdr", "FAILED", "INCOMPLETE", "router", "proxy"}));
+  if (words[0] == "Internet") return has_text(line, " ARPA");
+  return words[1].starts_with('(') && words[1].ends_with(')') && words[2] == "at";
+}
+
+struct NeighborLine {
+  std::optional<ipam::Address> address = {};
+  std::optional<std::string> mac = {};
+  std::string_view name = {};
+  bool has_failed = false;
+  bool has_other_address = false;
+};
+
+NeighborLine split_neighbor(std::string_view line) {
+  const std::vector<std::string_view> words = words_in(line, " \t()");
+  NeighborLine entry;
+  for (const std::string_view word : words) {
+    // The IP address is tried first, because 192.168.100.200 also has the digits of a MAC address.
+    if (const auto address = ipam::parse_address(word.substr(0, word.find('%')))) {
+      if (!entry.address) entry.address = address;
+      entry.has_other_address = entry.has_other_address || entry.address != address;
+    } else if (!entry.mac && word.find_first_of(":-.") != word.npos) {
+      entry.mac = ipam::parse_mac(word);
+    }
+    entry.has_failed = entry.has_failed || is_one_of(word, {"FAILED", "INCOMPLETE", "INCMP"});
+  }
+  // `arp -a` on Unix prints "name (address) at", and "?" for an unknown name.
+  if (words.size() > 2 && words[2] == "at" && words[0] != "?") entry.name = words[0];
+  return entry;
+}
+
+bool is_link_local(const ipam::Address& address) {
+  return address.family == ipam::Family::ipv4 ? address.value >> 16 == 0xa9fe   // 169.254.0.0/16
+                                              : address.value >> 118 == 0x3fa;  // fe80::/10
+}
+
+void read_neighbor(std::string_view line, std::uint64_t number, Findings& findings,
+                   const TakeHost& take) {
+  const NeighborLine entry = split_neighbor(line);
+  if (!entry.address && entry.mac)
+    findings.warn(number, "entries without an IP address were not imported: use `arp -n` to list "
+                          "addresses instead of names");
+  if (!entry.address) return findings.ignore("line without an IP address");
+  if (!entry.mac || entry.has_failed || entry.mac == "00:00:00:00:00:00")
+    return findings.ignore("failed or incomplete neighbor entry");
+  if (entry.has_other_address) return findings.ignore("line with several IP addresses");
+  if (!ipam::is_interface_mac(*entry.mac)) return findings.ignore("broadcast or multicast entry");
+  if (is_link_local(*entry.address)) return findings.ignore("loopback or link-local address");
+  take(number, {*entry.address, *entry.mac, std::string(entry.name)});
+}
+
+}  // namespace
+
+bool has_neighbor_signature(std::string_view text) {
+  for (Lines lines(text); lines.next();) {
+    const std::string_view line = trimmed(lines.text());
+    if (!line.starts_with('#') && (is_neighbor_heading(line) || is_neighbor_entry(line)))
+      return true;
+  }
+  return false;
+}
+
+bool is_neighbor_table(std::string_view text) {
+  for (Lines lines(text); lines.next();) {
+    if (trimmed(lines.text()).starts_with('#')) continue;
+    if (const NeighborLine entry = split_neighbor(lines.text()); entry.address && entry.mac)
+      return true;
+  }
+  return has_neighbor_signature(text);
+}
+
+void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take) {
+  for (Lines lines(text); lines.next(findings);) {
+    const std::string_view line = trimmed(lines.text());
+    if (is_interface_heading(line)) {
+      for (const std::string_view word : words_in(line))
+        if (const auto own = ipam::parse_address(word)) take(lines.number(), {*own});
+    } else if (!line.empty() && !line.starts_with('#') && !is_neighbor_heading(line)) {
+      read_neighbor(line, lines.number(), findings, take);
+    }
+  }
+}
+
+}  // namespace transfer::sightings

@@ -1,0 +1,120 @@
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "transfer/reader.hpp"
+#include "transfer/sightings/reader.hpp"
+
+namespace {
+
+constexpr ipam::TimeMs sightings_now = 2'000'000'000'000;  // 2033-05-18T03:33:20Z
+
+// Returns the format, and then one line for each error and host.
+std::string seen_in(std::string_view bytes, std::string_view format = "auto") {
+  const auto file = transfer::sightings::read_seen_file(bytes, format, sightings_now);
+  std::string text = std::string(file.format) + "\n";
+  for (const auto& error : file.errors) text += fmt::format("error in {}\n", error.position);
+  for (const transfer::SeenHost& host : file.hosts)
+    text += fmt::format("{}|{}|{}|{}\n", ipam::to_string(host.ip), host.mac, host.hostname,
+                        host.seen_at.value_or(0));
+  return text;
+}
+
+constexpr std::string_view nmap_scan = R"(<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE nmaprun>
+<?xml-stylesheet href="nmap.xsl" type="text/xsl"?>
+<nmaprun scanner="nmap" start="1700000000">
+<hosthint><status state="up" reason="arp-response"/><address addr="10.0.0.9"/></hosthint>
+<host><status state="up" reason="arp-response"/><address addr="10.0.0.1" addrtype="ipv4"/>
+<address addr="00:00:5E:00:53:01" addrtype="mac"/>
+<hostnames><hostname name="a.example" type="PTR"/><hostname name="b"/></hostnames>
+<ports><port><state state="closed" reason="reset"/></port></ports></host>
+<host><status state="down" reason="no-response"/><address addr="10.0.0.2"/></host>
+<host><status state="up" reason="reset"/><address addr="10.0.0.3"/></host>
+<host><status state="up" reason="conn-refused"/><address addr="10.0.0.4"/></host>
+<host><status state="up" reason="user-set"/><address addr="10.0.0.5"/></host>
+</nmaprun>
+)";
+
+TEST_CASE("an nmap scan shows the hosts that responded, at the time of its start") {
+  const std::string expected = "nmap\n10.0.0.1|00:00:5e:00:53:01|a.example|1700000000000\n";
+  CHECK(seen_in(nmap_scan) == expected);
+  CHECK(seen_in("\n " + std::string(nmap_scan)) == expected);
+  CHECK(seen_in(nmap_scan.substr(0, nmap_scan.find("\n</nmaprun>"))) == "nmap\nerror in 13\n");
+  CHECK(seen_in("<nmaprun start=\"99999999999999999\"/>") == "nmap\nerror in 1\n");
+}
+
+TEST_CASE("an nmap scan is imported as allocations") {
+  transfer::Reader reader(transfer::Format::automatic);
+  reader.feed(nmap_scan);
+  reader.finish();
+  CHECK(reader.format() == transfer::Format::nmap);
+  REQUIRE(reader.findings().rows().size() == 1);
+  const auto& row = std::get<transfer::AllocationRow>(reader.findings().rows().front().object);
+  CHECK(row.hostname == "a.example");
+  CHECK(row.metadata.at("mac") == "00:00:5e:00:53:01");
+}
+
+TEST_CASE("a neighbor is any line with one IP address and one unicast MAC address") {
+  CHECK(seen_in("192.168.100.200 0000-5e00-5301 20 D-0 GE0/0/1\n"
+                "00:00:5e:00:53:02 10.0.0.2 10.0.0.2 ge-0/0/0.0 none\n"
+                "00:00:5e:00:53:03 10.0.0.3 10.0.0.4\n"
+                "10.0.0.5 03:bf:0a:00:00:05\n169.254.0.6 00:00:5e:00:53:06\n"
+                "fe80::7%en0 0:0:5e:0:53:7\n") ==
+        "neighbors\n192.168.100.200|00:00:5e:00:53:01||0\n10.0.0.2|00:00:5e:00:53:02||0\n");
+  CHECK(seen_in("Interface: 10.0.0.5 --- 0x4\n") == "neighbors\n");
+  CHECK(seen_in("10.0.0.9 dev eth0 FAILED\n") == "neighbors\n");
+}
+
+TEST_CASE("observed hosts are read from UTF-16 and with any line ending") {
+  const std::string expected = "neighbors\n10.0.0.1|00:00:5e:00:53:01|a|0\n";
+  const std::string table = "? (10.0.0.2) at <incomplete>\ra (10.0.0.1) at 0:0:5e:0:53:1\r\n";
+  std::string wide = "\xff\xfe";
+  for (const char c : table) wide += {c, '\0'};
+  CHECK(seen_in(table) == expected);
+  CHECK(seen_in(wide) == expected);
+  CHECK(seen_in("\xef\xbb\xbf" + table) == expected);
+}
+
+TEST_CASE("the last record of an address in Kea's lease file decides whether it is seen") {
+  const std::string header = "address,hwaddr,valid_lifetime,expire,hostname,state\n";
+  CHECK(seen_in(header + "10.0.0.1,00:00:5e:00:53:09,60,2000000001,old,0\n"
+                         "10.0.0.2,00:00:5e:00:53:02,60,2000000001,,0\n" + header +
+                "10.0.0.1,00:00:5e:00:53:01,60,2000000001,a.example.,0\n"
+                "10.0.0.2,00:00:5e:00:53:02,0,2000000001,,0\n"
+                "10.0.0.3,00:00:5e:00:53:03,60,2000000000,,0\n"
+                "10.0.0.4,,60,2000000001,,1\n10.0.0.5,,4294967295,5,,0") ==
+        "kea\n10.0.0.1|00:00:5e:00:53:01|a.example|0\n10.0.0.5|||0\n");
+  CHECK(seen_in(header + "10.0.0.1,,60,2000000001,,0\n10.0.0.1,,60,20") == "kea\nerror in 3\n");
+}
+
+TEST_CASE("a lease of dnsmasq is seen until it expires, and 0 means never") {
+  CHECK(seen_in("2000000001 00:00:5e:00:53:01 10.0.0.1 a *\n0 00:00:5e:00:53:02 10.0.0.2 * *\n"
+                "2000000000 00:00:5e:00:53:03 10.0.0.3 * *\nduid 00:01\n"
+                "0 1234 2001:db8::1 * 00:01\n") ==
+        "dnsmasq\n10.0.0.1|00:00:5e:00:53:01|a|0\n10.0.0.2|00:00:5e:00:53:02||0\n");
+}
+
+TEST_CASE("only the active leases of ISC DHCP are seen, and not its fixed hosts") {
+  const std::string leases = R"(lease 10.0.0.1 { ends never; binding state active; }
+lease 10.0.0.2 { ends 3 2033/05/18 03:33:21; binding state active; next binding state free;
+  hardware ethernet 00:00:5e:00:53:02; client-hostname "b"; on expiry { abandoned; } }
+lease 10.0.0.3 { ends epoch 2000000000; binding state active; }
+host fixed { dynamic; hardware ethernet 00:00:5e:00:53:04; fixed-address 10.0.0.4; }
+lease 10.0.0.1 { ends never; binding state free; }
+)";
+  CHECK(seen_in(leases) == "dhcpd\n10.0.0.2|00:00:5e:00:53:02|b|0\n");
+  CHECK(seen_in(leases + "lease 10.0.0.5 {\n ends never;") == "dhcpd\nerror in 7\n");
+}
+
+TEST_CASE("configurations and plans are not observations, but an empty file is valid") {
+  for (const std::string_view text :
+       {"some words\n", "ip,mac\n10.0.0.1,00:00:5e:00:53:01\n", "\x1f\x8b\x08", "<html></html>",
+        "dhcp-host=00:00:5e:00:53:01,10.0.0.1\n",
+        "host a { hardware ethernet 00:00:5e:00:53:01; fixed-address 10.0.0.1; }\n"})
+    CHECK(seen_in(text) == "\nerror in 0\n");
+  CHECK(seen_in(nmap_scan, "kea") == "\nerror in 0\n");
+  CHECK(seen_in("") == "\n");
+  CHECK(seen_in("# The format of this file is documented in dhcpd.leases(5).\n") == "\n");
+}
+
+}  // namespace
