@@ -16,7 +16,8 @@ cli_sources = files(
   'support/where_option.cpp',
   'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp',
   'client/connection.cpp', 'client/failover_connection.cpp', 'client/resend.cpp',
-  'client/wait_limits.cpp', 'support/observation_report.cpp')
+  'client/wait_limits.cpp', 'support/observation_report.cpp',
+  'commands/observation_commands.cpp', 'commands/adopt_command.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
 cli = declare_dependency(link_with: cli_lib,

@@ -7,6 +7,7 @@
 
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "cli/commands/observation_commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/reference_commands.hpp"
 #include "cli/shared_options.hpp"
@@ -137,7 +138,7 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
        {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
         vlan_commands(), label_commands(), allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
-        history_commands(),
+        history_commands(), observation_commands(), adopt_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());

@@ -220,7 +220,7 @@ void Client::note_write(const http::Request& request, const http::Response& resp
   const bool is_dry_run = request.query.find("dry_run=true") != std::string::npos ||
                           request.body.find(R"("dry_run":true)") != std::string::npos;
   if (response.status >= 300 || is_dry_run || request.path.starts_with("/api/v1/cluster") ||
-      request.path.starts_with("/api/v1/tokens"))
+      request.path.starts_with("/api/v1/tokens") || request.path == "/api/v1/observations")
     return;
   const std::string* revision = response.header("X-Ipam-Original-Revision");
   if (revision == nullptr) revision = response.header("X-Ipam-Revision");

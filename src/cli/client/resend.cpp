@@ -25,7 +25,10 @@ bool honors_idempotency_key(const http::Request& request) {
 }
 
 bool is_safe_to_resend(const http::Request& request) {
-  return is_read_only(request) ||
+  // A repeated report of observed hosts changes nothing.
+  const bool is_report =
+      request.method == http::Method::post && request.path == "/api/v1/observations";
+  return is_read_only(request) || is_report ||
          (honors_idempotency_key(request) && request.header("Idempotency-Key") != nullptr);
 }
 

@@ -12,8 +12,9 @@ namespace cli {
 namespace {
 
 constexpr std::size_t report_hosts_max = 65'536;  // in one request
-// With this much text in its hostnames, a request still fits the server's default body limit.
-constexpr std::size_t report_name_bytes_max = 1u << 20;
+constexpr std::size_t report_bytes_max = 7u << 20;  // The server accepts 8 MiB by default.
+// These are the largest sizes of a host in JSON, without the characters of its hostname.
+constexpr std::size_t report_ipv4_bytes = 104, report_ipv6_bytes = 128;
 constexpr std::size_t report_hostname_bytes_max = 254;  // A longer name is invalid anyway.
 
 using SeenHosts = std::span<const transfer::SeenHost>;
@@ -29,12 +30,13 @@ std::uint64_t reported_count(const boost::json::object& response, std::string_vi
 }
 
 // Returns how many of the sorted hosts the next request takes. The server looks for false responses
-// in each network of one request, so the request ends at the largest prefix boundary near its limit.
+// within one request, so the request ends at the largest prefix boundary near its limit.
 std::size_t next_report_size(SeenHosts hosts) {
   std::size_t limit = 0;
   for (std::size_t bytes = 0; limit < std::min(hosts.size(), report_hosts_max) &&
-                              bytes < report_name_bytes_max; ++limit)
-    bytes += std::min(hosts[limit].hostname.size(), report_hostname_bytes_max);
+                              bytes < report_bytes_max; ++limit)
+    bytes += std::min(hosts[limit].hostname.size(), report_hostname_bytes_max) +
+             (hosts[limit].ip.family == ipam::Family::ipv4 ? report_ipv4_bytes : report_ipv6_bytes);
   if (limit == hosts.size()) return limit;
   const auto gap = [hosts](std::size_t at) { return hosts[at - 1].ip.value ^ hosts[at].ip.value; };
   std::size_t best = limit;
@@ -144,7 +146,7 @@ CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHos
     if (auto sent = send_report(context, rest.first(size), totals); !sent) {
       CommandError error = sent.error();
       if (totals.recorded > 0 && !context.arguments.has("dry-run"))
-        error.message += fmt::format(" ({} hosts were recorded before this error)", totals.recorded);
+        error.message += fmt::format(" ({} hosts were already recorded)", totals.recorded);
       return base::fail(std::move(error));
     }
     rest = rest.subspan(size);

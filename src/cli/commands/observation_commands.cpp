@@ -1,0 +1,192 @@
+#include "cli/commands/observation_commands.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "cli/support/observation_report.hpp"
+#include "cli/support/records.hpp"
+#include "transfer/sightings/reader.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::string_view observation_statuses[] = {"unseen",   "reserved", "conflict", "unknown",
+                                                     "mismatch", "stale",    "ok"};
+
+CommandResult check_observation_import(const Arguments& arguments) {
+  const std::vector<std::string> formats = transfer::sightings::seen_formats();
+  const std::string format = arguments.get("format").value_or("auto");
+  if (std::ranges::count(formats, format) == 0)
+    return base::fail(usage(fmt::format("--format must be one of {}, not '{}'",
+                                        fmt::join(formats, ", "), format)));
+  if (const auto name = arguments.get("encoding"); name && !transfer::find_encoding(*name))
+    return base::fail(
+        usage(fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *name)));
+  return base::Ok{};
+}
+
+// Reading stops just beyond the limit, which the reader then reports.
+base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
+  const std::string name = context.arguments.positional(0);
+  auto input = Input::open(context, name);
+  if (!input) return base::fail(input.error());
+  std::string bytes, piece(std::size_t{64} << 10, '\0');
+  while (input->stream() && bytes.size() <= transfer::sightings::input_bytes_max) {
+    input->stream().read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    bytes.append(piece, 0, static_cast<std::size_t>(input->stream().gcount()));
+  }
+  if (input->is_broken())
+    return base::fail(failed(fmt::format("cannot read {}: nothing was recorded", name)));
+  return bytes;
+}
+
+std::string with_line_number(const transfer::ReadError& message) {
+  return (message.position == 0 ? "" : fmt::format("line {}: ", message.position)) +
+         printable(message.text);
+}
+
+CommandResult observation_import(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const auto bytes = read_observed_bytes(context);
+  if (!bytes) return base::fail(bytes.error());
+  const auto encoding = transfer::find_encoding(arguments.get("encoding").value_or(""));
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  const transfer::sightings::SeenFile file = transfer::sightings::read_seen_file(
+      *bytes, arguments.get("format").value_or("auto"), now.count(),
+      encoding ? &*encoding : nullptr);
+  if (file.errors.size() == 1)
+    return base::fail(failed("nothing was recorded: " + with_line_number(file.errors.front())));
+  for (const transfer::ReadError& error : file.errors)
+    context.io.err << with_line_number(error) << '\n';
+  if (!file.errors.empty()) return base::fail(failed("nothing was recorded: the file has errors"));
+  for (const transfer::ReadError& warning : file.warnings)
+    context.io.err << "Warning: " << with_line_number(warning) << '\n';
+  if (context.format == OutputFormat::table) {
+    print_field(context.io, "Format", std::string(file.format));
+    for (const transfer::Ignored& ignored : file.ignored)
+      print_field(context.io, "Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
+  }
+  return report_hosts(context, file.hosts);
+}
+
+CommandResult check_observation_list(const Arguments& arguments) {
+  if (arguments.positional(0).empty()) return base::fail(usage("NETWORK must not be empty"));
+  for (const std::string& status : split_list(arguments.get("status").value_or("")))
+    if (std::ranges::count(observation_statuses, status) == 0)
+      return base::fail(usage(fmt::format("--status must be one of {}, not '{}'",
+                                          fmt::join(observation_statuses, ", "), status)));
+  return check_limit(arguments);
+}
+
+CommandResult observation_list(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const auto id = find_observed_network(context, arguments.positional(0));
+  if (!id) return base::fail(id.error());
+  Query query;
+  if (const auto wanted = split_list(arguments.get("status").value_or("")); !wanted.empty())
+    query.emplace_back("status", fmt::format("{}", fmt::join(wanted, ",")));
+  // With --sort, the limit applies after the complete list has been sorted.
+  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, UINT64_MAX);
+  const auto optional_column = [](std::string title, std::string key) {
+    return Column{
+        .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
+  };
+  return print_records(
+      context,
+      context.client.get_first("/networks/" + *id + "/observations", query,
+                               limit && !arguments.has("sort") ? *limit : UINT64_MAX),
+      {{"IP", field("ip")},
+       {"Status", field("status")},
+       {"MAC", field("mac")},
+       optional_column("Other MAC", "other_mac"),
+       optional_column("Planned MAC", "planned_mac"),
+       {"Hostname", field("hostname"), Shown::always, true},
+       {"First seen", field("first_seen")},
+       {"Last seen", field("last_seen")},
+       optional_column("Allocation", "allocation_id")},
+      "No observations found");
+}
+
+CommandResult observation_forget(Context& context) {
+  std::string within = context.arguments.positional(0);
+  if (const auto address = ipam::parse_address(within))
+    within = ipam::to_string(ipam::Prefix{*address, ipam::bits_of(address->family)});
+  if (const auto prefix = ipam::parse_prefix(within); !prefix)
+    return base::fail(failed(prefix.error()));
+  Query query = {{"within", within}};
+  if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  const auto body = context.client.remove("/observations", query);
+  if (!body || context.format != OutputFormat::table)
+    return print_record(context, body, {{"Forgotten", field("forgotten")}});
+  const auto response = context.client.object(*body);
+  if (!response) return base::fail(response.error());
+  const std::string count = printable(text_of(*response, "forgotten"));
+  context.io.out << fmt::format("Forgot {} observation{}\n", count, count == "1" ? "" : "s");
+  return base::Ok{};
+}
+
+}  // namespace
+
+base::Result<std::string, CommandError> find_observed_network(Context& context,
+                                                              const std::string& name) {
+  if (name.find('/') == std::string::npos || context.arguments.has("vrf"))
+    return find_network(context, name);
+  const auto prefix = ipam::parse_prefix(name);
+  if (!prefix) return base::fail(failed(prefix.error()));
+  const std::string cidr = ipam::to_string(*prefix);
+  const auto body = context.client.get("/networks", {{"cidr", cidr}, {"vrf", "default"}});
+  if (!body) return base::fail(body.error());
+  const auto networks = context.client.list(*body);
+  if (!networks) return base::fail(networks.error());
+  for (const boost::json::value& network : *networks) {
+    if (text_of(network.as_object(), "cidr") != cidr) continue;
+    std::string id = text_of(network.as_object(), "id");
+    context.client.remember_network(id, cidr);
+    return id;
+  }
+  return base::fail(failed(fmt::format(
+      "network not found in the default VRF: {}; if it is in another VRF, use --vrf", cidr)));
+}
+
+std::vector<Command> observation_commands() {
+  const std::vector<std::string> formats = transfer::sightings::seen_formats();
+  std::vector<OptionSpec> import_options = {
+      {"format", 'f', "FORMAT", fmt::format("format of the file: {}", fmt::join(formats, ", ")),
+       formats},
+      {"encoding", 0, "NAME", "character encoding of a non-Unicode file, such as windows-1252"}};
+  for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
+  return {
+      {{"observation import",
+        "Record the hosts in an ARP table, an nmap scan or a DHCP lease file as seen.",
+        {{"FILE", "file to read, or - for standard input"}},
+        import_options,
+        {"ip neigh | ipam observation import -", "ipam observation import scan.xml --dry-run",
+         "ipam observation import /var/lib/misc/dnsmasq.leases --vrf lab"}},
+       check_observation_import,
+       observation_import},
+      {{"observation list",
+        "Compare the hosts that were seen in a network with its allocations.",
+        {{"NETWORK", "the network's id (net-1) or CIDR"}},
+        {{"status", 0, "A,B",
+          fmt::format("list only addresses with one of these statuses: {}",
+                      fmt::join(observation_statuses, ", "))},
+         {"vrf", 0, "VRF", "VRF of a network that is given by its CIDR", {}, "default"},
+         {"limit", 0, "N", "maximum number of addresses to list"}},
+        {"ipam observation list 192.168.1.0/24",
+         "ipam observation list 192.168.1.0/24 --status unknown,conflict"}},
+       check_observation_list,
+       observation_list},
+      {{"observation forget",
+        "Delete observations, so that automatic allocation no longer skips their addresses.",
+        {{"CIDR", "range of addresses to forget, or a single IP address"}},
+        {{"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
+        {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77"}},
+       nullptr,
+       observation_forget},
+  };
+}
+
+}  // namespace cli
