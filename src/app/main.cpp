@@ -20,6 +20,7 @@
 #include "app/unmade_database.hpp"
 #include "cli/run.hpp"
 #include "cli/support/drawing.hpp"
+#include "scan/command.hpp"
 #include "server/config/options.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "server/datadir/local_token.hpp"
@@ -124,7 +125,7 @@ int main(int argc, char** argv) {
   hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
-  hooks.further_commands = {syncer::dns::commands, syncer::dhcp::commands};
+  hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands};
   hooks.commit = server::source_commit();
   hooks.check_backup = server::check_backup;
   hooks.read_cluster_config = read_endpoint;

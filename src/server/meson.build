@@ -37,4 +37,4 @@ app = declare_dependency(dependencies: server,
   link_with: static_library('app', app_sources, dependencies: [usual, server], cpp_args: not_fuzzed))
 
 ipam_binary = executable('ipam', app_main, link_with: commit_lib,
-  dependencies: [usual, app, syncer, boost_options, allocator], install: true)
+  dependencies: [usual, app, syncer, scan, boost_options, allocator], install: true)

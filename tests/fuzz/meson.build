@@ -14,6 +14,7 @@ fuzzers = [
   ['state_tags', [state]],
   ['event_stream', [cli]],
   ['dns_sync', [syncer_dns]],
+  ['scan_reply', [scan_core]],
   ['tls', [net]],
   ['frame', [raft_transport]],
   ['message', [raft_transport]],

@@ -35,6 +35,7 @@ LAYERS = {
     'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
     'src/syncer': {'cli', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns', 'openssl'},
+    'src/scan': {'cli', 'ipam', 'transfer', 'boost/json'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
                    'boost/json', 'openssl'},
@@ -57,6 +58,7 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 # the files named; they alone see asio there.
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
+                  r'src/scan/(?:packets|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|kea_base)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'

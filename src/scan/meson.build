@@ -1,0 +1,8 @@
+# The pure files are a library of their own, so that their tests and fuzzer do not link the CLI.
+scan_core = declare_dependency(dependencies: base,
+  link_with: static_library('scan_core', files('packets.cpp', 'sweep.cpp', 'targets.cpp'),
+    dependencies: [usual, base]))
+scan = declare_dependency(dependencies: [scan_core, cli],
+  link_with: static_library('scan',
+    files('command.cpp', 'interfaces.cpp', 'prober.cpp', 'sockets.cpp'),
+    dependencies: [usual, scan_core, cli]))

@@ -1,0 +1,43 @@
+// The sockets that send probes and receive replies. They belong to the thread of the command.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "scan/sweep.hpp"
+
+namespace scan {
+
+class Sockets {
+ public:
+  // `token` distinguishes this scan's echo replies from those of other programs.
+  explicit Sockets(std::uint32_t token) : token_(token) {}
+  ~Sockets();
+  Sockets(const Sockets&) = delete;
+  Sockets& operator=(const Sockets&) = delete;
+
+  // Returns false if the process may not send ARP requests.
+  bool open_arp();
+  // Binds the sockets to the interface unless its name is empty. The error is for the user.
+  base::Result<base::Ok, std::string> open_echo(const std::string& interface);
+
+  // Returns 0 or the errno value. REQUIRES: the sockets for the target's method are open.
+  int send(const Target& target);
+  // Waits for packets until the timeout ends, and passes the replies among them to the sweep.
+  void receive(Time timeout, Sweep& sweep);
+
+ private:
+  bool receive_arp(Sweep& sweep) const;
+  bool receive_echo(int socket, Sweep& sweep) const;
+
+  const std::uint32_t token_;
+  int arp_ = -1;
+  std::vector<int> echo_;
+  bool is_echo_raw_ = false;
+  std::size_t echoes_sent_ = 0;
+};
+
+}  // namespace scan

@@ -1,0 +1,133 @@
+#include "scan/sweep.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <functional>
+
+using namespace scan;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr Ipv4 lan = 0x0a00'0000;
+constexpr Mac own_mac = {2, 0, 0, 0, 0, 1};
+constexpr Mac first_mac = {2, 0, 0, 0, 0, 2};
+constexpr Mac second_mac = {2, 0, 0, 0, 0, 3};
+
+const std::vector<LocalAddress>& attached() {
+  static const std::vector<LocalAddress> locals = {{"eth0", 2, lan + 1, 0xffff'ff00, own_mac}};
+  return locals;
+}
+
+Sweep sweep_of(Ipv4 first, Ipv4 last, int rate, bool can_send_arp = true) {
+  return {choose_targets({{first, last}}, attached(), can_send_arp).probed, rate};
+}
+
+struct Trace {
+  std::vector<Ipv4> probes;
+  std::vector<Time> times;
+  Time end = {};
+};
+
+Trace finish(Sweep& sweep, Time now = {}, const std::function<void(Ipv4)>& on_probe = nullptr) {
+  Trace trace;
+  for (Sweep::Step step = sweep.next(now); !step.is_done; step = sweep.next(now)) {
+    if (step.probe == nullptr) {
+      REQUIRE(step.wait_until.count() > now.count());
+      now = step.wait_until;
+      continue;
+    }
+    trace.probes.push_back(step.probe->ip);
+    trace.times.push_back(now);
+    sweep.sent(now);
+    if (on_probe) on_probe(step.probe->ip);
+  }
+  trace.end = now;
+  return trace;
+}
+
+}  // namespace
+
+TEST_CASE("attached addresses get ARP, routed ones get ICMP, and own addresses get no probe") {
+  const Targets targets =
+      choose_targets({{lan + 1, lan + 510}, {lan + 1, lan + 254}}, attached(), true);
+  CHECK(targets.own == std::vector<Host>{{lan + 1, own_mac}});
+  CHECK(std::ranges::count(targets.probed, Method::arp, &Target::method) == 253);
+  CHECK(std::ranges::count(targets.probed, Method::echo, &Target::method) == 255);
+  CHECK(std::ranges::count(targets.probed, lan + 255, &Target::ip) == 0);
+}
+
+TEST_CASE("the longest prefix chooses the interface, and a tunnel gets ICMP") {
+  const std::vector<LocalAddress> locals = {{"eth0", 2, lan + 1, 0xffff'0000, own_mac},
+                                            {"eth1", 3, lan + 4, 0xffff'fffe, own_mac},
+                                            {"wg0", 4, lan + 9, 0xffff'fffc}};
+  const Targets targets = choose_targets({{lan + 5, lan + 6}, {lan + 10, lan + 10}}, locals, false);
+  REQUIRE(targets.probed.size() == 3);
+  CHECK(targets.probed[0].source->interface == "eth1");
+  CHECK(targets.probed[1].source->interface == "eth0");
+  CHECK(targets.probed[1].method == Method::attached_echo);
+  CHECK(targets.probed[2].method == Method::echo);
+  CHECK(choose_targets({{0xffff'fffe, 0xffff'ffff}}, {}, true).probed.size() == 2);
+}
+
+TEST_CASE("the second pass probes only silent addresses, and every MAC address is kept") {
+  Sweep sweep = sweep_of(lan + 2, lan + 4, 200);
+  const Trace trace = finish(sweep, {}, [&sweep](Ipv4 ip) {
+    if (ip != lan + 3) return;
+    for (const Mac& mac : {second_mac, first_mac, second_mac}) sweep.on_arp_reply({ip, mac}, 2);
+  });
+  CHECK(trace.probes == std::vector<Ipv4>{lan + 2, lan + 3, lan + 4, lan + 2, lan + 4});
+  CHECK(trace.times == std::vector<Time>{0ms, 5ms, 10ms, 110ms, 115ms});
+  CHECK(trace.end.count() == 1'115'000);
+  CHECK(sweep.hosts() == std::vector<Host>{{lan + 3, first_mac}, {lan + 3, second_mac}});
+}
+
+TEST_CASE("a reply counts only if its address was probed with that protocol on that interface") {
+  Sweep sweep = sweep_of(lan + 254, lan + 256, 200);
+  sweep.on_arp_reply({lan + 254, first_mac}, 2);
+  finish(sweep);
+  sweep.on_arp_reply({lan + 254, first_mac}, 3);
+  sweep.on_arp_reply({lan + 253, first_mac}, 2);
+  sweep.on_arp_reply({lan + 256, first_mac}, 2);
+  sweep.on_echo_reply(lan + 254);
+  sweep.on_echo_reply(lan + 257);
+  CHECK(sweep.hosts().empty());
+  sweep.on_echo_reply(lan + 256);
+  CHECK(sweep.hosts() == std::vector<Host>{{lan + 256}});
+  for (std::uint8_t last = 0; last < 200; ++last)
+    sweep.on_arp_reply({lan + 254, {2, 0, 0, 0, 0, last}}, 2);
+  CHECK(sweep.hosts().size() == macs_per_address_max + 1);
+}
+
+TEST_CASE("an empty /24 takes less than 1.4 seconds at the highest rate") {
+  Sweep sweep = sweep_of(lan + 1, lan + 254, rate_max);
+  CHECK(finish(sweep).end.count() < 1'400'000);
+}
+
+TEST_CASE("ICMP is limited to 100 probes per second only on an attached network") {
+  Sweep near = sweep_of(lan + 2, lan + 254, rate_max, false);
+  CHECK(finish(near).times.at(100).count() == 1'000'000);
+  Sweep far = sweep_of(lan + 257, lan + 510, rate_max, false);
+  CHECK(finish(far).times.at(100).count() == 50'000);
+}
+
+TEST_CASE("a stalled scan does not catch up in a long burst") {
+  Sweep sweep = sweep_of(lan + 2, lan + 254, 1000);
+  CHECK(std::ranges::count(finish(sweep, 5s).times, Time(5s)) == 11);
+}
+
+TEST_CASE("a probe that cannot be sent is retried for ten seconds") {
+  Sweep sweep = sweep_of(lan + 2, lan + 3, 200);
+  CHECK(sweep.retry(0s));
+  CHECK(sweep.next(1ms).probe == nullptr);
+  CHECK(sweep.next(9s).probe->ip == lan + 2);
+  sweep.sent(9s);
+  CHECK(sweep.retry(11s));
+  CHECK(sweep.retry(20s));
+  CHECK_FALSE(sweep.retry(21s));
+}
+
+TEST_CASE("a scan without targets ends immediately") {
+  CHECK(sweep_of(lan + 1, lan + 1, 200).next(0s).is_done);
+}
