@@ -117,7 +117,8 @@ Description: IP address manager, standalone or as a Raft cluster
  .
  ipam.service starts a standalone server, and ipam-cluster@N.service starts
  node N of a cluster. ipam-dns-sync.service and ipam-dhcp-sync.service keep DNS
- zones and DHCP reservations equal to the address plan.
+ zones and DHCP reservations equal to the address plan. ipam-scan.timer scans
+ networks for hosts that are missing from the address plan.
 TEXT
 echo /etc/ipam/ipam.env >"$tree/DEBIAN/conffiles"
 
@@ -135,7 +136,8 @@ cat >"$tree/DEBIAN/prerm" <<'TEXT'
 set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' \
-    ipam-dns-sync.service ipam-dhcp-sync.service >/dev/null || true
+    ipam-dns-sync.service ipam-dhcp-sync.service ipam-scan.timer ipam-scan.service \
+    >/dev/null || true
 fi
 TEXT
 cat >"$tree/DEBIAN/postrm" <<'TEXT'
@@ -145,7 +147,8 @@ if [ "$1" = purge ]; then
   # The links that `systemctl enable` made: it does not know units that are gone.
   rm -f /etc/systemd/system/*.wants/ipam.service /etc/systemd/system/*.wants/ipam-cluster@*.service \
     /etc/systemd/system/*.wants/ipam-dns-sync.service \
-    /etc/systemd/system/*.wants/ipam-dhcp-sync.service
+    /etc/systemd/system/*.wants/ipam-dhcp-sync.service \
+    /etc/systemd/system/*.wants/ipam-scan.timer
 fi
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   systemctl --system daemon-reload >/dev/null || true

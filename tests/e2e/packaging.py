@@ -12,7 +12,7 @@ from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
 ROOT_EXPOSURE_MAX = '22'  # The DHCP synchronization must run as root to reload the DHCP server.
 SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
-UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS)
+UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS, 'ipam-scan.service')
 
 
 def made(env, name):
@@ -66,6 +66,8 @@ def debian_package(env):
     wanted |= {'usr/bin/ipam', 'etc/ipam/ipam.env', 'usr/share/doc/ipam/copyright',
                'usr/share/doc/ipam/changelog.gz', 'usr/share/doc/ipam/docs/operations.md',
                'usr/share/doc/ipam/examples/haproxy/haproxy.cfg',
+               'usr/share/doc/ipam/examples/discovery/scan.env',
+               'lib/systemd/system/ipam-scan.timer',
                'usr/share/bash-completion/completions/ipam',
                'usr/share/zsh/vendor-completions/_ipam',
                'usr/share/fish/vendor_completions.d/ipam.fish',
@@ -101,10 +103,11 @@ def sync_units_are_opt_in(tree, control):
             return file.read()
     found = files_below(tree)
     check(not [name for name in found if '.wants/' in name], 'the package enables a unit')
-    for unit in SYNC_UNITS:
+    for unit in (*SYNC_UNITS, 'ipam-scan.timer'):
         check(unit not in read(control, 'postinst'), f'the installation starts {unit}')
         for script in ('prerm', 'postrm'):
             check(unit in read(control, script), f'{script} forgets {unit}')
+    for unit in SYNC_UNITS:
         text = read(tree, 'lib/systemd/system', unit)
         check('--token' not in text, f'{unit} has the token on its command line')
         settings = re.search(r'^EnvironmentFile=/etc/ipam/(.*)', text, re.M)[1]
