@@ -63,7 +63,7 @@ base::Result<Range, cli::CommandError> find_range(cli::Client& client, const ipa
   if (!networks) return base::fail(networks.error());
   for (const boost::json::value& network : *networks) {
     if (cli::text_of(network.as_object(), "cidr") != cidr) continue;
-    const boost::json::value* const is_pool = network.as_object().if_contains("is_pool");
+    const boost::json::value* const is_pool = network.as_object().if_contains("pool");
     const auto usable = ipam::usable_range(prefix, is_pool != nullptr && *is_pool == true);
     return Range{static_cast<Ipv4>(usable.first.value), static_cast<Ipv4>(usable.last.value)};
   }
