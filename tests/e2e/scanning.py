@@ -118,7 +118,7 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     lab.sysctl('ping_group_range', '65534 65534')
     complains(as_nobody(), 0, 'no MAC addresses')
     check_equal(observed(client, field='mac'),
-                {'10.77.0.1': OWN_MAC, '10.77.0.2': None, '10.77.0.30': None}, 'hosts found by ping')
+                {'10.77.0.1': OWN_MAC, '10.77.0.2': None, '10.77.0.30': None}, 'hosts by ping')
 
     # The systemd service has these privileges.
     done = as_nobody('--inh-caps=+net_raw', '--ambient-caps=+net_raw')

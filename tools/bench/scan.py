@@ -31,8 +31,9 @@ def add_hosts(lab: Any, network: ipaddress.IPv4Network) -> set[str]:
     own, *candidates, _ = map(str, network.hosts())  # The last address is left for the proxy.
     hosts = random.Random(1).sample(candidates, HOSTS_BY_LENGTH[network.prefixlen])
     for at in range(0, len(hosts), ADDRESSES_PER_INTERFACE):
+        group = hosts[at:at + ADDRESSES_PER_INTERFACE]
         lab.add_host(f'02:00:00:00:{at >> 8:02x}:{at & 255:02x}',
-                     *(f'{ip}/{network.prefixlen}' for ip in hosts[at:at + ADDRESSES_PER_INTERFACE]))
+                     *(f'{ip}/{network.prefixlen}' for ip in group))
     return {own, *hosts}
 
 
