@@ -152,6 +152,7 @@ def scan_refuses_what_it_cannot_probe(env):
 @test()
 def scan_shows_progress_on_a_terminal(env):
     Lab(env).add_host(mac(2), '10.77.0.2/24')
+    start_server(env)
     env.ipam('network', 'add', NETWORK)
     reader, writer = pty.openpty()
     output = b''
