@@ -1,8 +1,9 @@
 // The table of a network's addresses. Without a filter, it also shows what lies between the
-// allocations: the gateway, reservations and free ranges.
+// allocations: the gateway, reservations and free ranges. Observed hosts without an allocation are
+// objects without an `id`.
 import {formatAddress, formatRange, lastOf, parseAddress, parsePrefix,
   shortNumber} from './addresses.js';
-import {read, readNext} from './api.js';
+import {read, readNext, screenOf} from './api.js';
 import {hostName, localTime, timeLeft} from './elements.js';
 import {countStates, nameOfState} from './map.js';
 import {go} from './place.js';
@@ -34,6 +35,25 @@ const columns = [
   {key: 'comments', label: 'Comments', value: (one) => one.comments, isOptional: true},
 ];
 
+/** @typedef {{first: bigint, last: bigint, text: string}} Reserved */
+
+/** Returns the gateway and the reservations. @param {any} network @returns {Promise<Reserved[]>} */
+async function readReserved({id, stats, gateway}) {
+  const hasReservations = stats && BigInt(stats.reserved_ips) >
+    BigInt(stats.delegated_ips) + BigInt(stats.quarantined_ips);
+  return [...(gateway ? [{start: gateway, end: gateway}] : []),
+    ...(hasReservations ? (await read(`networks/${id}/reservations`)).data : [])].map((one) => ({
+    first: valueOf(one.start), last: valueOf(one.end),
+    text: one.id ? `Reserved${one.reason && `: ${one.reason}`}` : 'Gateway'}))
+      .sort((a, b) => Number(a.first - b.first));
+}
+
+/** @param {Reserved[]} reserved @param {string} ip */
+function reasonOf(reserved, ip) {
+  const value = valueOf(ip);
+  return reserved.find(({first, last}) => value >= first && value <= last)?.text ?? '';
+}
+
 export class AddressList {
   /**
    * @param {import('./map.js').AddressMap} map supplies the state of unallocated addresses
@@ -49,10 +69,14 @@ export class AddressList {
     this.allocations = [];
     /** @type {string | null} */
     this.next = null;
-    /** The gateway and the reservations. @type {{first: bigint, last: bigint, text: string}[]} */
+    /** @type {Reserved[]} */
     this.reserved = [];
     /** The states of unfolded ranges, by their first address. @type {Map<bigint, string>} */
     this.unfolded = new Map();
+    /** @type {import('./observations.js').Observations | null} */
+    this.observations = null;
+    /** The rows' observations, which end before `rest`. @type {{data: any[], rest: string}} */
+    this.seen = {data: [], rest: ''};
     this.isReading = false;
     /** @type {number | undefined} */
     this.total = undefined;
@@ -62,8 +86,23 @@ export class AddressList {
     this.table = new Table({name: 'addresses', label: 'Addresses', noun: 'allocation', columns,
       type: 'allocation', showsFree: true, example: 'name, MAC or key=value',
       keyOf: (one) => one.ip, open: (one) => go({sel: one.ip}), changed: actions.changed,
-      list: () => ({path: 'allocations', query: {network_id: this.network.id}}),
+      list: () => this.list(), otherNoun: 'unallocated host',
+      adopt: async (hosts) => (await screenOf('observations')).adopt(this.network,
+          hosts.map((one) => one.observation)),
       total: () => this.total, browse: {load: () => this.load(), rows: () => this.rows()}});
+  }
+
+  /** @returns {import('./table.js').List} */
+  list() {
+    const {network, observations} = this;
+    const list = {path: 'allocations', query: {network_id: network.id}};
+    // The server's text search does not cover observations, so it is used only for a long list.
+    return !observations ? list : {...list,
+      skipsSearch: Number(network.stats.allocated_ips) <= countedMax,
+      join: async (allocations, limits) => {
+        const reserved = await readReserved(network);
+        return observations.joinAll(allocations, limits, (ip) => reasonOf(reserved, ip));
+      }};
   }
 
   /** A long list is not counted. Its size is estimated as one allocation for each address. */
@@ -82,28 +121,35 @@ export class AddressList {
    * @param {any} network
    * @param {string | undefined} from the first address; undefined keeps the current position
    * @param {Promise<unknown>} mapped resolves when the map has been read
+   * @param {Promise<import('./observations.js').Observations | null>} observed
    */
-  async show(network, from, mapped) {
+  async show(network, from, mapped, observed) {
     if (network.id !== this.network?.id || from !== undefined) {
       [this.from, this.allocations] = [from ?? '', []];
       this.total = undefined;
       this.unfolded.clear();
       this.table.clear();
     }
-    [this.network, this.mapped] = [network, mapped];
+    this.network = network;
+    this.mapped = Promise.all([mapped, observed.then((observations) => {
+      if (network !== this.network) return;
+      this.observations = observations;
+      this.table.options.columns = observations?.columnsWith(columns) ?? columns;
+    })]);
+    const {filter, sort} = this.table.readState();
+    if (filter || sort) await this.mapped; // They can name the columns of the observations.
     await this.table.refresh();
     await this.count();
   }
 
   async load() {
     const {network, from} = this;
-    const {id, stats, gateway} = network;
-    const hasReservations = stats && BigInt(stats.reserved_ips) >
-      BigInt(stats.delegated_ips) + BigInt(stats.quarantined_ips);
-    const [{data, next}, reservations] = await Promise.all([
+    const {id, stats} = network;
+    const [{data, next}, reserved] = await Promise.all([
       read('allocations',
         {network_id: id, from, limit: Math.max(pageSize, this.allocations.length)}),
-      hasReservations && read(`networks/${id}/reservations`), this.mapped]);
+      readReserved(network), this.mapped]);
+    const seen = await this.observations?.pageFrom(from) ?? {data: [], rest: ''};
     if (id !== this.network.id || from !== this.from) return;
     // A point-in-time read returns the allocations in the order of their IDs.
     if (!stats)
@@ -111,11 +157,7 @@ export class AddressList {
         (valueOf(a.ip) < valueOf(b.ip) ? -1 : 1));
     [this.allocations, this.next] = [data, next];
     if (!from && !next) this.total = data.length;
-    this.reserved = [...(gateway ? [{start: gateway, end: gateway}] : []),
-      ...(reservations ? reservations.data : [])].map((one) => ({
-      first: valueOf(one.start), last: valueOf(one.end),
-      text: one.id ? `Reserved${one.reason && `: ${one.reason}`}` : 'Gateway'}))
-        .sort((a, b) => Number(a.first - b.first));
+    [this.reserved, this.seen] = [reserved, seen];
     this.map.names = new Map(data.map((/** @type {any} */ one) =>
       [one.ip, hostName(one) || one.description]));
   }
@@ -143,6 +185,7 @@ export class AddressList {
   async choose(ip) {
     const isOutside = ip && ip !== this.table.chosen && !this.table.found && this.network.stats &&
       ((this.next && valueOf(ip) > valueOf(this.allocations.at(-1).ip)) ||
+        (this.seen.rest && valueOf(ip) >= valueOf(this.seen.rest)) ||
         (this.from && valueOf(ip) < valueOf(this.from)));
     if (isOutside) await this.moveTo(ip);
     this.table.choose(ip);
@@ -159,13 +202,27 @@ export class AddressList {
     /** @type {Row[]} */
     const rows = free === start ? [] : [{key: 'earlier', kind: 'link',
       text: 'Show previous addresses', open: () => this.moveTo('')}];
-    for (const object of this.allocations) {
+    const {data: seen, rest} = this.seen;
+    const objects = this.observations?.join(this.allocations, seen,
+        (ip) => reasonOf(this.reserved, ip)) ?? this.allocations;
+    // The rows end with the page of allocations or with that of observations, whichever ends first.
+    const loaded = this.next && this.allocations.length > 0 ?
+      valueOf(this.allocations.at(-1).ip) : lastOf(whole).value;
+    const isCut = rest !== '' && valueOf(rest) <= loaded;
+    const last = isCut ? valueOf(rest) - 1n : loaded;
+    for (const object of objects) {
       const first = valueOf(object.ip);
+      if (first > last) break;
+      if (!object.id && first < free) continue;
       if (stats && first > free) this.addGaps(rows, free, first - 1n);
       rows.push({key: object.ip, object});
       free = (object.end_ip ? valueOf(object.end_ip) : first) + 1n;
     }
-    if (this.next)
+    if (isCut) {
+      this.addGaps(rows, free, last);
+      rows.push({key: 'later', kind: 'link', text: 'Show next addresses',
+        open: () => this.moveTo(rest)});
+    } else if (this.next)
       rows.push({key: `more ${this.next}`, text: 'Loading more addresses …',
         load: () => this.more()});
     else if (stats) this.addGaps(rows, free, end);

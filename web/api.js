@@ -326,7 +326,7 @@ async function readEvents(body, changed) {
  *   preview: typeof import('./preview.js'), vlans: typeof import('./vlans.js'),
  *   filter: typeof import('./filter.js'), search: typeof import('./search.js'),
  *   'table-tools': typeof import('./table-tools.js'),
- *   dialogs: typeof import('./dialogs.js'),
+ *   dialogs: typeof import('./dialogs.js'), observations: typeof import('./observations.js'),
  *   activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
  *   import: typeof import('./import.js'), past: typeof import('./past.js'),
  *   planner: typeof import('./planner.js'), reservations: typeof import('./reservations.js'),

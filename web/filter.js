@@ -94,12 +94,14 @@ function parse(text, columns, fields) {
 function hasValue({column, operator, value}, object) {
   const text = textOf(column, object);
   if (!operator.includes('<') && !operator.includes('>')) {
-    const isEqual = isSame(text, value) || (column.metadata === 'mac' && isInMac(value, text)) ||
+    const isMac = column.metadata === 'mac' || column.key === 'observed_mac';
+    const isEqual = isSame(text, value) || (isMac && isInMac(value, text)) ||
       (column.key === 'tags' &&
         object.tags.some((/** @type {string} */ tag) => isSame(tag, value)));
     return isEqual === (operator === '=');
   }
-  const difference = Number.parseFloat(text) - Number.parseFloat(value);
+  const numberOf = column.key === 'last_seen' ? Date.parse : Number.parseFloat;
+  const difference = numberOf(text) - numberOf(value);
   return difference === 0 ? operator.includes('=') :
     operator.includes('<') ? difference < 0 : difference > 0;
 }
@@ -113,14 +115,16 @@ function hasValue({column, operator, value}, object) {
  */
 function wordTest(word, columns) {
   const number = /^\d+$/.test(word) && new RegExp(`(?<!\\d)0*${word}(?!\\d)`);
-  const searched = columns.filter((one) => !one.metadata && !one.isNumber && one.key !== 'lease');
+  const searched = columns.filter((one) => !one.metadata && !one.isNumber &&
+    !['lease', 'last_seen'].includes(one.key));
   const has = (/** @type {string} */ text) => {
     if (!number) return lower(text).includes(lower(word));
     return /^[\da-f]*[.:][\da-f.:]+(\/\d+)?$/.test(text) ? text.endsWith(`.${word}`) :
       number.test(text);
   };
   return (object) => searched.some((column) => has(textOf(column, object))) ||
-    Object.values(object.metadata ?? {}).some(has) || isInMac(word, object.metadata?.mac ?? '');
+    Object.values(object.metadata ?? {}).some(has) ||
+    [object.metadata?.mac, object.observation?.mac].some((mac) => isInMac(word, mac ?? ''));
 }
 
 /**
@@ -178,7 +182,7 @@ function sorted(objects, column, direction) {
 }
 
 /**
- * @param {ReturnType<NonNullable<import('./table.js').Options['list']>>} list
+ * @param {import('./table.js').List} list
  * @param {Record<string, any>} narrowing further parameters
  * @param {number} max
  * @param {() => boolean} isObsolete
@@ -227,8 +231,12 @@ export async function find(table, isObsolete, max = objectsMax) {
   const words = parsed.words.filter((word) => word !== within && word !== contains);
   let warning = '';
   if (list) {
-    const narrowing = {...(isNarrowed && queryOf(terms, words, fields)), ...(within && {within})};
-    ({objects, warning} = await readList(list(), {...narrowing, contains}, max, isObsolete));
+    const source = list();
+    const narrowing = {...(isNarrowed && queryOf(terms, words, fields)), ...(within && {within}),
+      ...(source.skipsSearch && {q: undefined})};
+    ({objects, warning} = await readList(source, {...narrowing, contains}, max, isObsolete));
+    const joined = await source.join?.(objects, {within, max});
+    if (joined) [objects, warning] = [joined.objects, warning || joined.warning];
   }
   const total = (isNarrowed && filter) || warning ? undefined : objects.length;
   // As in the API, one value of a repeated key is enough, but every tag is required.

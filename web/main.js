@@ -1,7 +1,7 @@
 // The entry point of the web UI. It builds the top bar, shows the view that the URL names, handles
 // the keyboard shortcuts and applies live updates.
-import {Refusal, canWrite, identify, onTokenWanted, onUndone, read, readAt, requests, screenOf,
-  setToken, token, watch} from './api.js';
+import {Refusal, canWrite, identify, isPast, onTokenWanted, onUndone, read, readAt, requests,
+  screenOf, setToken, token, watch} from './api.js';
 import {copy, fill, icon, linked, localTime, make, say} from './elements.js';
 import {NetworkPane, isParent} from './network.js';
 import {go, isNetworkView, linkTo, place} from './place.js';
@@ -10,6 +10,7 @@ import {NetworkTable} from './tree.js';
 
 const requestsPerSecond = 4; // for what others do
 const retryMs = 3000;
+const observationsMs = 30_000; // between checks for new observations
 const lettersName = 'ipam-letters'; // "off": single letters do nothing
 const schemeName = 'ipam-scheme'; // "light" or "dark"; none: as the system has it
 
@@ -406,7 +407,7 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
         unread = 'all'; // nobody will tell it again
         pauseMs = retryMs;
       }
-      pauseMs = Math.max(pauseMs, Math.min(2000, ((requests - before) * 1000) / requestsPerSecond));
+      pauseMs = Math.max(pauseMs, Math.min(2500, ((requests - before) * 1000) / requestsPerSecond));
       // A view that is slow to read, such as a large sorted table, leaves the server a pause.
       pauseMs = Math.max(pauseMs, Math.min(retryMs, Date.now() - begin));
       await new Promise((done) => setTimeout(done, pauseMs));
@@ -420,6 +421,18 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
 const isConcerned = (changes) => shown.view === 'activity' ||
   (shown.view === 'net' && !shown.cidr) ||
   pane.shows(changes) || tree.shows(changes);
+
+/** The change stream does not report observations, so a visible page polls for them. */
+async function pollObservations() {
+  if (document.visibilityState !== 'visible' || isPast() || signingIn) return;
+  try {
+    const attention = document.querySelector('.overview .attention');
+    if (attention) await (await screenOf('overview')).showAttention(attention, shown.vrf);
+    else if (await pane.hasNewObservations()) await follow({networks: [pane.network.id]});
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error; // The next poll tries again.
+  }
+}
 
 /** @type {AbortController | null} */
 let watching = null;
@@ -466,6 +479,8 @@ onTokenWanted(async () => {
 onUndone(changed);
 window.addEventListener('hashchange', () => void show(null));
 document.addEventListener('visibilitychange', watchWhileVisible);
+document.addEventListener('visibilitychange', pollObservations);
+setInterval(pollObservations, observationsMs);
 showScheme();
 showBar();
 void readWho();

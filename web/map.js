@@ -5,6 +5,7 @@ import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix,
   prefixOf} from './addresses.js';
 import {isPast, read, screenOf} from './api.js';
 import {fill, hostName, make} from './elements.js';
+import {go} from './place.js';
 
 const cellsWanted = 1024;
 const shortScreen = matchMedia('(max-height: 800px) and (min-width: 901px)');
@@ -51,6 +52,9 @@ export class AddressMap {
     this.chosen = '';
     /** Cells that have just changed. @type {Set<number>} */
     this.changed = new Set();
+    /** @type {import('./observations.js').Marks | null} */
+    this.marks = null;
+    this.findings = make('div', {class: 'legend findings', hidden: true});
     this.isCalm = matchMedia('(prefers-reduced-motion: reduce)');
     this.canvas = make('canvas', {tabindex: 0, role: 'img', 'aria-roledescription': 'map',
       onclick: (/** @type {MouseEvent} */ event) => this.onClick(event),
@@ -60,7 +64,7 @@ export class AddressMap {
     this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Map zoom level'});
     this.said = make('p', {class: 'said', role: 'status'});
     this.element = make('div', {class: 'map'}, make('div', {class: 'cells'}, this.canvas),
-        make('div', {class: 'below'}, this.crumbs, legend(), this.said));
+        make('div', {class: 'below'}, this.crumbs, legend(), this.findings, this.said));
     new ResizeObserver(() => this.draw()).observe(this.element);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.draw());
   }
@@ -70,7 +74,10 @@ export class AddressMap {
    * @param {string} zoom the opened ranges, as `FIRST-LAST,FIRST-LAST`
    */
   async show(network, zoom) {
-    if (this.network?.id !== network.id || zoom !== zoomOf(this.path)) this.active = 0;
+    if (this.network?.id !== network.id || zoom !== zoomOf(this.path)) {
+      this.active = 0;
+      if (this.marks) this.setMarks(null);
+    }
     const whole = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(network.cidr));
     const isInside = (/** @type {string} */ ip) => {
       const value = parseAddress(ip)?.value ?? -1n;
@@ -80,6 +87,26 @@ export class AddressMap {
         .filter((range) => range.length === 2 && range.every(isInside)));
     this.network = network;
     await this.load();
+  }
+
+  /**
+   * Marks the cells that need attention.
+   * @param {any} network
+   * @param {import('./observations.js').Observations | null} observations
+   */
+  async mark(network, observations) {
+    const {shown} = this;
+    const marks = shown && observations && await observations.marksOf(shown);
+    if (network === this.network && shown === this.shown && (marks || this.marks))
+      this.setMarks(marks);
+  }
+
+  /** @param {import('./observations.js').Marks | null} marks */
+  setMarks(marks) {
+    this.marks = marks;
+    this.findings.hidden = !marks?.cells.size;
+    marks?.showLegend(this.findings, go);
+    this.draw();
   }
 
   /** @param {string} ip empty: none */
@@ -203,8 +230,10 @@ export class AddressMap {
     for (let cell = 0; cell < count; ++cell) {
       const x = (cell % columns) * (width + gap);
       const y = Math.floor(cell / columns) * (height + gap) + 1;
-      if (data.states) paint.address(data.states[cell], this.lastNumber(cell), x, y, width, height);
+      const number = data.states ? this.lastNumber(cell) : '';
+      if (data.states) paint.address(data.states[cell], number, x, y, width, height);
       else paint.share(data, cell, x, y, width, height);
+      this.marks?.draw(paint, cell, number, [x, y, width, height]);
       const isActive = cell === this.active && document.activeElement === this.canvas;
       if (isActive || this.shown.first.value + BigInt(cell) === chosen)
         paint.outline(x, y, width, height);
@@ -227,15 +256,16 @@ export class AddressMap {
     const {data, size} = this.shown;
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
+    const marked = this.marks?.describe(cell) ?? '';
     if (data.states) {
       const name = this.names.get(ip);
-      return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}`;
+      return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}${marked}`;
     }
     const part = (/** @type {number[]} */ of) =>
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
     const name = nameOf(ip, formatAddress({...first, value: last}));
     return `${name}, ${size.toLocaleString('en')} addresses: ${part(data.allocated)} allocated, ` +
-      `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved`;
+      `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved${marked}`;
   }
 
   /** @param {MouseEvent} event */
@@ -320,13 +350,14 @@ const legend = () => make('div', {class: 'legend'},
   make('span', {}, make('i', {class: name}), text)));
 
 /** Draws cells in the colours of the page; states differ in their pattern, too. */
-class Paint {
+export class Paint {
   /**
    * @param {CanvasRenderingContext2D} context
    * @param {CSSStyleDeclaration} style
    */
   constructor(context, style) {
     this.context = context;
+    this.style = style;
     const colour = (/** @type {string} */ name) => style.getPropertyValue(name).trim();
     this.colours = {free: colour('--free'), taken: colour('--taken'), child: colour('--child'),
       kept: colour('--kept'), rest: colour('--rest'), text: colour('--text'),

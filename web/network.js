@@ -2,13 +2,15 @@
 import {AddressList} from './address-list.js';
 import {formatRange, lastOf, maskOf, parsePrefix, shortNumber,
   subnetUnitOf} from './addresses.js';
-import {read, screenOf} from './api.js';
+import {Refusal, isPast, read, screenOf} from './api.js';
 import {duration, fill, make, tagList} from './elements.js';
 import {AddressMap} from './map.js';
 import {go, linkTo, place} from './place.js';
 import {NetworkTable, usedText} from './tree.js';
 
 const mapName = 'ipam-map'; // "off" if the map is collapsed
+// Every status except `unseen`, which the table derives from the absence of an observation.
+const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
 
 /** @typedef {import('./addresses.js').Prefix} Prefix */
 
@@ -17,6 +19,13 @@ const prefixOf = (/** @type {any} */ network) => /** @type {Prefix} */ (parsePre
 /** Whether the network is meant to hold subnets rather than hosts. @param {any} network */
 export const isParent = (network) => network.children_count > 0 || network.status === 'container' ||
   subnetUnitOf(prefixOf(network)) > 1n;
+
+/** Returns null if the network was deleted, or if an older node lacks the route. */
+const readObservations = (/** @type {any} */ {id}) =>
+  read(`networks/${id}/observations`, observedQuery).catch((error) => {
+    if (error instanceof Refusal && error.status === 404) return null;
+    throw error;
+  });
 
 export class NetworkPane {
   /**
@@ -30,6 +39,8 @@ export class NetworkPane {
     /** @type {any} */
     this.network = null;
     this.zoom = '';
+    /** The first page of the network's observations. @type {import('./api.js').Answer | null} */
+    this.observed = null;
     this.map = new AddressMap({openAddress: actions.openAddress,
       openCell: (cidr) => this.openCell(cidr), zoom: (zoom) => go({zoom})});
     this.map.element.classList.toggle('collapsed', localStorage.getItem(mapName) === 'off');
@@ -67,10 +78,36 @@ export class NetworkPane {
     if (part) return part(this.element.children[1]);
     // The map and the table are drawn in separate tasks, so that neither delays input for long.
     const mapped = this.map.show(network, zoom).then(() => new Promise((done) => setTimeout(done)));
+    if (isMoved) this.observed = null;
+    const observed = this.observe(network);
+    const marked = Promise.all([observed, mapped]).then(([found]) => this.map.mark(network, found));
     const from = isMoved ? this.map.path.at(-1)?.[0] ?? '' : undefined;
-    await Promise.all([mapped, hasSubnets ? this.subnets.show(network.vrf, network, from) :
-      this.addresses.show(network, from, mapped)]);
+    await Promise.all([marked, hasSubnets ? this.subnets.show(network.vrf, network, from) :
+      this.addresses.show(network, from, mapped, observed)]);
     return undefined;
+  }
+
+  /**
+   * Reads the observations, whose statuses depend on the allocations. A network without any is not
+   * read again until `hasNewObservations()` finds some, and it loads no further code.
+   * @param {any} network
+   */
+  async observe(network) {
+    if (isPast() || this.observed?.data.length === 0) return null;
+    const page = await readObservations(network);
+    if (network === this.network) this.observed = page;
+    if (!page?.data.length) return null;
+    return new (await screenOf('observations')).Observations(network, observedQuery, page);
+  }
+
+  /** Whether the observations may differ from those on the screen. */
+  async hasNewObservations() {
+    if (!this.map.element.isConnected) return false;
+    const page = await readObservations(this.network);
+    if (!page?.next && JSON.stringify(page?.data) === JSON.stringify(this.observed?.data))
+      return false;
+    this.observed = null;
+    return true;
   }
 
   /** Whether changes to the addresses of these networks affect the pane. */

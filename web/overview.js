@@ -1,12 +1,14 @@
-// The overview, which is shown while no network is selected: totals, the fullest networks, recent
-// changes, and the health of the server if there is a problem.
+// The overview, which is shown while no network is selected: totals, what discovery has found, the
+// fullest networks, recent changes, and the health of the server if there is a problem.
 import {shortNumber} from './addresses.js';
 import {Refusal, isPast, read, screenOf} from './api.js';
-import {fill, make} from './elements.js';
+import {counted, fill, make} from './elements.js';
 import {go, isNetworkView, linkTo, place} from './place.js';
 
 const fullestMax = 6;
 const changesMax = 6;
+const attentionRowsMax = 6;
+const attentionMs = 10_000; // The summary examines every observation, so live updates reuse it.
 const nearlyFullPercent = 90;
 // Counting examines every allocation, so a server that has issued more IDs shows no such total.
 const countedMax = 500_000;
@@ -77,6 +79,50 @@ async function showTotals(element, {vrf}, vrfs) {
       total(`Sites${scope}`, sites, {view: 'vlans', cidr: 'labels'}));
 }
 
+let attentionReadAt = 0;
+
+/**
+ * Counts the addresses that differ from the address plan. Without observations, it shows nothing.
+ * @param {Element} element
+ * @param {string} vrf
+ */
+export async function showAttention(element, vrf) {
+  attentionReadAt = Date.now();
+  const summary = await read('observations/summary', {vrf}).then(({data}) => data, (error) => {
+    if (error instanceof Refusal && error.status === 404) return null; // An older node responded.
+    attentionReadAt = 0;
+    throw error;
+  });
+  const text = JSON.stringify(summary);
+  if (element.getAttribute('data-summary') === text) return;
+  const discovery = summary?.total > 0 && await screenOf('observations');
+  element.setAttribute('data-summary', text);
+  if (!discovery) return void fill(element);
+  const {findingNames, listOf, markOf} = discovery;
+  const number = (/** @type {number} */ count) => count.toLocaleString('en');
+  const row = (/** @type {any} */ {cidr, ...counts}) => make('tr', {},
+      make('td', {}, make('a', {class: 'mono', href: linkTo({view: 'net', cidr})}, cidr)),
+      ...findingNames.map((status) => make('td', {class: 'mono figure'}, counts[status] > 0 &&
+        make('a', {href: linkTo({...listOf(status), cidr}),
+          'aria-label': `${number(counts[status])} ${status} in ${cidr}`},
+        number(counts[status])))));
+  /** @type {any[]} */
+  const networks = summary.networks;
+  const rows = make('tbody', {}, ...networks.slice(0, attentionRowsMax).map(row));
+  const more = make('button', {class: 'link', onclick: () => {
+    rows.append(...networks.slice(attentionRowsMax).map(row));
+    more.remove();
+    rows.children[attentionRowsMax].querySelector('a')?.focus();
+  }}, `Show ${counted(networks.length - attentionRowsMax, 'more network')}`);
+  fill(element, make('h2', {}, 'Needs attention'), networks.length === 0 ?
+    make('p', {class: 'quiet'}, 'All observed hosts agree with the address plan.') :
+    make('table', {'aria-label': 'Needs attention'}, make('thead', {}, make('tr', {},
+        make('th', {scope: 'col'}, 'network'), ...findingNames.map((status) =>
+          make('th', {scope: 'col', class: 'figure'}, markOf(status),
+              make('b', {}, number(summary[status])), ` ${status}`)))), rows),
+  networks.length > attentionRowsMax && more);
+}
+
 /** @param {any} network */
 function forecastOf({available_ips: free, exhaustion_date: date, growth_per_day: growth}) {
   if (Number(free) === 0) return 'Full';
@@ -124,6 +170,7 @@ export async function showOverview(element, options) {
   if (!page || page.getAttribute('data-layout') !== layout) {
     page = make('div', {class: 'screen overview', 'data-layout': layout});
     fill(element, page);
+    attentionReadAt = 0;
     const actions = at ? [] : actionsOf(options, stored);
     fill(page, make('div', {class: 'health'}), ...(isEmpty ? [
       make('div', {class: 'welcome'}, make('h1', {}, 'No networks yet'),
@@ -134,14 +181,16 @@ export async function showOverview(element, options) {
       make('div', {class: 'title'}, make('h1', {}, 'Overview'),
           make('span', {class: 'quiet'}, [vrfs.length > 1 && `VRF ${vrf}`, stored.description]
               .filter(Boolean).join(': ')), make('span', {class: 'actions'}, ...actions)),
-      make('div', {class: 'totals'}), make('section', {class: 'fullest'}),
+      make('div', {class: 'totals'}), make('section', {class: 'attention'}),
+      make('section', {class: 'fullest'}),
       make('section', {class: 'recent'}, make('h2', {},
           at && vrfs.length > 1 ? 'Recent changes in all VRFs ' : 'Recent changes ',
           make('a', {href: linkTo({view: 'activity', cidr: ''})}, 'Show all')))]));
   }
-  const [health, , totals, fullest, recent] = page.children;
+  const [health, , totals, attention, fullest, recent] = page.children;
   await Promise.all([showHealth(health), ...(isEmpty ? [] : [
     showTotals(totals, options, vrfs), !at && showFullest(fullest, options),
+    !at && Date.now() - attentionReadAt > attentionMs && showAttention(attention, vrf),
     // Changes of VLANs and labels belong to no VRF.
     showChanges(recent, vrfs.length > 1 ? {vrf} : {}, {at, limit: changesMax})])]);
 }

@@ -1,5 +1,5 @@
 // The address panel: the current holder of an address, its previous holders, and its actions.
-import {canWrite, read, screenOf} from './api.js';
+import {canWrite, isPast, read, screenOf} from './api.js';
 import {copy, fill, hostName, icon, localTime, make, tagList, timeLeft} from './elements.js';
 import {go} from './place.js';
 
@@ -42,7 +42,13 @@ export class Sheet {
     if (isNew) this.isEdited = false;
     if (!ip || this.isEdited) return; // what somebody types stays
     const {data} = await read(`addresses/${ip}`, {vrf});
+    const discovery = data.observation && !isPast() ? await screenOf('observations') : null;
     if (this.ip !== ip || this.isEdited) return;
+    const observed = discovery?.sectionOf(data, async () => {
+      this.isEdited = false;
+      await this.actions.changed();
+      this.element.focus();
+    });
     this.allocation = data.allocation;
     fill(this.element, make('div', {class: 'title'}, make('h2', {class: 'mono'}, data.ip),
         make('span', {class: `state ${data.status}`}, data.status),
@@ -51,7 +57,8 @@ export class Sheet {
         make('button', {class: 'plain', 'aria-label': 'Close', onclick: this.actions.close},
             icon('close'))),
     this.body);
-    fill(this.body, data.allocation ? this.holder(data) : this.nobody(data),
+    fill(this.body,
+        ...(data.allocation ? [this.holder(data), observed] : [observed, this.nobody(data)]),
         history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)),
         (data.allocation || data.history.length > 0) && make('a',
             {href: `#/vrf/${encodeURIComponent(vrf)}/activity/${data.ip}`}, 'Show all changes'));

@@ -1,6 +1,6 @@
 // The parts of a table that are loaded on first use: the column menu, column resizing, the actions
 // for a selection, and the CSV export.
-import {saveFile, screenOf} from './api.js';
+import {canWrite, saveFile, screenOf} from './api.js';
 import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
 import {textOf} from './table.js';
@@ -86,19 +86,34 @@ export async function selectAll(/** @type {Table} */ table) {
 
 const types = {net: 'network', alloc: 'allocation', res: 'reservation', vlan: 'vlan'};
 
+/** The selected objects that are stored, as opposed to hosts that were only observed. */
+const selectedRecords = (/** @type {Table} */ table) =>
+  [...table.selected.values()].filter(({id}) => id);
+
 /** The type of the selected objects, or null if they have different types. */
 function selectedType(/** @type {Table} */ table) {
-  const prefixes = new Set([...table.selected.values()].map(({id}) => id.split('-')[0]));
+  const prefixes = new Set(selectedRecords(table).map(({id}) => id.split('-')[0]));
   return prefixes.size === 1 ? types[/** @type {keyof types} */ ([...prefixes][0])] : null;
 }
 
 /** @param {Table} table @param {boolean} isRemoval */
 export async function changeSelected(table, isRemoval) {
   const type = /** @type {any} */ (selectedType(table));
+  const records = selectedRecords(table);
+  if (records.length === 0) return void say('The selected hosts are not allocated.');
   if (!type) return void say('Select objects of one type to change them together.');
   const bulk = await screenOf('bulk');
-  if (!await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, [...table.selected.values()]))
-    return;
+  if (await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records)) await finish(table);
+}
+
+/** @param {Table} table */
+async function adoptSelected(table) {
+  if (await table.options.adopt?.([...table.selected.values()].filter(({id}) => !id)))
+    await finish(table);
+}
+
+/** Clears the selection after a change. @param {Table} table */
+async function finish(table) {
   table.select([]);
   table.grid.focus();
   await table.options.changed();
@@ -108,13 +123,18 @@ export async function changeSelected(table, isRemoval) {
 export function showBulk(table) {
   const type = selectedType(table);
   const text = `${table.selected.size.toLocaleString('en')} selected`;
-  if (table.bulk.dataset.shown === text + type) return;
-  table.bulk.dataset.shown = text + type;
+  const records = selectedRecords(table).length;
+  const shown = [text, type, records].join();
+  if (table.bulk.dataset.shown === shown) return;
+  table.bulk.dataset.shown = shown;
   const button = (/** @type {string} */ verb, /** @type {boolean} */ isRemoval) =>
     make('button', {class: 'do', 'data-writes': true,
       onclick: () => changeSelected(table, isRemoval)}, `${verb} selected`);
-  fill(table.bulk, make('b', {role: 'status'}, text), button('Edit', false),
-      button(type === 'allocation' ? 'Release' : 'Delete', true),
+  fill(table.bulk, make('b', {role: 'status'}, text),
+      records < table.selected.size && canWrite() && make('button', {class: 'do adopt',
+        'data-writes': true, onclick: () => adoptSelected(table)}, 'Adopt selected'),
+      records > 0 && button('Edit', false),
+      records > 0 && button(type === 'allocation' ? 'Release' : 'Delete', true),
       make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));
 }
 

@@ -2,7 +2,7 @@
 // sorting, multiple selection and export, and it keeps its state in the URL. Only the visible rows
 // are DOM elements, so rendering time does not depend on the number of rows.
 import {canWrite, screenOf} from './api.js';
-import {fill, make, tagList} from './elements.js';
+import {counted, fill, make, tagList} from './elements.js';
 import {go, linkTo, place} from './place.js';
 
 const pauseMs = 200; // from the last key until the filter is applied
@@ -19,7 +19,7 @@ const paper = matchMedia('print');
  * @typedef {{key: string, label: string, value: (object: any) => any,
  *   cell?: (object: any) => import('./elements.js').Child, order?: (object: any) => any,
  *   width?: number, grows?: boolean, isMono?: boolean, isNumber?: boolean, isOptional?: boolean,
- *   metadata?: string, phone?: 'below' | 'end'}} Column
+ *   metadata?: string, phone?: 'below' | 'end', extraWidth?: number}} Column
  *   `value` is filtered and exported. `cell` and `order` replace it for display and for sorting.
  *   An optional column appears only if it is chosen. `phone` keeps a column on narrow screens.
  * @typedef {{key: string, object?: any, depth?: number, isOpen?: boolean, fold?: () => unknown,
@@ -27,20 +27,25 @@ const paper = matchMedia('print');
  *   A row without an object shows `head` and `text`. `load` is called when the row is visible.
  *   Rows of the kind `gap` are free space, which the user can hide.
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
+ * @typedef {{path: string, query: Record<string, any>, keep?: (object: any) => boolean,
+ *   fullest?: () => Promise<string[]>, skipsSearch?: boolean,
+ *   join?: (objects: any[], limits: {within?: string, max: number}) =>
+ *     Promise<{objects: any[], warning: string}>}} List
+ *   `join` adds data from another source before the filter is applied.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
  *   open: (object: any) => unknown, changed: () => Promise<void>, keyOf?: (object: any) => string,
- *   list?: () => {path: string, query: Record<string, any>, keep?: (object: any) => boolean,
- *     fullest?: () => Promise<string[]>},
+ *   list?: () => List, otherNoun?: string, adopt?: (objects: any[]) => Promise<boolean>,
  *   objects?: () => Promise<any[]>, total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
  *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
- *   page by page while there is no filter and no sort order.
+ *   page by page while there is no filter and no sort order. Objects without an `id` are counted
+ *   separately as `otherNoun`, and their only action is `adopt`.
  */
 
 /** @type {Column} */
 export const tagsColumn = {key: 'tags', label: 'Tags', value: (one) => one.tags?.join(', '),
-  cell: (one) => tagList(one.tags ?? [])};
+  extraWidth: 16, cell: (one) => tagList(one.tags ?? [])};
 
 /**
  * @param {string} name a metadata key
@@ -231,7 +236,7 @@ export class Table {
 
   /** Builds the rows from the data that was read. The visible rows stay where they are. */
   update() {
-    const {browse, noun, total} = this.options;
+    const {browse, noun, otherNoun, total} = this.options;
     const first = Math.floor(this.grid.scrollTop / this.rowHeight);
     const [activeKey, firstKey] = [this.active, first].map((at) => this.rows[at]?.key);
     /** @type {Row[]} */
@@ -244,11 +249,14 @@ export class Table {
       rows.push({key: 'none', text: `No ${plural}${this.state.filter && ' match the filter'}.`});
     this.rows = rows;
     const all = total?.() ?? this.found?.total;
+    const others = otherNoun ? rows.filter(({object}) => object && !object.id).length : 0;
     const matches = this.state.filter || all === undefined ?
-      this.found?.objects.length ?? rows.filter((row) => row.object).length : all;
+      rows.filter((row) => row.object).length - others : all;
     const numbers = this.state.filter && all !== undefined ? [matches, all] : [matches];
     fill(this.count, `${numbers.map((one) => one.toLocaleString('en')).join(' of ')} ` +
-      (numbers.at(-1) === 1 ? noun : plural), this.found?.meaning && ` with ${this.found.meaning}`);
+      (numbers.at(-1) === 1 ? noun : plural),
+    otherNoun && others > 0 ? `, ${counted(others, otherNoun)}` : null,
+    this.found?.meaning && ` with ${this.found.meaning}`);
     this.grid.setAttribute('aria-rowcount', String(rows.length + 1));
     this.body.style.setProperty('--rows', String(rows.length));
     const at = rows.findIndex((row) => row.key === activeKey);
@@ -294,7 +302,7 @@ export class Table {
       let width = Math.max(widthOf(longest, column.isMono) + inset,
           ...[...samples].map((text) => widthOf(text, column.isMono)));
       if (i === 0 && this.options.isTree) width += foldWidth;
-      if (column.key === 'tags') width += 16;
+      width += column.extraWidth ?? 0;
       width = column.width ?? Math.min(width, i === 0 ? 420 : column.grows ? 400 : 200);
       return {column, isEmpty,
         width: Math.ceil(Math.max(width, widthOf(column.label) + 8) + cellPadding)};

@@ -5,7 +5,7 @@ page_files = files('../../web/index.html', '../../web/style.css', '../../web/mai
   '../../web/activity.js', '../../web/addresses.js', '../../web/api.js', '../../web/dialogs.js',
   '../../web/draft.js', '../../web/elements.js', '../../web/import.js', '../../web/place.js',
   '../../web/address-list.js', '../../web/filter.js', '../../web/table.js',
-  '../../web/table-tools.js',
+  '../../web/table-tools.js', '../../web/observations.js',
   '../../web/map.js', '../../web/network.js', '../../web/past.js', '../../web/planner.js',
   '../../web/reservations.js', '../../web/search.js', '../../web/sheet.js', '../../web/system.js',
   '../../web/tree.js')

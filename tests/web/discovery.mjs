@@ -1,0 +1,177 @@
+// Observations in the map, the table, the address panel and the overview, and their adoption.
+import {api, check, flow, heading, until, way} from './browser.mjs';
+import {checkAccessible, checkEqual, pane, press, submit} from './steps.mjs';
+
+const vrf = 'discovery';
+const [office, quiet, large] = ['10.77.0.0/24', '10.78.0.0/24', '10.80.0.0/19'];
+const at = (cidr, more = '') => ({hash: `#/vrf/${vrf}/net/${cidr}${more}`});
+const ip = (host) => `10.77.0.${host}`;
+const mac = (host) => `02:00:00:00:00:${String(host).padStart(2, '0')}`;
+const holder = async (host) => (await api(`addresses/${ip(host)}?vrf=${vrf}`)).allocation;
+const observe = (...hosts) => api('observations', {vrf, trust: true, hosts});
+const line = (page, address) => page.locator(`.object[data-key="${address}"]`);
+const marked = (page, address, name) =>
+  line(page, address).getByRole('img', {name, exact: true}).waitFor();
+const sheet = (page) => page.getByRole('complementary');
+const listed = (page, ...hosts) => until(`the table lists ${hosts}`, async () =>
+  String(await pane(page).locator('.object').evaluateAll((rows) =>
+    rows.map((row) => row.dataset.key))) === String(hosts.map(ip)));
+
+async function select(page, ...hosts) {
+  for (const host of hosts) await page.getByLabel(`Select ${ip(host)}`, {exact: true}).click();
+}
+
+await api('vrfs', {name: vrf});
+const {id} = await api('networks', {vrf, cidr: office, gateway: ip(1)});
+const {id: quietId} = await api('networks', {vrf, cidr: quiet});
+await api('allocations', {network_id: quietId, hostname: 'planned'});
+
+await flow('without observations, nothing about discovery is shown or loaded', async (page) => {
+  await line(page, '10.78.0.1').waitFor();
+  checkEqual(await page.locator('.mark, .findings:visible').count(), 0);
+  checkEqual(await page.getByRole('columnheader', {name: 'Discovery'}).count(), 0);
+  const summary = page.waitForResponse(/observations\/summary/);
+  await press(page, 'Overview');
+  await summary;
+  await page.locator('.attention[data-summary]').waitFor({state: 'attached'});
+  check(!await page.locator('.attention').isVisible(), 'the overview has an empty section');
+  const files = await page.evaluate(() => performance.getEntriesByType('resource').map(
+      ({name}) => name));
+  check(!files.some((name) => name.endsWith('observations.js')), 'observations.js was loaded');
+}, at(quiet));
+
+await api(`networks/${id}/reservations`, {start: ip(50), end: ip(59), tags: ['dhcp']});
+await api(`networks/${id}/reservations`, {start: ip(60), end: ip(69), reason: 'Routers'});
+for (const host of [10, 11, 12, 13])
+  await api('allocations', {network_id: id, ip: ip(host), mac: mac(host), hostname: `pc-${host}`});
+const longAgo = new Date(Date.now() - 60 * 86_400_000).toISOString();
+await observe({ip: ip(13), mac: mac(13), seen_at: longAgo});
+const now = new Date().toISOString();
+await observe(...[[1, 1], [2, 2, 'printer'], [3, 3], [4, 4, 'camera'], [10, 10], [11, 99], [20, 21],
+  [20, 22], [50, 50, 'laptop'], [60, 60]].map(([host, number, hostname]) =>
+  ({ip: ip(host), mac: mac(number), hostname, seen_at: now})));
+
+await flow('the map, the table and the panel mark what differs from the plan', async (page) => {
+  for (const [host, status] of [[2, 'unknown'], [11, 'mismatch'], [13, 'stale'], [20, 'conflict']])
+    await marked(page, ip(host), status);
+  for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)], [10, 'ok'],
+    [12, 'unseen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
+    await line(page, ip(host)).getByText(text, {exact: true}).first().waitFor();
+  await page.getByText('4 allocations, 7 unallocated hosts').waitFor();
+  await page.getByRole('button', {name: '3 unknown'}).waitFor();
+  for (const key of ['ArrowRight', 'ArrowRight']) await page.locator('canvas').press(key);
+  await page.getByText(`${ip(2)}: free, unknown, printer, ${mac(2)}, last seen`).waitFor();
+  await line(page, ip(20)).click();
+  for (const number of [21, 22]) await sheet(page).getByText(mac(number)).waitFor();
+  await select(page, 2);
+  await page.getByRole('button', {name: 'Adopt selected'}).waitFor();
+  await checkAccessible(page, '#network, aside');
+}, at(office));
+
+await flow('the filter covers observations', async (page) => {
+  await press(page, '3 unknown');
+  await listed(page, 2, 3, 4);
+  for (const [filter, ...hosts] of [['mismatch', 11], ['camera', 4], ['0200.0000.0099', 11],
+    [`last_seen<${now.slice(0, 10)}`, 13], ['10.77.0.0/30', 1, 2, 3]]) {
+    await page.getByLabel('Filter allocations').fill(filter);
+    await listed(page, ...hosts);
+  }
+}, at(office));
+
+await flow('the overview counts what needs attention and links to it', async (page) => {
+  for (const name of ['1 conflict', '3 unknown', '1 mismatch', '1 stale'])
+    await page.getByRole('columnheader', {name}).waitFor();
+  await checkAccessible(page, '#network');
+  await page.setViewportSize({width: 320, height: 700});
+  checkEqual(await page.evaluate(() => document.documentElement.scrollWidth), 320);
+  await page.setViewportSize({width: 1440, height: 900});
+  await page.getByRole('link', {name: `1 stale in ${office}`}).click();
+  await listed(page, 13);
+}, {hash: `#/vrf/${vrf}`});
+
+if (way.viewer)
+  await flow('a viewer sees the marks and cannot adopt', async (page) => {
+    await submit(page, 'Sign in', {Token: way.viewer});
+    await page.getByRole('banner').getByText('viewer', {exact: true}).waitFor();
+    await sheet(page).getByText(mac(2)).waitFor();
+    await select(page, 2);
+    await page.getByText('1 selected').waitFor();
+    checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
+  }, {...at(office, `?sel=${ip(2)}`), storageState: {cookies: [], origins: []}});
+
+await flow('an earlier time shows no observations', async (page) => {
+  await sheet(page).getByText(mac(2)).waitFor();
+  await page.getByRole('button', {name: '3 unknown'}).waitFor();
+  await page.evaluate(() => (location.hash += '&at=2999-01-01T00:00'));
+  await listed(page, 10, 11, 12, 13);
+  await until('the marks are gone', async () =>
+    await page.locator('.mark:visible, .observed, .adopt').count() === 0);
+}, at(office, `?sel=${ip(2)}`));
+
+await flow('one click adopts a host, and Undo reverses it', async (page) => {
+  await page.getByRole('button', {name: 'Adopt this host'}).dblclick();
+  await line(page, ip(2)).getByText('ok', {exact: true}).waitFor();
+  const {hostname, mac: adopted} = await holder(2);
+  checkEqual([hostname, adopted], ['printer', mac(2)]);
+  await press(page, 'Undo');
+  await until('the address is free', async () => await holder(2) === null);
+}, at(office, `?sel=${ip(2)}`));
+
+await flow('a selection is adopted in one write, forced only in a DHCP pool', async (page) => {
+  await select(page, 1, 3, 10, 50, 60);
+  const sent = page.waitForRequest(/transactions/);
+  await press(page, 'Adopt selected');
+  checkEqual((await sent).postDataJSON().operations.map((one) => [one.ip, one.force ?? false]),
+      [[ip(3), false], [ip(50), true]]);
+  await page.getByText('Adopted 2 hosts. Skipped 2 hosts').waitFor();
+  checkEqual([(await holder(3)).mac, (await holder(50)).hostname], [mac(3), 'laptop']);
+  checkEqual([await holder(1), await holder(60)], [null, null]);
+  await line(page, ip(60)).click();
+  await sheet(page).getByText(mac(60)).waitFor();
+  checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
+}, at(office));
+
+await flow('an address in quarantine is not forced, and nothing is adopted', async (page) => {
+  await api(`networks/${id}`, {quarantine_seconds: 3600}, 'PATCH');
+  const released = await api('allocations', {network_id: id, ip: ip(5)});
+  await api(`allocations/${released.id}/release`, {});
+  await observe({ip: ip(5), mac: mac(5)});
+  await page.reload();
+  await select(page, 4, 5);
+  await press(page, 'Adopt selected');
+  await page.getByText(/^Nothing was adopted: .*10\.77\.0\.5.*Open the address/).waitFor();
+  checkEqual([await holder(4), await holder(5)], [null, null]);
+}, at(office));
+
+await flow('new observations appear without a reload', async (page) => {
+  await page.clock.install();
+  await page.reload();
+  await line(page, '10.78.0.1').waitFor();
+  const poll = (text, locator) => until(text, async () => {
+    await page.clock.fastForward(30_000);
+    return locator.isVisible();
+  });
+  await observe({ip: '10.78.0.7', mac: mac(7)});
+  await poll('the host is listed', line(page, '10.78.0.7'));
+  await press(page, 'Overview');
+  await page.getByRole('link', {name: `1 unknown in ${quiet}`}).waitFor();
+  await observe({ip: '10.78.0.8', mac: mac(8)});
+  await poll('the host is counted', page.getByRole('link', {name: `2 unknown in ${quiet}`}));
+}, {...at(quiet), isAlone: true});
+
+await api('networks', {vrf, cidr: large});
+await observe(...Array.from({length: 3000}, (_, i) =>
+  ({ip: `10.80.${(i + 1) >> 8}.${(i + 1) & 255}`})));
+
+await flow('a network with many observations is shown in pages', async (page) => {
+  await heading(page, large);
+  await page.getByRole('button', {name: '2,500+ unknown'}).waitFor();
+  const table = page.getByRole('grid', {name: 'Addresses'});
+  await marked(page, '10.80.0.1', 'unknown');
+  await table.press('End');
+  await marked(page, '10.80.9.195', 'unknown');
+  await table.getByText('Show next addresses').click();
+  await page.getByText('501 unallocated hosts').waitFor();
+  await page.getByLabel('Filter allocations').fill('discovery=unknown');
+  await page.getByText('3,000 unallocated hosts').waitFor();
+}, at(large));
