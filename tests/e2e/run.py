@@ -28,8 +28,8 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'teams', 'import_reports', 'large_writes', 'tutorial', 'vlans', 'workbooks', 'dhcp',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
-           'dns_sync', 'dns_faults', 'dns_guide', 'observations',
-           'dns_sync', 'dns_faults', 'dns_guide', 'scanning',
+           'dns_sync', 'dns_faults', 'dns_guide', 'observations', 'observation_commands',
+           'scanning',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
            'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
 
