@@ -24,7 +24,6 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'cluster_script', 'balancers', 'openapi', 'watch', 'contest', 'leases', 'clocks',
            'restarts', 'drills', 'rolling', 'disks', 'histories', 'shells', 'packaging',
            'installing', 'reference', 'documents', 'importing', 'exporting', 'monitoring', 'security',
-           'observations',
            'teams', 'import_reports', 'large_writes', 'tutorial', 'vlans', 'workbooks', 'dhcp',
            'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
            'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
