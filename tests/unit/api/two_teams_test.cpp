@@ -87,7 +87,23 @@ class Teams {
       revisions_.back().first.push_back(revision_of(both_));
       return;
     }
-    const http::Request wanted = draw_write("blue", alone_.state);
+    send(draw_write("blue", alone_.state));
+  }
+
+  // Sends the requests that rarely succeed if they are drawn at random. Blue has no networks yet.
+  void send_rare_requests() {
+    (void)both_.perform(
+        api::route(post("networks", R"({"cidr":"10.0.0.0/29","vrf":"red"})"), red_));
+    send(post("networks", R"({"cidr":"10.0.0.0/29","vrf":"blue"})"));
+    send(post("networks", R"({"cidr":"10.0.0.8/29","vrf":"blue"})"));
+    send(post("networks/net-1/reservations", R"({"start":"10.0.0.2"})"));
+    send(get("networks/net-1/reservations/res-1"));
+    send(patch("networks/net-1/reservations/res-1", R"({"reason":"r"})"));
+    send(del("networks/net-1/reservations/res-1"));
+    send(post("networks/merge", R"({"ids":["net-1","net-2"]})"));
+  }
+
+  void send(const http::Request& wanted) {
     const http::Response here = both_.perform(api::route(translated(wanted), blue_));
     const http::Response there = alone_.perform(api::route(wanted, blue_));
     if (there.status < 300) learn(here.body, there.body);
@@ -428,12 +444,10 @@ class Teams {
 
 TEST_CASE("what a team is told has nothing to do with what another one does") {
   int answers = 0;
-  std::set<const api::Route*> routes;
-  // Some writes rarely succeed, so a full run adds seeds until it has covered every route.
-  const auto needs_more = [&routes](std::uint64_t seed) {
-    return !unit::is_short && seed <= 400 && routes.size() < api::route_table().size();
-  };
-  for (std::uint64_t seed = 1; seed <= unit::rounds(40U) || needs_more(seed); ++seed) {
+  Teams scripted(0);
+  scripted.send_rare_requests();
+  std::set<const api::Route*> routes = scripted.routes;
+  for (std::uint64_t seed = 1; seed <= unit::rounds(40U); ++seed) {
     CAPTURE(seed);
     Teams teams(seed);
     teams.routes = routes;
