@@ -39,7 +39,7 @@ TEST_CASE("an nmap scan shows the hosts that responded, at the time of its start
   const std::string expected = "nmap\n10.0.0.1|00:00:5e:00:53:01|a.example|1700000000000\n";
   CHECK(seen_in(nmap_scan) == expected);
   CHECK(seen_in("\n " + std::string(nmap_scan)) == expected);
-  CHECK(seen_in(nmap_scan.substr(0, nmap_scan.find("\n</nmaprun>"))) == "nmap\nerror in 13\n");
+  CHECK(seen_in(nmap_scan.substr(0, nmap_scan.find("\n</nmaprun>"))) == "nmap\nerror in 14\n");
   CHECK(seen_in("<nmaprun start=\"99999999999999999\"/>") == "nmap\nerror in 1\n");
 }
 
