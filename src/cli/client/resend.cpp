@@ -20,7 +20,8 @@ bool honors_idempotency_key(const http::Request& request) {
   if (is_read_only(request) || !path.starts_with(prefix)) return false;
   path.remove_prefix(prefix.size());
   const std::string_view collection = path.substr(0, path.find('/'));
-  if (collection == "tokens") return request.method == http::Method::delete_;
+  if (collection == "tokens" || collection == "observations")
+    return request.method == http::Method::delete_;
   return std::ranges::count(collections, collection) > 0;
 }
 

@@ -104,9 +104,12 @@ TEST_CASE("every writing route of the API is known to honor the key or not") {
     request.path = "/api/v1" + std::string(route.pattern);
     CAPTURE(request.path);
     const bool is_read = route.method == http::Method::get || route.reads_data;
-    const bool has_no_key = route.pattern.starts_with("/cluster/") || route.pattern == "/tokens";
+    const bool is_report = route.method == http::Method::post && route.pattern == "/observations";
+    const bool has_no_key =
+        route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" || is_report;
     CHECK(cli::is_read_only(request) == is_read);
     CHECK(cli::honors_idempotency_key(request) == (!is_read && !has_no_key));
+    CHECK(cli::is_safe_to_resend(request) == (is_read || is_report));
   }
 }
 
