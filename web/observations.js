@@ -5,7 +5,6 @@ import {Refusal, canWrite, newKey, read, readNext, screenOf, write} from './api.
 import {counted, fill, hostName, make, say} from './elements.js';
 
 const poolTag = 'dhcp';
-const reservationsMax = 10_000;
 const numberWidthMin = 34; // pixels of a map cell that has room for a symbol and a number
 
 /** The statuses that need attention, the most urgent first. The symbols differ without color. */
@@ -222,7 +221,7 @@ async function operationsFor(network, observations) {
   const isReserved = (/** @type {any} */ one) => one.status === 'reserved';
   /** @type {any[]} */
   const reservations = !observations.some(isReserved) ? [] :
-    (await read(`networks/${network.id}/reservations`, {limit: reservationsMax})).data;
+    (await read(`networks/${network.id}/reservations`)).data;
   const pools = reservations.filter(({tags}) => tags.includes(poolTag))
       .map(({start, end}) => [valueOf(start), valueOf(end)]);
   const isInPool = (/** @type {bigint} */ value) =>
