@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <ctime>
@@ -48,10 +50,10 @@ int refuse_password(char*, int, int, void* asked) {
   return -1;
 }
 
-std::chrono::system_clock::time_point time_of(const ASN1_TIME* time) {
+std::time_t time_of(const ASN1_TIME* time) {
   std::tm utc{};
   if (time == nullptr || ASN1_TIME_to_tm(time, &utc) != 1) return {};
-  return std::chrono::system_clock::from_time_t(::timegm(&utc));
+  return ::timegm(&utc);
 }
 
 }  // namespace
@@ -103,12 +105,23 @@ std::string fingerprint_of(const X509& certificate) {
   return text;
 }
 
-std::chrono::system_clock::time_point not_before_of(const X509& certificate) {
+std::time_t not_before_of(const X509& certificate) {
   return time_of(X509_get0_notBefore(&certificate));
 }
 
-std::chrono::system_clock::time_point not_after_of(const X509& certificate) {
+std::time_t not_after_of(const X509& certificate) {
   return time_of(X509_get0_notAfter(&certificate));
+}
+
+std::time_t not_after_of(const SSL_CTX& context) {
+  const X509* own = SSL_CTX_get0_certificate(&context);
+  return own != nullptr ? not_after_of(*own) : 0;
+}
+
+std::chrono::system_clock::time_point nearest_clock_time(std::time_t seconds) {
+  using Clock = std::chrono::system_clock;
+  return Clock::from_time_t(std::clamp(seconds, Clock::to_time_t(Clock::time_point::min()),
+                                       Clock::to_time_t(Clock::time_point::max())));
 }
 
 std::string subject_of(const X509& certificate) {

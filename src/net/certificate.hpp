@@ -4,6 +4,7 @@
 #include <openssl/x509.h>
 
 #include <chrono>
+#include <ctime>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,8 +28,14 @@ base::Result<Key, std::string> read_key(const std::string& file);
 
 // The SHA-256 of the DER form in 64 lower case hexadecimal digits.
 std::string fingerprint_of(const X509& certificate);
-std::chrono::system_clock::time_point not_before_of(const X509& certificate);
-std::chrono::system_clock::time_point not_after_of(const X509& certificate);
+// These return Unix time in seconds. A certificate can be valid until the year 9999
+// (RFC 5280 §4.1.2.5), but the system clock's nanoseconds overflow after 2262.
+std::time_t not_before_of(const X509& certificate);
+std::time_t not_after_of(const X509& certificate);
+// Returns the expiry of the context's own certificate, or 0 if it has none.
+std::time_t not_after_of(const SSL_CTX& context);
+// Converts Unix time to the nearest time that the system clock can represent.
+std::chrono::system_clock::time_point nearest_clock_time(std::time_t seconds);
 // On one line: "CN = node-1, O = Example".
 std::string subject_of(const X509& certificate);
 // The DNS names and the addresses that it was made for (its subjectAltName), as text.

@@ -21,8 +21,7 @@ constexpr const char* ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 // So that whoever renews certificates by hand reads of it in time.
 constexpr std::chrono::hours expiry_warning{14 * 24};
 
-std::string text_of(Clock::time_point time) {
-  const std::time_t second = Clock::to_time_t(time);
+std::string text_of(std::time_t second) {
   std::tm utc{};
   gmtime_r(&second, &utc);
   return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", utc.tm_year + 1900, utc.tm_mon + 1,
@@ -115,20 +114,21 @@ TlsContext::Done TlsContext::load_own(const std::string& certificate_file,
     return base::fail(fmt::format("cannot use the certificate in {}: {}", certificate_file,
                                   take_openssl_error()));
   fingerprint_ = fingerprint_of(*own);
-  not_after_ = not_after_of(*own);
-  const Clock::time_point now = Clock::now();
+  const std::time_t end = not_after_of(*own);
+  not_after_ = nearest_clock_time(end);
+  const std::time_t now = Clock::to_time_t(Clock::now());
   if (not_before_of(*own) > now)
     warnings_.push_back(fmt::format("the certificate in {} is not valid before {}. TLS clients "
                                     "reject it until then",
                                     certificate_file, text_of(not_before_of(*own))));
-  if (not_after_ <= now)
+  if (end <= now)
     warnings_.push_back(
         fmt::format("the certificate in {} expired at {}. Renew it, because TLS clients reject an "
-                    "expired certificate", certificate_file, text_of(not_after_)));
-  else if (not_after_ - now < expiry_warning)
+                    "expired certificate", certificate_file, text_of(end)));
+  else if (std::chrono::seconds(end - now) < expiry_warning)
     warnings_.push_back(
         fmt::format("the certificate in {} expires at {}. Renew it before then",
-                    certificate_file, text_of(not_after_)));
+                    certificate_file, text_of(end)));
   return base::Ok{};
 }
 

@@ -184,7 +184,7 @@ std::optional<PeerCertificate> TlsEngine::peer_certificate() const {
   const Certificate shown(SSL_get1_peer_certificate(native_));
   if (!shown) return std::nullopt;
   return PeerCertificate{subject_of(*shown), names_of(*shown), fingerprint_of(*shown),
-                         not_after_of(*shown)};
+                         nearest_clock_time(not_after_of(*shown))};
 }
 
 const char* TlsEngine::version() const { return SSL_get_version(native_); }

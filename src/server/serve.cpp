@@ -17,6 +17,7 @@
 #include "cli/common/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"
+#include "net/certificate.hpp"
 #include "net/tls_context.hpp"
 #include "server/config/peer_tls.hpp"
 #include "server/config/secret.hpp"
@@ -259,8 +260,7 @@ class Process {
     for (const std::string& warning : loaded->warnings) logger_.warning("server", "{}", warning);
     logger_.info("server", "peer TLS uses the certificate in {}, sha256 {}",
                  options_.peer_tls_cert, loaded->fingerprint);
-    instance_->metrics().peer_certificate_end =
-        std::chrono::system_clock::to_time_t(loaded->tls.accepting->not_after());
+    instance_->metrics().peer_certificate_end = net::not_after_of(*loaded->tls.accepting->native());
     instance_->use_peer_tls(std::move(loaded->tls));
     return base::Ok();
   }
@@ -295,8 +295,7 @@ class Process {
     for (const std::string& warning : certificate_->warnings())
       logger_.warning("server", "{}", warning);
     http_->use_tls(certificate_);
-    instance_->metrics().certificate_end =
-        std::chrono::system_clock::to_time_t(certificate_->not_after());
+    instance_->metrics().certificate_end = net::not_after_of(*certificate_->native());
     return base::Ok();
   }
 

@@ -83,3 +83,30 @@ TEST_CASE("a context knows the fingerprint and the end of its own certificate") 
   CHECK(left > std::chrono::hours(364 * 24));
   CHECK(left < std::chrono::hours(366 * 24));
 }
+
+TEST_CASE("certificate dates outside the range of the system clock are read exactly") {
+  const Pki pki;
+  const auto context_of = [&](const char* begin, const char* end) {
+    const auto issued = issue({"server"}, &pki.ca);
+    X509* certificate = issued.certificate.get();
+    REQUIRE(ASN1_TIME_set_string_X509(X509_getm_notBefore(certificate), begin) == 1);
+    REQUIRE(ASN1_TIME_set_string_X509(X509_getm_notAfter(certificate), end) == 1);
+    REQUIRE(X509_sign(certificate, pki.ca.key.get(), EVP_sha256()) > 0);
+    const auto made = TlsContext::server({pki.folder.write("far.pem", pem(issued)),
+                                          pki.folder.write("far.key", key_pem(issued)), "", ""});
+    REQUIRE(made.ok());
+    return *made;
+  };
+  // RFC 5280 §4.1.2.5 gives this end to a certificate that never expires.
+  const auto endless = context_of("16010101000000Z", "99991231235959Z");
+  CHECK(endless->warnings().empty());
+  CHECK(net::not_after_of(*endless->native()) == 253'402'300'799);
+  CHECK(endless->not_after() > std::chrono::sys_days(std::chrono::year(2262) / 1 / 1));
+
+  const auto future = context_of("30000101000000Z", "99991231235959Z")->warnings();
+  REQUIRE(future.size() == 1);
+  CHECK(future[0].find("not valid before 3000-01-01T00:00:00Z") != std::string::npos);
+  const auto past = context_of("16010101000000Z", "16020101000000Z")->warnings();
+  REQUIRE(past.size() == 1);
+  CHECK(past[0].find("expired at 1602-01-01T00:00:00Z") != std::string::npos);
+}
