@@ -6,8 +6,6 @@
 
 x-node: &node
   image: ipam
-  build:
-    context: ../..
   restart: unless-stopped
   stop_grace_period: 20s
   # All nodes share the DNS name `nodes`, which nginx uses to find them.
@@ -28,8 +26,12 @@ x-environment: &environment
   IPAM_AUTH: "off"
 
 services:
+  # Only node1 builds the image, because parallel builds of the same tag can fail. The other nodes
+  # use that image and never pull one from a registry.
   node1:
     <<: *node
+    build:
+      context: ../..
     environment:
       <<: *environment
       IPAM_NODE_ID: "1"
@@ -39,6 +41,7 @@ services:
 
   node2:
     <<: *node
+    pull_policy: never
     environment:
       <<: *environment
       IPAM_NODE_ID: "2"
@@ -48,6 +51,7 @@ services:
 
   node3:
     <<: *node
+    pull_policy: never
     environment:
       <<: *environment
       IPAM_NODE_ID: "3"

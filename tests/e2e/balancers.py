@@ -249,6 +249,15 @@ def example_files_are_well_formed(env):
 
 
 @test()
+def compose_example_builds_its_image_once(env):
+    with open(os.path.join(ROOT, 'examples/cluster/docker-compose.yml'), encoding='utf-8') as file:
+        shared, services = file.read().split('\nservices:\n')
+    check('build:' not in shared, 'all nodes inherit the build')
+    check_equal(re.findall(r'^    (build:|pull_policy: never)', services, re.M),
+                ['build:', 'pull_policy: never', 'pull_policy: never'], 'sources of the image')
+
+
+@test()
 def docker_entrypoint_forms_a_node(env):
     """The image's entry point, with the image's folder replaced by the test's."""
     with open(os.path.join(ROOT, 'examples/cluster/docker-entrypoint.sh'), encoding='utf-8') as file:
