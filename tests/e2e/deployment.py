@@ -2,12 +2,12 @@
 import json
 import os
 import re
-import shlex
 
 from drills import BACKUP
 from guide import blocks_of, start_server
 from guide_hosts import make_machines
-from harness import ROOT, check, check_equal, test, wait_until
+from harness import ROOT, check, check_equal, free_port, test, wait_until
+from services import Unit
 
 GUIDE = os.path.join(ROOT, 'docs/deployment-guide.md')
 UNIT = os.path.join(ROOT, 'examples/systemd/ipam-cluster@.service')
@@ -113,7 +113,6 @@ def start_like_systemd(env, machine):
         env.run(['install', '-D', '-m', '400', source, f'{root}/credentials/{name}'])
     prefix += ' '.join(values('Environment')).split()
     env.run(['mkdir', '-p', f'{root}/var/lib/ipam-node{node}'])
-    env.run([*prefix, *shlex.split(values('ExecStartPre')[0])])
     start_server(env, values('ExecStart')[0], prefix)
 
 
@@ -124,3 +123,23 @@ def deployment_guide_settings_fit_the_systemd_unit(env):
         start_like_systemd(env, machine)
     wait_until_secured(env, machines)
     check_raft_ports_use_tls(env, machines)
+
+
+@test()
+def systemd_unit_does_not_restart_with_a_wrong_node_file(env):
+    unit = Unit('ipam-cluster@')
+    check_equal(unit.words('ExecStartPre'), [], 'commands that RestartPreventExitStatus= ignores')
+    check_equal(unit.words('AssertPathExists'), unit.words('EnvironmentFile'), 'required files')
+    command = [word.replace('/usr/bin/ipam', './ipam').replace('/var/lib', env.directory)
+               for word in unit.words('ExecStart')]
+    address = f'127.0.0.1:{free_port()}'
+    valid = {'IPAM_CLUSTER_ID': '100', 'IPAM_RAFT_ADDR': address, 'IPAM_HOST': '127.0.0.1',
+             'IPAM_INITIAL_MEMBERS': f'1:{address}'}
+    for name, value in (('IPAM_CLUSTER_ID', ''), ('IPAM_RAFT_ADDR', '127.0.0.1'),
+                        ('IPAM_INITIAL_MEMBERS', address), ('IPAM_PORT', 'http')):
+        done = env.run([word.replace('%i', '1') for word in command], expect=None,
+                       env={**env.variables, **valid, name: value})
+        check(str(done.returncode) in unit.words('RestartPreventExitStatus'),
+              f'{name}={value} gives exit code {done.returncode}: {done.stderr}')
+        check_equal(os.path.exists(env.path('ipam-node1/cluster.json')), name == 'IPAM_PORT',
+                    f'whether the node is configured after {name}={value}')
