@@ -1,5 +1,6 @@
 """Tests authentication through a proxy. nginx runs with examples/sign-in/nginx.conf, in which only
-the addresses and the secret are changed. A stub replaces oauth2-proxy."""
+the addresses and the secret are changed and TLS is turned off. A stub replaces oauth2-proxy.
+tests/web/single_sign_on.py tests the example with TLS and the real oauth2-proxy."""
 import http.server
 import json
 import os
@@ -22,7 +23,7 @@ class Authenticator(http.server.BaseHTTPRequestHandler):
         cookie = SimpleCookie(self.headers.get('Cookie', '')).get('signed_in')
         self.send_response(202 if cookie else 401)
         if cookie:
-            self.send_header('X-Auth-Request-User', cookie.value)
+            self.send_header('X-Auth-Request-Email', cookie.value)
             self.send_header('X-Auth-Request-Groups', GROUPS[cookie.value])
         self.send_header('Content-Length', '0')
         self.end_headers()
@@ -40,7 +41,8 @@ def start_nginx(env, port_behind, below='/'):
     threading.Thread(target=server.serve_forever, daemon=True).start()
     port = free_port()
     path = adapted(env, 'sign-in/nginx.conf', [
-        ('listen 80;', f'listen 127.0.0.1:{port};'),
+        ('listen 443 ssl;', f'listen 127.0.0.1:{port};'),
+        ('ssl_certificate', '# ssl_certificate'),
         ('location / {', f'location {below} {{'),
         ('127.0.0.1:8080;', f'127.0.0.1:{port_behind}{"" if below == "/" else "/"};'),
         ('127.0.0.1:4180', f'127.0.0.1:{server.server_port}'),

@@ -1,0 +1,124 @@
+#!/usr/bin/env python3
+"""Follows examples/sign-in/README.md with real servers, and signs in with Chromium.
+
+oauth2-proxy comes from conda-forge, and the OpenID provider from npm. Only addresses and paths are
+changed in the example, and every server listens on loopback. If a tool is unavailable, the first
+line of output is "skipped: " and the reason.
+"""
+import argparse
+import json
+import os
+import re
+import shutil
+import socket
+import subprocess
+import sys
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
+from balancers import adapted, need  # noqa: E402
+from harness import Environment, Skip, check, free_port, wait_until  # noqa: E402
+
+# Version 9 of oidc-provider does not run on Node.js 18, which Debian 12 has.
+NPM_PACKAGES = ('oidc-provider@8.8.1', 'playwright-core@1.61.0')
+OAUTH2_PROXY = 'oauth2-proxy=7.15.1'
+INSTALL_SECONDS_MAX = 180
+BROWSER_SECONDS_MAX = 240
+CLIENT_SECRET = 'known-to-the-provider-and-to-oauth2-proxy'
+
+
+def install(env):
+    if not shutil.which('micromamba'):
+        raise Skip('micromamba is not installed; it is needed to get oauth2-proxy from conda-forge')
+    programs = [need(program) for program in ('nginx', 'npm', 'chromium', 'openssl')]
+    if os.geteuid() != 0:
+        raise Skip("Debian's nginx needs root to create its temporary folders")
+    for command in (['micromamba', 'create', '-y', '-q', '-p', env.path('conda'),
+                     '--override-channels', '-c', 'conda-forge', OAUTH2_PROXY],
+                    ['npm', 'install', '--no-save', '--no-package-lock', '--no-audit', '--no-fund',
+                     '--prefix', env.directory, *NPM_PACKAGES]):
+        try:
+            done = env.run(command, expect=None, seconds_max=INSTALL_SECONDS_MAX)
+        except subprocess.TimeoutExpired:
+            raise Skip(f'{command[0]} did not finish within {INSTALL_SECONDS_MAX} s') from None
+        if done.returncode != 0:
+            raise Skip(f'{command[0]} cannot install the tools: {done.stderr.strip()[-300:]}')
+    env.variables['PATH'] = ':'.join([env.directory, env.path('conda/bin'),
+                                      os.path.dirname(programs[0]), env.variables['PATH']])
+
+
+def start(env, name, command, port):
+    process = env.start(name, ['bash', '-c', f'exec {command}'])
+
+    def listens():
+        check(process.alive(), f'{name} exited with code {process.popen.returncode}')
+        with socket.create_connection(('127.0.0.1', port)):
+            return True
+    wait_until(f'{name} listens', listens)
+
+
+def start_provider(env, host):
+    """Returns the issuer URL. Its host name differs from ipam's, so the sign-in is cross-site."""
+    port = free_port()
+    issuer = f'https://localhost:{port}'
+    with open(env.path('settings.json'), 'w', encoding='utf-8') as file:
+        json.dump({'url': f'https://{host}', 'issuer': issuer, 'clientSecret': CLIENT_SECRET,
+                   'chromium': need('chromium')}, file)
+    for name in ('provider.mjs', 'flows.mjs'):
+        shutil.copy(os.path.join(ROOT, 'tests/web/single-sign-on', name), env.directory)
+    start(env, 'provider', 'node provider.mjs', port)
+    return issuer
+
+
+def follow_readme(env):
+    ipam, proxy, nginx = free_port(), free_port(), free_port()
+    host = f'127.0.0.1:{nginx}'
+    env.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
+             '-nodes', '-keyout', 'web.key', '-out', 'web.pem', '-subj', '/CN=localhost',
+             '-addext', 'subjectAltName=DNS:localhost,IP:127.0.0.1'])
+    env.variables['SSL_CERT_FILE'] = env.path('web.pem')  # oauth2-proxy verifies the provider.
+    with open(env.path('client.secret'), 'w', encoding='ascii') as file:
+        file.write(CLIENT_SECRET)
+    issuer = start_provider(env, host)
+
+    common = [('/etc/ipam/', env.directory + '/')]
+    proxy_address = ('127.0.0.1:4180', f'127.0.0.1:{proxy}')
+    adapted(env, 'sign-in/oauth2-proxy.cfg', [
+        *common, proxy_address, ('ipam.example.com', host), ('https://login.example.com', issuer)])
+    adapted(env, 'sign-in/nginx.conf', [
+        *common, proxy_address, ('listen 443 ', f'listen {host} '),
+        ('127.0.0.1:8080', f'127.0.0.1:{ipam}')])
+    # Without a master process, nginx leaves no worker behind when it is killed.
+    readme = adapted(env, 'sign-in/README.md', [
+        *common, ('--port 8080', f'--port {ipam}'),
+        ("-g 'daemon off;",
+         f"-e stderr -g 'daemon off; master_process off; pid {env.path('nginx.pid')};")])
+    with open(readme, encoding='utf-8') as file:
+        prepare, servers = re.findall(r'```sh\n(.*?)```', file.read(), re.S)
+    env.run(['bash', '-ec', prepare])
+    env.ipam('network', 'add', '10.13.0.0/24')
+    for command, port in zip(servers.splitlines(), (ipam, proxy, nginx), strict=True):
+        start(env, command.split()[0], command, port)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('--binary', default=os.path.join(ROOT, 'ipam'), type=os.path.abspath,
+                        help='the ipam binary to test')
+    env = Environment('single-sign-on', parser.parse_args().binary)
+    try:
+        install(env)
+        follow_readme(env)
+        print(env.run(['node', 'flows.mjs'], seconds_max=BROWSER_SECONDS_MAX).stdout, end='')
+    except Skip as reason:
+        print(f'skipped: {reason}')
+    except Exception:
+        env.print_logs(print)
+        raise
+    finally:
+        env.end_processes()
+        env.remove()
+
+
+if __name__ == '__main__':
+    main()
