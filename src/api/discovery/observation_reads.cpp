@@ -101,6 +101,8 @@ class FindingList final : public ListReader {
     };
     state.visit_observations(network.vrf, first,
                              [&](const ipam::Observation& seen) { return collect(seen.address); });
+    // An allocation without an observation can only be `unseen`.
+    if (!filter_.statuses.test(static_cast<std::size_t>(FindingStatus::unseen))) return found;
     count_max += found.size();
     state.visit_allocations_in(network.id, first, [&](const ipam::Allocation& allocation) {
       return collect(allocation.first);
