@@ -3,148 +3,191 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
-#include "base/ascii.hpp"
-#include "netbox/tags.hpp"
+#include "api/filter/search_text.hpp"
+#include "api/query/matching.hpp"
+#include "netbox/page.hpp"
+#include "netbox/range_fields.hpp"
 
 namespace netbox {
 namespace {
 
-// Remembers the first value that is wrong.
-struct FilterReader {
-  const api::Query& query;
-  api::Complaint complaint = {};
+constexpr std::pair<std::string_view, std::vector<Interface> Filter::*> address_filters[] = {
+    {"address", &Filter::addresses},
+    {"prefix", &Filter::prefixes},
+    {"parent", &Filter::parents},
+    {"within", &Filter::within},
+    {"within_include", &Filter::within_include},
+    {"contains", &Filter::contains},
+    {"start_address", &Filter::start_addresses},
+    {"end_address", &Filter::end_addresses}};
 
-  void complain(std::string_view name, std::string_view rule, std::string_view text) {
-    if (!complaint) complaint = fmt::format("{} {}, not {}", name, rule, api::quoted(text));
-  }
-  // To NetBox an empty one is none: a script whose variable is not set gets everything.
-  std::vector<std::string> texts(std::string_view name) {
-    std::vector<std::string> all = query.all(name);
-    for (const std::string& text : all)
-      if (text.empty() && !complaint)
-        complaint = fmt::format("{} must have a value. Give one, or omit the parameter", name);
-    return all;
-  }
-  std::vector<std::uint64_t> numbers(std::string_view name) {
-    std::vector<std::uint64_t> all;
-    for (const std::string& text : texts(name)) {
-      if (name == "family" && text != "4" && text != "6") complain(name, "must be 4 or 6", text);
-      if (name == "vrf_id" && text == "null") all.push_back(ipam::vrf_default.value());
-      else if (const auto number = api::parse_whole_number(text)) all.push_back(*number);
-      else complain(name, "must be a whole number", text);
+api::Complaint add_filter(Filter& filter, Listed listed, const std::string& name,
+                          const std::vector<std::string>& values) {
+  // NetBox ignores an empty filter, so a script whose variable is not set would get everything.
+  if (std::ranges::any_of(values, &std::string::empty))
+    return fmt::format("{} must have a value. Give one, or omit the parameter", api::quoted(name));
+  if (name == "q") {
+    for (const std::string& value : values) {
+      std::string text = api::fold_case(value);
+      if (const std::size_t first = text.find_first_not_of(' '); first != std::string::npos)
+        text = text.substr(first, text.find_last_not_of(' ') + 1 - first);
+      if (const auto address = parse_interface(text)) filter.searched.push_back(*address);
+      filter.searches.push_back(std::move(text));
     }
-    return all;
+    return std::nullopt;
   }
-  std::vector<Interface> interfaces(std::string_view name) {
-    std::vector<Interface> all;
-    for (const std::string& text : texts(name)) {
-      if (const auto one = parse_interface(text)) all.push_back(*one);
-      else complain(name, "must be an address or a prefix such as 10.0.0.0/24", text);
+  for (const auto& [known, member] : address_filters) {
+    if (known != name) continue;
+    for (const std::string& value : values) {
+      const auto address = parse_interface(value);
+      if (!address)
+        return fmt::format("{} must be an address or a prefix such as 10.0.0.0/24, not {}", name,
+                           api::quoted(value));
+      (filter.*member).push_back(*address);
     }
-    return all;
+    return std::nullopt;
   }
-  std::vector<std::string> choices(std::string_view name, Choices known) {
-    std::vector<std::string> all;
-    for (const std::string& text : texts(name)) {
-      if (const Choice* choice = find_choice(known, text)) all.emplace_back(choice->value);
-      else complain(name, must_be_one_of(known), text);
-    }
-    return all;
-  }
-};
+  auto condition = Condition::read(listed, name, values);
+  if (!condition) return condition.error();
+  filter.conditions.push_back(*std::move(condition));
+  return std::nullopt;
+}
 
-using api::among;
-using api::any;
-
-bool has_all(const std::vector<std::string>& wanted, const std::vector<std::string>& tags) {
-  for (const std::string& slug : wanted) {
-    const auto is_it = [&](const std::string& tag) { return tag == slug || slug_of(tag) == slug; };
-    if (tags.empty() || !any(tags, is_it)) return false;
-  }
-  return true;
+// An address without a prefix length matches every length.
+bool has_interface(const std::vector<Interface>& wanted, const ipam::Address& address, int length) {
+  return api::any(wanted, [&](const Interface& one) {
+    return one.address == address && one.length.value_or(length) == length;
+  });
 }
 
 }  // namespace
 
-base::Result<Filter, http::Response> Filter::read(const api::Query& query, Choices known_statuses) {
-  FilterReader reader{query};
+std::string_view without_lookup(std::string_view parameter) {
+  return parameter.substr(0, parameter.rfind(lookup_separator));
+}
+
+base::Result<Filter, http::Response> Filter::read(const api::Query& query, Listed listed) {
+  std::map<std::string, std::vector<std::string>> given;
+  for (const auto& [name, value] : query.pairs())
+    if (!is_page_parameter(name)) given[name].push_back(value);
   Filter filter;
-  filter.ids = reader.numbers("id");
-  filter.vrfs = reader.numbers("vrf_id");
-  filter.families = reader.numbers("family");
-  filter.mask_lengths = reader.numbers("mask_length");
-  filter.addresses = reader.interfaces("address");
-  filter.prefixes = reader.interfaces("prefix");
-  filter.parents = reader.interfaces("parent");
-  filter.within = reader.interfaces("within");
-  filter.within_include = reader.interfaces("within_include");
-  filter.contains = reader.interfaces("contains");
-  filter.statuses = reader.choices("status", known_statuses);
-  filter.roles = reader.choices("role", address_roles);
-  filter.tags = reader.texts("tag");
-  filter.dns_names = reader.texts("dns_name");
-  filter.descriptions = reader.texts("description");
-  filter.names = reader.texts("name");
-  filter.slugs = reader.texts("slug");
-  for (const std::string& text : reader.texts("q")) {
-    filter.texts.emplace_back(text);
-    if (const auto address = parse_interface(text)) filter.searched.push_back(*address);
-  }
-  if (reader.complaint) return base::fail(api::invalid_parameter(*reader.complaint));
+  for (const auto& [name, values] : given)
+    if (const auto complaint = add_filter(filter, listed, name, values))
+      return base::fail(api::invalid_parameter(*complaint));
   return filter;
 }
 
-bool Filter::admits_vrf_id(ipam::VrfId id) const { return among(vrfs, id.value()); }
+void Filter::resolve(const ipam::StateMachine& state) {
+  for (Condition& condition : conditions) condition.resolve(state);
+}
+
+std::span<const std::uint64_t> Filter::ids() const {
+  for (const Condition& condition : conditions)
+    if (const auto only = condition.only(Condition::Field::id); !only.empty()) return only;
+  return {};
+}
+
+bool Filter::admits_vrf_id(ipam::VrfId id) const {
+  return std::ranges::all_of(conditions, [id](const Condition& condition) {
+    const auto only = condition.only(Condition::Field::vrf_id);
+    return only.empty() || std::ranges::find(only, id.value()) != only.end();
+  });
+}
+
+bool Filter::meets_conditions(const Compared& object) const {
+  for (const Condition& condition : conditions)
+    if (!condition.admits(object)) return false;
+  return true;
+}
+
+bool Filter::finds_in(std::string_view text) const {
+  if (text.empty()) return false;
+  const std::string folded = api::fold_case(text);
+  return api::any(searches,
+                  [&](const std::string& one) { return folded.find(one) != std::string::npos; });
+}
 
 bool Filter::admits(const ipam::Network& network) const {
   const ipam::Prefix& own = network.prefix;
   const auto is = [&](const Interface& one) { return one.network() == own; };
   const auto lies_in = [&](const Interface& one) { return one.network().contains(own); };
   const auto lies_around = [&](const Interface& one) { return own.contains(one.network()); };
-  return among(ids, network.id.value()) && admits_vrf_id(network.vrf) &&
-         among(families, static_cast<unsigned>(own.base.family)) &&
-         among(mask_lengths, static_cast<unsigned>(own.length)) && any(prefixes, is) &&
-         any(within, [&](const Interface& one) { return lies_in(one) && !is(one); }) &&
-         any(within_include, lies_in) && any(contains, lies_around) &&
-         among(statuses, ipam::to_string(network.status())) &&
-         among(descriptions, network.description) && has_all(tags, network.tags) &&
-         (any(texts, [&](const api::TextMatch& text) { return text.in(network); }) ||
-          (!searched.empty() && any(searched, lies_around)));
+  return api::any(prefixes, is) &&
+         api::any(within, [&](const Interface& one) { return lies_in(one) && !is(one); }) &&
+         api::any(within_include, lies_in) && api::any(contains, lies_around) &&
+         meets_conditions({.id = network.id.value(),
+                           .tags = network.tags,
+                           .metadata = ipam::metadata_of(network),
+                           .description = network.description,
+                           .status = ipam::to_string(network.status()),
+                           .vrf = network.vrf,
+                           .family = own.base.family,
+                           .mask_length = own.length,
+                           .is_pool = network.is_pool()}) &&
+         (searches.empty() || finds_in(network.description) || finds_in(ipam::to_string(own)) ||
+          std::ranges::any_of(searched, lies_around));
 }
 
 bool Filter::admits(const ipam::Allocation& allocation, const ipam::Network& network) const {
   const ipam::Address& own = allocation.first;
   const AddressFields fields(allocation);
   const int length = fields.prefix_length.value_or(network.prefix.length);
-  const auto is = [&](const Interface& one) {
-    return one.address == own && one.length.value_or(length) == length;
+  const auto begins_address = [&](const std::string& text) {
+    return fmt::format("{}/{}", ipam::to_string(own), length).starts_with(text);
   };
-  const auto is_called = [&](const std::string& name) {
-    return base::equal_ignoring_case(api::without_root(name), allocation.hostname);
+  return own == allocation.last && has_interface(addresses, own, length) &&
+         api::any(parents, [&](const Interface& one) { return one.network().contains(own); }) &&
+         meets_conditions({.id = allocation.id.value(),
+                           .tags = allocation.tags,
+                           .metadata = ipam::metadata_of(allocation),
+                           .description = allocation.description,
+                           .name = allocation.hostname,
+                           .status = fields.status ? fields.status->value : "active",
+                           .address_role = fields.role ? fields.role->value : "",
+                           .vrf = network.vrf,
+                           .family = own.family,
+                           .mask_length = length}) &&
+         (api::any(searches, begins_address) || finds_in(allocation.hostname) ||
+          finds_in(allocation.description));
+}
+
+bool Filter::admits(const ipam::Reservation& range, const ipam::Network& network) const {
+  const RangeFields fields(range);
+  const int length = fields.prefix_length.value_or(network.prefix.length);
+  const auto lies_in = [&](const Interface& one) {
+    return one.network().contains(range.first) && one.network().contains(range.last);
   };
-  return own == allocation.last && among(ids, allocation.id.value()) &&
-         admits_vrf_id(network.vrf) && among(families, static_cast<unsigned>(own.family)) &&
-         among(mask_lengths, static_cast<unsigned>(length)) && any(addresses, is) &&
-         any(parents, [&](const Interface& one) { return one.network().contains(own); }) &&
-         any(dns_names, is_called) &&
-         among(statuses, fields.status ? fields.status->value : "active") &&
-         among(roles, fields.role ? fields.role->value : "") &&
-         among(descriptions, allocation.description) && has_all(tags, allocation.tags) &&
-         (any(texts, [&](const api::TextMatch& text) { return text.in(allocation); }) ||
-          (!searched.empty() && any(searched, is)));
+  const auto lies_around = [&](const Interface& one) {
+    return range.first <= one.address && one.address <= range.last;
+  };
+  const auto finds = [&](const ipam::Address& end) {
+    return finds_in(fmt::format("{}/{}", ipam::to_string(end), length));
+  };
+  return has_interface(start_addresses, range.first, length) &&
+         has_interface(end_addresses, range.last, length) && api::any(parents, lies_in) &&
+         api::any(contains, lies_around) &&
+         meets_conditions({.id = range.id.value(),
+                           .tags = range.tags,
+                           .metadata = range.metadata,
+                           .description = range.reason,
+                           .status = fields.status ? fields.status->value : "active",
+                           .vrf = network.vrf,
+                           .family = range.first.family}) &&
+         (searches.empty() || finds_in(range.reason) || finds(range.first) || finds(range.last));
 }
 
 bool Filter::admits(const ipam::Vrf& vrf) const {
-  return vrf.id != ipam::vrf_default && among(ids, vrf.id.value()) && among(names, vrf.name) &&
-         any(texts, [&](const api::TextMatch& text) {
-           return text.in(vrf.name) || text.in(vrf.description);
-         });
-}
-
-bool Filter::admits_tag(const std::string& name) const {
-  return among(names, name) && among(ids, tag_id(name)) &&
-         (slugs.empty() || among(slugs, slug_of(name)));
+  const std::vector<std::string> no_tags;
+  const ipam::Metadata no_metadata;
+  return vrf.id != ipam::vrf_default &&
+         meets_conditions({.id = vrf.id.value(),
+                           .tags = no_tags,
+                           .metadata = no_metadata,
+                           .description = vrf.description,
+                           .name = vrf.name}) &&
+         (searches.empty() || finds_in(vrf.name) || finds_in(vrf.description));
 }
 
 }  // namespace netbox

@@ -5,10 +5,14 @@
 
 namespace netbox {
 
+class Bookmarks;
+
 // reads.cpp
 api::Handler get_prefix, get_address, get_vrf, list_available_ips, list_available_prefixes;
 // lists.cpp
-api::Handler list_prefixes, list_addresses, list_vrfs;
+api::Handler list_prefixes, list_aggregates, list_addresses, list_ranges, list_vrfs;
+// If the body is one of these lists, it gets the bookmarks, which must outlive it.
+void use_bookmarks(api::Body& body, Bookmarks& bookmarks);
 // tags.cpp
 api::Handler list_tags, get_tag;
 // writes.cpp: of one object, or of an array of them

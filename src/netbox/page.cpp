@@ -23,6 +23,11 @@ base::Result<std::uint64_t, http::Response> read_number(const api::Query& query,
 
 }  // namespace
 
+bool is_page_parameter(std::string_view name) {
+  return name == "limit" || name == "offset" || name == "start" || name == "brief" ||
+         name == "fields" || name == "consistency";
+}
+
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
                                                        std::uint64_t otherwise) {
   auto limit = read_number(query, "limit", otherwise);
@@ -49,6 +54,11 @@ base::Result<Page, http::Response> Page::read(const api::Call& call) {
   return page;
 }
 
+void Page::resume(std::uint64_t index, std::uint64_t length) {
+  count_ = index;
+  length_ = length;
+}
+
 bool Page::counts(std::uint64_t id) {
   if (start_ && id < *start_) return false;
   const std::uint64_t index = count_++;
@@ -57,25 +67,44 @@ bool Page::counts(std::uint64_t id) {
 }
 
 std::size_t Page::add(const json::object& object) {
-  if (!results_.empty()) results_ += ',';
+  if (std::exchange(has_results_, true)) results_ += ',';
   const std::string text = json::serialize(object);
   results_ += text;
-  if (results_.size() > results_bytes_max) limit_ = count_ - offset_;
   return text.size();
+}
+
+void Page::write_links(api::JsonWriter& out) const {
+  const auto link = [&](std::string_view name, bool is_there, std::uint64_t position) {
+    if (is_there) out.text(name, link_ + std::to_string(position));
+    else out.null(name);
+  };
+  const std::uint64_t length = length_.value_or(count_);
+  if (start_) out.null("count");
+  else out.count("count", length);
+  link("next", length > offset_ + limit_, next_start_.value_or(offset_ + limit_));
+  link("previous", offset_ > 0, offset_ - std::min(offset_, limit_));
+}
+
+api::ListReader::Step Page::take_piece(bool is_last) {
+  if (!is_last && results_.empty()) return api::ListReader::Yield{};
+  std::string bytes = std::exchange(has_sent_, true) ? "" : R"({"results":[)";
+  bytes += std::exchange(results_, {});
+  if (is_last) {
+    std::string links;
+    api::JsonWriter out(links);
+    out.begin_object();
+    write_links(out);
+    out.end_object();
+    bytes.append("],").append(links, 1);  // The object is already open.
+  }
+  return api::ListReader::Piece{std::move(bytes), is_last};
 }
 
 http::Response Page::response() const {
   std::string body;
   api::JsonWriter out(body);
-  const auto link = [&](std::string_view name, bool is_there, std::uint64_t position) {
-    if (is_there) out.text(name, link_ + std::to_string(position));
-    else out.null(name);
-  };
   out.begin_object();
-  if (start_) out.null("count");
-  else out.count("count", count_);
-  link("next", count_ > offset_ + limit_, next_start_.value_or(offset_ + limit_));
-  link("previous", offset_ > 0, offset_ - std::min(offset_, limit_));
+  write_links(out);
   out.key("results");
   out.begin_array();
   out.raw(results_);
@@ -86,7 +115,10 @@ http::Response Page::response() const {
 
 api::ListReader::Step Walk::step(const ipam::PinnedView& plan) {
   visits_ = 0;
-  if (auto response = go_on(plan)) return *std::move(response);
+  auto response = go_on(plan);
+  if (Page* const page = page_to_stream(); page != nullptr && page->is_streamed())
+    return page->take_piece(response.has_value());
+  if (response) return *std::move(response);
   return Yield{};
 }
 

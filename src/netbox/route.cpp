@@ -2,13 +2,20 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
 
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "netbox/aggregates.hpp"
+#include "netbox/custom_fields.hpp"
+#include "netbox/filter.hpp"
 #include "netbox/handlers.hpp"
 #include "netbox/objects.hpp"
+#include "netbox/page.hpp"
+#include "netbox/range_fields.hpp"
+#include "netbox/ranges.hpp"
 
 namespace netbox {
 namespace {
@@ -53,6 +60,10 @@ api::Body describe_addresses(const api::Call&) {
   return describe({{"status", described(address_statuses)}, {"role", described(address_roles)}});
 }
 
+api::Body describe_ranges(const api::Call&) {
+  return describe({{"status", described(range_statuses)}});
+}
+
 constexpr api::Access viewers{ipam::Role::viewer, true};
 constexpr api::Access editors{ipam::Role::editor, true};
 
@@ -70,12 +81,25 @@ constexpr api::Route list_route(std::string_view pattern, api::Handler* handler,
   return list;
 }
 
+// A route with this as its only repeatable parameter uses filter.hpp. It also takes custom fields
+// and lookups, whose names cannot be listed.
+constexpr std::string_view any_custom_filter = "cf_NAME";
+
+constexpr api::Route filtered_route(std::string_view pattern, api::Handler* handler,
+                                    std::initializer_list<std::string_view> filters) {
+  api::Route list = list_route(pattern, handler, {any_custom_filter});
+  std::copy(filters.begin(), filters.end(), std::ranges::find(list.parameters, ""));
+  return list;
+}
+
 const api::Route routes[] = {
     {Method::get, "", get_root, {std::nullopt, true}},
     {Method::get, "/status", get_status, viewers},
-    list_route("/ipam/prefixes", list_prefixes,
-               {"prefix", "within", "within_include", "contains", "family", "mask_length", "vrf_id",
-                "status", "tag", "description", "q", "id"}),
+    filtered_route("/ipam/prefixes", list_prefixes,
+                   {"prefix", "within", "within_include", "contains", "family", "mask_length",
+                    "vrf_id", "status", "tag", "description", "q", "id", "site", "site_id",
+                    "tenant", "tenant_id", "role", "role_id", "vlan_id", "vlan_vid", "vlan_group",
+                    "vlan_group_id", "scope_type", "scope_id", "is_pool", "mark_utilized"}),
     {Method::options, "/ipam/prefixes", describe_prefixes, viewers},
     {Method::post, "/ipam/prefixes", create_prefixes, editors},
     {Method::patch, "/ipam/prefixes", update_prefixes, editors},
@@ -90,9 +114,9 @@ const api::Route routes[] = {
     {Method::get, "/ipam/prefixes/{id}/available-prefixes", list_available_prefixes, viewers, true,
      {"limit"}},
     {Method::post, "/ipam/prefixes/{id}/available-prefixes", take_available_prefixes, editors},
-    list_route("/ipam/ip-addresses", list_addresses,
-               {"address", "parent", "family", "mask_length", "vrf_id", "dns_name", "status",
-                "role", "tag", "description", "q", "id"}),
+    filtered_route("/ipam/ip-addresses", list_addresses,
+                   {"address", "parent", "family", "mask_length", "vrf_id", "dns_name", "status",
+                    "role", "tag", "description", "q", "id", "tenant", "tenant_id"}),
     {Method::options, "/ipam/ip-addresses", describe_addresses, viewers},
     {Method::post, "/ipam/ip-addresses", create_addresses, editors},
     {Method::patch, "/ipam/ip-addresses", update_addresses, editors},
@@ -101,11 +125,63 @@ const api::Route routes[] = {
     {Method::put, "/ipam/ip-addresses/{id}", update_addresses, editors},
     {Method::patch, "/ipam/ip-addresses/{id}", update_addresses, editors},
     {Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses, editors},
+    filtered_route("/ipam/ip-ranges", list_ranges,
+                   {"start_address", "end_address", "contains", "parent", "family", "vrf_id",
+                    "status", "tag", "description", "q", "id", "tenant", "tenant_id", "role",
+                    "role_id", "mark_populated", "mark_utilized"}),
+    {Method::options, "/ipam/ip-ranges", describe_ranges, viewers},
+    {Method::post, "/ipam/ip-ranges", create_ranges, editors},
+    {Method::patch, "/ipam/ip-ranges", update_ranges, editors},
+    {Method::delete_, "/ipam/ip-ranges", delete_ranges, editors},
+    object_route("/ipam/ip-ranges/{id}", get_range),
+    {Method::put, "/ipam/ip-ranges/{id}", update_ranges, editors},
+    {Method::patch, "/ipam/ip-ranges/{id}", update_ranges, editors},
+    {Method::delete_, "/ipam/ip-ranges/{id}", delete_ranges, editors},
+    {Method::get, "/ipam/ip-ranges/{id}/available-ips", list_range_ips, viewers, true, {"limit"}},
+    {Method::post, "/ipam/ip-ranges/{id}/available-ips", take_range_ips, editors},
+    filtered_route("/ipam/aggregates", list_aggregates,
+                   {"prefix", "family", "tag", "description", "q", "id", "tenant", "tenant_id"}),
+    object_route("/ipam/aggregates/{id}", get_aggregate),
+    list_route("/extras/custom-fields", list_custom_fields, {"name"}),
+    object_route("/extras/custom-fields/{id}", get_custom_field),
     list_route("/ipam/vrfs", list_vrfs, {"name", "q", "id"}),
     object_route("/ipam/vrfs/{id}", get_vrf),
     list_route("/extras/tags", list_tags, {"name", "slug", "id"}),
     object_route("/extras/tags/{id}", get_tag),
 };
+
+// Returns a copy of a filtered_route() that accepts the custom fields and lookups of this query.
+api::Route with_filters_of(std::string_view query, const api::Route& listed,
+                           std::vector<std::string>& names) {
+  for (const auto& pair : http::parse_query(query).value_or(api::Query::Pairs())) {
+    const std::string_view field = without_lookup(pair.first);
+    const bool is_known = field.starts_with(custom_filter_prefix) ||
+                          (!field.empty() && api::is_among(field, listed.parameters));
+    if (is_known && !is_page_parameter(field) && names.size() < listed.filters.size() &&
+        std::ranges::find(names, pair.first) == names.end())
+      names.push_back(pair.first);
+  }
+  api::Route copy = listed;
+  std::ranges::copy(names, copy.filters.begin());
+  // A new name replaces the last one that the query does not use.
+  auto slot = copy.parameters.rbegin();
+  for (const std::string& name : names) {
+    if (api::is_among(name, listed.parameters)) continue;
+    while (std::ranges::find(names, *slot) != names.end()) ++slot;
+    *slot = name;
+  }
+  return copy;
+}
+
+api::Action action_of_list(const api::Route& listed, const http::Request& request,
+                           const api::Caller& caller, Bookmarks* bookmarks) {
+  std::vector<std::string> names;
+  api::Action action =
+      api::action_of(with_filters_of(request.query, listed, names), request, caller, "");
+  action.route = &listed;
+  if (bookmarks != nullptr) use_bookmarks(action.body, *bookmarks);
+  return action;
+}
 
 // What stands for {id}, "" where the pattern has none; nullopt where the path is another.
 std::optional<std::string_view> match(std::string_view pattern, std::string_view path) {
@@ -159,7 +235,8 @@ bool is_open(const http::Request& request) {
   return request.path == root || request.path == std::string_view("/api/");
 }
 
-api::Action route(const http::Request& request, const api::Identity& identity) {
+api::Action route(const http::Request& request, const api::Identity& identity,
+                  Bookmarks* bookmarks) {
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller == nullptr) return api::route(request, identity);  // refuses, whatever the path
   std::string_view path = std::string_view(request.path).substr(root.size());
@@ -169,6 +246,8 @@ api::Action route(const http::Request& request, const api::Identity& identity) {
   for (const api::Route& one : routes) {
     const auto id = match(one.pattern, path);
     if (!id) continue;
+    if (one.method == method && one.filters.front() == any_custom_filter)
+      return action_of_list(one, request, *caller, bookmarks);
     if (one.method == method) return api::action_of(one, request, *caller, *id);
     if (one.method == Method::options) continue;
     allowed += http::to_string(one.method);

@@ -9,13 +9,17 @@
 
 namespace netbox {
 
+class Bookmarks;
+
 // Whether it is below /api, and not of a version of our own API.
 bool has_path(std::string_view path);
 // Whether it is answered whoever sent it: pynetbox asks for the version without its token.
 bool is_open(const http::Request& request);
 
+// Without `bookmarks`, each page scans its whole list. They must outlive the action.
 // REQUIRES: has_path().
-api::Action route(const http::Request& request, const api::Identity& identity);
+api::Action route(const http::Request& request, const api::Identity& identity,
+                  Bookmarks* bookmarks = nullptr);
 // Each answer goes through here, those of the shell too: a problem gets NetBox's form.
 http::Response translated(http::Response response);
 

@@ -14,6 +14,7 @@
 #include "api/auth/request_rate.hpp"
 #include "api/auth/sign_in.hpp"
 #include "http/handler.hpp"
+#include "netbox/bookmarks.hpp"
 #include "server/requests/executor.hpp"
 
 namespace server {
@@ -68,6 +69,7 @@ class Gate {
   api::FailedAttempts attempts_;
   api::RequestRate rate_;
   DeniedRequests& counts_;
+  netbox::Bookmarks bookmarks_;
   std::set<ipam::TokenId> used_;  // and not noted in the state yet; at most as many as there are
   bool noting_ = false;           // a TouchTokens of ours is under way
 };
