@@ -29,26 +29,46 @@ std::optional<std::uint64_t> number_of(const json::value& value) {
   return api::parse_whole_number(text_of(value));
 }
 
-// The name that an element of `tags` gives, or else its entry in `names`, which is made for it.
-std::string name_of_tag(const json::value& tag, TagNames& names) {
+// Clients also send null as an object whose members are all null.
+bool is_null_reference(const json::value& value) {
+  if (!value.is_object()) return is_empty(value);
+  return std::ranges::all_of(value.get_object(),
+                             [](const auto& field) { return is_empty(field.value()); });
+}
+
+// Returns the reference itself, or the `id` of an object, which may be nullptr.
+const json::value* id_in_reference(const json::value& value) {
+  return value.is_object() ? member(value, "id") : &value;
+}
+
+std::optional<ipam::Label> referenced_label(const json::value& value, ipam::LabelKind kind,
+                                            const ipam::StateMachine& state,
+                                            const api::Caller& caller) {
+  if (const json::value* id = id_in_reference(value))
+    return find_label(state, caller, kind, number_of(*id).value_or(0));
+  if (const json::value* name = member(value, "name"))
+    return find_label(state, caller, kind, text_of(*name));
+  const json::value* const slug = member(value, "slug");
+  return slug != nullptr ? find_label_by_slug(state, caller, kind, text_of(*slug)) : std::nullopt;
+}
+
+// Returns an empty string if the element of `tags` is an unknown id.
+std::string name_of_tag(const json::value& tag, const ipam::StateMachine& state,
+                        const api::Caller& caller) {
   if (tag.is_string()) return text_of(tag);
   if (const json::value* name = member(tag, "name")) return text_of(*name);
-  if (const json::value* slug = member(tag, "slug")) {
-    const std::string& name = names.by_slug[text_of(*slug)];
-    return name.empty() ? text_of(*slug) : name;
-  }
-  const json::value* const id = tag.is_object() ? member(tag, "id") : &tag;
-  if (id != nullptr && id->is_string()) return text_of(*id);
-  const auto number = id ? number_of(*id) : std::nullopt;
-  return number ? names.by_id[*number] : "";
+  if (const auto label = referenced_label(tag, ipam::LabelKind::tag, state, caller))
+    return label->name;
+  if (const json::value* slug = member(tag, "slug")) return text_of(*slug);
+  const json::value* const id = member(tag, "id");
+  return id != nullptr && id->is_string() ? text_of(*id) : "";
 }
 
 }  // namespace
 
-void note_tags(const json::object& object, TagNames& names) {
-  const json::value* const tags = object.if_contains("tags");
-  if (tags == nullptr || !tags->is_array() || tags->get_array().size() > ipam::tags_max) return;
-  for (const json::value& tag : tags->get_array()) name_of_tag(tag, names);
+bool Form::has_value(std::string_view name) const {
+  const json::value* const found = object_.if_contains(name);
+  return found != nullptr && !is_empty(*found);
 }
 
 std::optional<json::value> Form::take(std::string_view name) {
@@ -100,11 +120,8 @@ std::optional<std::uint64_t> Form::number(std::string_view name) {
 std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api::Caller& caller) {
   const auto value = take("vrf");
   if (!value) return std::nullopt;
-  bool is_null = is_empty(*value) || value->is_object();
-  if (value->is_object())
-    for (const auto& field : value->get_object()) is_null = is_null && is_empty(field.value());
-  if (is_null) return ipam::vrf_default;
-  const json::value* const id = value->is_object() ? member(*value, "id") : &*value;
+  if (is_null_reference(*value)) return ipam::vrf_default;
+  const json::value* const id = id_in_reference(*value);
   const json::value* const name = member(*value, "name");
   const ipam::Vrf* const found = id     ? state.vrf(ipam::VrfId(number_of(*id).value_or(0)))
                                  : name ? state.vrf(text_of(*name))
@@ -115,21 +132,47 @@ std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api:
   return std::nullopt;
 }
 
-std::optional<std::vector<std::string>> Form::tags(TagNames& names) {
-  const auto value = take("tags");
+std::optional<std::string> Form::label(std::string_view field, ipam::LabelKind kind,
+                                       const ipam::StateMachine& state, const api::Caller& caller) {
+  const auto value = take(field);
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return "";
+  if (const auto found = referenced_label(*value, kind, state, caller)) return found->name;
+  complain(field, fmt::format("no {} matches {}: give null, an id, or an object with id, name or "
+                              "slug", ipam::noun_of(kind), api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<const ipam::Vlan*> Form::vlan(const ipam::StateMachine& state,
+                                            const api::Caller& caller) {
+  const auto value = take("vlan");
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return nullptr;
+  if (const json::value* id = id_in_reference(*value))
+    if (const ipam::Vlan* found = find_vlan(state, caller, number_of(*id).value_or(0)))
+      return found;
+  complain("vlan", fmt::format("no VLAN has the id {}. To find the id of a VID, use GET "
+                               "/api/ipam/vlans/?vid=VID", api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<std::vector<std::string>> Form::tags(const ipam::StateMachine& state,
+                                                   const api::Caller& caller,
+                                                   std::string_view field) {
+  const auto value = take(field);
   if (!value || value->is_null()) return std::nullopt;
   if (!value->is_array() || value->get_array().size() > ipam::tags_max) {
-    complain("tags", fmt::format("must be an array of at most {} tags", ipam::tags_max));
+    complain(field, fmt::format("must be an array of at most {} tags", ipam::tags_max));
     return std::nullopt;
   }
   std::vector<std::string> all;
   for (const json::value& tag : value->get_array()) {
-    std::string name = name_of_tag(tag, names);
+    std::string name = name_of_tag(tag, state, caller);
     if (name.empty())
-      complain("tags", fmt::format("no existing tag matches {}. To create a tag, give its name, "
-                                   R"(such as {{"name": "web"}})",
-                                   api::quoted(text_of(tag))));
-    complain("tags", api::check_tag("a tag", name));
+      complain(field, fmt::format("no existing tag matches {}. To create a tag, give its name, "
+                                  R"(such as {{"name": "web"}})",
+                                  api::quoted(text_of(tag))));
+    complain(field, api::check_tag("a tag", name));
     if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(std::move(name));
   }
   return all;

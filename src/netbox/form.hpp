@@ -5,7 +5,7 @@
 #include <initializer_list>
 
 #include "netbox/objects.hpp"
-#include "netbox/tags.hpp"
+#include "netbox/references.hpp"
 
 namespace netbox {
 
@@ -13,9 +13,6 @@ struct FieldError {
   std::string field;
   std::string detail;
 };
-
-// Notes the tags that the object names by id or by slug alone.
-void note_tags(const json::object& object, TagNames& names);
 
 class Form {
  public:
@@ -28,7 +25,18 @@ class Form {
   std::optional<bool> boolean(std::string_view name);
   std::optional<std::uint64_t> number(std::string_view name);
   std::optional<ipam::VrfId> vrf(const ipam::StateMachine& state, const api::Caller& caller);
-  std::optional<std::vector<std::string>> tags(TagNames& names);
+  // Returns the name of the label that the field refers to by its id, or by an object with `id`,
+  // `name` or `slug`. The name is empty for null.
+  std::optional<std::string> label(std::string_view field, ipam::LabelKind kind,
+                                   const ipam::StateMachine& state, const api::Caller& caller);
+  // Reads the field `vlan`. The pointer is nullptr for null.
+  std::optional<const ipam::Vlan*> vlan(const ipam::StateMachine& state, const api::Caller& caller);
+  // Returns the names of the tags. A name or slug that no tag has yet creates a tag.
+  std::optional<std::vector<std::string>> tags(const ipam::StateMachine& state,
+                                               const api::Caller& caller,
+                                               std::string_view field = "tags");
+  // Returns true if the field has a value other than null, "" or []. It does not consume the field.
+  bool has_value(std::string_view name) const;
   ipam::MetadataPatch custom_fields();
   void pass_over(std::initializer_list<std::string_view> names);
 

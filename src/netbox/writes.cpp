@@ -26,7 +26,6 @@ struct Item {
   const ipam::StateMachine& state;
   ipam::CommandVersion version;
   const api::Caller& caller;
-  TagNames& tags;
   std::vector<ipam::Operation>& operations;  // of the whole request
   Form form;
   std::uint64_t id;  // of the path, or of the element
@@ -70,7 +69,7 @@ ipam::UpdateNetwork read_prefix_fields(Item& item) {
   ipam::UpdateNetwork fields{.id = ipam::NetworkId(item.id)};
   fields.description = form.text("description");
   fields.comments = form.text("comments", ipam::comments_bytes_max);
-  fields.tags = form.tags(item.tags);
+  fields.tags = form.tags(item.state, item.caller);
   fields.status = ipam::parse_network_status(form.choice("status", prefix_statuses).value_or(""));
   fields.is_pool = form.boolean("is_pool");
   fields.metadata = form.custom_fields();
@@ -170,7 +169,7 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   fields.description = form.text("description");
   fields.attributes[&ipam::AllocationExtras::comments] =
       form.text("comments", ipam::comments_bytes_max);
-  fields.tags = form.tags(item.tags);
+  fields.tags = form.tags(item.state, item.caller);
   fields.metadata = form.custom_fields();
   const AddressFields had(before);
   // What somebody has of their own under such a key is neither taken out nor written over.
@@ -300,15 +299,9 @@ class Submission {
       return must_be(id_ ? "one object" : "an array of objects, each with its id");
     if (objects_.empty() || objects_.size() > results_max)
       return must_be(fmt::format("an array of 1 to {} objects", results_max));
-    for (const json::value& object : objects_) {
+    for (const json::value& object : objects_)
       if (!object.is_object()) return must_be("an object, or an array of objects");
-      note_tags(object.get_object(), *tags_);
-    }
     return std::nullopt;
-  }
-
-  std::shared_ptr<api::ListReader> survey() const {
-    return tags_->by_id.empty() && tags_->by_slug.empty() ? nullptr : find_tags(caller_, tags_);
   }
 
   std::optional<http::Response> prepare(const ipam::StateMachine& state,
@@ -319,7 +312,7 @@ class Submission {
       Form form(std::move(objects_[i].get_object()));
       const auto id = id_ ? id_ : form.number("id");
       if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
-      Item item{state, version, caller_, *tags_, operations, std::move(form), id.value_or(0),
+      Item item{state, version, caller_, operations, std::move(form), id.value_or(0),
                 method_ == http::Method::patch};
       translate_(item);
       if (item.refusal) return item.refusal;
@@ -384,7 +377,6 @@ class Submission {
   const http::Method method_;
   const api::Caller caller_;
   const Display display_;
-  const std::shared_ptr<TagNames> tags_ = std::make_shared<TagNames>();
   std::optional<std::uint64_t> id_;  // of the path
   json::array objects_;
   bool is_array_ = false;
@@ -395,7 +387,6 @@ api::Body submit(const api::Call& call, Translate* translate) {
   const auto submission = std::make_shared<Submission>(call, translate);
   if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
   api::Write write;
-  write.survey = submission->survey();
   write.prepare = [submission](const ipam::StateMachine& state, ipam::CommandVersion version,
                                ipam::Command& command) {
     return submission->prepare(state, version, command);

@@ -1,0 +1,38 @@
+// Finds the labels and VLANs that NetBox objects refer to, and renders their nested forms. The
+// NetBox id of a label or VLAN is the number in its id. Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string_view>
+
+#include "api/core/handlers.hpp"
+#include "ipam/index/catalog.hpp"
+
+namespace netbox {
+
+namespace json = boost::json;
+
+// A token that is limited to VRFs sees a label only if one of its networks or addresses uses it,
+// and a VLAN only if one of its networks does.
+bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const ipam::Label& label);
+bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const ipam::Vlan& vlan);
+
+// These return nothing if the record does not exist or the caller may not see it.
+std::optional<ipam::Label> find_label(const ipam::StateMachine& state, const api::Caller& caller,
+                                      ipam::LabelKind kind, std::uint64_t id);
+std::optional<ipam::Label> find_label(const ipam::StateMachine& state, const api::Caller& caller,
+                                      ipam::LabelKind kind, std::string_view name);
+std::optional<ipam::Label> find_label_by_slug(const ipam::StateMachine& state,
+                                              const api::Caller& caller, ipam::LabelKind kind,
+                                              std::string_view slug);
+const ipam::Vlan* find_vlan(const ipam::StateMachine& state, const api::Caller& caller,
+                            std::uint64_t id);
+
+// Returns null if no label has the name. A tag without a label has the id 0 instead, which happens
+// only during a rolling upgrade or if the tag is deleted while a list is being read.
+json::value nested_label(const ipam::StateMachine& state, std::string_view base_url,
+                         ipam::LabelKind kind, std::string_view name);
+json::value nested_vlan(std::string_view base_url, const ipam::Vlan* vlan);  // null for nullptr
+
+}  // namespace netbox
