@@ -18,6 +18,8 @@ api::Handler list_tags, get_tag;
 // writes.cpp: of one object, or of an array of them
 api::Handler create_prefixes, update_prefixes, delete_prefixes, take_available_prefixes;
 api::Handler create_addresses, update_addresses, delete_addresses, take_available_ips;
+// vrf_writes.cpp
+api::Handler create_vrfs, update_vrfs, delete_vrfs;
 
 // The number in the path; 0, which no object has, where there is none.
 inline std::uint64_t id_of(const api::Call& call) {

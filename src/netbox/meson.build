@@ -1,4 +1,4 @@
 netbox_lib = static_library('netbox', 'filter.cpp', 'form.cpp', 'lists.cpp', 'objects.cpp',
   'page.cpp', 'reads.cpp', 'route.cpp', 'tags.cpp', 'writes.cpp', 'references.cpp',
-  dependencies: [usual, api])
+  'item.cpp', 'vrf_writes.cpp', dependencies: [usual, api])
 netbox = declare_dependency(link_with: netbox_lib, dependencies: api)

@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
+#include "netbox/references.hpp"
 #include "netbox/tags.hpp"
 
 namespace netbox {
@@ -27,6 +28,12 @@ std::optional<int> parse_length(std::string_view text, ipam::Family family) {
   const auto length = api::parse_whole_number(text);
   if (!length || *length > static_cast<unsigned>(ipam::bits_of(family))) return std::nullopt;
   return static_cast<int>(*length);
+}
+
+json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
+                              ipam::LabelKind kind, const ipam::Metadata& metadata) {
+  const std::string* const name = ipam::find_value(metadata, ipam::to_string(kind));
+  return name != nullptr ? nested_label(state, base_url, kind, *name) : json::value();
 }
 
 }  // namespace
@@ -65,7 +72,21 @@ AddressFields::AddressFields(const ipam::Allocation& allocation) {
     if (key == "status") status = find_choice(address_statuses, value);
     if (key == "role") role = find_choice(address_roles, value);
     if (key == "prefix_length") prefix_length = parse_length(value, allocation.first.family);
+    if (key == final_dot_key) has_final_dot = value == "true";
   }
+}
+
+bool is_wildcard_name(std::string_view name) {
+  return (name == "*" || name.starts_with("*.")) && name.size() <= ipam::hostname_bytes_max &&
+         !api::check_hostname("dns_name", name.substr(1));
+}
+
+std::string dns_name_of(const ipam::Allocation& allocation) {
+  if (!allocation.hostname.empty())
+    return base::lower_case(allocation.hostname) +
+           (AddressFields(allocation).has_final_dot ? "." : "");
+  if (!allocation.extras || !is_wildcard_name(allocation.extras->name)) return "";
+  return base::lower_case(allocation.extras->name);
 }
 
 std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
@@ -80,6 +101,7 @@ Display::Display(const api::Call& call)
     : caller_(call.caller),
       base_url_(api::base_url(call.request)),
       fields_(call.query.text("fields").value_or("")) {
+  if (const auto omit = call.query.text("omit")) omitted_ = fmt::format(",{},", *omit);
   const std::string brief = base::lower_case(call.query.text("brief").value_or(""));
   is_brief_ = !brief.empty() && brief != "0" && brief != "false";
 }
@@ -100,8 +122,9 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
   object["family"] = shown(network.prefix.base.family);
   object["prefix"] = text;
   object["vrf"] = nested_vrf(vrf);
-  for (const char* name : {"scope_type", "scope_id", "scope", "tenant", "vlan", "role"})
-    object[name] = nullptr;
+  add_site_and_vlan(state, object, network);
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    object[ipam::to_string(kind)] = label_in_metadata(state, base_url_, kind, extras.metadata);
   object["status"] = shown(find_choice(prefix_statuses, ipam::to_string(extras.status)));
   object["is_pool"] = extras.is_pool;
   const auto mark = extras.metadata.find("mark_utilized");
@@ -110,7 +133,7 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
   object["mark_utilized"] = is_marked;
   object["description"] = network.description;
   object["comments"] = extras.comments;
-  add_labels(object, network.tags, extras.metadata);
+  add_labels(state, object, network.tags, extras.metadata);
   object["created"] = ipam::to_rfc3339(network.created_at);
   object["last_updated"] = ipam::to_rfc3339(network.updated_at);
   std::size_t children = state.network_count_within(network.vrf, network.prefix);
@@ -128,17 +151,17 @@ json::object Display::address(const ipam::StateMachine& state,
                               const ipam::Allocation& allocation) const {
   // The network may be gone if this is a replay and the history no longer has it.
   const ipam::Network* const network = caller_.network(state, allocation.network_id);
-  return address(allocation, network, network ? state.vrf(network->vrf) : nullptr);
+  return address(state, allocation, network, network ? state.vrf(network->vrf) : nullptr);
 }
 
 json::object Display::address(const ipam::PinnedView& plan,
                               const ipam::Allocation& allocation) const {
   const ipam::Network* const network = plan.network(allocation.network_id);
-  return address(allocation, network, plan.vrf(network->vrf));
+  return address(plan.current(), allocation, network, plan.vrf(network->vrf));
 }
 
-json::object Display::address(const ipam::Allocation& allocation, const ipam::Network* network,
-                              const ipam::Vrf* vrf) const {
+json::object Display::address(const ipam::StateMachine& state, const ipam::Allocation& allocation,
+                              const ipam::Network* network, const ipam::Vrf* vrf) const {
   const AddressFields fields(allocation);
   const int length = network ? network->prefix.length : ipam::bits_of(allocation.first.family);
   const std::string text = fmt::format("{}/{}", ipam::to_string(allocation.first),
@@ -147,20 +170,22 @@ json::object Display::address(const ipam::Allocation& allocation, const ipam::Ne
   if (fields.status) extras.metadata.erase("status");
   if (fields.role) extras.metadata.erase("role");
   if (fields.prefix_length) extras.metadata.erase("prefix_length");
+  if (fields.has_final_dot) extras.metadata.erase(final_dot_key);
   json::object object = head("ipam/ip-addresses", allocation.id.value(), text);
   object["family"] = shown(allocation.first.family);
   object["address"] = text;
   object["vrf"] = nested_vrf(vrf);
   object["status"] = shown(fields.status ? fields.status : &address_statuses[0]);
   object["role"] = shown(fields.role);
-  for (const char* name : {"tenant", "assigned_object_type", "assigned_object_id",
-                           "assigned_object", "nat_inside"})
+  object["tenant"] = label_in_metadata(state, base_url_, ipam::LabelKind::tenant, extras.metadata);
+  for (const char* name :
+       {"assigned_object_type", "assigned_object_id", "assigned_object", "nat_inside"})
     object[name] = nullptr;
   object["nat_outside"] = json::array();
-  object["dns_name"] = base::lower_case(allocation.hostname);
+  object["dns_name"] = dns_name_of(allocation);
   object["description"] = allocation.description;
   object["comments"] = extras.comments;
-  add_labels(object, allocation.tags, extras.metadata);
+  add_labels(state, object, allocation.tags, extras.metadata);
   for (const char* name : {"created", "last_updated"})
     object[name] = ipam::to_rfc3339(allocation.allocated_at);
   return selected(std::move(object), "id,url,display,family,address,description");
@@ -172,7 +197,7 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
   object["enforce_unique"] = true;
   object["comments"] = "";
   for (const char* name : {"import_targets", "export_targets"}) object[name] = json::array();
-  add_labels(object, {}, {});
+  add_labels(state, object, {}, {});
   object["created"] = ipam::to_rfc3339(vrf.created_at);
   object["last_updated"] = ipam::to_rfc3339(vrf.updated_at);
   object["prefix_count"] = state.network_count_in(vrf.id);
@@ -208,18 +233,44 @@ json::object Display::nested_tag(const std::string& name) const {
   return object;
 }
 
-void Display::add_labels(json::object& object, const std::vector<std::string>& tags,
+void Display::add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
+                                const ipam::Network& network) const {
+  const ipam::Metadata& metadata = ipam::metadata_of(network);
+  const json::value site = label_in_metadata(state, base_url_, ipam::LabelKind::site, metadata);
+  object["scope_type"] = site.is_null() ? json::value() : json::value("dcim.site");
+  object["scope_id"] = site.is_null() ? json::value() : site.at("id");
+  object["scope"] = site;
+  object["site"] = site;  // Clients for NetBox 4.1 and earlier use this field.
+  const ipam::Vlan* const vlan = state.catalog().vlan_of(network);
+  if (vlan == nullptr || !vlan->is_implicit || !caller_.is_limited()) {
+    object["vlan"] = nested_vlan(base_url_, vlan);
+    return;
+  }
+  // The stored name of an implicit VLAN may come from a network in another VRF.
+  ipam::Vlan own = *vlan;
+  const std::string* const name = ipam::find_value(metadata, ipam::vlan_name_key);
+  own.name = name != nullptr ? *name : "";
+  object["vlan"] = nested_vlan(base_url_, &own);
+}
+
+void Display::add_labels(const ipam::StateMachine& state, json::object& object,
+                         const std::vector<std::string>& tags,
                          const ipam::Metadata& metadata) const {
   json::array& list = object["tags"].emplace_array();
-  for (const std::string& name : tags) list.push_back(nested_tag(name));
+  for (const std::string& name : tags)
+    list.push_back(nested_label(state, base_url_, ipam::LabelKind::tag, name));
   json::object& custom = object["custom_fields"].emplace_object();
   for (const auto& [key, value] : metadata) custom[key] = value;
 }
 
 json::object Display::selected(json::object object, std::string_view brief) const {
   std::string_view names = fields_.empty() && is_brief_ ? brief : std::string_view(fields_);
-  if (names.empty()) return object;
+  if (names.empty() && omitted_.empty()) return object;
   json::object some;
+  if (names.empty())
+    for (auto& field : object)
+      if (omitted_.find(fmt::format(",{},", std::string_view(field.key()))) == std::string::npos)
+        some[field.key()] = std::move(field.value());
   while (!names.empty()) {
     const std::string_view name = names.substr(0, names.find(','));
     names.remove_prefix(std::min(names.size(), name.size() + 1));

@@ -49,13 +49,21 @@ struct AddressFields {
   const Choice* status = nullptr;    // none: active
   const Choice* role = nullptr;
   std::optional<int> prefix_length;  // none: that of its network
+  bool has_final_dot = false;        // The DNS name was given with a dot at its end.
 };
+inline constexpr const char* final_dot_key = "dns_name_final_dot";
+
+// A name such as *.apps.example.com is not a hostname. Like an import, this API stores it as the
+// allocation's `name`.
+bool is_wildcard_name(std::string_view name);
+// Returns the field `dns_name` in lower case: the hostname with its final dot, or a wildcard name.
+std::string dns_name_of(const ipam::Allocation& allocation);
 
 // An active allocation of one address that the caller may see: blocks are no IP addresses.
 std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
                                              const api::Caller& caller, std::uint64_t id);
 
-// Shows objects as one request wants them: its URL, `brief` and `fields`.
+// Shows objects as one request wants them: its URL, `brief`, `fields` and `omit`.
 class Display {
  public:
   explicit Display(const api::Call& call);
@@ -72,18 +80,21 @@ class Display {
  private:
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network,
                       const ipam::Vrf* vrf) const;
-  json::object address(const ipam::Allocation& allocation, const ipam::Network* network,
-                       const ipam::Vrf* vrf) const;
+  json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation,
+                       const ipam::Network* network, const ipam::Vrf* vrf) const;
   json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
   json::object nested_tag(const std::string& name) const;
-  void add_labels(json::object& object, const std::vector<std::string>& tags,
-                  const ipam::Metadata& metadata) const;
+  void add_labels(const ipam::StateMachine& state, json::object& object,
+                  const std::vector<std::string>& tags, const ipam::Metadata& metadata) const;
+  void add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
+                         const ipam::Network& network) const;
   json::object selected(json::object object, std::string_view brief) const;
 
   api::Caller caller_;
   std::string base_url_;
   std::string fields_;  // with commas between them; empty: all
+  std::string omitted_;  // The fields to leave out, with a comma before and after each.
   bool is_brief_ = false;
 };
 

@@ -1,6 +1,7 @@
 // Reads that take one step: a single object, or the free space in a prefix.
 #include <fmt/format.h>
 
+#include "api/core/render.hpp"
 #include "netbox/handlers.hpp"
 #include "netbox/page.hpp"
 
@@ -13,6 +14,7 @@ using FindFree = std::vector<std::string>(const ipam::StateMachine&, const ipam:
 std::vector<std::string> free_ips(const ipam::StateMachine& state, const ipam::Network& network,
                                   std::size_t limit) {
   std::vector<std::string> texts;
+  if (!ipam::hands_out_addresses(network.status())) return texts;
   for (const ipam::Address& address : state.free_addresses(network.id, limit))
     texts.push_back(fmt::format("{}/{}", ipam::to_string(address), network.prefix.length));
   return texts;
@@ -21,6 +23,7 @@ std::vector<std::string> free_ips(const ipam::StateMachine& state, const ipam::N
 std::vector<std::string> free_prefixes(const ipam::StateMachine& state,
                                        const ipam::Network& network, std::size_t limit) {
   std::vector<std::string> texts;
+  if (!ipam::hands_out_blocks(network.status())) return texts;
   for (const ipam::Prefix& block : state.free_blocks(network.id, std::nullopt, limit))
     texts.push_back(ipam::to_string(block));
   return texts;
@@ -58,7 +61,8 @@ api::Body get_prefix(const api::Call& call) {
   auto render = [id = id_of(call), caller = call.caller,
                  display = Display(call)](const ipam::StateMachine& state) {
     const ipam::Network* const network = caller.network(state, ipam::NetworkId(id));
-    return network ? answer(200, display.prefix(state, *network)) : not_found("prefix", id);
+    if (network == nullptr) return not_found("prefix", id);
+    return api::with_entity_tag(answer(200, display.prefix(state, *network)), network->revision);
   };
   return api::Read{call.consistency, std::move(render)};
 }
@@ -67,7 +71,8 @@ api::Body get_address(const api::Call& call) {
   auto render = [id = id_of(call), caller = call.caller,
                  display = Display(call)](const ipam::StateMachine& state) {
     const auto held = find_address(state, caller, id);
-    return held ? answer(200, display.address(state, *held)) : not_found("IP address", id);
+    if (!held) return not_found("IP address", id);
+    return api::with_entity_tag(answer(200, display.address(state, *held)), held->revision);
   };
   return api::Read{call.consistency, std::move(render)};
 }
@@ -77,7 +82,7 @@ api::Body get_vrf(const api::Call& call) {
                  display = Display(call)](const ipam::StateMachine& state) {
     const ipam::Vrf* const vrf = state.vrf(id);
     if (!vrf || id == ipam::vrf_default || !caller.may_see(id)) return not_found("VRF", id.value());
-    return answer(200, display.vrf(state, *vrf));
+    return api::with_entity_tag(answer(200, display.vrf(state, *vrf)), vrf->revision);
   };
   return api::Read{call.consistency, std::move(render)};
 }

@@ -64,11 +64,12 @@ api::Body describe_ranges(const api::Call&) {
   return describe({{"status", described(range_statuses)}});
 }
 
+constexpr api::Access vrf_editors{ipam::Role::editor, false};
 constexpr api::Access viewers{ipam::Role::viewer, true};
 constexpr api::Access editors{ipam::Role::editor, true};
 
 constexpr api::Route object_route(std::string_view pattern, api::Handler* handler) {
-  return {Method::get, pattern, handler, viewers, true, {"brief", "fields"}};
+  return {Method::get, pattern, handler, viewers, true, {"brief", "fields", "omit"}};
 }
 
 constexpr api::Route list_route(std::string_view pattern, api::Handler* handler,
@@ -145,6 +146,12 @@ const api::Route routes[] = {
     list_route("/extras/custom-fields", list_custom_fields, {"name"}),
     object_route("/extras/custom-fields/{id}", get_custom_field),
     list_route("/ipam/vrfs", list_vrfs, {"name", "q", "id"}),
+    {Method::post, "/ipam/vrfs", create_vrfs, vrf_editors},
+    {Method::patch, "/ipam/vrfs", update_vrfs, vrf_editors},
+    {Method::delete_, "/ipam/vrfs", delete_vrfs, vrf_editors},
+    {Method::put, "/ipam/vrfs/{id}", update_vrfs, vrf_editors},
+    {Method::patch, "/ipam/vrfs/{id}", update_vrfs, vrf_editors},
+    {Method::delete_, "/ipam/vrfs/{id}", delete_vrfs, vrf_editors},
     object_route("/ipam/vrfs/{id}", get_vrf),
     list_route("/extras/tags", list_tags, {"name", "slug", "id"}),
     object_route("/extras/tags/{id}", get_tag),

@@ -9,8 +9,8 @@
 #include "api/core/error_wording.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
-#include "netbox/form.hpp"
 #include "netbox/handlers.hpp"
+#include "netbox/item.hpp"
 #include "netbox/page.hpp"
 
 namespace netbox {
@@ -20,38 +20,6 @@ namespace {
 constexpr std::size_t objects_bytes_max = 1 << 20;
 // From it on an operation can refer to a carved network, and a parent takes over addresses.
 constexpr ipam::CommandVersion version_of_netbox = 2;
-
-// One object of a request on its way into operations.
-struct Item {
-  const ipam::StateMachine& state;
-  ipam::CommandVersion version;
-  const api::Caller& caller;
-  std::vector<ipam::Operation>& operations;  // of the whole request
-  Form form;
-  std::uint64_t id;  // of the path, or of the element
-  bool is_partial;   // PATCH
-  std::optional<http::Response> refusal = {};
-
-  void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
-  const ipam::Network* network() {
-    const ipam::Network* const found = caller.network(state, ipam::NetworkId(id));
-    if (found == nullptr) refusal = not_found("prefix", id);
-    return found;
-  }
-  std::optional<std::string> required(std::string_view name) {
-    auto text = form.text(name);
-    if (!text && !is_partial) form.complain(name, "is required");
-    return text;
-  }
-  // A field of NetBox that is kept in the metadata; an empty value takes it out.
-  void keep(ipam::MetadataPatch& patch, const std::string& key, const std::string& value) {
-    std::optional<std::string>& entry = patch.entries[key];
-    if (value.empty()) return;
-    if (entry) form.complain("custom_fields", key +
-        " is reserved for the NetBox field of that name: choose another name");
-    entry = value;
-  }
-};
 
 // ---- prefixes ----
 
@@ -64,17 +32,20 @@ std::optional<ipam::Prefix> read_prefix(Item& item) {
   return std::nullopt;
 }
 
-ipam::UpdateNetwork read_prefix_fields(Item& item) {
+ipam::UpdateNetwork read_prefix_fields(Item& item, const ipam::Network& before) {
   Form& form = item.form;
   ipam::UpdateNetwork fields{.id = ipam::NetworkId(item.id)};
   fields.description = form.text("description");
   fields.comments = form.text("comments", ipam::comments_bytes_max);
-  fields.tags = form.tags(item.state, item.caller);
+  fields.tags = item.tags(before.tags, before.revision);
   fields.status = ipam::parse_network_status(form.choice("status", prefix_statuses).value_or(""));
   fields.is_pool = form.boolean("is_pool");
   fields.metadata = form.custom_fields();
   if (const auto is_marked = form.boolean("mark_utilized"))
     item.keep(*fields.metadata, "mark_utilized", *is_marked ? "true" : "");
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    item.read_label(kind, ipam::metadata_of(before), *fields.metadata);
+  item.read_site_and_vlan(before, fields);
   return fields;
 }
 
@@ -82,7 +53,7 @@ void create_prefix(Item& item) {
   ipam::CreateNetwork command;
   command.prefix = read_prefix(item).value_or(ipam::Prefix());
   command.vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
-  const ipam::UpdateNetwork fields = read_prefix_fields(item);
+  const ipam::UpdateNetwork fields = read_prefix_fields(item, {});
   command.description = fields.description.value_or("");
   if (fields.tags) command.tags = *fields.tags;
   ipam::NetworkExtras extras;
@@ -91,13 +62,14 @@ void create_prefix(Item& item) {
   extras.comments = fields.comments.value_or("");
   extras.metadata = ipam::patched({}, *fields.metadata);
   command.extras = std::move(extras);
+  command.vlan = fields.vlan;
   item.add(std::move(command));
 }
 
 void update_prefix(Item& item) {
   const ipam::Network* const network = item.network();
   if (network == nullptr) return;
-  ipam::UpdateNetwork command = read_prefix_fields(item);
+  ipam::UpdateNetwork command = read_prefix_fields(item, *network);
   if (const auto prefix = read_prefix(item); prefix != network->prefix) command.prefix = prefix;
   if (const auto vrf = item.form.vrf(item.state, item.caller); vrf && *vrf != network->vrf)
     command.vrf = *vrf;
@@ -134,7 +106,11 @@ void take_prefix(Item& item) {
                                             *length, ipam::to_string(parent->prefix)));
     return;
   }
-  ipam::UpdateNetwork fields = read_prefix_fields(item);
+  ipam::UpdateNetwork fields = read_prefix_fields(item, {});
+  // A subnet inherits these keys from its parent, but NetBox's clients expect only what they sent.
+  for (const std::string_view key : {ipam::site_key, ipam::tenant_key})
+    if (ipam::find_value(ipam::metadata_of(*parent), key) != nullptr)
+      fields.metadata->entries.try_emplace(std::string(key));
   ipam::CarveNetworks carve;
   carve.parent = parent->id;
   carve.prefix_length = static_cast<std::uint8_t>(*length);
@@ -156,20 +132,35 @@ std::optional<Interface> read_address(Item& item) {
   return address;
 }
 
+// Returns true if the name is a hostname with a final dot.
+bool put_dns_name(Form& form, const std::string& name, const ipam::Allocation& before,
+                  ipam::UpdateAllocation& fields) {
+  const std::string old_name = before.extras ? before.extras->name : "";
+  const bool had_wildcard = before.hostname.empty() && is_wildcard_name(old_name);
+  if (is_wildcard_name(name)) {
+    if (!old_name.empty() && !is_wildcard_name(old_name))
+      form.complain("dns_name", "a wildcard would replace the name of this allocation: remove the "
+                                "name with PATCH /api/v1/allocations/ID first");
+    fields.hostname = "";
+    fields.attributes[&ipam::AllocationExtras::name] = name;
+    return false;
+  }
+  form.complain("dns_name", api::check_hostname("dns_name", name));
+  fields.hostname = std::string(api::without_root(name));
+  if (had_wildcard) fields.attributes[&ipam::AllocationExtras::name] = "";
+  return fields.hostname != name;
+}
+
 // `length`: of its mask, where the request gives one.
 ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& before,
                                            const ipam::Network& network,
                                            std::optional<int> length) {
   Form& form = item.form;
   ipam::UpdateAllocation fields{.id = before.id};
-  if (const auto name = form.text("dns_name")) {
-    form.complain("dns_name", api::check_hostname("dns_name", *name));
-    fields.hostname = base::lower_case(api::without_root(*name));
-  }
   fields.description = form.text("description");
   fields.attributes[&ipam::AllocationExtras::comments] =
       form.text("comments", ipam::comments_bytes_max);
-  fields.tags = form.tags(item.state, item.caller);
+  fields.tags = item.tags(before.tags, before.revision);
   fields.metadata = form.custom_fields();
   const AddressFields had(before);
   // What somebody has of their own under such a key is neither taken out nor written over.
@@ -181,6 +172,11 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
                                                 "of the same name: set the custom field to null "
                                                 "first");
   };
+  if (const auto name = form.text("dns_name")) {
+    const bool has_dot = put_dns_name(form, base::lower_case(*name), before, fields);
+    if (has_dot || had.has_final_dot) keep(final_dot_key, has_dot ? "true" : "", had.has_final_dot);
+  }
+  item.read_label(ipam::LabelKind::tenant, ipam::metadata_of(before), *fields.metadata);
   if (const auto status = form.choice("status", address_statuses))
     keep("status", *status == "active" ? "" : *status, had.status != nullptr);
   if (const auto role = form.choice("role", address_roles))
@@ -200,6 +196,7 @@ void allocate(Item& item, const ipam::Network& network, std::optional<int> lengt
   command.description = fields.description.value_or("");
   if (fields.tags) command.tags = *fields.tags;
   options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
+  options.name = fields.attributes[&ipam::AllocationExtras::name].value_or("");
   options.metadata = ipam::patched({}, *fields.metadata);
   command.options = std::move(options);
   item.add(std::move(command));
@@ -268,11 +265,10 @@ std::string_view field_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::address_not_usable:
     case ipam::ErrorCode::address_in_quarantine: return "address";
     case ipam::ErrorCode::vrf_not_found: return "vrf";
+    case ipam::ErrorCode::vrf_exists: return "name";
     default: return {};
   }
 }
-
-using Translate = void(Item&);
 
 class Submission {
  public:
@@ -281,7 +277,7 @@ class Submission {
     if (!call.id.empty()) id_ = id_of(call);
   }
 
-  // The answer where the body is not what the route takes.
+  // Returns the response if the body is invalid or there is nothing to do.
   std::optional<http::Response> read(const http::Request& request) {
     json::value body = json::object();
     if (!request.body.empty() && !(id_ && method_ == http::Method::delete_)) {
@@ -297,8 +293,10 @@ class Submission {
     };
     if (method_ != http::Method::post && is_array_ == id_.has_value())
       return must_be(id_ ? "one object" : "an array of objects, each with its id");
-    if (objects_.empty() || objects_.size() > results_max)
-      return must_be(fmt::format("an array of 1 to {} objects", results_max));
+    if (objects_.size() > results_max)
+      return must_be(fmt::format("an array of at most {} objects", results_max));
+    if (objects_.empty())
+      return method_ == http::Method::delete_ ? api::no_content() : answer(status(), objects_);
     for (const json::value& object : objects_)
       if (!object.is_object()) return must_be("an object, or an array of objects");
     return std::nullopt;
@@ -318,9 +316,18 @@ class Submission {
       if (item.refusal) return item.refusal;
       if (method_ == http::Method::delete_) continue;
       if (const auto error = item.form.error()) return refused(i, *error);
+      if (version >= ipam::command_version_with_vlans || objects_.size() == 1)
+        operations.back().if_revision = item.if_revision;
     }
-    if (operations.size() == 1) command.body = std::move(operations.front().body);
-    else command.body = ipam::Transaction{std::move(operations)};
+    if (operations.size() != 1) {
+      command.body = ipam::Transaction{std::move(operations)};
+      return std::nullopt;
+    }
+    ipam::Operation& only = operations.front();
+    command.body = std::move(only.body);
+    has_if_match_ = command.precondition.has_value();
+    if (only.if_revision && !has_if_match_)
+      command.precondition = ipam::Precondition{{*only.if_revision}};
     return std::nullopt;
   }
 
@@ -331,21 +338,32 @@ class Submission {
     if (method_ == http::Method::delete_) return api::no_content();
     const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
     json::array all;
+    ipam::Revision revision;
     // A carved network is shown by the update that follows it.
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
-      if (const auto* network = std::get_if<ipam::NetworkView>(&one))
+      if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
         all.push_back(display_.prefix(plan, *network));
-      if (const auto* allocation = std::get_if<ipam::Allocation>(&one))
+        revision = network->revision;
+      } else if (const auto* allocation = std::get_if<ipam::Allocation>(&one)) {
         all.push_back(display_.address(plan, *allocation));
+        revision = allocation->revision;
+      } else if (const auto* vrf = std::get_if<ipam::VrfView>(&one)) {
+        all.push_back(display_.vrf(plan, *vrf));
+        revision = vrf->revision;
+      }
     }
-    const int status = method_ == http::Method::post ? 201 : 200;
-    if (is_array_ || all.empty()) return answer(status, std::move(all));
-    return answer(status, all.front());
+    if (is_array_ || all.empty()) return answer(status(), std::move(all));
+    return api::with_entity_tag(answer(status(), all.front()), revision);
   }
 
  private:
+  int status() const { return method_ == http::Method::post ? 201 : 200; }
+
   http::Response refused(const ipam::Error& error) const {
+    if (error.code == ipam::ErrorCode::precondition_failed && !has_if_match_)
+      return answer(409, json::object{{"detail", "another request changed the object at the same "
+                                                 "time, so nothing was changed: try again"}});
     std::string detail = api::detail_for_users(error);
     if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
     if (const std::string_view field = field_of(error.code); !field.empty())
@@ -380,13 +398,17 @@ class Submission {
   std::optional<std::uint64_t> id_;  // of the path
   json::array objects_;
   bool is_array_ = false;
+  bool has_if_match_ = false;
   const ipam::StateMachine* state_ = nullptr;  // from prepare() on
 };
 
-api::Body submit(const api::Call& call, Translate* translate) {
+}  // namespace
+
+api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody target) {
   const auto submission = std::make_shared<Submission>(call, translate);
   if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
   api::Write write;
+  if (!call.id.empty()) write.command.body = std::move(target);
   write.prepare = [submission](const ipam::StateMachine& state, ipam::CommandVersion version,
                                ipam::Command& command) {
     return submission->prepare(state, version, command);
@@ -400,15 +422,25 @@ api::Body submit(const api::Call& call, Translate* translate) {
   return write;
 }
 
-}  // namespace
-
 api::Body create_prefixes(const api::Call& call) { return submit(call, create_prefix); }
-api::Body update_prefixes(const api::Call& call) { return submit(call, update_prefix); }
-api::Body delete_prefixes(const api::Call& call) { return submit(call, delete_prefix); }
 api::Body take_available_prefixes(const api::Call& call) { return submit(call, take_prefix); }
 api::Body create_addresses(const api::Call& call) { return submit(call, create_address); }
-api::Body update_addresses(const api::Call& call) { return submit(call, update_address); }
-api::Body delete_addresses(const api::Call& call) { return submit(call, delete_address); }
 api::Body take_available_ips(const api::Call& call) { return submit(call, take_address); }
+
+api::Body update_prefixes(const api::Call& call) {
+  return submit(call, update_prefix, ipam::UpdateNetwork());
+}
+
+api::Body delete_prefixes(const api::Call& call) {
+  return submit(call, delete_prefix, ipam::DeleteNetwork());
+}
+
+api::Body update_addresses(const api::Call& call) {
+  return submit(call, update_address, ipam::UpdateAllocation());
+}
+
+api::Body delete_addresses(const api::Call& call) {
+  return submit(call, delete_address, ipam::Release());
+}
 
 }  // namespace netbox

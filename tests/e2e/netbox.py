@@ -69,6 +69,7 @@ def prefixes_keep_their_rules(own, box):
         'id': 1, 'url': box.url + '/ipam/prefixes/1/', 'display': '10.0.0.0/24',
         'family': {'value': 4, 'label': 'IPv4'}, 'prefix': '10.0.0.0/24', 'vrf': None,
         'scope_type': None, 'scope_id': None, 'scope': None, 'tenant': None, 'vlan': None,
+        'site': None,
         'status': {'value': 'active', 'label': 'Active'}, 'role': None, 'is_pool': False,
         'mark_utilized': False, 'description': '', 'comments': '', 'tags': [], 'custom_fields': {},
         'created': own.get('/networks/net-1').json()['created_at'], 'last_updated': made['created'],
@@ -152,7 +153,7 @@ def what_is_free_is_handed_out(box):
     check_equal(column(box.post(ips, [{'address': '1.1.1.1/8'}, {'prefix_length': 32}])),
                 ['10.0.0.7/24', '10.0.0.8/32'], 'an array')
     box.refuses('prefix_length', 'POST', ips, {'prefix_length': 16})
-    for body in ([], [{}] * 1001, [1], b'{'):
+    for body in ([{}] * 1001, [1], b'{'):
         box(400, 'POST', ips, body)
     check({'family': 4, 'prefix': '10.0.0.64/26', 'vrf': None} in box.get(blocks), 'free blocks')
     box.refuses('prefix_length', 'POST', blocks, {}, 'required')
@@ -179,7 +180,6 @@ def netbox_objects_and_their_rules(env):
     has(box.get(VRFS + '2/'), name='blue', prefix_count=1)
     for path in (VRFS + '1/', TAGS + '1/', '/dcim/sites/', '/ipam/ip-ranges/1/available-ips/'):
         check_equal(list(box(404, 'GET', path)), ['detail'], path)
-    box(405, 'POST', VRFS, {'name': 'red'})
     tag, = box(200, 'PATCH', PREFIXES + '1/', {'tags': [{'name': 'Web Tier'}]})['tags']
     has(tag, name='Web Tier', slug='web-tier', color='9e9e9e')
     check_equal(box.get(f'{TAGS}{tag["id"]}/'), tag, 'a tag')
@@ -382,8 +382,13 @@ def netbox_demo_data_is_read_as_it_was(env):
         # Aggregates are prefixes here.
         around = sum(not fields['vrf'] and ipaddress.ip_network(fields['prefix']).subnet_of(one)
                      for one in aggregates)
-        has(read(PREFIXES, 'prefix', fields, 'is_pool', 'mark_utilized'), custom_fields=custom,
-            children=fields['_children'], _depth=fields['_depth'] + around)
+        found = read(PREFIXES, 'prefix', fields, 'is_pool', 'mark_utilized')
+        has(found, custom_fields=custom, children=fields['_children'],
+            _depth=fields['_depth'] + around)
+        for key in ('tenant', 'role', 'site'):
+            check_equal(found[key] and found[key]['name'], custom.get(key), f'{key} of {found}')
+        check_equal(found['vlan'] and (found['vlan']['vid'], found['vlan']['name']),
+                    vlan and (vlan['vid'], vlan['name']), f'VLAN of {found}')
     for fields in of['ipam.ipaddress'].values():
         has(read(ADDRESSES, 'address', fields, 'dns_name', 'tenant', 'nat_inside'),
             role=fields['role'] or None, custom_fields=fields['custom_field_data'])

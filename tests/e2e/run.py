@@ -30,6 +30,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'dns_sync', 'dns_faults', 'dns_guide', 'observations', 'observation_commands',
            'scanning',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
+           'netbox_objects',
            'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
 
 # What no change may break for anybody: scripts/test.sh runs these.
