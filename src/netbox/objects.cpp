@@ -122,9 +122,10 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
   object["family"] = shown(network.prefix.base.family);
   object["prefix"] = text;
   object["vrf"] = nested_vrf(vrf);
-  add_site_and_vlan(state, object, network);
+  const ipam::StateMachine& records = with_catalog(state);
+  add_site_and_vlan(records, object, network);
   for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
-    object[ipam::to_string(kind)] = label_in_metadata(state, base_url_, kind, extras.metadata);
+    object[ipam::to_string(kind)] = label_in_metadata(records, base_url_, kind, extras.metadata);
   object["status"] = shown(find_choice(prefix_statuses, ipam::to_string(extras.status)));
   object["is_pool"] = extras.is_pool;
   const auto mark = extras.metadata.find("mark_utilized");
@@ -177,7 +178,8 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
   object["vrf"] = nested_vrf(vrf);
   object["status"] = shown(fields.status ? fields.status : &address_statuses[0]);
   object["role"] = shown(fields.role);
-  object["tenant"] = label_in_metadata(state, base_url_, ipam::LabelKind::tenant, extras.metadata);
+  object["tenant"] =
+      label_in_metadata(with_catalog(state), base_url_, ipam::LabelKind::tenant, extras.metadata);
   for (const char* name :
        {"assigned_object_type", "assigned_object_id", "assigned_object", "nat_inside"})
     object[name] = nullptr;
@@ -258,7 +260,7 @@ void Display::add_labels(const ipam::StateMachine& state, json::object& object,
                          const ipam::Metadata& metadata) const {
   json::array& list = object["tags"].emplace_array();
   for (const std::string& name : tags)
-    list.push_back(nested_label(state, base_url_, ipam::LabelKind::tag, name));
+    list.push_back(nested_label(with_catalog(state), base_url_, ipam::LabelKind::tag, name));
   json::object& custom = object["custom_fields"].emplace_object();
   for (const auto& [key, value] : metadata) custom[key] = value;
 }

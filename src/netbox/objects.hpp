@@ -67,6 +67,8 @@ std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
 class Display {
  public:
   explicit Display(const api::Call& call);
+  // Takes labels and VLANs from this state from now on, because a past plan has none.
+  void use_catalog_of(const ipam::StateMachine& state) { catalog_state_ = &state; }
 
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network) const;
   json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation) const;
@@ -91,6 +93,11 @@ class Display {
                          const ipam::Network& network) const;
   json::object selected(json::object object, std::string_view brief) const;
 
+  const ipam::StateMachine& with_catalog(const ipam::StateMachine& state) const {
+    return catalog_state_ != nullptr ? *catalog_state_ : state;
+  }
+
+  const ipam::StateMachine* catalog_state_ = nullptr;
   api::Caller caller_;
   std::string base_url_;
   std::string fields_;  // with commas between them; empty: all

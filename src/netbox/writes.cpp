@@ -305,6 +305,7 @@ class Submission {
   std::optional<http::Response> prepare(const ipam::StateMachine& state,
                                         ipam::CommandVersion version, ipam::Command& command) {
     state_ = &state;
+    display_.use_catalog_of(state);
     std::vector<ipam::Operation> operations;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
@@ -394,7 +395,7 @@ class Submission {
   Translate* const translate_;
   const http::Method method_;
   const api::Caller caller_;
-  const Display display_;
+  Display display_;
   std::optional<std::uint64_t> id_;  // of the path
   json::array objects_;
   bool is_array_ = false;

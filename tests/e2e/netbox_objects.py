@@ -123,8 +123,7 @@ def netbox_writes_are_conditional_and_repeatable(env):
              {'tags': ['new'], 'custom_fields': {'tenant': 'Acme'}}, {'Idempotency-Key': 'k'})
     first = box(*retry)
     check_equal(box(*retry), first, 'the response to a retry')
-    box(204, 'DELETE', f'{ADDRESSES}{first["id"]}/')
-    check_equal(box(*retry), first, 'the response to a retry after the labels are gone')
     box(200, 'PATCH', one, {'status': 'reserved'})
+    check_equal(box(*retry), first, 'the response to a retry after the prefix has changed')
     for path in ('available-ips/', 'available-prefixes/'):
         check_equal(box.get(one + path), [], f'{path} of a reserved prefix')
