@@ -134,6 +134,7 @@ bool Filter::admits(const ipam::Allocation& allocation, const ipam::Network& net
   const ipam::Address& own = allocation.first;
   const AddressFields fields(allocation);
   const int length = fields.prefix_length.value_or(network.prefix.length);
+  const std::string dns_name = dns_name_of(allocation);
   const auto begins_address = [&](const std::string& text) {
     return fmt::format("{}/{}", ipam::to_string(own), length).starts_with(text);
   };
@@ -143,13 +144,13 @@ bool Filter::admits(const ipam::Allocation& allocation, const ipam::Network& net
                            .tags = allocation.tags,
                            .metadata = ipam::metadata_of(allocation),
                            .description = allocation.description,
-                           .name = allocation.hostname,
+                           .name = dns_name,
                            .status = fields.status ? fields.status->value : "active",
                            .address_role = fields.role ? fields.role->value : "",
                            .vrf = network.vrf,
                            .family = own.family,
                            .mask_length = length}) &&
-         (api::any(searches, begins_address) || finds_in(allocation.hostname) ||
+         (api::any(searches, begins_address) || finds_in(dns_name) ||
           finds_in(allocation.description));
 }
 

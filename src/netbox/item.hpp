@@ -32,6 +32,11 @@ struct Item {
   void read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork& fields);
 };
 
+// Reads the fields of a new address, and adds the operation that allocates it. `length` is the
+// prefix length that the request gives it.
+void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
+              ipam::AllocateOptions options);
+
 // Translates each object of the request, and submits the operations as one command. `target` is
 // the kind of command that a request for a single object becomes, which lets If-Match be checked.
 using Translate = void(Item&);

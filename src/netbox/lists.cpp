@@ -10,7 +10,6 @@
 #include "netbox/filter.hpp"
 #include "netbox/handlers.hpp"
 #include "netbox/page.hpp"
-#include "netbox/ranges.hpp"
 
 namespace netbox {
 namespace {
@@ -198,13 +197,13 @@ class List : public Walk {
     if (listed_ == Listed::prefixes) {
       if (counts(network.id.value())) show(display_.prefix(*plan_, network));
     } else if (is_aggregate(network, plan_->context(network)) && counts(network.id.value())) {
-      show(shown_aggregate(display_, plan_->current(), network));
+      show(display_.aggregate(plan_->current(), network));
     }
   }
   void offer(const ipam::Reservation& range) { offer(range, *plan_->network(range.network_id)); }
   void offer(const ipam::Reservation& range, const ipam::Network& network) {
     if (caller_.may_see(network.vrf) && filter_.admits(range, network) && counts(range.id.value()))
-      show(shown_range(display_, plan_->current(), range, &network, plan_->vrf(network.vrf)));
+      show(display_.range(plan_->current(), range, &network, plan_->vrf(network.vrf)));
   }
   void offer(const ipam::Allocation& held) { offer(held, *plan_->network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {

@@ -1,4 +1,6 @@
 netbox_lib = static_library('netbox', 'filter.cpp', 'form.cpp', 'lists.cpp', 'objects.cpp',
   'page.cpp', 'reads.cpp', 'route.cpp', 'tags.cpp', 'writes.cpp', 'references.cpp',
-  'item.cpp', 'vrf_writes.cpp', dependencies: [usual, api])
+  'item.cpp', 'vrf_writes.cpp',
+  'condition.cpp', 'ranges.cpp', 'range_addresses.cpp', 'aggregates.cpp', 'custom_fields.cpp',
+  dependencies: [usual, api])
 netbox = declare_dependency(link_with: netbox_lib, dependencies: api)

@@ -14,6 +14,14 @@
 namespace netbox {
 namespace {
 
+std::optional<int> parse_length(std::string_view text, ipam::Family family) {
+  const auto length = api::parse_whole_number(text);
+  if (!length || *length > static_cast<unsigned>(ipam::bits_of(family))) return std::nullopt;
+  return static_cast<int>(*length);
+}
+
+}  // namespace
+
 json::value shown(const Choice* choice) {
   if (choice == nullptr) return nullptr;
   return json::object{{"value", choice->value}, {"label", choice->label}};
@@ -24,19 +32,11 @@ json::object shown(ipam::Family family) {
           {"label", family == ipam::Family::ipv4 ? "IPv4" : "IPv6"}};
 }
 
-std::optional<int> parse_length(std::string_view text, ipam::Family family) {
-  const auto length = api::parse_whole_number(text);
-  if (!length || *length > static_cast<unsigned>(ipam::bits_of(family))) return std::nullopt;
-  return static_cast<int>(*length);
-}
-
 json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
                               ipam::LabelKind kind, const ipam::Metadata& metadata) {
   const std::string* const name = ipam::find_value(metadata, ipam::to_string(kind));
   return name != nullptr ? nested_label(state, base_url, kind, *name) : json::value();
 }
-
-}  // namespace
 
 const Choice* find_choice(Choices choices, std::string_view value) {
   for (const Choice& choice : choices)

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "api/core/handlers.hpp"
+#include "ipam/model/label.hpp"
 
 namespace netbox {
 
@@ -30,6 +31,12 @@ inline constexpr Choice address_roles[] = {
     {"vrrp", "VRRP"},         {"hsrp", "HSRP"},           {"glbp", "GLBP"},       {"carp", "CARP"}};
 const Choice* find_choice(Choices choices, std::string_view value);  // in whatever case
 std::string must_be_one_of(Choices choices);                         // "must be one of a, b"
+
+// These render the value of one field. An absent choice or label is null.
+json::value shown(const Choice* choice);
+json::object shown(ipam::Family family);
+json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
+                              ipam::LabelKind kind, const ipam::Metadata& metadata);
 
 // 10.0.0.5/24, or 10.0.0.5.
 struct Interface {
@@ -78,6 +85,12 @@ class Display {
   json::object vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const;
   json::object tag(const std::string& name) const;
   json::value nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const;
+  // These are defined in ranges.cpp, aggregates.cpp and custom_fields.cpp.
+  json::object range(const ipam::StateMachine& state, const ipam::Reservation& range) const;
+  json::object range(const ipam::StateMachine& state, const ipam::Reservation& range,
+                     const ipam::Network* network, const ipam::Vrf* vrf) const;
+  json::object aggregate(const ipam::StateMachine& state, const ipam::Network& network) const;
+  json::object custom_field(std::uint64_t id, const std::string& name) const;
 
  private:
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network,

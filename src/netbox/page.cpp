@@ -25,7 +25,7 @@ base::Result<std::uint64_t, http::Response> read_number(const api::Query& query,
 
 bool is_page_parameter(std::string_view name) {
   return name == "limit" || name == "offset" || name == "start" || name == "brief" ||
-         name == "fields" || name == "consistency";
+         name == "fields" || name == "omit" || name == "consistency";
 }
 
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,

@@ -76,7 +76,7 @@ constexpr api::Route list_route(std::string_view pattern, api::Handler* handler,
                                 const decltype(api::Route::filters)& filters) {
   api::Route list{Method::get, pattern, handler, viewers, true, {}, filters};
   std::size_t count = 0;
-  for (const char* name : {"limit", "offset", "start", "brief", "fields"})
+  for (const char* name : {"limit", "offset", "start", "brief", "fields", "omit"})
     list.parameters[count++] = name;
   for (const std::string_view& name : filters) list.parameters[count++] = name;
   return list;
@@ -145,7 +145,7 @@ const api::Route routes[] = {
     object_route("/ipam/aggregates/{id}", get_aggregate),
     list_route("/extras/custom-fields", list_custom_fields, {"name"}),
     object_route("/extras/custom-fields/{id}", get_custom_field),
-    list_route("/ipam/vrfs", list_vrfs, {"name", "q", "id"}),
+    filtered_route("/ipam/vrfs", list_vrfs, {"name", "description", "q", "id"}),
     {Method::post, "/ipam/vrfs", create_vrfs, vrf_editors},
     {Method::patch, "/ipam/vrfs", update_vrfs, vrf_editors},
     {Method::delete_, "/ipam/vrfs", delete_vrfs, vrf_editors},

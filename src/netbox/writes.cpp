@@ -187,21 +187,6 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   return fields;
 }
 
-void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
-              ipam::AllocateOptions options) {
-  const ipam::UpdateAllocation fields = read_address_fields(item, {}, network, length);
-  ipam::Allocate command;
-  command.network = network.id;
-  command.hostname = fields.hostname.value_or("");
-  command.description = fields.description.value_or("");
-  if (fields.tags) command.tags = *fields.tags;
-  options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
-  options.name = fields.attributes[&ipam::AllocationExtras::name].value_or("");
-  options.metadata = ipam::patched({}, *fields.metadata);
-  command.options = std::move(options);
-  item.add(std::move(command));
-}
-
 void create_address(Item& item) {
   const auto given = read_address(item);
   const ipam::VrfId vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
@@ -264,6 +249,7 @@ std::string_view field_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::address_in_use:
     case ipam::ErrorCode::address_not_usable:
     case ipam::ErrorCode::address_in_quarantine: return "address";
+    case ipam::ErrorCode::reservation_overlaps: return "start_address";
     case ipam::ErrorCode::vrf_not_found: return "vrf";
     case ipam::ErrorCode::vrf_exists: return "name";
     default: return {};
@@ -349,6 +335,9 @@ class Submission {
       } else if (const auto* allocation = std::get_if<ipam::Allocation>(&one)) {
         all.push_back(display_.address(plan, *allocation));
         revision = allocation->revision;
+      } else if (const auto* range = std::get_if<ipam::Reservation>(&one)) {
+        all.push_back(display_.range(plan, *range));
+        revision = range->revision;
       } else if (const auto* vrf = std::get_if<ipam::VrfView>(&one)) {
         all.push_back(display_.vrf(plan, *vrf));
         revision = vrf->revision;
@@ -365,6 +354,10 @@ class Submission {
     if (error.code == ipam::ErrorCode::precondition_failed && !has_if_match_)
       return answer(409, json::object{{"detail", "another request changed the object at the same "
                                                  "time, so nothing was changed: try again"}});
+    if (error.code == ipam::ErrorCode::address_in_use && method_ == http::Method::post && id_)
+      return answer(409, json::object{{"detail", "other requests took the available addresses at "
+                                                 "the same time, so none was allocated: try again, "
+                                                 "with a new Idempotency-Key if you sent one"}});
     std::string detail = api::detail_for_users(error);
     if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
     if (const std::string_view field = field_of(error.code); !field.empty())
@@ -404,6 +397,21 @@ class Submission {
 };
 
 }  // namespace
+
+void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
+              ipam::AllocateOptions options) {
+  const ipam::UpdateAllocation fields = read_address_fields(item, {}, network, length);
+  ipam::Allocate command;
+  command.network = network.id;
+  command.hostname = fields.hostname.value_or("");
+  command.description = fields.description.value_or("");
+  if (fields.tags) command.tags = *fields.tags;
+  options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
+  options.name = fields.attributes[&ipam::AllocationExtras::name].value_or("");
+  options.metadata = ipam::patched({}, *fields.metadata);
+  command.options = std::move(options);
+  item.add(std::move(command));
+}
 
 api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody target) {
   const auto submission = std::make_shared<Submission>(call, translate);

@@ -1,0 +1,13 @@
+// NetBox's aggregates, which are a read-only view of the top-level containers of the VRF `default`.
+// An aggregate has the id of its prefix. Pure.
+#pragma once
+
+#include "api/core/handlers.hpp"
+
+namespace netbox {
+
+api::Handler get_aggregate;
+
+bool is_aggregate(const ipam::Network& network, const ipam::NetworkContext& context);
+
+}  // namespace netbox

@@ -1,0 +1,17 @@
+// NetBox's IP ranges, which are a view of reservations. Pure.
+#pragma once
+
+#include "api/core/handlers.hpp"
+
+namespace netbox {
+
+// ranges.cpp
+api::Handler get_range, create_ranges, update_ranges, delete_ranges;
+// range_addresses.cpp: the route `available-ips`
+api::Handler list_range_ips, take_range_ips;
+
+// Returns nullptr if the range does not exist or the caller may not see it.
+const ipam::Reservation* find_range(const ipam::StateMachine& state, const api::Caller& caller,
+                                    std::uint64_t id);
+
+}  // namespace netbox
