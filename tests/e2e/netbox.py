@@ -230,7 +230,7 @@ def netbox_filters(env):
     for query, names in (('', ['B c', 'a', 'd']), ('slug=b-c&slug=d', ['B c', 'd']), ('id=1', []),
                          ('name=a', ['a']), ('name=New', ['New']), ('slug=new', ['new'])):
         check_equal(sorted(column(box.all(f'{TAGS}?{query}'))), names, f'tags of {query}')
-    for query in ('site=x', 'prefix=', 'q=', 'prefix=x', 'family=5', 'status=dhcp', 'vrf_id=blue',
+    for query in ('region=x', 'prefix=', 'q=', 'prefix=x', 'family=5', 'status=dhcp', 'vrf_id=blue',
                   'limit=-1', 'start=1&offset=1', 'limit=1&limit=2'):
         detail = box(400, 'GET', f'{PREFIXES}?{query}')['detail']
         check(query.split('=')[0] in detail, f'{query}: {detail}')
@@ -262,7 +262,7 @@ def netbox_lists_of_many_steps_have_everything_once(env):
     for at in range(1, 151, 50):
         box(200, 'PATCH', ADDRESSES, [{'id': at + n, 'comments': 'c' * 16000} for n in range(50)])
     for path in (ADDRESSES + '?limit=0&vrf_id=2', ADDRESSES + '?limit=0&vrf_id=2&start=0'):
-        check(box.get(path)['next'], 'a page of large objects does not end early')
+        check_equal(len(box.get(path)['results']), len(hosts), 'a page of large objects')
         check_equal(sorted(column(box.all(path), 'id')), list(range(1, len(hosts) + 1)), path)
     tag, = box(200, 'PATCH', f'{ADDRESSES}{last["id"]}/', {'tags': ['far']})['tags']
     has(box(200, 'PATCH', PREFIXES + '1/', {'tags': [tag['id']]}), tags=[tag])

@@ -31,7 +31,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'scanning',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
            'netbox_objects',
-           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
+           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups', 'netbox_lists')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
