@@ -76,7 +76,7 @@ Choices choices_to_compare(Condition::Field field, Listed listed) {
   return listed == Listed::ranges ? Choices(range_statuses) : Choices(prefix_statuses);
 }
 
-std::string_view stored_value(const ipam::Metadata& metadata, std::string_view key) {
+std::string_view value_or_empty(const ipam::Metadata& metadata, std::string_view key) {
   const std::string* const value = ipam::find_value(metadata, key);
   return value != nullptr ? std::string_view(*value) : std::string_view();
 }
@@ -190,12 +190,13 @@ bool Condition::matches(const Compared& object) const {
     case Field::description: return matches_text(object.description);
     case Field::name:
     case Field::dns_name: return matches_text(object.name);
-    case Field::custom: return matches_text(stored_value(object.metadata, key_));
+    case Field::custom: return matches_text(value_or_empty(object.metadata, key_));
     case Field::status: return matches_text(object.status);
     case Field::address_role: return matches_text(object.address_role);
     case Field::is_pool: return matches_number(object.is_pool ? 1 : 0);
-    case Field::mark: return matches_number(stored_value(object.metadata, key_) == "true" ? 1 : 0);
-    case Field::scope_type: return !stored_value(object.metadata, ipam::site_key).empty();
+    case Field::mark:
+      return matches_number(value_or_empty(object.metadata, key_) == "true" ? 1 : 0);
+    case Field::scope_type: return !value_or_empty(object.metadata, ipam::site_key).empty();
     case Field::label:
     case Field::label_id: return matches_label(object);
     case Field::vlan_vid:
@@ -237,7 +238,7 @@ bool Condition::matches_text(std::string_view text) const {
 
 bool Condition::matches_label(const Compared& object) const {
   if (kind_ != ipam::LabelKind::tag)
-    return matches_text(stored_value(object.metadata, ipam::to_string(kind_)));
+    return matches_text(value_or_empty(object.metadata, ipam::to_string(kind_)));
   if (admits_null_) return object.tags.empty();
   const auto has = [&object](const std::string& tag) {
     return std::find(object.tags.begin(), object.tags.end(), tag) != object.tags.end();
