@@ -13,8 +13,6 @@ api::Handler get_prefix, get_address, get_vrf, list_available_ips, list_availabl
 api::Handler list_prefixes, list_aggregates, list_addresses, list_ranges, list_vrfs;
 // If the body is one of these lists, it gets the bookmarks, which must outlive it.
 void use_bookmarks(api::Body& body, Bookmarks& bookmarks);
-// tags.cpp
-api::Handler list_tags, get_tag;
 // writes.cpp: of one object, or of an array of them
 api::Handler create_prefixes, update_prefixes, delete_prefixes, take_available_prefixes;
 api::Handler create_addresses, update_addresses, delete_addresses, take_available_ips;

@@ -8,7 +8,9 @@
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "ipam/model/label.hpp"
 #include "netbox/aggregates.hpp"
+#include "netbox/catalog_handlers.hpp"
 #include "netbox/custom_fields.hpp"
 #include "netbox/filter.hpp"
 #include "netbox/handlers.hpp"
@@ -29,8 +31,10 @@ constexpr const char* netbox_version = "4.6.5";
 
 api::Body get_root(const api::Call& call) {
   json::object links;
-  for (const char* path : {"status", "ipam/prefixes", "ipam/ip-addresses", "ipam/vrfs",
-                           "extras/tags"})
+  for (const char* path : {"status", "ipam/prefixes", "ipam/ip-addresses", "ipam/ip-ranges",
+                           "ipam/aggregates", "ipam/vrfs", "ipam/vlans", "ipam/vlan-groups",
+                           "ipam/roles", "dcim/sites", "tenancy/tenants", "extras/tags",
+                           "extras/custom-fields"})
     links[path] = fmt::format("{}/api/{}/", api::base_url(call.request), path);
   return api::Answer{answer(200, links)};
 }
@@ -67,6 +71,7 @@ api::Body describe_ranges(const api::Call&) {
 constexpr api::Access vrf_editors{ipam::Role::editor, false};
 constexpr api::Access viewers{ipam::Role::viewer, true};
 constexpr api::Access editors{ipam::Role::editor, true};
+constexpr api::Access catalog_editors{ipam::Role::editor, false};
 
 constexpr api::Route object_route(std::string_view pattern, api::Handler* handler) {
   return {Method::get, pattern, handler, viewers, true, {"brief", "fields", "omit"}};
@@ -153,8 +158,80 @@ const api::Route routes[] = {
     {Method::patch, "/ipam/vrfs/{id}", update_vrfs, vrf_editors},
     {Method::delete_, "/ipam/vrfs/{id}", delete_vrfs, vrf_editors},
     object_route("/ipam/vrfs/{id}", get_vrf),
-    list_route("/extras/tags", list_tags, {"name", "slug", "id"}),
-    object_route("/extras/tags/{id}", get_tag),
+    list_route("/dcim/sites", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "slug", "tag", "status",
+                "facility", "tenant", "tenant_id"}),
+    {Method::options, "/dcim/sites", describe_catalog, viewers},
+    {Method::post, "/dcim/sites", write_catalog, catalog_editors},
+    {Method::put, "/dcim/sites", write_catalog, catalog_editors},
+    {Method::patch, "/dcim/sites", write_catalog, catalog_editors},
+    {Method::delete_, "/dcim/sites", write_catalog, catalog_editors},
+    object_route("/dcim/sites/{id}", get_from_catalog),
+    {Method::put, "/dcim/sites/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/dcim/sites/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/dcim/sites/{id}", write_catalog, catalog_editors},
+    list_route("/tenancy/tenants", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "slug", "tag"}),
+    {Method::options, "/tenancy/tenants", describe_catalog, viewers},
+    {Method::post, "/tenancy/tenants", write_catalog, catalog_editors},
+    {Method::put, "/tenancy/tenants", write_catalog, catalog_editors},
+    {Method::patch, "/tenancy/tenants", write_catalog, catalog_editors},
+    {Method::delete_, "/tenancy/tenants", write_catalog, catalog_editors},
+    object_route("/tenancy/tenants/{id}", get_from_catalog),
+    {Method::put, "/tenancy/tenants/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/tenancy/tenants/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/tenancy/tenants/{id}", write_catalog, catalog_editors},
+    list_route("/ipam/roles", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "slug", "tag", "weight"}),
+    {Method::options, "/ipam/roles", describe_catalog, viewers},
+    {Method::post, "/ipam/roles", write_catalog, catalog_editors},
+    {Method::put, "/ipam/roles", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/roles", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/roles", write_catalog, catalog_editors},
+    object_route("/ipam/roles/{id}", get_from_catalog),
+    {Method::put, "/ipam/roles/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/roles/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/roles/{id}", write_catalog, catalog_editors},
+    list_route("/ipam/vlan-groups", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "slug", "tag", "site",
+                "site_id", "scope", "scope_type", "scope_id", "tenant", "tenant_id",
+                "contains_vid"}),
+    {Method::options, "/ipam/vlan-groups", describe_catalog, viewers},
+    {Method::post, "/ipam/vlan-groups", write_catalog, catalog_editors},
+    {Method::put, "/ipam/vlan-groups", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/vlan-groups", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/vlan-groups", write_catalog, catalog_editors},
+    object_route("/ipam/vlan-groups/{id}", get_from_catalog),
+    {Method::put, "/ipam/vlan-groups/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/vlan-groups/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/vlan-groups/{id}", write_catalog, catalog_editors},
+    {Method::get, "/ipam/vlan-groups/{id}/available-vlans", list_available_vlans, viewers, true,
+     {"limit"}},
+    {Method::post, "/ipam/vlan-groups/{id}/available-vlans", take_available_vlans, catalog_editors},
+    list_route("/ipam/vlans", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "vid", "vid__gte",
+                "vid__lte", "tag", "status", "site", "site_id", "group", "group_id", "tenant",
+                "tenant_id", "role", "role_id"}),
+    {Method::options, "/ipam/vlans", describe_catalog, viewers},
+    {Method::post, "/ipam/vlans", write_catalog, catalog_editors},
+    {Method::put, "/ipam/vlans", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/vlans", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/vlans", write_catalog, catalog_editors},
+    object_route("/ipam/vlans/{id}", get_from_catalog),
+    {Method::put, "/ipam/vlans/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/ipam/vlans/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/ipam/vlans/{id}", write_catalog, catalog_editors},
+    list_route("/extras/tags", list_catalog,
+               {"id", "name", "name__ic", "name__ie", "description", "q", "slug", "color"}),
+    {Method::options, "/extras/tags", describe_catalog, viewers},
+    {Method::post, "/extras/tags", write_catalog, catalog_editors},
+    {Method::put, "/extras/tags", write_catalog, catalog_editors},
+    {Method::patch, "/extras/tags", write_catalog, catalog_editors},
+    {Method::delete_, "/extras/tags", write_catalog, catalog_editors},
+    object_route("/extras/tags/{id}", get_from_catalog),
+    {Method::put, "/extras/tags/{id}", write_catalog, catalog_editors},
+    {Method::patch, "/extras/tags/{id}", write_catalog, catalog_editors},
+    {Method::delete_, "/extras/tags/{id}", write_catalog, catalog_editors},
 };
 
 // Returns a copy of a filtered_route() that accepts the custom fields and lookups of this query.
@@ -198,25 +275,27 @@ std::optional<std::string_view> match(std::string_view pattern, std::string_view
   if (!path.starts_with(pattern.substr(0, brace))) return std::nullopt;
   path.remove_prefix(brace);
   const std::string_view id = path.substr(0, path.find('/'));
-  if (!api::parse_whole_number(id)) return std::nullopt;
+  // A tag that is not stored yet has its slug in place of an id.
+  const bool is_tag_slug = pattern.starts_with("/extras/tags/") && ipam::is_slug(id);
+  if (!api::parse_whole_number(id) && !is_tag_slug) return std::nullopt;
   if (path.substr(id.size()) != pattern.substr(pattern.find('}') + 1)) return std::nullopt;
   return id;
 }
 
 // Tells the client how to change objects that are read-only in this API.
 std::string_view advice_for(std::string_view path) {
-  if (path.starts_with("/api/ipam/vrfs")) return ". To change VRFs, use /api/v1/vrfs";
-  if (path.starts_with("/api/extras/tags"))
-    return ". To create a tag, assign it to a prefix or an IP address";
+  if (path.starts_with("/api/ipam/aggregates"))
+    return ". To change an aggregate, use /api/ipam/prefixes/";
+  if (path.starts_with("/api/extras/custom-fields"))
+    return ". Custom fields need no definition: set them in custom_fields of an object";
   return "";
 }
 
 http::Response without_route(const http::Request& request, const std::string& allowed) {
   if (allowed.empty())
     return api::problem(api::Problem::not_found,
-                        fmt::format("no such route: {}. The NetBox-compatible API has only "
-                                    "prefixes, IP addresses, VRFs and tags. GET /api/v1 lists the "
-                                    "native endpoints",
+                        fmt::format("no such route: {}. GET /api/ lists the endpoints of the "
+                                    "NetBox-compatible API, and GET /api/v1 lists the native ones",
                                     api::quoted(request.path)));
   http::Response response = api::no_content();
   if (request.method != Method::options)

@@ -439,6 +439,35 @@ LabelNames labels_used_by(const std::vector<Row>& rows) {
   return names;
 }
 
+// Appends the labels that occur only nested in other records and have a slug of their own, because
+// NetBox clients find labels by their slugs.
+void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
+  LabelNames missing = labels_used_by(rows);
+  for (const Row& row : rows)
+    if (const auto* label = std::get_if<LabelRow>(&row.object))
+      missing.erase({label->kind, label->name});
+  const auto add = [&](const NetboxRecord& record, ipam::LabelKind kind, const json::value* value) {
+    if (value == nullptr || !value->is_object()) return;
+    const json::value* const slug = find(value->get_object(), "slug");
+    if (slug == nullptr || !ipam::is_slug(text_of(*slug))) return;
+    const std::string name = records.name_of(*value);
+    if (missing.erase({kind, name}) == 0 || text_of(*slug) == ipam::slug_of(name)) return;
+    rows.push_back({record.position, LabelRow{.kind = kind,
+                                              .name = name,
+                                              .slug = text_of(*slug),
+                                              .is_implied = true}});
+  };
+  for (const NetboxRecord& record : records.all()) {
+    const json::object& fields = *record.fields;
+    if (const json::value* tags = find(fields, "tags"); tags != nullptr && tags->is_array())
+      for (const json::value& tag : tags->get_array()) add(record, ipam::LabelKind::tag, &tag);
+    for (const auto kind : {ipam::LabelKind::site, ipam::LabelKind::tenant, ipam::LabelKind::role})
+      add(record, kind, find(fields, ipam::to_string(kind)));
+    if (const json::value* type = find(fields, "scope_type"); type && text_of(*type) == "dcim.site")
+      add(record, ipam::LabelKind::site, find(fields, "scope"));
+  }
+}
+
 // Appends the VLANs, and the labels that differ from those which the other rows imply.
 void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Findings& findings) {
   const Prefixes none;
@@ -518,6 +547,7 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       rows.push_back({record.position, std::move(object)});
     }
   add_catalog_rows(records, rows, findings);
+  add_nested_labels(records, rows);
   warn_of_unnamed_sites(rows, findings);
   for (Row& row : rows) findings.add(row.position, std::move(row.object));
   for (const NetboxRecord& record : records.all())

@@ -31,7 +31,8 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'scanning',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
            'netbox_objects',
-           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups', 'netbox_lists')
+           'netbox_catalog', 'netbox_lists',
+           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (

@@ -280,7 +280,11 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
   if (is_supported && !caller.is_limited()) return;
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
-    if (caller.is_limited())
+    // A slug that merely accompanies a network must not prevent the import of that network.
+    const auto* const label = std::get_if<LabelRow>(&row.object);
+    const bool is_only_slug = label != nullptr && label->is_implied &&
+                              label->description.empty() && label->metadata.empty();
+    if (caller.is_limited() && !is_only_slug)
       plan.not_allowed.push_back(
           refused_row(row, Problem::forbidden,
                       "a token that is limited to VRFs is not allowed to import VLANs or labels. "
