@@ -9,7 +9,6 @@
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "netbox/references.hpp"
-#include "netbox/tags.hpp"
 
 namespace netbox {
 namespace {
@@ -206,8 +205,6 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
   return selected(std::move(object), "id,url,display,name,rd,description,prefix_count");
 }
 
-json::object Display::tag(const std::string& name) const { return selected(nested_tag(name), ""); }
-
 json::value Display::nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const {
   return nested_vrf(state.vrf(id));
 }
@@ -225,14 +222,6 @@ json::object Display::head(std::string_view path, std::uint64_t id,
                            std::string_view display) const {
   return {{"id", id}, {"url", fmt::format("{}/api/{}/{}/", base_url_, path, id)},
           {"display", display}};
-}
-
-json::object Display::nested_tag(const std::string& name) const {
-  json::object object = head("extras/tags", tag_id(name), name);
-  object["name"] = name;
-  object["slug"] = slug_of(name);
-  object["color"] = "9e9e9e";
-  return object;
 }
 
 void Display::add_site_and_vlan(const ipam::StateMachine& state, json::object& object,

@@ -83,7 +83,6 @@ class Display {
   json::object prefix(const ipam::PinnedView& plan, const ipam::Network& network) const;
   json::object address(const ipam::PinnedView& plan, const ipam::Allocation& allocation) const;
   json::object vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const;
-  json::object tag(const std::string& name) const;
   json::value nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const;
   // These are defined in ranges.cpp, aggregates.cpp and custom_fields.cpp.
   json::object range(const ipam::StateMachine& state, const ipam::Reservation& range) const;
@@ -99,7 +98,6 @@ class Display {
                        const ipam::Network* network, const ipam::Vrf* vrf) const;
   json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
-  json::object nested_tag(const std::string& name) const;
   void add_labels(const ipam::StateMachine& state, json::object& object,
                   const std::vector<std::string>& tags, const ipam::Metadata& metadata) const;
   void add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
