@@ -81,7 +81,8 @@ def netbox_vlans_are_allocated_once(env):
 def netbox_tags_keep_their_slugs(env):
     own, box = start(env)
     own.post('/import?format=netbox', {'count': 1, 'results': [
-        {'id': 1, 'prefix': '10.0.0.0/24', 'tags': [{'name': 'Production', 'slug': 'prod'}]}]})
+        {'id': 1, 'prefix': '10.0.0.0/24', 'tags': [{'name': 'Production', 'slug': 'prod'}]}]},
+        expect=200)
     has(box.all(TAGS)[0], name='Production', slug='prod', tagged_items=1)
     # Ansible's netbox_tag finds a tag that is not stored yet, and updates it.
     unstored, = box.all(TAGS + '?slug=web-tier')
