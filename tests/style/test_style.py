@@ -29,7 +29,7 @@ LAYERS = {
     'src/transfer': {'ipam', 'boost/json'},
     'src/http': {'net', 'asio'},
     'src/api': {'ipam', 'transfer', 'http', 'boost/json'},
-    'src/netbox': {'api', 'ipam', 'http', 'boost/json'},
+    'src/netbox': {'api', 'ipam', 'http', 'transfer', 'boost/json'},
     'src/page': {'http'},
     # A client needs a socket, and its answers are JSON.
     'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
