@@ -93,12 +93,15 @@ constexpr std::string_view any_custom_filter = "cf_NAME";
 
 constexpr api::Route filtered_route(std::string_view pattern, api::Handler* handler,
                                     std::initializer_list<std::string_view> filters) {
-  api::Route list = list_route(pattern, handler, {any_custom_filter});
-  std::copy(filters.begin(), filters.end(), std::ranges::find(list.parameters, ""));
+  api::Route list = list_route(pattern, handler, {});
+  list.filters.front() = any_custom_filter;
+  std::size_t count = 0;
+  while (!list.parameters.at(count).empty()) ++count;
+  for (const std::string_view name : filters) list.parameters.at(count++) = name;
   return list;
 }
 
-const api::Route routes[] = {
+constexpr api::Route routes[] = {
     {Method::get, "", get_root, {std::nullopt, true}},
     {Method::get, "/status", get_status, viewers},
     filtered_route("/ipam/prefixes", list_prefixes,
