@@ -178,11 +178,11 @@ def netbox_objects_and_their_rules(env):
     addresses_keep_their_rules(own, box)
     what_is_free_is_handed_out(box)
     has(box.get(VRFS + '2/'), name='blue', prefix_count=1)
-    for path in (VRFS + '1/', TAGS + '1/', '/dcim/sites/', '/ipam/ip-ranges/1/available-ips/'):
+    for path in (VRFS + '1/', TAGS + '1/', '/dcim/devices/', '/ipam/ip-ranges/9/available-ips/'):
         check_equal(list(box(404, 'GET', path)), ['detail'], path)
     tag, = box(200, 'PATCH', PREFIXES + '1/', {'tags': [{'name': 'Web Tier'}]})['tags']
     has(tag, name='Web Tier', slug='web-tier', color='9e9e9e')
-    check_equal(box.get(f'{TAGS}{tag["id"]}/'), tag, 'a tag')
+    has(box.get(f'{TAGS}{tag["id"]}/'), **tag, tagged_items=1)
     for named in (tag['id'], {'id': tag['id']}, {'slug': 'web-tier'}, tag):
         has(box.post(PREFIXES + '1/available-ips/', {'tags': [named]}), tags=[tag])
     proxy = {'X-Forwarded-Proto': 'https', 'X-Forwarded-Host': 'a.example',
@@ -227,7 +227,7 @@ def netbox_filters(env):
     for path, queries in FILTERS.items():
         for query, ids in queries.items():
             check_equal(column(box.all(f'{path}?limit=2&{query}'), 'id'), ids, f'{path}?{query}')
-    for query, names in (('', ['B c', 'a', 'd']), ('slug=b-c&slug=d', ['B c', 'd']), ('id=1', []),
+    for query, names in (('', ['B c', 'a', 'd']), ('slug=b-c&slug=d', ['B c', 'd']), ('id=9', []),
                          ('name=a', ['a']), ('name=New', ['New']), ('slug=new', ['new'])):
         check_equal(sorted(column(box.all(f'{TAGS}?{query}'))), names, f'tags of {query}')
     for query in ('region=x', 'prefix=', 'q=', 'prefix=x', 'family=5', 'status=dhcp', 'vrf_id=blue',
@@ -287,7 +287,7 @@ def netbox_tokens_and_their_vrfs(env):
            {'Authorization': viewer.headers['Authorization'].replace('Token', 'Bearer')})
     team.post(PREFIXES, {'prefix': '10.0.0.0/24', 'vrf': 2})
     check('team-blue' in env.ipam('audit').stdout, 'the audit log names the token')
-    tag = editor.all(TAGS + '?name=Secret')[0]['id']
+    tag = editor.post(TAGS, {'name': 'Secret', 'slug': 'secret'})['id']
     asked = [('GET', path + query, None) for path in (PREFIXES, ADDRESSES, VRFS, TAGS)
              for query in ('', '?start=0', '?id=3', '3/')]
     asked += [('GET', TAGS + rest, None) for rest in ('?slug=secret', f'{tag}/')]
