@@ -31,7 +31,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'scanning',
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
            'netbox_objects',
-           'netbox_catalog', 'netbox_lists',
+           'netbox_catalog', 'netbox_lists', 'netbox_replays',
            'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups')
 
 # What no change may break for anybody: scripts/test.sh runs these.
@@ -60,6 +60,8 @@ SELECTIONS = {'short': (
     # Clients: libraries, and those of NetBox.
     'libraries_are_understood_or_told_why_not', 'libraries_find_their_conventions',
     'netbox_objects_and_their_rules', 'netbox_filters', 'netbox_tokens_and_their_vrfs',
+    'netbox_replays_a_terraform_configuration_with_sites_and_vlans', 'netbox_replays_proxmox',
+    'netbox_replays_netbox_operator',
     # Who may do what, and what is refused.
     'tokens_on_a_cluster', 'people_sign_in_at_a_proxy',
     'peers_prove_the_secret', 'the_cli_speaks_tls_and_says_what_to_do',
