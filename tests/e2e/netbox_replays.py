@@ -89,8 +89,8 @@ def netbox_replays_a_terraform_configuration_with_sites_and_vlans(env):
     check_equal(plan.data_source(TAGS, name='Web Tier'), tag, 'the tag')
     tags = [{'name': 'Web Tier', 'slug': 'web'}]
     tenant = plan.create(TENANTS, name='Acme Ltd', slug='acme', description='Customer', tags=tags)
-    vrf = plan.create(VRFS, name='red', description=' ', enforce_unique=True, rd='65000:1',
-                      tenant=tenant, tags=[], import_targets=[], export_targets=[])
+    vrf = plan.create(VRFS, name='red', description=' ', enforce_unique=True, tags=[],
+                      import_targets=[], export_targets=[])
     site = plan.create(SITES, name='London 1', slug='lon1', status='planned', facility='LD8',
                        description='Slough', tenant=tenant, asns=[], tags=tags)
     role = plan.create(ROLES, name='Servers', slug='servers', weight=0, tags=[])
