@@ -1,10 +1,12 @@
 """Runs the installed NetBox clients, pynetbox and Ansible, against the NetBox-compatible API."""
+import collections
 import json
 import os
 import re
 import shutil
 
 from harness import Cluster, Skip, check_equal, test
+from importing import NETBOX
 from netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
 from standalone import start_server
 
@@ -88,3 +90,29 @@ def netbox_playbook_creates_a_site_once(env):
     has(address, tenant=prefix['tenant'], dns_name='web.example.com.')
     check_equal(run_playbook(env, 'sites.yml', own.port), 0,
                 'tasks that changed something the second time')
+
+
+@test()
+def netbox_demo_vlans_keep_their_references(env):
+    of = collections.defaultdict(dict)
+    with open(NETBOX, encoding='utf-8') as file:
+        for record in json.load(file):
+            of[record['model']][record['pk']] = record['fields']
+    _, box = start(env)
+    env.ipam('import', '--format', 'netbox', NETBOX)
+    models = {'site': 'dcim.site', 'tenant': 'tenancy.tenant', 'role': 'ipam.role'}
+
+    def in_file(vlan):
+        """The file has no sites, so the import names a site after its ID."""
+        return (vlan['vid'], vlan['name'], vlan['status'], *(
+            vlan[key] and of[model].get(vlan[key], {'name': f'#{vlan[key]}'})['name']
+            for key, model in models.items()))
+    returned = {vlan['id']: (vlan['vid'], vlan['name'], vlan['status']['value'],
+                             *(vlan[key] and vlan[key]['name'] for key in models))
+                for vlan in box.all('/ipam/vlans/')}
+    check_equal(collections.Counter(returned.values()),
+                collections.Counter(map(in_file, of['ipam.vlan'].values())), 'the VLANs')
+    check_equal({it['prefix']: returned[it['vlan']['id']]
+                 for it in box.all(PREFIXES) if it['vlan']},
+                {it['prefix']: in_file(of['ipam.vlan'][it['vlan']])
+                 for it in of['ipam.prefix'].values() if it['vlan']}, 'the VLAN of each prefix')
