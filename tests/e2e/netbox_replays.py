@@ -152,6 +152,8 @@ def netbox_takes_the_requests_of_terraform(env):
     prefix = f'{PREFIXES}{made["id"]}/'
     box(200, 'PUT', prefix, {**common, 'prefix': made['prefix'], 'description': ' ',
                              'status': 'active', 'is_pool': False, 'mark_utilized': False})
+    tag, = box.all(TAGS + '?name=Terraform&limit=2&brief=1')  # Its first use gave it an ID.
+    tag.pop('description')
     has(box.get(prefix), prefix='10.0.0.0/26', description='', tags=[tag])
 
     made, = box.post(prefix + 'available-ips/', [{'vrf': {'name': None}}])
