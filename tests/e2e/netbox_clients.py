@@ -72,10 +72,11 @@ def netbox_pynetbox_creates_a_site_once(env):
     own, _ = start(env)
     script = [SYSTEM_PYTHON, os.path.join(CLIENTS, 'sites_with_pynetbox.py'),
               f'http://127.0.0.1:{own.port}']
+    created = ('tenants', 'sites', 'roles', 'vlan-groups', 'vlans', 'prefixes', 'ip-addresses',
+               'VLAN 2')
+    # A lookup always finds a tag, so the script creates its tag by updating it.
     check_equal(env.run(script).stdout.splitlines(),
-                [f'created {name}' for name in ('tags', 'tenants', 'sites', 'roles', 'vlan-groups',
-                                                'vlans', 'prefixes', 'ip-addresses', 'VLAN 2')],
-                'the changes of the first run')
+                ['updated tags'] + [f'created {name}' for name in created], 'the first run')
     check_equal(env.run(script).stdout, '', 'the changes of the second run')
 
 
