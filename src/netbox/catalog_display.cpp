@@ -107,6 +107,9 @@ json::object CatalogDisplay::object(const ipam::StateMachine& state,
   if (label.kind == ipam::LabelKind::site) object["asns"] = json::array();
   if (label.kind == ipam::LabelKind::tag) object["object_types"] = json::array();
   if (label.kind == ipam::LabelKind::vlan_group) {
+    const ipam::VidRange bounds = stored_vid_bounds(label.metadata);
+    object["min_vid"] = bounds.first;
+    object["max_vid"] = bounds.last;
     std::uint64_t size = 0;
     for (const ipam::VidRange& range : stored_vid_ranges(label.metadata))
       size += range.last - range.first + 1;

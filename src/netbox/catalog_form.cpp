@@ -74,11 +74,23 @@ std::optional<std::string> CatalogForm::read_scope() {
   return by_id ? by_id : nested;
 }
 
+// Clients for NetBox 4.0 and earlier give a VLAN group one range with min_vid and max_vid.
+std::optional<std::string> CatalogForm::read_vid_bounds() {
+  const ipam::VidRange before = stored_vid_bounds(metadata_before_);
+  const std::uint64_t first = form_.number("min_vid").value_or(before.first);
+  const std::uint64_t last = form_.number("max_vid").value_or(before.last);
+  if (first == before.first && last == before.last) return std::nullopt;
+  if (first < ipam::vid_min || last > ipam::vid_max || first > last)
+    form_.complain("min_vid", "min_vid and max_vid must be from 1 to 4094, and in that order");
+  return fmt::format("{}-{}", first, last);
+}
+
 std::optional<std::string> CatalogForm::read_ranges() {
   constexpr std::string_view name = "vid_ranges";
   const json::value* const value = object_.if_contains(name);
   form_.pass_over({name});
-  if (value == nullptr || value->is_null()) return std::nullopt;
+  if (value == nullptr || value->is_null()) return read_vid_bounds();
+  form_.pass_over({"min_vid", "max_vid"});
   const auto refuse = [&] {
     form_.complain(name, fmt::format("must be at most {} pairs of VIDs from 1 to 4094 that do not "
                                      "overlap, such as [[100, 199], [300, 399]]",
@@ -207,6 +219,7 @@ void CatalogForm::change_label(const ipam::Label& label) {
     add(ipam::DeleteLabel{label.id});
     return follow(label, std::nullopt);
   }
+  metadata_before_ = label.metadata;
   ipam::UpdateLabel command = read_label();
   command.id = label.id;
   if (!command.slug) command.slug = label.slug;  // In NetBox, a slug does not follow the name.

@@ -40,6 +40,7 @@ class CatalogForm {
   std::optional<std::string> read_name(std::size_t bytes_max);
   std::optional<std::string> read_stored(const StoredField& field);
   std::optional<std::string> read_scope();
+  std::optional<std::string> read_vid_bounds();
   std::optional<std::string> read_ranges();
   ipam::MetadataPatch read_metadata();
   ipam::UpdateLabel read_label();
@@ -53,6 +54,7 @@ class CatalogForm {
   CatalogRequest& request_;
   const json::object& object_;
   Form form_;
+  ipam::Metadata metadata_before_;  // of the label that is being updated
   std::optional<http::Response> refusal_;
 };
 

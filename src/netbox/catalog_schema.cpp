@@ -1,5 +1,7 @@
 #include "netbox/catalog_schema.hpp"
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "ipam/rules/vid_ranges.hpp"
 
@@ -83,6 +85,13 @@ std::vector<ipam::VidRange> stored_vid_ranges(const ipam::Metadata& metadata) {
     begin = end + 1;
   }
   return ranges;
+}
+
+ipam::VidRange stored_vid_bounds(const ipam::Metadata& metadata) {
+  const std::vector<ipam::VidRange> ranges = stored_vid_ranges(metadata);
+  if (ranges.empty()) return {ipam::vid_min, ipam::vid_max};
+  return {std::ranges::min(ranges, {}, &ipam::VidRange::first).first,
+          std::ranges::max(ranges, {}, &ipam::VidRange::last).last};
 }
 
 }  // namespace netbox

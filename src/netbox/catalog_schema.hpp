@@ -56,5 +56,7 @@ const CatalogModel& vlan_model();
 std::string stored_value(const ipam::Metadata& metadata, const StoredField& field);
 // Returns a VLAN group's ranges in their stored order and unmerged, or none if they are invalid.
 std::vector<ipam::VidRange> stored_vid_ranges(const ipam::Metadata& metadata);
+// Returns the lowest and the highest VID of those ranges.
+ipam::VidRange stored_vid_bounds(const ipam::Metadata& metadata);
 
 }  // namespace netbox

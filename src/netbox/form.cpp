@@ -55,7 +55,13 @@ std::optional<ipam::Label> referenced_label(const json::value& value, ipam::Labe
 // Returns an empty string if the element of `tags` is an unknown id.
 std::string name_of_tag(const json::value& tag, const ipam::StateMachine& state,
                         const api::Caller& caller) {
-  if (tag.is_string()) return text_of(tag);
+  if (tag.is_string()) {
+    // A client that looked up a tag before it was stored sends the slug in place of the id.
+    const std::string text = text_of(tag);
+    if (find_label(state, caller, ipam::LabelKind::tag, text)) return text;
+    const auto label = find_label_by_slug(state, caller, ipam::LabelKind::tag, text);
+    return label ? label->name : text;
+  }
   if (const json::value* name = member(tag, "name")) return text_of(*name);
   if (const auto label = referenced_label(tag, ipam::LabelKind::tag, state, caller))
     return label->name;
