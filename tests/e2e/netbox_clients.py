@@ -91,6 +91,10 @@ def netbox_playbook_creates_a_site_once(env):
     has(address, tenant=prefix['tenant'], dns_name='web.example.com.')
     check_equal(run_playbook(env, 'sites.yml', own.port), 0,
                 'tasks that changed something the second time')
+    group, = box.all('/ipam/vlan-groups/')
+    path = f'/ipam/vlan-groups/{group["id"]}/'
+    has(box(200, 'PATCH', path, {'max_vid': 150}), vid_ranges=[[100, 150]], min_vid=100)
+    box.refuses('min_vid', 'PATCH', path, {'min_vid': 151})
 
 
 @test()
