@@ -147,7 +147,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='the ipam binary')
     parser.add_argument('--records', type=int, default=10_000, help='size of the first pass')
-    parser.add_argument('--rounds', type=int, default=5, help='rounds of the first pass')
+    parser.add_argument('--rounds', type=int, default=15, help='rounds of the first pass')
     parser.add_argument('--hosts', type=int, default=100_000, help='hosts during the changes')
     parser.add_argument('--cycles', type=int, default=100,
                         help='how often a host is allocated, renamed and released')

@@ -48,7 +48,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='the ipam binary')
     parser.add_argument('--observations', type=int, default=1_000_000)
-    parser.add_argument('--rounds', type=int, default=7)
+    parser.add_argument('--rounds', type=int, default=15)
     parser.add_argument('--seconds', type=int, default=1, help='length of a round')
     options = parser.parse_args()
     env = Environment('observed-bench', os.path.abspath(options.binary))

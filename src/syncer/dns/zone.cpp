@@ -36,9 +36,9 @@ Record record_in(std::string_view line, Type type) {
 // Returns an upper bound for the size of a record without name compression.
 std::size_t wire_bytes(const RRsetChange& change, std::string_view value) {
   constexpr std::size_t fixed_bytes = 12;
-  constexpr std::size_t address_bytes = 16;
-  return change.name.size() + fixed_bytes +
-         (change.type == Type::ptr ? value.size() + 2 : address_bytes);
+  const std::size_t address_bytes = change.type == Type::a ? 4 : 16;
+  const std::size_t value_bytes = change.type == Type::ptr ? value.size() + 2 : address_bytes;
+  return change.name.size() + fixed_bytes + (value.empty() ? 0 : value_bytes);
 }
 
 }  // namespace
@@ -235,7 +235,7 @@ RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   return change;
 }
 
-Batch Zone::next_batch(std::size_t records_max, std::uint32_t ttl) const {
+Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
   Batch batch;
   std::map<std::string_view, std::size_t> positions;
   std::size_t bytes = 0;
@@ -243,14 +243,14 @@ Batch Zone::next_batch(std::size_t records_max, std::uint32_t ttl) const {
     if (batch.records == records_max) return false;
     const auto [position, is_new] = positions.try_emplace(rrset_in(line), batch.changes.size());
     if (is_new) {
-      const RRsetChange& fresh = batch.changes.emplace_back(unchanged(line, ttl));
+      const RRsetChange& fresh = batch.changes.emplace_back(unchanged(line, options.ttl_seconds));
       if (fresh.before.empty()) bytes += 2 * wire_bytes(fresh, "");
       for (const std::string& value : fresh.before) bytes += wire_bytes(fresh, value);
     }
     RRsetChange& change = batch.changes[position->second];
     bytes += wire_bytes(change, value_in(line));
     // A single RRset is never split by size, because name compression makes it fit.
-    if (batch.changes.size() > message_rrsets_max ||
+    if (batch.changes.size() > options.message_rrsets_max ||
         (bytes > batch_bytes_max && batch.changes.size() > 1)) {
       if (is_new) batch.changes.pop_back();
       return false;

@@ -20,8 +20,7 @@
 
 namespace syncer::dns {
 
-inline constexpr std::size_t message_rrsets_max = 200;
-inline constexpr std::size_t message_bytes_max = 32 * 1024;
+inline constexpr std::size_t message_bytes_max = 62 * 1024;
 // A message must be able to list an RRset twice, as a prerequisite and as deletions.
 inline constexpr std::size_t rrset_records_max = 500;
 
@@ -65,7 +64,7 @@ class Zone {
 
   // Returns the next message: deletions first, and additions only together with the last deletion
   // or after it. REQUIRES: no imply() before the message is accepted or abandoned.
-  Batch next_batch(std::size_t records_max, std::uint32_t ttl) const;
+  Batch next_batch(std::size_t records_max, const Options& options) const;
   void accept(const Batch& batch);
   // Turns an addition into a conflict.
   void reject(const Record& record, const std::string& reason);

@@ -11,7 +11,8 @@
 namespace syncer::dns {
 namespace {
 
-constexpr std::size_t batch_records_max = message_rrsets_max * rrset_records_max;
+// No message holds this many records, so it limits nothing until a rejection halves it.
+constexpr std::size_t batch_records_max = message_bytes_max;
 constexpr std::int64_t query_pause_max_ms = 200;
 
 constexpr std::string_view reset_advice =
@@ -217,8 +218,7 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
     succeed(now);
     return std::nullopt;
   }
-  batch_ = zone_->next_batch(std::exchange(is_probe_due_, false) ? 0 : records_max_,
-                             options_.ttl_seconds);
+  batch_ = zone_->next_batch(std::exchange(is_probe_due_, false) ? 0 : records_max_, options_);
   sent_ = bookmark_.value_or(Bookmark());
   sent_.time_ms = std::max(now.wall_ms, sent_.time_ms + 1);
   if (batch_.moves_revision) {

@@ -12,6 +12,9 @@ using namespace dns_model;
 
 namespace {
 
+// It is below the default, so that a small plan already needs several messages.
+constexpr std::size_t simulated_rrsets_max = 200;
+
 class Simulation {
  public:
   explicit Simulation(std::uint64_t seed) : random_(seed), is_large_(seed % 10 == 0) {
@@ -66,7 +69,8 @@ class Simulation {
     actor.process = std::make_unique<Process>(
         ipam_, Options{.zones = {forward_zone, reverse_zone},
                        .interval_ms = 40'000,
-                       .deletions_percent_max = 100});
+                       .deletions_percent_max = 100,
+                       .message_rrsets_max = simulated_rrsets_max});
   }
 
   void change_plan() {
@@ -132,7 +136,7 @@ class Simulation {
       return response;
     const auto after = server_.bookmark(request.zone);
     REQUIRE(after);
-    REQUIRE(request.changes.size() <= message_rrsets_max + 1);
+    REQUIRE(request.changes.size() <= simulated_rrsets_max + 1);
     if (before) {
       REQUIRE(after->revision >= before->revision);
       REQUIRE(after->time_ms > before->time_ms);

@@ -61,6 +61,7 @@ TEST_CASE("the bookmark has the specified sum and is rewritten only when necessa
 TEST_CASE("a large rename deletes first and moves the revision with the last deletion") {
   Site site;
   site.options.deletions_percent_max = 100;
+  site.options.message_rrsets_max = 200;
   site.write_many(450, "old");
   site.run();
   site.server.accepted.clear();
@@ -76,10 +77,10 @@ TEST_CASE("a large rename deletes first and moves the revision with the last del
 TEST_CASE("long names make messages smaller, and an RRset has a maximum size") {
   Site site;
   const std::string label(60, 'x');
-  site.write_many(200, label + "." + label + "." + label + ".example.test.h");
+  site.write_many(250, label + "." + label + "." + label + ".example.test.h");
   site.options.zones = {reverse_zone};
   site.run();
-  CHECK(site.server.records(reverse_zone).size() == 200);
+  CHECK(site.server.records(reverse_zone).size() == 250);
   CHECK(site.server.accepted.size() > 1);
 
   Site pool;
