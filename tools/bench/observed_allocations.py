@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Compares the rate of POST /allocations on a standalone server with and without observations.
 
-This is the worst case for the allocator: a host was observed on every second address of the network,
-so each allocation fills a gap of its own. It needs wrk. Use a release build.
+This is the worst case for the allocator: a host was observed on every second address of the
+network, so each allocation fills a gap of its own. It needs wrk. Use a release build.
 """
 import argparse
 import os
