@@ -12,6 +12,7 @@
 #include "netbox/handlers.hpp"
 #include "netbox/item.hpp"
 #include "netbox/page.hpp"
+#include "netbox/past_catalog.hpp"
 
 namespace netbox {
 namespace {
@@ -318,6 +319,8 @@ class Submission {
     return std::nullopt;
   }
 
+  void use_catalog_of(const ipam::StateMachine& records) { display_.use_catalog_of(records); }
+
   http::Response render(const ipam::Outcome& outcome) const { return render(*state_, outcome); }
 
   http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
@@ -428,6 +431,9 @@ api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody 
                         [submission](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
                           return submission->render(plan, outcome);
                         });
+  replay_with_catalog(write, [submission](const ipam::StateMachine& records) {
+    submission->use_catalog_of(records);
+  });
   return write;
 }
 

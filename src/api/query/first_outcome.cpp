@@ -71,7 +71,9 @@ class ReplayAt : public ReaderAt {
 class Replay : public ListReader {
  public:
   Replay(ipam::Revision revision, ReplayAt::Render render, http::Response without_history)
-      : past_(revision, std::move(render)), without_history_(std::move(without_history)) {}
+      : revision_(revision),
+        past_(revision, std::move(render)),
+        without_history_(std::move(without_history)) {}
 
   Step next(const View& view) override {
     // The reader is started while the entry of the retry is still being applied.
@@ -85,9 +87,10 @@ class Replay : public ListReader {
     return step;
   }
   void take(const ipam::HistoryAnswer& answer) override { past_.take(answer); }
-  ipam::Revision revision() const override { return past_.revision(); }
+  ipam::Revision revision() const override { return revision_; }
 
  private:
+  const ipam::Revision revision_;
   ReplayAt past_;
   http::Response without_history_;
   bool has_yielded_ = false;
