@@ -125,5 +125,7 @@ def netbox_writes_are_conditional_and_repeatable(env):
     check_equal(box(*retry), first, 'the response to a retry')
     box(200, 'PATCH', one, {'status': 'reserved'})
     check_equal(box(*retry), first, 'the response to a retry after the prefix has changed')
+    box(204, 'DELETE', f'/ipam/ip-addresses/{first["id"]}/')
+    check_equal(box(*retry), first, 'the response to a retry after its labels have ended')
     for path in ('available-ips/', 'available-prefixes/'):
         check_equal(box.get(one + path), [], f'{path} of a reserved prefix')

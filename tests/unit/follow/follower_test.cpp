@@ -123,6 +123,7 @@ TEST_CASE("a long backlog is delivered completely in batches of limited size") {
     CHECK(wakeup.events.size() < 4500);
     received += wakeup.events.size();
   }
+  sent.get();
 }
 
 TEST_CASE("an error event is reported after the earlier events, and the next node is preferred") {
@@ -167,6 +168,7 @@ TEST_CASE("a signal ends a wait with or without a stream") {
     auto raised = std::async(std::launch::async, [number] { return std::raise(number); });
     CHECK(test.follower.wait(Clock::time_point::max()).kind == Kind::stop);
     CHECK(test.follower.is_stopping());
+    CHECK(raised.get() == 0);
   }
 }
 
@@ -177,6 +179,7 @@ TEST_CASE("a signal ends a request to a node that does not respond") {
     return std::raise(SIGTERM);
   });
   const auto answer = test.client.get("/networks");
+  CHECK(raised.get() == 0);
   REQUIRE_FALSE(answer.ok());
   CHECK(answer.error().message ==
         "no answer from " + cli::to_string(test.first.url()) + ": interrupted by a signal");

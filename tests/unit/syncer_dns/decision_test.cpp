@@ -69,6 +69,7 @@ TEST_CASE("a large rename deletes first and moves the revision with the last del
   site.run();
   CHECK(site.is_equal());
   std::vector<std::uint64_t> revisions;
+  revisions.reserve(site.server.accepted.size());
   for (const Request& request : site.server.accepted)
     revisions.push_back(parse_bookmark(request.changes.back().additions.front())->revision);
   CHECK(revisions == std::vector<std::uint64_t>{1, 1, 2, 2, 2});
