@@ -27,7 +27,7 @@ std::string user_name() {
 
 class EmbeddedConnection : public cli::Connection {
  public:
-  static base::Result<std::unique_ptr<cli::Connection>, std::string> open(
+  static base::Result<std::unique_ptr<cli::Connection>, std::string> create(
       const std::string& data_dir, std::unique_ptr<DirectoryLock> lock) {
     auto connection = std::make_unique<EmbeddedConnection>();
     InstanceOptions options;
@@ -142,7 +142,7 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> open_directory(
   };
   auto lock = DirectoryLock::acquire(data_dir, waits);
   if (!lock.ok()) return base::fail(lock.error());
-  if (*lock) return EmbeddedConnection::open(data_dir, std::move(*lock));
+  if (*lock) return EmbeddedConnection::create(data_dir, std::move(*lock));
   if (to_holder) return to_holder;
   return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
                                 "seconds; try again once that process has finished",
