@@ -28,16 +28,18 @@ SourceError source_error(const cli::CommandError& error) {
 
 base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
                                                           const cli::Query& query) {
-  std::string body;
-  const auto response = client_.stream(path, query, [&body](std::string_view bytes) {
-    body += bytes;
-    return true;
+  // The body is parsed as it arrives, while the server is still writing the rest.
+  boost::json::stream_parser parser;
+  parser.reset(boost::json::make_shared_resource<boost::json::monotonic_resource>());
+  boost::system::error_code error;
+  const auto response = client_.stream(path, query, [&](std::string_view bytes) {
+    parser.write(bytes.data(), bytes.size(), error);
+    return !error;
   });
   if (!response) return base::fail(source_error(response.error()));
-  boost::system::error_code error;
-  Page page{boost::json::parse(
-      body, error, boost::json::make_shared_resource<boost::json::monotonic_resource>())};
+  if (!error) parser.finish(error);
   if (error) return base::fail(malformed_response());
+  Page page{parser.release()};
   if (page.body.is_array()) {
     const std::string* const header = response->header("X-Ipam-Revision");
     const auto revision = cli::parse_number("", header != nullptr ? *header : "", 0, UINT64_MAX);
