@@ -111,21 +111,7 @@ class CatalogSubmission {
   }
 
   http::Response refused(std::size_t index, const FieldError& error) const {
-    std::string body;
-    api::JsonWriter out(body);
-    if (is_array_) out.begin_array();
-    for (std::size_t i = 0; i < objects_.size(); ++i) {
-      out.begin_object();
-      if (i == index) {
-        out.text_key(error.field);
-        out.begin_array();
-        out.text(error.detail);
-        out.end_array();
-      }
-      out.end_object();
-    }
-    if (is_array_) out.end_array();
-    return api::json_response(400, std::move(body));
+    return field_refusal(error, is_array_, index, objects_.size());
   }
 
   const CatalogDisplay display_;

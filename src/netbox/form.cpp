@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 
+#include "api/core/render.hpp"
+
 namespace netbox {
 namespace {
 
@@ -226,6 +228,25 @@ std::optional<FieldError> Form::error() {
       complain(field.key(), "this server has no such field, and its value would be lost: omit the "
                             "field, or put it into custom_fields");
   return error_;
+}
+
+http::Response field_refusal(const FieldError& error, bool is_array, std::size_t index,
+                             std::size_t count) {
+  std::string body;
+  api::JsonWriter out(body);
+  if (is_array) out.begin_array();
+  for (std::size_t i = 0; i < count; ++i) {
+    out.begin_object();
+    if (i == index) {
+      out.text_key(error.field);
+      out.begin_array();
+      out.text(error.detail);
+      out.end_array();
+    }
+    out.end_object();
+  }
+  if (is_array) out.end_array();
+  return api::json_response(400, std::move(body));
 }
 
 }  // namespace netbox

@@ -14,6 +14,11 @@ struct FieldError {
   std::string detail;
 };
 
+// Returns 400 with {"field": ["…"]}. For an array of `count` objects, the body is an array that has
+// this at `index` and empty objects elsewhere.
+http::Response field_refusal(const FieldError& error, bool is_array, std::size_t index,
+                             std::size_t count);
+
 class Form {
  public:
   explicit Form(json::object object) : object_(std::move(object)) {}
