@@ -213,6 +213,15 @@ std::string join(const std::vector<std::string>& words) {
   return joined;
 }
 
+// A group shows the first example of its first command.
+std::string example_of(const CommandTable& table, const std::string& group) {
+  for (const Command& command : table.own)
+    if (command.spec.words.starts_with(group + " ") && !command.spec.examples.empty())
+      return command.spec.examples.front();
+  return "ipam network add 192.168.1.0/24 -d \"Office\"\n"
+         "  ipam allocate -c 192.168.1.0/24 -H web-01";
+}
+
 std::string overview(const CommandTable& table, const std::string& group) {
   std::string text = group.empty() ? "IP address manager that runs standalone or as a Raft "
                                      "cluster.\n\n" : "";
@@ -224,16 +233,7 @@ std::string overview(const CommandTable& table, const std::string& group) {
   }
   text += fmt::format("\nExamples:\n  {}\n\nRun 'ipam {}COMMAND --help' for details about a "
                       "command.\n",
-                      group == "transaction" ? "ipam transaction apply changes.json --dry-run"
-                      : group == "network" ? "ipam network add 192.168.1.0/24 -d \"Office\""
-                      : group == "token"   ? "ipam token create ci --role editor"
-                      : group == "vrf"     ? "ipam vrf add blue -d \"Customer blue\""
-                      : group == "vlan"    ? "ipam vlan add 120 --site London --name servers"
-                      : group == "label"   ? "ipam label list site"
-                      : group == "cluster" ? "ipam cluster init --single-node"
-                                           : "ipam network add 192.168.1.0/24 -d \"Office\"\n"
-                                             "  ipam allocate -c 192.168.1.0/24 -H web-01",
-                      group.empty() ? "" : group + " ");
+                      example_of(table, group), group.empty() ? "" : group + " ");
   return text;
 }
 

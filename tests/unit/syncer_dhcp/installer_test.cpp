@@ -1,4 +1,4 @@
-// Tests replacing a DHCP server's file in a temporary folder. A shell command stands in for the
+// Tests replacing a DHCP server's file in a temporary folder. A shell command simulates the
 // server, and appends the file to a log at each reload.
 #include "syncer/dhcp/installer.hpp"
 
