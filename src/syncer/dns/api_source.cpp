@@ -56,15 +56,19 @@ base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
 }
 
 std::optional<SourceError> ApiSource::read_list(
-    std::string_view path, const Plan& plan,
+    std::string_view path, const Plan& plan, bool& may_be_current,
     const std::function<bool(const boost::json::value&)>& take) {
   std::string cursor;
   do {
     cli::Query query = {{"vrf", fmt::format("vrf-{}", plan.vrf())},
-                        {"at", std::to_string(plan.revision())},
                         {"limit", std::string(page_objects)}};
     if (!cursor.empty()) query.emplace_back("cursor", cursor);
-    const auto page = get(path, query);
+    // The server reads the current state from memory, which is several times faster than history.
+    std::optional<base::Result<Page, SourceError>> current;
+    if (may_be_current) current = get(path, query);
+    may_be_current = current && (!*current || (*current)->revision == plan.revision());
+    query.emplace_back("at", std::to_string(plan.revision()));
+    const auto page = may_be_current ? *std::move(current) : get(path, query);
     if (!page) return page.error();
     if (!page->body.is_array() || page->revision != plan.revision()) return malformed_response();
     for (const boost::json::value& object : page->body.get_array())
@@ -74,16 +78,16 @@ std::optional<SourceError> ApiSource::read_list(
   return std::nullopt;
 }
 
-base::Result<Plan, SourceError> ApiSource::fill(Plan plan) {
+base::Result<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) {
   const auto load = [&plan](const auto& object) {
     if (object) plan.load(*object);
     return object.has_value();
   };
-  auto error = read_list("/networks", plan, [&load](const boost::json::value& one) {
+  auto error = read_list("/networks", plan, may_be_current, [&](const boost::json::value& one) {
     return load(read_network(one));
   });
   if (!error)
-    error = read_list("/allocations", plan, [&load](const boost::json::value& one) {
+    error = read_list("/allocations", plan, may_be_current, [&](const boost::json::value& one) {
       return load(read_allocation(one));
     });
   if (error) return base::fail(*std::move(error));
@@ -107,11 +111,11 @@ base::Result<Plan, SourceError> ApiSource::current() {
   const auto* const networks = newest->body.if_array();
   if (!vrf_id || networks == nullptr) return base::fail(malformed_response());
   const auto network_id_max = networks->empty() ? 0 : read_id(networks->front(), "id").value_or(0);
-  return fill(Plan(*vrf_id, domain_, newest->revision, network_id_max));
+  return fill(Plan(*vrf_id, domain_, newest->revision, network_id_max), true);
 }
 
 base::Result<Plan, SourceError> ApiSource::at(std::uint64_t vrf, std::uint64_t revision) {
-  return fill(Plan(vrf, domain_, revision, 0));
+  return fill(Plan(vrf, domain_, revision, 0), false);
 }
 
 base::Result<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {

@@ -30,10 +30,12 @@ class ApiSource : public PlanSource {
     std::string cursor = {};  // It is empty on the last page.
   };
   base::Result<Page, SourceError> get(std::string_view path, const cli::Query& query);
-  // `take` returns false for a malformed object.
+  // `take` returns false for a malformed object. `may_be_current` is cleared once the server has
+  // moved past the plan's revision.
   std::optional<SourceError> read_list(std::string_view path, const Plan& plan,
+                                       bool& may_be_current,
                                        const std::function<bool(const boost::json::value&)>& take);
-  base::Result<Plan, SourceError> fill(Plan plan);
+  base::Result<Plan, SourceError> fill(Plan plan, bool may_be_current);
 
   cli::Client& client_;
   const std::string vrf_;

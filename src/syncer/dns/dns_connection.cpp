@@ -28,7 +28,7 @@ constexpr std::chrono::seconds dns_idle_max(5);
 constexpr std::size_t tsig_mac_field = 3;
 constexpr std::size_t tsig_error_field = 5;
 
-// The order is that of Type.
+// The order is that of Type, whose last value stands for all remaining types.
 constexpr std::array<ldns_rr_type, 7> wire_types = {
     LDNS_RR_TYPE_A,     LDNS_RR_TYPE_AAAA, LDNS_RR_TYPE_PTR, LDNS_RR_TYPE_CNAME,
     LDNS_RR_TYPE_DNAME, LDNS_RR_TYPE_NS,   LDNS_RR_TYPE_TXT};
@@ -82,7 +82,9 @@ bool push_change(ldns_pkt* packet, const RRsetChange& change) {
                   ttl);
   };
   push_values(LDNS_SECTION_ANSWER, LDNS_RR_CLASS_IN, change.before, 0);
-  if (change.before.empty())
+  if (change.is_name_unused)
+    push_record(packet, LDNS_SECTION_ANSWER, owner.get(), LDNS_RR_TYPE_ANY, LDNS_RR_CLASS_NONE);
+  else if (change.before.empty())
     for (const ldns_rr_type absent : {type, LDNS_RR_TYPE_CNAME})
       push_record(packet, LDNS_SECTION_ANSWER, owner.get(), absent, LDNS_RR_CLASS_NONE);
   if (change.deletes_rrset())
@@ -130,12 +132,12 @@ std::string name_text(std::string_view wire) {
   return text;
 }
 
-// Returns nothing for a type that has no effect on the synchronization.
-std::optional<Record> decoded_record(const ldns_rr* wire) {
+// Of a type that the synchronization does not know, only the name is kept.
+Record decoded_record(const ldns_rr* wire) {
   const auto* const found = std::ranges::find(wire_types, ldns_rr_get_type(wire));
-  if (found == wire_types.end() || ldns_rr_rd_count(wire) == 0) return std::nullopt;
-  Record record{name_text(field_bytes(ldns_rr_owner(wire))),
-                static_cast<Type>(found - wire_types.begin()), {}, ldns_rr_ttl(wire)};
+  Record record{name_text(field_bytes(ldns_rr_owner(wire))), Type::other, {}, ldns_rr_ttl(wire)};
+  if (found == wire_types.end() || ldns_rr_rd_count(wire) == 0) return record;
+  record.type = static_cast<Type>(found - wire_types.begin());
   const std::string_view data = field_bytes(ldns_rr_rdf(wire, 0));
   if (record.type == Type::a || record.type == Type::aaaa) {
     ipam::Address address{record.type == Type::a ? ipam::Family::ipv4 : ipam::Family::ipv6};
@@ -316,7 +318,7 @@ void DnsConnection::take_message(std::string_view wire) {
   for (std::size_t i = 0; i < count; ++i) {
     const ldns_rr* const answer = ldns_rr_list_rr(answers, i);
     if (ldns_rr_get_type(answer) == LDNS_RR_TYPE_SOA) ++soa_count_;
-    if (auto record = decoded_record(answer)) response_.records.push_back(*std::move(record));
+    response_.records.push_back(decoded_record(answer));
   }
   // A transfer begins and ends with the SOA record (RFC 5936 §2.2).
   if (kind_ == Request::Kind::transfer && soa_count_ == 0)

@@ -11,11 +11,11 @@
 namespace syncer::dns {
 
 // The synchronization manages the first three types and only reads the others.
-enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt };
+enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt, other };
 
 inline std::string_view type_name(Type type) {
-  constexpr std::array<std::string_view, 7> names = {"A",     "AAAA", "PTR", "CNAME",
-                                                     "DNAME", "NS",   "TXT"};
+  constexpr std::array<std::string_view, 8> names = {"A",     "AAAA", "PTR", "CNAME",
+                                                     "DNAME", "NS",   "TXT", "other"};
   return names.at(static_cast<std::size_t>(type));
 }
 
@@ -34,6 +34,8 @@ struct RRsetChange {
   std::vector<std::string> before = {};
   std::vector<std::string> deletions = {};
   std::vector<std::string> additions = {};
+  // The name must have no record of any type. This takes one prerequisite instead of two.
+  bool is_name_unused = false;
 
   bool deletes_rrset() const { return !before.empty() && deletions.size() == before.size(); }
 };

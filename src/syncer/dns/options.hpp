@@ -24,7 +24,7 @@ struct Options {
   std::int64_t interval_ms = 300'000;
   std::uint64_t deletions_percent_max = 50;
   // The server writes its journal once for each message, so large messages make a pass faster.
-  std::size_t message_rrsets_max = 1000;
+  std::size_t message_rrsets_max = 500;
 };
 
 // The action is add, delete, conflict, skip or unknown.

@@ -111,6 +111,7 @@ class Runner {
                      : slots_.emplace_back(configuration_.dns_server, configuration_.key);
     slot.zone = task->zone;
     slot.connection.start(task->request);
+    synchronizer_.work_ahead(task->zone);
     collect(slot, foreground_patience);
   }
 

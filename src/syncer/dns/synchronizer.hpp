@@ -28,6 +28,7 @@ class Synchronizer {
 
   // Returns the next request. The zones take turns, and each has at most one request in flight.
   std::optional<Task> next(Now now);
+  void work_ahead(std::size_t zone) { zones_.at(zone).work_ahead(); }
   void take(std::size_t zone, Response response, Now now);
 
   // Returns a revision after the plan has been read. The change stream must restart after it.

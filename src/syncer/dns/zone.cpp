@@ -77,13 +77,14 @@ bool Scope::is_covered(std::string_view name) const {
 Zone::Zone(const Scope& scope, std::vector<Record> present) : scope_(scope) {
   for (Record& each : present) {
     const Record record = std::move(each);  // This frees the transfer while the zone grows.
+    if (record.type > Type::ptr) otherwise_used_.insert(record.name);
     if (record.type == Type::cname) {
       aliases_.insert(record.name);
     } else if (record.type == Type::ns && record.name == scope_.zone()) {
       name_servers_.insert(record.value);
     } else if (record.type == Type::ns || record.type == Type::dname) {
       cuts_.insert(record.name);
-    } else if (record.type != Type::txt) {
+    } else if (record.type <= Type::ptr) {
       State& state = touch(record);
       state.is_present = true;
       state.ttl = record.ttl;
@@ -222,11 +223,26 @@ bool Zone::is_redirected(std::string_view name) const {
   return aliases_.contains(name) || is_delegated(name);
 }
 
+// The records of a name are adjacent, so `member` can be any one of them.
+bool Zone::is_unused(Records::const_iterator member) const {
+  const std::string_view name = name_in(member->first);
+  while (member != records_.begin() && name_in(std::prev(member)->first) == name) --member;
+  for (; member != records_.end() && name_in(member->first) == name; ++member)
+    if (member->second.is_present) return false;
+  return !otherwise_used_.contains(name);
+}
+
+void Zone::mark_stale() {
+  is_fresh_ = false;
+  otherwise_used_.clear();
+}
+
 // Returns a change that only states what the RRset of `line` holds. An existing TTL is kept.
 RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   const std::string_view rrset = rrset_in(line);
   auto next = records_.lower_bound(rrset);
   RRsetChange change{std::string(name_in(line)), next->second.type, ttl};
+  change.is_name_unused = is_fresh_ && is_unused(next);
   for (; next != records_.end() && next->first.starts_with(rrset); ++next) {
     if (!next->second.is_present) continue;
     change.before.emplace_back(value_in(next->first));
@@ -244,7 +260,7 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
     const auto [position, is_new] = positions.try_emplace(rrset_in(line), batch.changes.size());
     if (is_new) {
       const RRsetChange& fresh = batch.changes.emplace_back(unchanged(line, options.ttl_seconds));
-      if (fresh.before.empty()) bytes += 2 * wire_bytes(fresh, "");
+      if (fresh.before.empty()) bytes += (fresh.is_name_unused ? 1 : 2) * wire_bytes(fresh, "");
       for (const std::string& value : fresh.before) bytes += wire_bytes(fresh, value);
     }
     RRsetChange& change = batch.changes[position->second];
@@ -277,6 +293,15 @@ void Zone::accept(const Batch& batch) {
       state.is_present = true;
       state.ttl = change.ttl;
     }
+  }
+  review();
+}
+
+void Zone::retract(const Batch& batch) {
+  for (const RRsetChange& change : batch.changes) {
+    ASSERT(change.deletions.empty());
+    for (const std::string& value : change.additions)
+      touch({change.name, change.type, value}).is_present = false;
   }
   review();
 }

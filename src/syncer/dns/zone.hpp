@@ -66,6 +66,11 @@ class Zone {
   // or after it. REQUIRES: no imply() before the message is accepted or abandoned.
   Batch next_batch(std::size_t records_max, const Options& options) const;
   void accept(const Batch& batch);
+  // Undoes accept(). REQUIRES: the batch only adds, and owns_exactly_implied() held before it.
+  void retract(const Batch& batch);
+  // Stops assuming that a name is unused because the transfer did not have it. Others may add
+  // records of any type later, which must not fail an update.
+  void mark_stale();
   // Turns an addition into a conflict.
   void reject(const Record& record, const std::string& reason);
 
@@ -110,6 +115,7 @@ class Zone {
   void set_verdict(const std::string& line, State& state, Verdict verdict);
   static std::string reason_of(Verdict verdict);
   bool is_delegated(std::string_view name) const;
+  bool is_unused(Records::const_iterator member) const;
   RRsetChange unchanged(std::string_view line, std::uint32_t ttl) const;
 
   const Scope& scope_;
@@ -117,6 +123,8 @@ class Zone {
   Names aliases_;
   Names cuts_;  // These names have a delegation or a DNAME.
   Names name_servers_;
+  Names otherwise_used_;  // These names have a type that the synchronization does not manage.
+  bool is_fresh_ = true;  // It is cleared by mark_stale().
   bool is_reviewed_ = false;  // The first review covers every RRset, so nothing is tracked before.
   Names touched_;             // Each is the beginning "name type " of an RRset that needs a review.
   // These refer to the keys of records_.

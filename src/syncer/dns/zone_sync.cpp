@@ -48,6 +48,14 @@ std::optional<Request> ZoneSync::next(const Plan& plan, Now now) {
   return request;
 }
 
+void ZoneSync::work_ahead() {
+  if (in_flight_ != Request::Kind::update || !zone_ || ahead_ || batch_.records == 0) return;
+  // Without a difference between owned and implied records, the batch only adds.
+  if (records_max_ < batch_records_max || !zone_->owns_exactly_implied()) return;
+  zone_->accept(batch_);
+  ahead_ = zone_->next_batch(records_max_, options_);
+}
+
 bool ZoneSync::take(const Response& response, Now now) {
   ASSERT(in_flight_.has_value());
   const Request::Kind kind = *std::exchange(in_flight_, std::nullopt);
@@ -56,6 +64,7 @@ bool ZoneSync::take(const Response& response, Now now) {
     if (kind == Request::Kind::query) take_served(response.records, now);
     return kind == Request::Kind::transfer;
   }
+  if (std::exchange(ahead_, {}) && kind == Request::Kind::update) zone_->retract(batch_);
   if (response.kind == Response::Kind::rejected && kind == Request::Kind::update) {
     if (zone_) take_rejected(response, now);
   } else if (response.kind == Response::Kind::prerequisite_failed &&
@@ -81,6 +90,7 @@ void ZoneSync::note(const std::vector<HostChange>& changes) {
 void ZoneSync::invalidate() {
   if (is_finished()) return;
   zone_.reset();
+  ahead_.reset();
   pending_.clear();
   has_result_ = false;
   due_ms_ = 0;
@@ -208,6 +218,8 @@ bool ZoneSync::check_guard(Now now) {
 
 std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
   is_passing_ = true;
+  std::optional<Batch> prepared = std::exchange(ahead_, {});
+  if (!pending_.empty()) prepared.reset();
   for (const Pending& change : std::exchange(pending_, {}))
     zone_->imply(change.record, change.is_added, change.is_lease);
   zone_->review();
@@ -218,7 +230,8 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
     succeed(now);
     return std::nullopt;
   }
-  batch_ = zone_->next_batch(std::exchange(is_probe_due_, false) ? 0 : records_max_, options_);
+  const std::size_t records_max = std::exchange(is_probe_due_, false) ? 0 : records_max_;
+  batch_ = prepared ? *std::move(prepared) : zone_->next_batch(records_max, options_);
   sent_ = bookmark_.value_or(Bookmark());
   sent_.time_ms = std::max(now.wall_ms, sent_.time_ms + 1);
   if (batch_.moves_revision) {
@@ -240,7 +253,7 @@ void ZoneSync::take_accepted(Now now) {
       observer_.on_row(scope_.zone(), {"add", {change.name, change.type, value}});
   awaited_since_ms_ = now.steady_ms;
   if (!zone_) return;
-  zone_->accept(batch_);
+  if (!ahead_) zone_->accept(batch_);
   bookmark_ = sent_;
   bookmark_rdata_ = {to_rdata(sent_)};
   needs_bookmark_ = false;
@@ -306,6 +319,7 @@ void ZoneSync::succeed(Now now) {
   is_passing_ = is_probed_ = false;
   records_max_ = batch_records_max;
   backoff_.reset();
+  zone_->mark_stale();
   if (is_finished()) zone_.reset();
 }
 

@@ -41,6 +41,9 @@ class ZoneSync {
 
   // REQUIRES: note() has received every change of `plan` since the comparison.
   std::optional<Request> next(const Plan& plan, Now now);
+  // Uses the time in which the server applies an update to prepare the next one. It is optional,
+  // and does not change which records are sent.
+  void work_ahead();
   // Takes the response to the request in flight. It returns true after a successful transfer,
   // whose records the caller then passes to compare().
   bool take(const Response& response, Now now);
@@ -108,6 +111,8 @@ class ZoneSync {
 
   // These describe the last update.
   Batch batch_;
+  // It is set if work_ahead() has already entered batch_ into zone_, and holds the next batch.
+  std::optional<Batch> ahead_;
   Bookmark sent_;
   std::size_t records_max_ = 0;  // It is halved after a rejection and doubled after a success.
   bool is_probed_ = false;       // The bookmark alone has been sent during this pass.

@@ -119,6 +119,7 @@ class Simulation {
     }
     if (auto task = actor.process->sync.next(now_)) actor.exchanges.push_back({*std::move(task)});
     if (actor.exchanges.empty()) return;
+    if (random_.chance(50)) actor.process->sync.work_ahead(actor.exchanges.back().task.zone);
     const auto exchange = actor.exchanges.begin() +
                           static_cast<std::ptrdiff_t>(random_.below(actor.exchanges.size()));
     if (!exchange->response) exchange->response = serve(exchange->task.request);

@@ -174,6 +174,25 @@ TEST_CASE("delegated names and the addresses of name servers are left alone") {
   CHECK(site.server.records(forward_zone) == before);
 }
 
+TEST_CASE("a name must be unused only if the transfer had no record of any type for it") {
+  Site site;
+  site.options.mode = Mode::follow;
+  Lines& lines = site.server.zones[forward_zone];
+  lines = {{"mail.example.test", Type::other, ""}, {"v6.example.test", Type::aaaa, "2001:db8::1"}};
+  site.ipam.write({{1, "mail"}, {2, "v6"}, {3, "new"}});
+  const auto process = site.run();
+  std::set<std::string> unused;
+  for (const RRsetChange& change : site.server.accepted.at(0).changes)
+    if (change.is_name_unused) unused.insert(change.name);
+  CHECK(unused == std::set<std::string>{"new.example.test"});
+
+  lines.emplace("late.example.test", Type::other, "");
+  site.ipam.write({{4, "late"}});
+  process->settle(site.server, site.now);
+  CHECK(lines.contains(address_line("late", 4)));
+  CHECK(process->errors.empty());
+}
+
 TEST_CASE("a parent zone neither adds nor reports what a listed child zone covers") {
   Site site;
   site.options.zones = {reverse_zone, "64/26.0.0.10.in-addr.arpa"};

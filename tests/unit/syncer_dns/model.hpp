@@ -105,6 +105,11 @@ struct Server {
     return found;
   }
 
+  bool is_used(const std::string& zone, const std::string& name) const {
+    const auto first = zones.at(zone).lower_bound({name, Type::a, ""});
+    return first != zones.at(zone).end() && std::get<0>(*first) == name;
+  }
+
   std::optional<Bookmark> bookmark(const std::string& zone) const {
     const auto found = values(zone, "_ipam-vrf-1." + zone, Type::txt);
     return found.size() == 1 ? parse_bookmark(found.front()) : std::nullopt;
@@ -131,6 +136,8 @@ struct Server {
       if (values(request.zone, change.name, change.type) != change.before ||
           (change.before.empty() && !values(request.zone, change.name, Type::cname).empty()))
         return {Response::Kind::prerequisite_failed, "NXRRSET"};
+      if (change.is_name_unused && is_used(request.zone, change.name))
+        return {Response::Kind::prerequisite_failed, "YXDOMAIN"};
       if (rejects(change)) return {Response::Kind::rejected, "REFUSED"};
     }
     Lines& lines = zones.at(request.zone);
@@ -165,7 +172,10 @@ struct Process {
       read_events(SIZE_MAX);
       if (sync.due_ms() > end_ms) return;
       now.steady_ms = std::max(now.steady_ms, sync.due_ms());
-      if (const auto task = sync.next(now)) sync.take(task->zone, server.serve(task->request), now);
+      const auto task = sync.next(now);
+      if (!task) continue;
+      sync.work_ahead(task->zone);
+      sync.take(task->zone, server.serve(task->request), now);
     }
   }
 
