@@ -16,6 +16,7 @@ ipam_sources = files(
   'rules/vid_ranges.cpp',
   'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
   'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',
-  'rules/observation_decisions.cpp')
+  'rules/observation_decisions.cpp', 'keys/key_index.cpp', 'keys/key_store.cpp',
+  'keys/key_table.cpp')
 ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
 ipam = declare_dependency(link_with: ipam_lib, dependencies: base)

@@ -9,8 +9,8 @@
 #include "base/mutant.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/index/free_blocks.hpp"
-#include "ipam/index/idempotency.hpp"
 #include "ipam/index/occupancy.hpp"
+#include "ipam/keys/key_store.hpp"
 #include "ipam/model/audit_chain.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/model/outcome_codec.hpp"
@@ -23,7 +23,7 @@ namespace ipam {
 
 struct StateMachine::Implementation {
   AddressPlan plan;
-  IdempotencyKeys keys;
+  KeyStore keys;
   Counters counters;
 
   ImpliedRecords provisional_records() { return {plan, counters, Revision(), nullptr}; }
@@ -111,52 +111,39 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   // A copy: the command may be the one that revokes its own token.
   const std::vector<VrfId> vrfs = vrfs_of(plan, command);
   Applied applied;
-  IdempotencyKeys& keys = implementation_->keys;
-  const IdempotencyKey idempotency = owned_key(command, version);
-  keys.forget(std::min(clock.now, clock.time_for(Revision())), applied.changes);
-  const StoredOutcome* known = kept_outcome(command, version);
-  // Many may have come to their end together, of which it is not the turn of this one.
-  if (known != nullptr && known->forgotten_at <= clock.time_for(known->revision)) {
-    keys.forget(*known, applied.changes);
-    known = nullptr;
-  }
-  if (known != nullptr) {
-    applied.replayed = known->request_hash == idempotency.request_hash;
-    if (applied.replayed) applied.first_revision = known->revision;
-    applied.outcome = applied.replayed
-                          ? stored_outcome(*known)
-                          : Outcome(key_reused(command.idempotency.key, known->revision));
-  } else if (beyond_limits) {
+  KeyStore& keys = implementation_->keys;
+  std::optional<CommandKey> key;
+  if (!command.idempotency.key.empty()) key.emplace(command, version);
+  // A key adds its own record, and usually displaces one.
+  applied.changes.reserve(changes_per_operation + (key ? 2 : 0));
+  keys.expire(clock, applied.changes);
+  const bool is_known = key && keys.replay(*key, clock, applied);
+  if (!is_known && beyond_limits) {
     applied.outcome = std::move(*beyond_limits);
-  } else {
+  } else if (!is_known) {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
                       applied.changes, vrfs, command.boot_guard};
     if (version >= command_version_with_vlans) decision.implied.renumber_provisional();
     const std::size_t forgotten = applied.changes.size();
-    applied.changes.reserve(forgotten + changes_per_operation);
     applied.outcome = decided(decision, command);
     ASSERT(applied.changes.size() == forgotten || !std::holds_alternative<Error>(applied.outcome));
     if (counters.now != clock.now) {
       implementation_->plan.set_time(counters.now);
-      keys.move_ends(counters.now - clock.now, clock.guard ? clock.guard->revision : Revision(),
-                     applied.changes);
+      keys.shift(counters.now - clock.now, clock.guard ? clock.guard->revision : Revision(),
+                 applied.changes);
     }
-    if (!idempotency.key.empty())
-      keys.store(idempotency, revision, counters.now, applied.outcome, applied.changes);
+    if (key) keys.store(*key, revision, counters.now, applied);
   }
   for (const Change& change : applied.changes) digest.add(change);
   counters.digest = digest.value();
   return applied;
 }
 
-const StoredOutcome* StateMachine::kept_outcome(const Command& command,
-                                                CommandVersion version) const {
-  if (command.idempotency.key.empty()) return nullptr;
-  const IdempotencyKeys& keys = implementation_->keys;
-  const StoredOutcome* const owned = keys.find(owned_key(command, version).key);
-  // One that was stored before keys had owners is everybody's.
-  return owned != nullptr || !command.token ? owned : keys.find(command.idempotency.key);
+bool StateMachine::has_key(const Command& command, CommandVersion version) const {
+  return !command.idempotency.key.empty() && implementation_->keys.contains({command, version});
 }
+
+KeyUsage StateMachine::key_usage() const { return implementation_->keys.usage(); }
 
 const std::shared_ptr<Superseded>& StateMachine::superseded() const {
   return implementation_->plan.superseded();
@@ -685,8 +672,16 @@ void StateMachine::load_outcome(StoredOutcome stored) {
   };
   if (stored.key.empty() || stored.key.size() > stored_key_bytes_max) refuse("its length");
   if (!decode_outcome(stored.outcome)) refuse("its outcome cannot be read");
-  if (implementation_->keys.find(stored.key) != nullptr) refuse("it is there twice");
-  implementation_->keys.load(std::move(stored));
+  if (implementation_->keys.legacy.find(stored.key) != nullptr) refuse("it is there twice");
+  implementation_->keys.legacy.load(std::move(stored));
+}
+
+void StateMachine::load_clock_offset(const ClockOffset& offset) {
+  implementation_->keys.index.load(offset);
+}
+
+void StateMachine::load_key(const KeyRecord& record, std::size_t outcome_bytes) {
+  implementation_->keys.index.load(record, outcome_bytes);
 }
 
 std::uint64_t StateMachine::digest() const {
@@ -716,8 +711,9 @@ std::uint64_t StateMachine::digest() const {
   digest.add(counters.next_token);
   digest.add(implementation_->plan.tokens().all().size());
   for_each_token([&](const Token& token) { digest.add(token); });
-  digest.add(implementation_->keys.size());
-  implementation_->keys.for_each([&](const StoredOutcome& stored) { digest.add(stored); });
+  digest.add(implementation_->keys.legacy.size());
+  implementation_->keys.legacy.for_each([&](const StoredOutcome& stored) { digest.add(stored); });
+  implementation_->keys.index.add_to(digest);
   // Provisional records are left out, so a state without saved ones has the digest of a release.
   for (const auto& [id, vlan] : catalog().vlans())
     if (id.value() < counters.next_vlan) digest.add(vlan);

@@ -151,8 +151,9 @@ class StateMachine {
   // The lowest id from which on all leases were created between `time` and now. O(leases).
   AllocationId first_lease_since(TimeMs time) const;
   const Counters& counters() const;
-  // Returns what is stored under the command's idempotency key, or nullptr. It may have expired.
-  const StoredOutcome* kept_outcome(const Command& command, CommandVersion version) const;
+  // Returns whether the command's idempotency key is stored. It may have expired.
+  bool has_key(const Command& command, CommandVersion version) const;
+  KeyUsage key_usage() const;
   // The old versions of objects that a PinnedView reads.
   const std::shared_ptr<Superseded>& superseded() const;
 
@@ -171,6 +172,9 @@ class StateMachine {
   void load_token(Token token);  // throws like them
   void load_observation(const Observation& observation);  // after the VRFs; throws like them
   void load_outcome(StoredOutcome stored);
+  void load_clock_offset(const ClockOffset& offset);
+  // The keys follow the offsets, in revision order. The record's outcome can be left empty.
+  void load_key(const KeyRecord& record, std::size_t outcome_bytes);
   // Gives the names in data of earlier releases their ids (rules/implied_records.hpp).
   void finish_loading();
 

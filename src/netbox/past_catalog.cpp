@@ -126,8 +126,9 @@ class PastCatalogReader : public api::ListReader {
 
 void replay_with_catalog(api::Write& write, std::function<void(const ipam::StateMachine&)> use) {
   write.replay = [use = std::move(use), replay = std::move(write.replay)](
-                     const ipam::Outcome& outcome) -> std::shared_ptr<api::ListReader> {
-    auto reader = replay(outcome);
+                     const ipam::Outcome& outcome,
+                     ipam::Revision first) -> std::shared_ptr<api::ListReader> {
+    auto reader = replay(outcome, first);
     if (!reader) return nullptr;
     const ipam::Revision at = reader->revision();
     return std::make_shared<PastCatalogReader>(at, outcome, use, std::move(reader));

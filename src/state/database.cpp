@@ -176,6 +176,7 @@ void Database::prepare_statements() {
   select_cover_from_ = connection_.prepare(of_cover + "id >= ? ORDER BY id");
   if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
   if (format() >= format_with_observations) observations_.emplace(connection_);
+  if (format() >= format_with_keys) keys_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -226,6 +227,8 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     if (auto allocation = allocation_of(one->id)) found.push_back(*std::move(allocation));
     return found;
   }
+  if (const auto* retry = std::get_if<ipam::OutcomeQuery>(&query))
+    return keys_.value().outcome_of(retry->revision);
   if (const auto* held = std::get_if<ipam::AddressQuery>(&query)) return holders_of(*held);
   if (const auto* revision = std::get_if<ipam::RevisionQuery>(&query)) {
     ipam::KnownRevision known = query_revision(connection_, *revision);
@@ -437,6 +440,9 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::TokenRevoked& gone) { delete_token_.run(gone.id.value()); },
                  [&](const ipam::OutcomeStored& kept) { put(put_outcome_, kept.stored); },
                  [&](const ipam::OutcomeForgotten& gone) { delete_outcome_.run(gone.key); },
+                 [&](const ipam::KeyStored& stored) { keys_.value().write(stored.record); },
+                 [&](const ipam::KeyRemoved& gone) { keys_.value().erase(gone.revision); },
+                 [&](const ipam::ClockOffsetPut& put_) { keys_.value().write(put_.offset); },
                  [](const ipam::ThresholdCrossed&) {},  // its audit entry is kept
              },
              change);
@@ -468,6 +474,7 @@ void Database::flush() {
   new_networks_.flush();
   new_allocations_.flush();
   new_audit_.flush();
+  if (keys_) keys_->flush();
 }
 
 void Database::commit() {

@@ -17,6 +17,7 @@
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/catalog_tables.hpp"
+#include "state/key_rows.hpp"
 #include "state/observation_rows.hpp"
 #include "state/schema.hpp"
 #include "state/state_store.hpp"
@@ -107,6 +108,7 @@ class Database {
   Versions<ipam::Allocation> allocation_versions_;
   std::optional<CatalogTables> catalog_;  // from format 9 on
   std::optional<ObservationRows> observations_;  // from format 10 on
+  std::optional<KeyRows> keys_;  // from format 11 on
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

@@ -92,6 +92,8 @@ base::Result<Loaded, std::string> Database::load() {
     sqlite::Statement outcomes = connection_.prepare("SELECT * FROM idempotency ORDER BY key");
     while (!NODE_MUTANT(keys_not_loaded) && outcomes.step())
       machine.load_outcome(read_outcome(outcomes));
+    if (keys_ && !NODE_MUTANT(keys_not_loaded))
+      keys_->load(machine, ipam::Revision(position_.index));
     machine.finish_loading();
     for (const auto& [table, next] :
          {std::pair{"allocations", counters_.next_allocation}, {"audit", counters_.next_audit}}) {

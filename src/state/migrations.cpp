@@ -8,7 +8,7 @@ namespace {
 
 // Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
 // white space, because verification compares the schema of a file with the text of this SQL.
-constexpr std::array<Migration, 2> migration_table = {{
+constexpr std::array<Migration, 3> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -47,6 +47,14 @@ constexpr std::array<Migration, 2> migration_table = {{
                             hostname TEXT NOT NULL, mac TEXT, mac_seen INTEGER NOT NULL,
                             other_mac TEXT, other_mac_seen INTEGER NOT NULL, crc INTEGER NOT NULL,
                             PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
+    // Format 11 adds the tables of key_rows.hpp. The rows of `idempotency` stay until they expire.
+    {3, R"(
+  CREATE TABLE outcomes(revision INTEGER PRIMARY KEY, fingerprint BLOB NOT NULL,
+                        owner TEXT NOT NULL, request_hash INTEGER NOT NULL,
+                        retention_seconds INTEGER NOT NULL, deadline INTEGER NOT NULL,
+                        outcome BLOB NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE clock_offsets(after_revision INTEGER PRIMARY KEY, offset_ms INTEGER NOT NULL,
+                             crc INTEGER NOT NULL);)"},
 }};
 
 // The released binaries that know this command version open only format_first.

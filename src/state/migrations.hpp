@@ -14,6 +14,7 @@ namespace state {
 inline constexpr std::int32_t format_first = 8;
 inline constexpr std::int32_t format_with_catalog = 9;  // catalog_tables.hpp
 inline constexpr std::int32_t format_with_observations = 10;  // observation_rows.hpp
+inline constexpr std::int32_t format_with_keys = 11;  // key_rows.hpp
 
 struct Migration {
   ipam::CommandVersion command_version = 0;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ipam/model/audit_chain.hpp"
+#include "state/key_rows.hpp"
 #include "state/observation_rows.hpp"
 #include "state/rows.hpp"
 #include "state/versions.hpp"
@@ -40,6 +41,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"observations", check_by_reading<read_observation>},
     {"tokens", check_by_reading<read_token>},
     {"idempotency", check_by_reading<read_outcome>},
+    {"outcomes", check_by_reading<read_key_outcome>},
 });
 
 // The reported count of an address plan stays what it was before format 9 added these rows.

@@ -44,7 +44,7 @@ LAYERS = {
 }
 # The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
 SUBFOLDERS = {
-    'ipam': ('model', 'index', 'rules', 'undo'),
+    'ipam': ('model', 'index', 'keys', 'rules', 'undo'),
     'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'export', 'routes'),
     'cli': ('common', 'client', 'support', 'commands'),
     'syncer': ('follow', 'dns', 'dhcp'),

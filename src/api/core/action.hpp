@@ -62,8 +62,8 @@ struct Write {
   // answer other than 204 is that of the request.
   std::shared_ptr<ListReader> survey = {};
   // May be empty. If the outcome is a replay and this returns a reader, that reader produces the
-  // response instead of `render` (first_outcome.hpp).
-  std::function<std::shared_ptr<ListReader>(const ipam::Outcome&)> replay = {};
+  // response instead of `render` (first_outcome.hpp). It gets the revision of the first request.
+  std::function<std::shared_ptr<ListReader>(const ipam::Outcome&, ipam::Revision)> replay = {};
   // May be empty. It gets the revision of the command before `replay` and `render` are called.
   std::function<void(ipam::Revision)> on_applied = {};
   // May be empty. It is for a request that needs several commands and is safe to repeat, so it

@@ -326,6 +326,13 @@ http::Response problem_no_leader(std::string_view missing) {
   return problem(P::no_leader, text);
 }
 
+http::Response problem_outcome_unreadable() {
+  return problem(P::outcome_unknown,
+                 "a request with this Idempotency-Key was already processed, but this node cannot "
+                 "read its stored result. The request was not executed again. Retry it with the "
+                 "same key on another node, and check the log of this node");
+}
+
 http::Response problem_outcome_unknown() {
   return problem(P::outcome_unknown,
                  "the change was sent to the cluster, but its result is not known yet: it may or "

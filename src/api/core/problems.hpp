@@ -151,6 +151,7 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
 // 503 NO_LEADER with Retry-After: not appended. `missing`: who would have to be there, if anybody.
 http::Response problem_no_leader(std::string_view missing = {});
 http::Response problem_outcome_unknown();    // 504 OUTCOME_UNKNOWN: says how to retry safely
+http::Response problem_outcome_unreadable();
 http::Response problem_read_timeout();       // 503: a read that found no leader in time
 // 503 READ_TIMEOUT: X-Ipam-Min-Revision named a revision that did not come in time.
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied);

@@ -96,13 +96,6 @@ class Replay : public ListReader {
   bool has_yielded_ = false;
 };
 
-// What is needed to look the key up once the outcome is known to be a replay.
-struct KeyLookup {
-  const ipam::StateMachine* state = nullptr;
-  ipam::CommandVersion version = 0;
-  ipam::Command command;  // without its body
-};
-
 }  // namespace
 
 void keep_refusals(Write& write) {
@@ -131,18 +124,11 @@ void keep_refusals(Write& write) {
 }
 
 void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render) {
-  const auto key = std::make_shared<KeyLookup>();
-  write.prepare = [key, prepare = std::move(write.prepare)](const ipam::StateMachine& state,
-                                                            ipam::CommandVersion version,
-                                                            ipam::Command& command) {
-    *key = {&state, version, {command.actor, {}, command.idempotency, {}, command.token}};
-    return prepare(state, version, command);
-  };
-  write.replay = [key, moment, with_plan = std::move(render), without_plan = write.render](
-                     const ipam::Outcome& outcome) -> std::shared_ptr<ListReader> {
-    const ipam::StoredOutcome* const kept = key->state->kept_outcome(key->command, key->version);
-    if (kept == nullptr || recorded_refusal(outcome) != nullptr) return nullptr;
-    const ipam::Revision revision(kept->revision.value() - (moment == PlanMoment::before ? 1 : 0));
+  write.replay = [moment, with_plan = std::move(render), without_plan = write.render](
+                     const ipam::Outcome& outcome,
+                     ipam::Revision first) -> std::shared_ptr<ListReader> {
+    if (recorded_refusal(outcome) != nullptr) return nullptr;
+    const ipam::Revision revision(first.value() - (moment == PlanMoment::before ? 1 : 0));
     const auto render_past = [with_plan, outcome](const ipam::StateMachine& plan) {
       return with_plan(plan, outcome);
     };

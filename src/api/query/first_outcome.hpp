@@ -22,7 +22,7 @@ using RenderWithPlan =
 
 // Renders a replayed outcome with the VRFs and networks of that moment. The plan that `render`
 // receives may have no allocations. If the history no longer reaches that far back, `write.render`
-// is used instead. REQUIRES: the write has a `prepare` function.
+// is used instead.
 void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render);
 
 }  // namespace api

@@ -42,11 +42,7 @@ struct BulkChange {
   std::optional<std::uint64_t> expected_count;
   std::vector<std::string> matched;  // the ids in the transaction
 
-  // The revision of the change, and what is needed to look it up for a retry.
-  ipam::Revision revision;
-  const ipam::StateMachine* state = nullptr;
-  ipam::CommandVersion version = 0;
-  ipam::Command key;
+  ipam::Revision revision;  // For a retry, it is that of the first request.
 
   template <class Plan, class Object>
   bool selects(const Plan& plan, const Object& object) const {
@@ -312,18 +308,15 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
   Write write{{.body = ipam::Transaction()}, [change, dry_run](const ipam::Outcome& outcome) {
                 return render_bulk(*change, dry_run, outcome);
               }};
-  write.prepare = [change, type, dry_run](const ipam::StateMachine& state,
-                                          ipam::CommandVersion version, ipam::Command& command) {
-    change->state = &state;
-    change->version = version;
-    change->key = {command.actor, {}, command.idempotency, {}, command.token};
+  write.prepare = [change, type, dry_run](const ipam::StateMachine& state, ipam::CommandVersion,
+                                          ipam::Command& command) {
     return prepare_bulk(*change, *type, dry_run, state, command);
   };
   if (!change->has_ids) write.survey = type->survey(change, type->table);
   write.on_applied = [change](ipam::Revision revision) { change->revision = revision; };
-  write.replay = [change](const ipam::Outcome&) -> std::shared_ptr<ListReader> {
-    if (const auto* const kept = change->state->kept_outcome(change->key, change->version))
-      change->revision = kept->revision;
+  write.replay = [change](const ipam::Outcome&,
+                          ipam::Revision first) -> std::shared_ptr<ListReader> {
+    change->revision = first;
     return nullptr;
   };
   return write;

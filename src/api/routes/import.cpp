@@ -86,7 +86,7 @@ Write import_write(const std::shared_ptr<Piece>& piece, const Caller& caller) {
   write.prepare = [piece, caller](const ipam::StateMachine& state, ipam::CommandVersion version,
                                   ipam::Command& command) {
     piece->version = version;
-    if (state.kept_outcome(command, version) != nullptr) piece->as_read = piece->plan;
+    if (state.has_key(command, version)) piece->as_read = piece->plan;
     return complete(*piece, state, caller, command);
   };
   replay_with_plan(write, PlanMoment::before,

@@ -33,7 +33,7 @@ const StoredOutcome* IdempotencyKeys::find(std::string_view key) const {
 }
 
 std::size_t IdempotencyKeys::Owned::part() const {
-  return std::max(by_time.size() * idempotency_bytes_max, bytes * idempotency_keys_max);
+  return std::max(by_time.size() * legacy_key_bytes_max, bytes * legacy_keys_max);
 }
 
 // Keys of version 1 have no owner, so for them the one that has most is all of them.
@@ -81,8 +81,8 @@ void IdempotencyKeys::store(const IdempotencyKey& key, Revision revision, TimeMs
   stored.forgotten_at = now + TimeMs{key.retention_seconds} * 1000;
   stored.revision = revision;
   stored.outcome = encode_outcome(outcome);
-  while (!by_key_.empty() && (by_key_.size() >= idempotency_keys_max ||
-                              bytes_ + bytes_of(stored) > idempotency_bytes_max))
+  while (!by_key_.empty() && (by_key_.size() >= legacy_keys_max ||
+                              bytes_ + bytes_of(stored) > legacy_key_bytes_max))
     forget(**by_owner_.find(owners_by_part_.rbegin()->second)->second.by_time.begin(), changes);
   changes.push_back(OutcomeStored{stored});
   load(std::move(stored));

@@ -1,6 +1,7 @@
 // The outcomes that are kept under idempotency keys, and when they are forgotten: at its time, or
-// earlier where there are more than idempotency_keys_max or idempotency_bytes_max. Then those
+// earlier where there are more than legacy_keys_max or legacy_key_bytes_max. Then those
 // of the owner go that has most. Part of the replicated state. Pure.
+// Only command versions 1 and 2 store keys here. Later versions use keys/key_index.hpp.
 #pragma once
 
 #include <functional>

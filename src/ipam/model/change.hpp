@@ -163,12 +163,30 @@ struct ObservationsDeleted {
   friend bool operator==(const ObservationsDeleted&, const ObservationsDeleted&) = default;
 };
 
+// These three replace OutcomeStored and OutcomeForgotten from command version 3 on.
+struct KeyStored {
+  KeyRecord record;
+  static void fields(auto& it, auto visit) { visit(it.record); }
+  friend bool operator==(const KeyStored&, const KeyStored&) = default;
+};
+struct KeyRemoved {
+  Revision revision;
+  bool is_early = false;  // The key was evicted before its retention had passed.
+  static void fields(auto& it, auto visit) { visit(it.revision, it.is_early); }
+  friend bool operator==(const KeyRemoved&, const KeyRemoved&) = default;
+};
+struct ClockOffsetPut {
+  ClockOffset offset;
+  static void fields(auto& it, auto visit) { visit(it.offset); }
+  friend bool operator==(const ClockOffsetPut&, const ClockOffsetPut&) = default;
+};
+
 using Change =
     std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
                   LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
                   TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted, ObservationPut,
-                  ObservationsDeleted>;
+                  ObservationsDeleted, KeyStored, KeyRemoved, ClockOffsetPut>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -252,6 +270,9 @@ struct Applied {
   std::vector<Change> changes;
   bool replayed = false;  // the outcome is that of an earlier command with the same key
   Revision first_revision = {};  // of that earlier command
+  // The command is a retry whose outcome is only in state.db, so `outcome` is not set. OutcomeQuery
+  // reads it.
+  bool needs_stored_outcome = false;
   friend bool operator==(const Applied&, const Applied&) = default;
 };
 

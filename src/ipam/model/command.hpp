@@ -641,10 +641,13 @@ struct IdempotencyKey {
   std::string key;                      // 1 to idempotency_key_bytes_max printable ASCII; or empty
   std::uint64_t request_hash = 0;       // of the request that it came with: another one is refused
   std::uint32_t retention_seconds = 0;  // how long the outcome is kept, by the replicated clock
+  // The receiving node's limit on stored keys. The value 0 stands for idempotency_keys_default.
+  std::uint32_t keys_max = 0;
 
   static void fields(auto& it, auto visit) {
     visit(it.key);
-    if (!it.key.empty()) visit(base::fixed(it.request_hash), it.retention_seconds);
+    if (!it.key.empty())
+      visit(base::fixed(it.request_hash), it.retention_seconds, base::since(3, it.keys_max));
   }
   friend bool operator==(const IdempotencyKey&, const IdempotencyKey&) = default;
 };
@@ -682,6 +685,8 @@ inline constexpr CommandVersion command_version_with_vlans = 3;
 inline constexpr CommandVersion command_version_with_undo = 3;
 // The first version with Observe and ForgetObservations.
 inline constexpr CommandVersion command_version_with_observations = 3;
+// The first version that stores its idempotency keys in KeyIndex.
+inline constexpr CommandVersion command_version_with_key_index = 3;
 // The latest that this program knows.
 inline constexpr CommandVersion command_version_latest = 3;
 
@@ -696,7 +701,7 @@ struct VersionedCommand {
 // precondition, + 64 where there is a token), string actor, string idempotency key; where that is
 // not empty u64 request hash and varint retention; the revisions of the precondition, if there is
 // one, as varints behind their number; the token, if there is one; then the fields of the body.
-// From version 3 on, a boot guard may follow the body.
+// From version 3 on, keys_max follows the retention, and a boot guard may follow the body.
 //
 // nullopt where that version cannot say all that the command holds. `boot_guard` is written if the
 // command has none of its own, which saves the server a copy of the command.

@@ -139,14 +139,23 @@ struct ObjectChanges {
   Revision oldest, oldest_of_reservations;  // as PieceAt::oldest
 };
 
+// The outcome that is stored under the idempotency key of the command with this revision.
+struct OutcomeQuery {
+  Revision revision;
+};
+struct EncodedOutcome {
+  std::string bytes;  // decode_outcome() accepts them.
+};
+
 using HistoryQuery =
     std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
                   AtQuery<Network>, AtQuery<Allocation>, RevisionQuery, AtQuery<Reservation>,
-                  AtQuery<Vlan>, AtQuery<Label>, SupersededQuery, ChangesQuery>;
+                  AtQuery<Vlan>, AtQuery<Label>, SupersededQuery, ChangesQuery, OutcomeQuery>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
     std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
                   PieceAt<Network>, PieceAt<Allocation>, KnownRevision, PieceAt<Reservation>,
-                  PieceAt<Vlan>, PieceAt<Label>, std::vector<ObjectId>, ObjectChanges>;
+                  PieceAt<Vlan>, PieceAt<Label>, std::vector<ObjectId>, ObjectChanges,
+                  EncodedOutcome>;
 
 }  // namespace ipam

@@ -307,6 +307,50 @@ struct StoredOutcome {
   friend bool operator==(const StoredOutcome&, const StoredOutcome&) = default;
 };
 
+// The first 128 bits of SHA-256 over the owner, a line feed and the key. The key itself is not
+// stored.
+struct KeyFingerprint {
+  std::uint64_t high = 0;
+  std::uint64_t low = 0;
+
+  static void fields(auto& it, auto visit) { visit(it.high, it.low); }
+  friend bool operator==(const KeyFingerprint&, const KeyFingerprint&) = default;
+};
+
+// An idempotency key and its outcome, from command version 3 on.
+struct KeyRecord {
+  Revision revision;  // The command with this revision used the key first.
+  KeyFingerprint fingerprint;
+  std::string owner;  // It is empty if the request had no token.
+  std::uint64_t request_hash = 0;
+  std::uint32_t retention_seconds = 0;
+  // The expiry time, minus the ClockOffset that applied to this revision when it was stored.
+  TimeMs deadline = 0;
+  std::string outcome;  // It is encoded as in outcome_codec.hpp.
+
+  static void fields(auto& it, auto visit) {
+    visit(it.revision, it.fingerprint, it.owner, it.request_hash, it.retention_seconds, it.deadline,
+          it.outcome);
+  }
+  friend bool operator==(const KeyRecord&, const KeyRecord&) = default;
+};
+
+// A key expires at its deadline plus the offset with the greatest `after` below its revision. A
+// correction of the clock changes these offsets instead of the keys.
+struct ClockOffset {
+  Revision after;
+  TimeMs offset_ms = 0;
+
+  static void fields(auto& it, auto visit) { visit(it.after, it.offset_ms); }
+  friend bool operator==(const ClockOffset&, const ClockOffset&) = default;
+};
+
+struct KeyUsage {
+  std::size_t keys = 0;
+  std::size_t bytes = 0;
+  std::optional<TimeMs> oldest_stored_at;  // It ignores the keys of command versions 1 and 2.
+};
+
 struct NetworkStats {
   NetworkId network_id;
   // Usable addresses; total == allocated + available + reserved always holds.

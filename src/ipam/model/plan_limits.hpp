@@ -48,9 +48,14 @@ inline constexpr std::size_t idempotency_key_bytes_max = 255;
 inline constexpr std::size_t precondition_revisions_max = 64;
 inline constexpr std::uint32_t idempotency_seconds_max = 30 * 86400;
 inline constexpr std::uint32_t idempotency_seconds_default = 86400;
-// Above either limit, the keys that expire next are removed early.
-inline constexpr std::size_t idempotency_keys_max = 100'000;
-inline constexpr std::size_t idempotency_bytes_max = 64 << 20;  // for keys and outcomes
+// Above the limit on keys or on their bytes, the keys that expire next are removed early. The limit
+// on bytes is the limit on keys times idempotency_bytes_per_key_max, but at least 64 MiB.
+inline constexpr std::uint32_t idempotency_keys_default = 5'000'000;
+inline constexpr std::uint32_t idempotency_keys_max = 50'000'000;
+inline constexpr std::size_t idempotency_bytes_per_key_max = 512;
+// These two limits apply to the keys of command versions 1 and 2.
+inline constexpr std::size_t legacy_keys_max = 100'000;
+inline constexpr std::size_t legacy_key_bytes_max = 64 << 20;
 // Above this limit (about 200 MB), the addresses that were released longest ago are forgotten.
 inline constexpr std::size_t last_held_max = 1'000'000;
 // The limit is per network, because deleting a network deletes its reservations in one log entry.

@@ -518,6 +518,8 @@ std::optional<Error> check_limits(const Command& command, CommandVersion version
   if (idempotency.retention_seconds > idempotency_seconds_max)
     return invalid(
         fmt::format("an idempotency key is kept for {} seconds at most", idempotency_seconds_max));
+  if (idempotency.keys_max > idempotency_keys_max)
+    return invalid(fmt::format("at most {} idempotency keys can be stored", idempotency_keys_max));
   if (command.precondition) {
     if (!takes_precondition(command.body)) return invalid("the command takes no precondition");
     if (command.precondition->revisions.size() > precondition_revisions_max)

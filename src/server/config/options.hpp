@@ -62,6 +62,7 @@ struct ServerOptions {
   std::uint64_t log_entries_kept = 10000;
   // 60 to ipam::idempotency_seconds_max.
   std::uint32_t idempotency_seconds = ipam::idempotency_seconds_default;
+  std::uint32_t idempotency_keys = ipam::idempotency_keys_default;
   std::uint32_t history_days = 400;  // a year and a month, to compare with; 0: for ever
   http::Limits http;
   // Off by default: only the operator knows how fast an honest client may be.

@@ -26,6 +26,7 @@ constexpr std::uint64_t heartbeat_ms_max = election_timeout_ms_max / 2;  // and 
 constexpr std::uint64_t log_entries_min = 10;        // each cut is a write
 constexpr std::uint64_t log_entries_max = 10000000;  // the log is held in memory
 constexpr std::uint64_t idempotency_seconds_min = 60;
+constexpr std::uint64_t idempotency_keys_min = 1000;
 constexpr std::uint64_t history_days_max = 36500;  // a hundred years
 constexpr std::uint64_t port_max = 65535;
 constexpr std::uint64_t connections_max = 1'000'000;  // each has a descriptor, which cost memory
@@ -267,6 +268,10 @@ std::vector<Setting> make_settings() {
        .kind = number(&ServerOptions::idempotency_seconds, idempotency_seconds_min,
                       ipam::idempotency_seconds_max),
        .help = "seconds to keep the response to a request with an Idempotency-Key"},
+      {.option = "idempotency-keys", .value_name = "N", .variable = "IPAM_IDEMPOTENCY_KEYS",
+       .kind = number(&ServerOptions::idempotency_keys, idempotency_keys_min,
+                      ipam::idempotency_keys_max),
+       .help = "maximum number of stored idempotency keys; each uses 56 bytes of memory"},
       {.option = "history-retention", .value_name = "DAYS", .variable = "IPAM_HISTORY_RETENTION",
        .kind = number(&ServerOptions::history_days, 0, history_days_max),
        .help = "days of history to keep; 0 keeps everything"},

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
+#include "ipam/model/outcome_codec.hpp"
 #include "server/replica/storage_advice.hpp"
 
 namespace server {
@@ -140,6 +141,32 @@ bool Replica::is_behind() const { return store_->queued_changes() > queued_chang
 void Replica::complete(const raft::ProposalId& id, WriteResult result) {
   if (id.origin != origin_) return;
   if (auto waiting = writes_.extract(id.sequence)) waiting.mapped()(std::move(result));
+}
+
+// The query is queued before the changes of later entries, so none of them can evict the outcome.
+void Replica::complete_retry(const raft::ProposalId& id, Decided decided) {
+  if (id.origin != origin_ || !writes_.contains(id.sequence)) return;
+  const ipam::OutcomeQuery query{decided.first_revision};
+  ask_store(query, [this, id, decided = std::move(decided)](
+                       const base::Result<ipam::HistoryAnswer, std::string>& answer) mutable {
+    auto outcome = answer.ok() ? ipam::decode_outcome(std::get<ipam::EncodedOutcome>(*answer).bytes)
+                               : std::nullopt;
+    if (!outcome) return complete(id, WriteFailure::unreadable);
+    decided.outcome = *std::move(outcome);
+    complete(id, std::move(decided));
+  });
+}
+
+void Replica::warn_of_evictions() {
+  const ipam::KeyUsage usage = state_machine_.key_usage();
+  const ipam::TimeMs now = state_machine_.counters().now;
+  logger_.warning("server",
+                  "idempotency keys are evicted before their retention has passed, because the "
+                  "store is full with {} keys in {} MiB. The oldest key is {} seconds old. A retry "
+                  "with an evicted key is executed again. To keep more keys, raise "
+                  "--idempotency-keys on every node",
+                  usage.keys, usage.bytes >> 20,
+                  (now - usage.oldest_stored_at.value_or(now)) / 1000);
 }
 
 void Replica::on_proposal_failed(const raft::FailedProposal& failed) {
@@ -283,6 +310,7 @@ void Replica::apply(const raft::AppliedEntry& entry) {
     boot_->finish_replay(state_machine_, *node_->machine_clocks());
   records_.apply(changes);
   no_history_.apply(changes);
+  if (evictions_.note(changes, state_machine_.counters().now)) warn_of_evictions();
   ipam::SharedChanges shared = ipam::share(std::move(changes));
   if (events_.on_changed) events_.on_changed(ipam::Revision(applied_.index.value()), shared);
   store_->append(state_machine_.counters(), std::move(position), std::move(shared));
@@ -305,9 +333,13 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   changes = std::move(applied.changes);
   if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
     events_.on_write_elsewhere(logged->command.actor);
-  complete(entry.id, Decided{std::move(applied.outcome), applied.replayed,
-                             ipam::Revision(entry.position.index.value()),
-                             applied.first_revision});
+  if (entry.id.origin != origin_) return logged->version;
+  Decided decided{std::move(applied.outcome), applied.replayed,
+                  ipam::Revision(entry.position.index.value()), applied.first_revision};
+  if (applied.needs_stored_outcome)
+    complete_retry(entry.id, std::move(decided));
+  else
+    complete(entry.id, std::move(decided));
   return logged->version;
 }
 

@@ -18,6 +18,7 @@
 #include "server/replica/audit_records.hpp"
 #include "server/replica/boot_watch.hpp"
 #include "server/replica/index_waiters.hpp"
+#include "server/replica/key_evictions.hpp"
 #include "server/replica/no_history.hpp"
 #include "server/replica/node_files.hpp"
 #include "state/state_store.hpp"
@@ -32,6 +33,7 @@ enum class WriteFailure : std::uint8_t {
   stopping,    // certainly not appended
   too_new,     // certainly not appended: a member may not know what is asked for
   too_large,   // certainly not appended: the command exceeds raft::command_bytes_max
+  unreadable,  // a retry that was not executed, and whose first outcome state.db could not provide
 };
 struct Decided {
   ipam::Outcome outcome;
@@ -104,6 +106,7 @@ class Replica : public raft::Host {
   // After it no VRF and no network was changed; at most applied().
   raft::Index plan_changed() const { return plan_changed_; }
   raft::Index applied() const { return applied_.index; }
+  std::uint64_t keys_evicted() const { return evictions_.count(); }
   const std::string& failure() const { return failure_; }
   // The storage problem that keeps this node from catching up, with the next step, or an empty
   // string. It is the cause to report if the node cannot serve.
@@ -161,6 +164,8 @@ class Replica : public raft::Host {
   std::optional<ipam::BootGuard> boot_guard() const;
   void find_client_record(std::uint64_t before);
   void complete(const raft::ProposalId& id, WriteResult result);
+  void complete_retry(const raft::ProposalId& id, Decided decided);
+  void warn_of_evictions();
   void set_problem(std::string& problem, std::string text);
   void on_caught_up_further();
 
@@ -176,6 +181,7 @@ class Replica : public raft::Host {
   std::optional<BootWatch> boot_;     // only if this node was the only member at its start
   bool prunes_history_ = false;
   NoHistory no_history_;
+  KeyEvictions evictions_;
   raft::LogPosition applied_;
   raft::Index plan_changed_;  // where it is not known: what was applied when it began to be
   raft::Configuration configuration_;  // as of applied_

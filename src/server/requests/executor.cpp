@@ -206,6 +206,7 @@ http::Response Executor::problem_of(WriteFailure failure) const {
     case WriteFailure::stopping: return api::problem_shutting_down();
     case WriteFailure::too_new: return api::problem_too_new();
     case WriteFailure::too_large: return api::problem_write_too_large(raft::command_bytes_max);
+    case WriteFailure::unreadable: return api::problem_outcome_unreadable();
     case WriteFailure::unknown: break;
   }
   return api::problem_outcome_unknown();
@@ -282,8 +283,11 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
     return reply(api::problem(api::Problem::not_ready, why));
   if (write.proceed)
     return perform_series(std::make_shared<api::Write>(std::move(write)), std::move(reply), false);
-  if (!write.command.idempotency.key.empty())
-    write.command.idempotency.retention_seconds = spec_.idempotency_seconds;
+  if (ipam::IdempotencyKey& key = write.command.idempotency; !key.key.empty()) {
+    key.retention_seconds = spec_.idempotency_seconds;
+    if (replica_.command_version() >= ipam::command_version_with_key_index)
+      key.keys_max = spec_.idempotency_keys;
+  }
   const bool is_allocate = std::holds_alternative<ipam::Allocate>(write.command.body);
   auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
                    render = std::move(write.render), replay = std::move(write.replay),
@@ -294,7 +298,8 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
       return reply(problem_of(*failure));
     const auto& decided = std::get<Decided>(result);
     if (on_applied) on_applied(decided.revision);
-    if (auto reader = decided.replayed && replay ? replay(decided.outcome) : nullptr) {
+    if (auto reader = decided.replayed && replay ? replay(decided.outcome, decided.first_revision)
+                                                 : nullptr) {
       const http::Client client = reply.client();
       auto finish = [first = decided.first_revision,
                      reply = std::move(reply)](http::Response response) mutable {

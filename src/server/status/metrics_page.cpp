@@ -110,6 +110,22 @@ void write_writes(TextWriter& page, const NodeMetrics& metrics, const NodeReadin
               std::uint64_t{readings.state_changes_queued});
 }
 
+void write_keys(TextWriter& page, const NodeReadings& readings) {
+  const ipam::KeyUsage usage = readings.plan->key_usage();
+  const ipam::TimeMs now = readings.plan->counters().now;
+  page.single("ipam_idempotency_keys", Type::gauge, "Number of stored idempotency keys",
+              std::uint64_t{usage.keys});
+  page.single("ipam_idempotency_bytes", Type::gauge,
+              "Size of the stored idempotency keys and their results, in bytes",
+              std::uint64_t{usage.bytes});
+  page.single("ipam_idempotency_oldest_key_age_seconds", Type::gauge,
+              "Age of the oldest stored idempotency key at the time of the last write",
+              static_cast<double>(now - usage.oldest_stored_at.value_or(now)) / 1000);
+  page.single("ipam_idempotency_keys_evicted_total", Type::counter,
+              "Idempotency keys that were evicted before their retention had passed",
+              readings.keys_evicted);
+}
+
 void write_members(TextWriter& page, const NodeReadings& readings) {
   const auto& members = readings.status.members;
   const auto id = [](const api::MemberStatus& member) {
@@ -307,6 +323,7 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_http(page, metrics, readings);
   write_tls(page, metrics, readings);
   write_writes(page, metrics, readings);
+  write_keys(page, readings);
   write_raft(page, metrics, readings);
   write_plan(page, readings, fullest);
   write_observations(page, readings);

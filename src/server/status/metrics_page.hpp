@@ -27,6 +27,7 @@ struct NodeReadings {
   std::uint64_t log_lines_dropped = 0;
   std::size_t proposals_pending = 0;
   std::size_t state_changes_queued = 0;
+  std::uint64_t keys_evicted = 0;
   std::optional<raft::SnapshotProgress> snapshot;
   const raft::RefusalCounts* refusals = nullptr;  // at the raft port; none in standalone mode
   std::filesystem::path data_dir;

@@ -30,6 +30,7 @@ void NodeMetrics::on_role_changed(const raft::RoleChange& change) {
 void NodeMetrics::on_write(bool is_allocate, const WriteResult& result, double seconds) {
   if (const auto* failure = std::get_if<WriteFailure>(&result)) {
     switch (*failure) {
+      case WriteFailure::unreadable:
       case WriteFailure::unknown: ++writes_unknown; break;
       case WriteFailure::overloaded: ++writes_overloaded; break;
       case WriteFailure::refused:

@@ -56,6 +56,7 @@ http::Response StatusReporter::metrics_response() {
   readings.log_lines_dropped = replica_.logger().dropped_lines();
   readings.proposals_pending = node_.pending_proposals();
   readings.state_changes_queued = replica_.store().queued_changes();
+  readings.keys_evicted = replica_.keys_evicted();
   readings.refusals = node_.refusals();
   readings.snapshot = node_.snapshot_progress();
   readings.data_dir = spec_.data_dir;

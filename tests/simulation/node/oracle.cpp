@@ -98,6 +98,7 @@ void Oracle::apply_command(Index index, base::BytesView data) {
     throw Violation("entries_are_known_to_all",
                     fmt::format("entry {} is of version {}, and a member may know only {}",
                                 index.value(), logged->version, version_in_force()));
+  const ipam::TimeMs before_ms = std::max(machine_->counters().now, envelope->timestamp_ms);
   ipam::Applied applied = machine_.apply(ipam::Revision(index.value()), envelope->timestamp_ms,
                                          logged->command, logged->version);
   check_date(index, machine_->counters().now);
@@ -117,7 +118,9 @@ void Oracle::apply_command(Index index, base::BytesView data) {
     const ipam::AllocationId restored(undo->reversals.front().id.number);
     std::erase_if(waits_, [&](const auto& entry) { return entry.second.first.id == restored; });
   }
-  follow_keys(applied.changes);
+  if (applied.needs_stored_outcome)
+    applied.outcome = outcomes_.at(Index(applied.first_revision.value()));
+  follow_keys(idempotency.key, applied, before_ms);
   note(index, applied.changes);
   follow_observations(logged->command, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
@@ -152,18 +155,21 @@ void Oracle::follow_observations(const ipam::Command& command,
 }
 
 // Its life is counted by the dates of the log, which check_date() sees to.
-void Oracle::follow_keys(const std::vector<ipam::Change>& changes) {
-  for (const ipam::Change& change : changes) {
-    const auto* const moved = moves_time_ ? std::get_if<ipam::OutcomeStored>(&change) : nullptr;
-    if (moved && keyed_outcomes_.contains(moved->stored.key))
-      keyed_outcomes_.at(moved->stored.key).ends_ms = moved->stored.forgotten_at;
-    const auto* const forgotten = std::get_if<ipam::OutcomeForgotten>(&change);
-    const auto known = forgotten ? keyed_outcomes_.find(forgotten->key) : keyed_outcomes_.end();
-    if (known == keyed_outcomes_.end() || machine_->counters().now < known->second.ends_ms)
-      continue;
-    keyed_allocations_.erase(known->first);
-    keyed_outcomes_.erase(known);
+void Oracle::follow_keys(const std::string& key, const ipam::Applied& applied,
+                         ipam::TimeMs before_ms) {
+  const ipam::TimeMs now = machine_->counters().now;
+  if (moves_time_) {
+    for (auto& [name, keyed] : keyed_outcomes_) {
+      keyed.has_ended = keyed.has_ended || keyed.ends_ms <= before_ms;
+      if (!guard_ || keyed.index.value() > guard_->revision.value())
+        keyed.ends_ms += now - before_ms;
+    }
   }
+  const auto known = keyed_outcomes_.find(key);
+  if (known == keyed_outcomes_.end() || applied.replayed) return;
+  if (!known->second.has_ended && now < known->second.ends_ms) return;
+  keyed_allocations_.erase(known->first);
+  keyed_outcomes_.erase(known);
 }
 
 std::size_t Oracle::common_records(const Oracle& other) const {
@@ -180,7 +186,7 @@ void Oracle::check_key(Index index, const ipam::IdempotencyKey& idempotency,
                        const ipam::Outcome& outcome) {
   const std::int64_t life_ms = std::int64_t{1000} * idempotency.retention_seconds;
   const auto [first, is_first] = keyed_outcomes_.emplace(
-      idempotency.key, KeyedOutcome{outcome, machine_->counters().now + life_ms});
+      idempotency.key, KeyedOutcome{outcome, machine_->counters().now + life_ms, index});
   if (!is_first && first->second.outcome != outcome)
     throw Violation("one_outcome_per_key",
                     fmt::format("{} has another outcome at {}", idempotency.key, index.value()));

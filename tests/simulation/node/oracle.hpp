@@ -96,6 +96,8 @@ class Oracle {
   struct KeyedOutcome {
     ipam::Outcome outcome;
     std::int64_t ends_ms = 0;
+    raft::Index index;
+    bool has_ended = false;  // It had expired before the time was corrected.
   };
   struct Lease {
     Time begun = 0;
@@ -106,7 +108,7 @@ class Oracle {
   void apply(raft::Index index, const Invariants::Committed& entry);
   void apply_command(raft::Index index, base::BytesView data);
   void follow_observations(const ipam::Command& command, const std::vector<ipam::Change>& changes);
-  void follow_keys(const std::vector<ipam::Change>& changes);
+  void follow_keys(const std::string& key, const ipam::Applied& applied, ipam::TimeMs before_ms);
   void check_key(raft::Index index, const ipam::IdempotencyKey& idempotency,
                  const ipam::Outcome& outcome);
   void apply_configuration(raft::Index index, base::BytesView data);

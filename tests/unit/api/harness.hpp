@@ -19,6 +19,7 @@
 #include "api/watch/watch_hub.hpp"
 #include "tests/unit/change_model.hpp"
 #include "tests/unit/history_model.hpp"
+#include "tests/unit/stored_outcomes.hpp"
 
 namespace api_test {
 
@@ -135,8 +136,9 @@ class World {
     const ipam::Applied applied = apply(decoded->command);
     if (write.proceed && write.proceed(applied.outcome, write.command)) return propose(write);
     if (write.on_applied) write.on_applied(revision_);
-    if (auto reader = applied.replayed && write.replay ? write.replay(applied.outcome) : nullptr)
-      return run(api::ReadList{{}, std::move(reader)});
+    if (applied.replayed && write.replay)
+      if (auto reader = write.replay(applied.outcome, applied.first_revision))
+        return run(api::ReadList{{}, std::move(reader)});
     return api::rendered(write.render, applied.outcome, applied.replayed);
   }
   http::Response run(const api::IssueToken& issue) {
@@ -212,7 +214,7 @@ class World {
 
   ipam::Applied apply(const ipam::Command& command) {
     ++revision_;
-    ipam::Applied applied = state.apply(revision_, now, command);
+    ipam::Applied applied = outcomes_.complete(state.apply(revision_, now, command));
     for (const ipam::Change& change : applied.changes) {
       if (const auto* put = std::get_if<ipam::AllocationPut>(&change))
         allocations_[put->allocation.id] = put->allocation;
@@ -228,6 +230,9 @@ class World {
     return applied;
   }
 
+  ipam::HistoryAnswer ask(const ipam::OutcomeQuery&) {
+    throw std::logic_error("only the replica reads stored outcomes");
+  }
   ipam::HistoryAnswer ask(const ipam::AuditQuery& query) {
     if (!query.resource && !query.revision && (query.actor || query.action))  // with no index
       REQUIRE(query.before.value() - query.from <= 10000);
@@ -321,6 +326,7 @@ class World {
   ipam::Revision plan_changed_;
   api::PastPlans past_plans_;
   unit::History history_;
+  unit::StoredOutcomes outcomes_;
   unit::ChangeModel changes_;
   std::map<ipam::AllocationId, ipam::Allocation> allocations_;  // of every status, like state.db
   std::vector<ipam::AuditEntry> audit_;

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "ipam/state_machine.hpp"
+#include "tests/unit/stored_outcomes.hpp"
 
 namespace {
 
@@ -10,7 +11,7 @@ constexpr TimeMs began = 1'700'000'000'000;
 constexpr TimeMs hour_ms = 3'600'000;
 
 struct TimedPlan {
-  StateMachine machine;
+  unit::MachineWithOutcomes machine;
   std::uint64_t revision = 0;
   std::optional<BootGuard> guard;
 

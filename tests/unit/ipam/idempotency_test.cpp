@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "ipam/model/outcome_codec.hpp"
-#include "ipam/state_machine.hpp"
+#include "tests/unit/stored_outcomes.hpp"
 
 namespace {
 
@@ -20,8 +20,8 @@ Command allocation(std::string key, std::uint64_t hash) {
   return {"tester", allocate, {std::move(key), hash, 60}};
 }
 
-StateMachine with_network() {
-  StateMachine machine;
+unit::MachineWithOutcomes with_network() {
+  unit::MachineWithOutcomes machine;
   (void)machine.apply(Revision(1), start,
                       {"tester", CreateNetwork{*parse_prefix("10.0.0.0/29"), "", {}}});
   return machine;
@@ -30,7 +30,7 @@ StateMachine with_network() {
 }  // namespace
 
 TEST_CASE("a command with a known key gives the stored outcome and changes nothing") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   const Applied first = machine.apply(Revision(2), start, allocation("a", 1));
   const auto made = std::get<Allocation>(first.outcome);
   CHECK_FALSE(first.replayed);
@@ -43,7 +43,7 @@ TEST_CASE("a command with a known key gives the stored outcome and changes nothi
 }
 
 TEST_CASE("from version 2 on a key belongs to who sent it, and those stored before to everybody") {
-  const auto with = [](StateMachine& machine, std::uint64_t revision, const char* actor,
+  const auto with = [](auto& machine, std::uint64_t revision, const char* actor,
                        std::uint64_t hash, CommandVersion version) {
     Command command = allocation("job-17", hash);
     command.actor = actor;
@@ -52,25 +52,26 @@ TEST_CASE("from version 2 on a key belongs to who sent it, and those stored befo
     REQUIRE(command.token);
     return machine.apply(Revision(revision), start, command, version);
   };
-  for (const CommandVersion first : {CommandVersion{1}, CommandVersion{2}}) {
+  for (const CommandVersion first : {CommandVersion{1}, CommandVersion{2}, CommandVersion{3}}) {
+    const CommandVersion later = std::max(first, CommandVersion{2});
     CAPTURE(first);
-    StateMachine machine = with_network();
+    unit::MachineWithOutcomes machine = with_network();
     for (const char* name : {"red", "blue"})
       (void)machine.apply(Revision(2), start,
                           {"tester", CreateToken{.name = name, .hash = {std::uint8_t(name[0])}}});
     const Applied red = with(machine, 3, "red", 1, first);
     REQUIRE(std::holds_alternative<Allocation>(red.outcome));
-    const Applied blue = with(machine, 4, "blue", 2, 2);
+    const Applied blue = with(machine, 4, "blue", 2, later);
     CHECK(std::holds_alternative<Error>(blue.outcome) == (first == 1));
-    CHECK(with(machine, 5, "red", 1, 2).outcome == red.outcome);
-    if (first == 2) CHECK(with(machine, 6, "blue", 2, 2).outcome == blue.outcome);
-    const auto reused = std::get<Error>(with(machine, 7, "red", 9, 2).outcome);
+    CHECK(with(machine, 5, "red", 1, later).outcome == red.outcome);
+    if (first >= 2) CHECK(with(machine, 6, "blue", 2, later).outcome == blue.outcome);
+    const auto reused = std::get<Error>(with(machine, 7, "red", 9, later).outcome);
     CHECK(reused.detail.starts_with("the idempotency key job-17 came with another request"));
   }
 }
 
 TEST_CASE("refusals are kept too: a retry does not succeed where the first try did not") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   for (std::uint64_t i = 0; i < 6; ++i)
     (void)machine.apply(Revision(2 + i), start, allocation(fmt::format("k{}", i), i));
   const Applied full = machine.apply(Revision(10), start, allocation("late", 1));
@@ -81,7 +82,7 @@ TEST_CASE("refusals are kept too: a retry does not succeed where the first try d
 }
 
 TEST_CASE("from version 2 on a retry hears what was done, though it is beyond the limits now") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   const Applied first = machine.apply(Revision(2), start, allocation("a", 1), 1);
   REQUIRE(std::holds_alternative<Allocation>(first.outcome));
   Command again = allocation("a", 1);
@@ -95,7 +96,7 @@ TEST_CASE("from version 2 on a retry hears what was done, though it is beyond th
 }
 
 TEST_CASE("a precondition is looked at behind the key, and only where there is an object") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   Command update{"tester", UpdateNetwork{.id = NetworkId(1), .description = "new"}, {"k", 1, 60}};
   update.precondition = Precondition{{Revision(1)}};
   const Applied first = machine.apply(Revision(2), start, update);
@@ -120,7 +121,7 @@ TEST_CASE("a precondition is looked at behind the key, and only where there is a
 }
 
 TEST_CASE("a key with another request is refused") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   (void)machine.apply(Revision(2), start, allocation("a", 1));
   const Applied other = machine.apply(Revision(3), start, allocation("a", 2));
   CHECK(std::get<Error>(other.outcome).code == ErrorCode::idempotency_key_reused);
@@ -129,31 +130,31 @@ TEST_CASE("a key with another request is refused") {
 }
 
 TEST_CASE("a key is forgotten at its time by the replicated clock, and not before") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   (void)machine.apply(Revision(2), start, allocation("a", 1));
   CHECK(machine.apply(Revision(3), start + 59'999, allocation("a", 1)).replayed);
   const Applied later = machine.apply(Revision(4), start + 60'000, allocation("a", 1));
   CHECK_FALSE(later.replayed);
-  CHECK(std::holds_alternative<OutcomeForgotten>(later.changes.front()));
+  CHECK(std::holds_alternative<KeyRemoved>(later.changes.front()));
   CHECK(machine.allocation_count() == 2);
 }
 
 TEST_CASE("of many keys that come to their end together each is forgotten when it is asked for") {
-  StateMachine machine = with_network();
+  unit::MachineWithOutcomes machine = with_network();
   for (int i = 0; i < 100; ++i)
-    (void)machine.apply(Revision(2), start, allocation(fmt::format("k{:02}", i), 1));
-  const Applied later = machine.apply(Revision(3), start + 60'000, allocation("k99", 1));
+    (void)machine.apply(Revision(2 + i), start, allocation(fmt::format("k{:02}", i), 1));
+  const Applied later = machine.apply(Revision(103), start + 60'000, allocation("k99", 1));
   CHECK_FALSE(later.replayed);
-  CHECK(machine.apply(Revision(4), start + 60'001, allocation("k99", 1)).replayed);
+  CHECK(machine.apply(Revision(104), start + 60'001, allocation("k99", 1)).replayed);
 }
 
 TEST_CASE("there are never more keys than the limit; those that would end first go first") {
   IdempotencyKeys keys;
   std::vector<Change> changes;
-  for (std::size_t i = 0; i <= idempotency_keys_max; ++i)
+  for (std::size_t i = 0; i <= legacy_keys_max; ++i)
     keys.store({fmt::format("{}", i), 1, 60}, Revision(1 + i), start + TimeMs(i),
                std::monostate(), changes);
-  CHECK(keys.size() == idempotency_keys_max);
+  CHECK(keys.size() == legacy_keys_max);
   CHECK(keys.find("0") == nullptr);
   CHECK(keys.find("1") != nullptr);
 }
@@ -161,10 +162,10 @@ TEST_CASE("there are never more keys than the limit; those that would end first 
 TEST_CASE("nor more bytes: large outcomes make room for themselves") {
   IdempotencyKeys keys;
   std::vector<Change> changes;
-  const Error large{ErrorCode::network_full, std::string(idempotency_bytes_max / 10, 'x')};
+  const Error large{ErrorCode::network_full, std::string(legacy_key_bytes_max / 10, 'x')};
   for (std::size_t i = 0; i < 25; ++i)
     keys.store({fmt::format("{}", i), 1, 60}, Revision(1 + i), start + TimeMs(i), large, changes);
-  CHECK(keys.bytes() <= idempotency_bytes_max);
+  CHECK(keys.bytes() <= legacy_key_bytes_max);
   CHECK(keys.size() == 9);
   CHECK(keys.find("24") != nullptr);
   std::size_t bytes = 0;
@@ -250,7 +251,7 @@ TEST_CASE("who has most keys is the one whose keys are forgotten early") {
   };
   store("blue\njob-17", 10, 0);
   for (int i = 1; i <= 70; ++i) store("red\n" + std::to_string(i), 1 << 20, i);
-  CHECK(keys.bytes() <= ipam::idempotency_bytes_max);
+  CHECK(keys.bytes() <= ipam::legacy_key_bytes_max);
   CHECK(keys.find("blue\njob-17") != nullptr);
   CHECK(keys.find("red\n1") == nullptr);
   CHECK(keys.find("red\n70") != nullptr);

@@ -4,6 +4,7 @@
 #include "base/random.hpp"
 #include "ipam/state_machine.hpp"
 #include "tests/unit/rounds.hpp"
+#include "tests/unit/stored_outcomes.hpp"
 
 namespace {
 
@@ -204,7 +205,7 @@ TEST_CASE("references that do not fit, and what no transaction may be, are refus
 }
 
 TEST_CASE("a transaction with an idempotency key is done once, whatever became of it") {
-  StateMachine machine;
+  unit::MachineWithOutcomes machine;
   const Operation create{CreateNetwork{prefix_of("10.0.0.0/24"), "", {}}, {}};
   Command command{.body = Transaction{{create}}, .idempotency = {"k", 1, 60}};
   const Applied first = machine.apply(Revision(1), 0, command);

@@ -1,0 +1,104 @@
+// Decides whether an idempotency key is known, and which keys expire or are evicted, for command
+// version 3 and later. The outcomes are not in memory, because only a retry needs one. Pure.
+//
+// The keys of one owner with one retention form a queue in revision order, which is also the order
+// in which they expire. Keys leave only from the front of a queue. A key that has expired in the
+// middle of its queue is ignored until then, and can be stored a second time meanwhile.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "ipam/keys/key_table.hpp"
+#include "ipam/model/change.hpp"
+#include "ipam/model/digest.hpp"
+
+namespace ipam {
+
+// A key counts as the size of its outcome plus this estimate for the rest of its row.
+inline constexpr std::size_t key_row_bytes = 64;
+
+// REQUIRES: the owner contains no line feed.
+KeyFingerprint fingerprint_of(std::string_view owner, std::string_view key);
+
+class KeyIndex {
+ public:
+  KeyIndex() = default;
+  KeyIndex(const KeyIndex&) = delete;  // Its members refer to each other.
+  KeyIndex& operator=(const KeyIndex&) = delete;
+
+  // The entry may have expired. It is valid until the index changes.
+  const KeyEntry* find(const KeyFingerprint& fingerprint) const { return table_.find(fingerprint); }
+  TimeMs expiry_of(const KeyEntry& entry) const;
+  bool has_owner(std::string_view owner) const { return owners_.contains(owner); }
+
+  // Removes a few keys that have expired by `now`, so that no command waits for many.
+  void expire(TimeMs now, std::vector<Change>& changes);
+  // Sets the record's deadline and stores it. Above `keys_max` keys, or the bytes that go with that
+  // limit, the owner with the largest share loses the keys that would expire first.
+  // REQUIRES: the revision is higher than that of all stored keys.
+  void store(KeyRecord record, TimeMs now, std::size_t keys_max, std::vector<Change>& changes);
+  // Moves the expiry of all keys with a revision above `after`.
+  void shift(TimeMs by, Revision after, std::vector<Change>& changes);
+
+  // The offsets are loaded first, and then the keys in revision order. `outcome_bytes` is the size
+  // of the record's outcome, which can therefore be left empty.
+  void load(const ClockOffset& offset) { offsets_[offset.after] = offset.offset_ms; }
+  void load(const KeyRecord& record, std::size_t outcome_bytes);
+
+  std::size_t size() const { return table_.size(); }
+  std::size_t bytes() const { return bytes_; }
+  std::size_t memory_bytes() const { return table_.memory_bytes(); }
+  // Returns when the oldest key was stored. It takes one step for each queue.
+  std::optional<TimeMs> oldest_stored_at() const;
+  // An index that has never had a key adds nothing.
+  void add_to(Digest& digest) const;
+
+ private:
+  struct Queue {
+    KeySlot first = no_key_slot;
+    KeySlot last = no_key_slot;
+  };
+  struct Owner {
+    std::map<std::uint32_t, Queue> by_retention;
+    std::size_t keys = 0;
+    std::size_t bytes = 0;
+
+    std::size_t share() const;  // It is the larger of the shares of the two limits.
+  };
+  using Owners = std::map<std::string, Owner, std::less<>>;
+  struct Front {
+    TimeMs expiry = 0;
+    Revision revision;
+    Owners::iterator owner;
+    std::uint32_t retention_seconds = 0;
+
+    friend bool operator<(const Front& a, const Front& b) {
+      return std::pair(a.expiry, a.revision) < std::pair(b.expiry, b.revision);
+    }
+  };
+
+  TimeMs offset_of(Revision revision) const;
+  Front front_of(Owners::iterator owner, std::uint32_t retention_seconds) const;
+  Front next_victim();
+  void remove(Front front, bool is_early, std::vector<Change>& changes);
+  void resize(Owners::iterator owner, std::size_t keys, std::size_t bytes);
+
+  KeyTable table_;
+  Owners owners_;
+  std::set<Front> fronts_;  // It has the first key of every queue.
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_share_;
+  std::map<Revision, TimeMs> offsets_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace ipam

@@ -1,0 +1,87 @@
+#include "ipam/keys/key_store.hpp"
+
+#include <algorithm>
+
+#include "ipam/model/outcome_codec.hpp"
+
+namespace ipam {
+namespace {
+
+// In both stores, a key without an owner belongs to everybody.
+const StoredOutcome* find_legacy(const IdempotencyKeys& keys, const CommandKey& key) {
+  if (keys.size() == 0) return nullptr;
+  const StoredOutcome* const owned = keys.find(owned_key(key.command, key.version).key);
+  return owned != nullptr || !key.command.token ? owned : keys.find(key.command.idempotency.key);
+}
+
+const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
+  const KeyEntry* const owned = index.find(key.fingerprint);
+  if (owned != nullptr || key.owner.empty() || !index.has_owner("")) return owned;
+  return index.find(fingerprint_of("", key.command.idempotency.key));
+}
+
+}  // namespace
+
+CommandKey::CommandKey(const Command& keyed, CommandVersion written_in)
+    : command(keyed),
+      version(written_in),
+      owner(keyed.token ? std::string_view(keyed.actor) : std::string_view()),
+      fingerprint(fingerprint_of(owner, keyed.idempotency.key)) {}
+
+void KeyStore::expire(const ExpiryClock& clock, std::vector<Change>& changes) {
+  const TimeMs now = std::min(clock.now, clock.time_for(Revision()));
+  legacy.forget(now, changes);
+  index.expire(now, changes);
+}
+
+bool KeyStore::replay(const CommandKey& key, const ExpiryClock& clock, Applied& applied) {
+  const IdempotencyKey& given = key.command.idempotency;
+  const auto is_retry = [&](std::uint64_t request_hash, Revision revision) {
+    applied.replayed = request_hash == given.request_hash;
+    if (applied.replayed)
+      applied.first_revision = revision;
+    else
+      applied.outcome = key_reused(given.key, revision);
+    return applied.replayed;
+  };
+  if (const StoredOutcome* const known = find_legacy(legacy, key)) {
+    if (known->forgotten_at > clock.time_for(known->revision)) {
+      if (is_retry(known->request_hash, known->revision)) applied.outcome = stored_outcome(*known);
+      return true;
+    }
+    legacy.forget(*known, applied.changes);
+  }
+  const KeyEntry* const known = find_indexed(index, key);
+  if (known == nullptr || index.expiry_of(*known) <= clock.time_for(known->revision)) return false;
+  applied.needs_stored_outcome = is_retry(known->request_hash, known->revision);
+  return true;
+}
+
+bool KeyStore::contains(const CommandKey& key) const {
+  return find_legacy(legacy, key) != nullptr || find_indexed(index, key) != nullptr;
+}
+
+void KeyStore::store(const CommandKey& key, Revision revision, TimeMs now, Applied& applied) {
+  if (key.version < command_version_with_key_index)
+    return legacy.store(owned_key(key.command, key.version), revision, now, applied.outcome,
+                        applied.changes);
+  const IdempotencyKey& given = key.command.idempotency;
+  index.store({.revision = revision,
+               .fingerprint = key.fingerprint,
+               .owner = std::string(key.owner),
+               .request_hash = given.request_hash,
+               .retention_seconds = given.retention_seconds,
+               .outcome = encode_outcome(applied.outcome)},
+              now, given.keys_max > 0 ? given.keys_max : idempotency_keys_default, applied.changes);
+}
+
+void KeyStore::shift(TimeMs by, Revision after, std::vector<Change>& changes) {
+  legacy.move_ends(by, after, changes);
+  index.shift(by, after, changes);
+}
+
+KeyUsage KeyStore::usage() const {
+  return {legacy.size() + index.size(), legacy.bytes() + index.bytes(), index.oldest_stored_at()};
+}
+
+}  // namespace ipam

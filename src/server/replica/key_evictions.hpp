@@ -1,0 +1,37 @@
+// Counts the idempotency keys that are evicted before their retention has passed, and decides when
+// to log a warning about them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <cstdlib>
+#include <optional>
+#include <vector>
+
+#include "ipam/model/change.hpp"
+
+namespace server {
+
+class KeyEvictions {
+ public:
+  static constexpr ipam::TimeMs warning_interval_ms = 600'000;
+
+  // Returns true if a warning is due. `now` is the replicated time.
+  bool note(const std::vector<ipam::Change>& changes, ipam::TimeMs now) {
+    const std::uint64_t before = count_;
+    for (const ipam::Change& change : changes)
+      if (const auto* const removed = std::get_if<ipam::KeyRemoved>(&change))
+        count_ += removed->is_early ? 1 : 0;
+    if (count_ == before || (warned_at_ && std::abs(now - *warned_at_) < warning_interval_ms))
+      return false;
+    warned_at_ = now;
+    return true;
+  }
+
+  std::uint64_t count() const { return count_; }
+
+ private:
+  std::uint64_t count_ = 0;
+  std::optional<ipam::TimeMs> warned_at_;
+};
+
+}  // namespace server
