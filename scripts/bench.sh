@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# How fast ipam is on this machine: clusters of its own under load, beside etcd where there is one.
+# How fast ipam is on this machine: clusters of its own under load, beside PostgreSQL and etcd.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 case ${1:-} in
@@ -11,6 +11,7 @@ Usage: scripts/bench.sh [WHAT] [OPTION...]    run one benchmark (see build/tools
                                               from result files written by --json FILE
 
 Before a benchmark, the script installs missing packages and builds ipam.
+It compares ipam with PostgreSQL and etcd if they are installed (Debian: postgresql, etcd-server).
 Without arguments, it runs `writes --clients 64`.
 TEXT
     exit 0
@@ -29,5 +30,10 @@ esac
 scripts/setup.sh build
 scripts/build.sh build src/server/ipam tools/bench
 command -v etcd >/dev/null || set -- "$@" --etcd none
+# Debian and Ubuntu keep the PostgreSQL server outside PATH. The newest version is used.
+initdb=$(printf '%s\n' /usr/lib/postgresql/*/bin/initdb | sort -V | tail -n 1)
+if [ -x "$initdb" ] && [[ " $*" != *" --postgres"* ]]; then
+  set -- "$@" --postgres "$(dirname "$initdb")"
+fi
 commit=$(git describe --always --dirty 2>/dev/null || true)
 build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit"}

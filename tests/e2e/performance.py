@@ -1,4 +1,5 @@
 """docs/performance.md: its commands, and that its tables and plots come out of a measurement."""
+import glob
 import json
 import os
 import re
@@ -34,7 +35,7 @@ def engine_is_measured_to_the_end(env):
     check_equal(printed.count('state machine\n'), 2, 'families')
 
 
-@test()
+@test(seconds_max=180)
 def performance_document(env):
     if not os.path.exists(BENCH):
         raise Skip('build/tools/bench is not built')
@@ -42,14 +43,14 @@ def performance_document(env):
     check_equal(commands, list(ELSEWHERE), f'commands of {DOCUMENT}')
     env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
              '--clients', '1,64', '--seconds', '1', '--rounds', '2', '--commit', 'abc123',
-             '--json', env.path('results.json')])
+             '--json', env.path('results.json')], seconds_max=150)
     with open(env.path('results.json'), encoding='utf-8') as file:
         results = json.load(file)
     check_equal(results['commit'], 'abc123', 'commit')
     check(results['machine']['fdatasync']['growing']['p50_us'] > 0, 'no time of an fdatasync')
-    check_equal([result['system'] for result in results['results']], ['ipam', 'bare'] * 4,
-                'results of two places and two numbers of clients')
-    for result in results['results'][::2]:
+    check_equal([result['system'] for result in results['results']],
+                ['ipam', 'ipam', 'bare'] * 4, 'results of two places and two numbers of clients')
+    for result in results['results'][::3] + results['results'][1::3]:
         check_equal(len(result['rates']), 2, 'rounds')
         for role in ('leader/io', 'leader/raft.db', 'leader/state.db', 'follower/io', 'generator'):
             check(result['cpu_us'][role] > 0, f'no processor time of {role}: {result}')
@@ -62,8 +63,8 @@ def performance_document(env):
     with open(document, encoding='utf-8') as file:
         text = file.read()
     measured = next(result['cpu_us']['all'] for result in results['results']
-                    if result['work'] == 'allocate, 64 connections')
-    check(f'| 64 connections | {number(measured)} |' in text, text)
+                    if result['work'] == 'allocate with keys, 64 connections')
+    check(f'| 64 connections, with keys | {number(measured)} |' in text, text)
     runs = text.partition('<!-- runs: begin -->')[2].partition('<!-- runs: end -->')[0]
     check_equal(re.findall(r'commit \w+|^`.*`', runs, re.M),
                 ['commit abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
@@ -71,3 +72,34 @@ def performance_document(env):
     check_equal(drawn, ['latency-1.svg', 'latency-64.svg'], 'plots')
     for name in drawn:
         ElementTree.parse(env.path('plots', name))
+
+
+@test()
+def writes_are_compared_with_postgresql(env):
+    installed = glob.glob('/usr/lib/postgresql/*/bin/initdb')
+    if not os.path.exists(BENCH) or not installed:
+        raise Skip('build/tools/bench is not built, or PostgreSQL is not installed')
+    os.chmod(env.directory, 0o711)  # Under root, PostgreSQL runs as another user.
+    env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
+             '--postgres', os.path.dirname(installed[0]), '--clients', '64', '--seconds', '1',
+             '--rounds', '1', '--leader-only', '--json', env.path('results.json')])
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = json.load(file)['results']
+    check_equal([result['system'] for result in results], ['ipam', 'ipam', 'pg', 'bare'], 'systems')
+    keyed, postgres = results[0]['rates'][0], results[2]['rates'][0]
+    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
+                      env.path('results.json')]).stdout.replace('*', '')
+    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 2 |' in tables, tables)
+    check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
+
+
+@test()
+def retry_benchmark_passes_only_with_a_real_snapshot(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    command = [BENCH, 'retries', '--ipam', env.binary, '--folder', env.directory]
+    kept = env.run([*command, '--retry-after', '2', '--server-options=--log-entries-kept 100'])
+    check_equal(re.findall(r'^first response .* (\d)\.00', kept.stdout, re.M), ['1'] * 3, 'checks')
+    from_log = env.run([*command, '--retry-after', '1',
+                        '--server-options=--log-entries-kept 1000000'], expect=1)
+    check('did not log a snapshot' in from_log.stderr, from_log.stderr)

@@ -19,18 +19,6 @@ using std::chrono::milliseconds;
 constexpr unsigned wait_seconds_max = 20;
 constexpr milliseconds poll_interval{20};
 
-// Free when it was looked at; nobody else on this machine is expected to take it meanwhile.
-std::vector<std::uint16_t> free_ports(std::size_t count) {
-  asio::io_context io;
-  std::vector<asio::ip::tcp::acceptor> held;
-  std::vector<std::uint16_t> ports;
-  for (std::size_t i = 0; i < count; ++i) {
-    held.emplace_back(io, asio::ip::tcp::endpoint(asio::ip::address_v4::loopback(), 0));
-    ports.push_back(held.back().local_endpoint().port());
-  }
-  return ports;
-}
-
 // The first node that fits; waits for one.
 template <class Fits>
 std::size_t wait_for_node(const std::string& what, std::size_t count, Fits fits) {
@@ -95,6 +83,18 @@ class EtcdCluster : public Cluster {
 };
 
 }  // namespace
+
+// Free when it was looked at; nobody else on this machine is expected to take it meanwhile.
+std::vector<std::uint16_t> free_ports(std::size_t count) {
+  asio::io_context io;
+  std::vector<asio::ip::tcp::acceptor> held;
+  std::vector<std::uint16_t> ports;
+  for (std::size_t i = 0; i < count; ++i) {
+    held.emplace_back(io, asio::ip::tcp::endpoint(asio::ip::address_v4::loopback(), 0));
+    ports.push_back(held.back().local_endpoint().port());
+  }
+  return ports;
+}
 
 std::vector<std::uint16_t> Cluster::ports_from(std::size_t node) const {
   std::vector<std::uint16_t> out;
@@ -203,7 +203,7 @@ std::unique_ptr<Cluster> start_etcd(const std::string& binary, const std::string
 }
 
 std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::string_view target,
-                          std::string_view body) {
+                          std::string_view body, std::string_view idempotency_key) {
   cli::HttpConnection connection(cli::ServerUrl{{"127.0.0.1", port}, ""});
   http::Request request;
   request.method = http::parse_method(method);
@@ -211,10 +211,13 @@ std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::stri
   request.path = target.substr(0, question);
   if (question != std::string_view::npos) request.query = target.substr(question + 1);
   if (!body.empty()) request.headers.push_back({"Content-Type", "application/json"});
+  if (!idempotency_key.empty())
+    request.headers.push_back({"Idempotency-Key", std::string(idempotency_key)});
   request.body = body;
   auto response = connection.perform(request);
   if (!response) return std::nullopt;
-  return Answer{response->status, std::move(response->body)};
+  const std::string* const replayed = response->header("Idempotent-Replayed");
+  return Answer{response->status, std::move(response->body), replayed && *replayed == "true"};
 }
 
 std::string ask_for(int status, std::uint16_t port, std::string_view method,

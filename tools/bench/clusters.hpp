@@ -70,13 +70,16 @@ class IpamCluster : public Cluster {
 std::unique_ptr<Cluster> start_etcd(const std::string& binary, const std::string& folder,
                                     std::size_t nodes);
 
+std::vector<std::uint16_t> free_ports(std::size_t count);
+
 struct Answer {
   int status = 0;
   std::string body;
+  bool is_replayed = false;  // The response has the header `Idempotent-Replayed: true`.
 };
 // One request on a connection of its own; nullopt: no answer.
 std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::string_view target,
-                          std::string_view body = {});
+                          std::string_view body = {}, std::string_view idempotency_key = {});
 // The same for what has to succeed with this status; throws otherwise.
 std::string ask_for(int status, std::uint16_t port, std::string_view method,
                     std::string_view target, std::string_view body = {});

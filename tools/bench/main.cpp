@@ -24,8 +24,10 @@ struct Measurement {
   void (*work)(const bench::Settings&, bench::Report&);
 };
 constexpr Measurement measurements[] = {
-    {"writes", "allocations at the leader and at a follower, compared with etcd puts",
+    {"writes", "allocations with and without idempotency keys, compared with PostgreSQL and etcd",
      bench::measure_writes},
+    {"retries", "checks that a retry gets its first response after load, a restart and a snapshot",
+     bench::measure_retries},
     {"reads", "address, allocation and network reads, compared with a bare server",
      bench::measure_reads},
     {"batches", "transactions of 1,000 allocations", bench::measure_batches},
@@ -64,12 +66,16 @@ const cli::CommandSpec& spec() {
       {{"WHAT", what_help()}},
       {{"ipam", 0, "FILE", "ipam binary (default ./ipam)"},
        {"etcd", 0, "FILE", "etcd binary to compare with, or none (default etcd)"},
+       {"postgres", 0, "DIR", "directory of the PostgreSQL binaries to compare with, or none "
+                              "(default none)"},
+       {"leader-only", 0, "", "skip the requests to a follower in writes"},
+       {"retry-after", 0, "S", "duration of the load in retries (default 120)"},
        {"folder", 0, "DIR", "data directory, on the disk to be measured (default /var/tmp)"},
        {"nodes", 0, "N", "number of nodes in each cluster (default 3)"},
        {"clients", 0, "N,N", "numbers of client connections (default 1,16,64,256)"},
        {"seconds", 0, "S", "duration of each round (default 3)"},
        {"rate", 0, "N", "requests per second, sent in an open loop (default: closed loop)"},
-       {"rounds", 0, "N", "rounds per measurement, alternating with etcd (default 3)"},
+       {"rounds", 0, "N", "rounds per measurement, alternating between systems (default 3)"},
        {"tries", 0, "N", "number of failovers to measure (default 20)"},
        {"server-options", 0, "TEXT", "space-separated options for `ipam server`"},
        {"records", 0, "N", "number of allocations for engine, filters, memory, snapshot and "
@@ -108,6 +114,10 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   out.ipam = std::filesystem::absolute(arguments.get("ipam").value_or("./ipam")).string();
   out.etcd = arguments.get("etcd").value_or("etcd");
   if (out.etcd == "none") out.etcd.clear();
+  if (const std::string folder = arguments.get("postgres").value_or("none"); folder != "none")
+    out.postgres = std::filesystem::absolute(folder).string();
+  out.is_leader_only = arguments.has("leader-only");
+  out.retry_delay = std::chrono::seconds(number(arguments, "retry-after", 120, 1, 3600));
   out.parent = arguments.get("folder").value_or("/var/tmp");
   out.nodes = number(arguments, "nodes", out.nodes, 1, 9);
   if (const auto text = arguments.get("clients")) {

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <memory>
 #include <thread>
 
 #include "bench/bare_server.hpp"
@@ -13,35 +12,6 @@ namespace {
 
 constexpr std::uint32_t objects_read = 10'000;
 constexpr std::chrono::seconds idle_time{10};
-
-void measure_writes_at(const Settings& settings, Report& report, bool at_follower, Cluster& ipam,
-                       Cluster* etcd, Allocate& allocate, BareServer& bare, Workload& same) {
-  const std::string place = at_follower ? "a follower" : "the leader";
-  report.begin_rounds(at_follower ? "writes at a follower" : "writes at the leader",
-                      fmt::format("Durable writes at {}, {} nodes", place, settings.nodes));
-  for (const std::size_t clients : settings.clients) {
-    Rounds ours, theirs, bares;
-    EtcdPut put(clients);
-    const auto round_of = [&](Rounds& rounds, Cluster& cluster, Workload& workload) {
-      const std::size_t leader = cluster.leader();
-      const std::size_t asked = (leader + (at_follower ? 1 : 0)) % cluster.size();
-      run_round(rounds, load_of(settings, cluster.port(asked), clients), workload,
-                {cluster, leader});
-    };
-    for (std::size_t round = 0; round < settings.rounds; ++round) {
-      round_of(ours, ipam, allocate);
-      if (etcd) round_of(theirs, *etcd, put);
-      run_round(bares, load_of(settings, bare.port(), clients), same,
-                CpuMeter(BareServer::thread_name));
-    }
-    report.add("allocate, " + connections(clients), "ipam", ours);
-    report.add("the same bytes, " + connections(clients), "bare", bares);
-    report.add_ratio(ours, bares);
-    if (!etcd) continue;
-    report.add("put of 100 bytes, " + connections(clients), "etcd", theirs);
-    report.add_ratio(ours, theirs);
-  }
-}
 
 struct ReadKind {
   Read what;
@@ -82,22 +52,6 @@ void measure_reads_of(const ReadKind& kind, const Settings& settings, Report& re
 }
 
 }  // namespace
-
-void measure_writes(const Settings& settings, Report& report) {
-  Bed bed(settings);
-  const auto etcd = settings.etcd.empty()
-                        ? nullptr
-                        : start_etcd(settings.etcd, bed.folder.path(), settings.nodes);
-  Allocate allocate(bed.network);
-  const char* const path = "/api/v1/allocations";
-  const std::string body = fmt::format(R"({{"network_id":"{}","hostname":"bench"}})", bed.network);
-  BareServer bare(ask_for(201, bed.ipam.port(0), "POST", path, body));
-  SameRequest same(request_bytes("POST", path, body), 200);
-  measure_writes_at(settings, report, false, bed.ipam, etcd.get(), allocate, bare, same);
-  if (settings.nodes > 1)
-    measure_writes_at(settings, report, true, bed.ipam, etcd.get(), allocate, bare, same);
-  fmt::print("{} addresses were handed out, none twice\n", allocate.addresses());
-}
 
 void measure_reads(const Settings& settings, Report& report) {
   Bed bed(settings);

@@ -23,6 +23,7 @@ inline std::int64_t thread_ns() {
 struct Settings {
   std::string ipam;    // the binary
   std::string etcd;    // the binary; empty: no comparison
+  std::string postgres;  // The directory of the PostgreSQL binaries, or empty for no comparison.
   std::string parent;  // where the folders of the clusters are made: on the disk to be measured
   std::size_t nodes = 3;
   std::vector<std::size_t> clients{1, 16, 64, 256};
@@ -37,10 +38,16 @@ struct Settings {
   std::size_t minutes = 30;                 // of the steady load
   std::string file;                         // to import; empty: one that is made
   std::size_t burden = 1;                   // of the guard: each request asks for so much
+  bool is_leader_only = false;              // `writes` skips the requests to a follower.
+  std::chrono::seconds retry_delay{120};    // `retries` runs its load for this time.
 };
 
-// Allocations at the leader and at a follower, alternately with etcd's puts.
+// Measures allocations with and without idempotency keys, at the leader and at a follower. The
+// rounds alternate with those of PostgreSQL and etcd.
 void measure_writes(const Settings& settings, Report& report);
+// Retries a request after a full load, after a restart and on a node that received a snapshot.
+// Throws if a retry does not get the original response.
+void measure_retries(const Settings& settings, Report& report);
 // Addresses, allocations and networks, linearizable and stale, at the leader and a follower; beside
 // a bare server.
 void measure_reads(const Settings& settings, Report& report);

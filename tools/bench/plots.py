@@ -8,7 +8,7 @@ import math
 import os
 import sys
 
-from results import ROOT, Results
+from results import ROOT, Results, writers_at
 
 WIDTH, HEIGHT = 720, 400
 LEFT, RIGHT, TOP, BOTTOM = 70, 130, 50, 55
@@ -94,9 +94,10 @@ def plot(title, x_title, y_title, lines, x_is_logarithmic=False, y_is_logarithmi
 
 def latencies(results, clients):
     lines = []
-    for name, work, system in (('ipam', 'allocate', 'ipam'), ('etcd', 'put of 100 bytes', 'etcd')):
-        result = results.get('writes at the leader',
-                             f'{work}, {clients} connection{"" if clients == 1 else "s"}', system)
+    found = writers_at(results, 'the leader', clients)
+    for name, writer in (('ipam with keys', 'keyed'), ('ipam without keys', 'unkeyed'),
+                         ('PostgreSQL', 'postgres'), ('etcd', 'etcd')):
+        result = found[writer]
         if result is not None:
             lines.append((name, [(1 / (1 - part), ms) for part, ms in result['latencies_ms']
                                  if 0.1 <= part < 1]))

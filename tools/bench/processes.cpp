@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <grp.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -26,12 +27,12 @@ std::string read_file(const std::string& file) {
   return text.str();
 }
 
-Process::Process(std::vector<std::string> words, std::string log_file)
-    : words_(std::move(words)), log_file_(std::move(log_file)) {}
+Process::Process(std::vector<std::string> words, std::string log_file, ProcessOptions options)
+    : words_(std::move(words)), log_file_(std::move(log_file)), options_(options) {}
 
 Process::~Process() {
   if (!runs()) return;
-  signal(SIGKILL);
+  signal(options_.end_signal);
   wait();
 }
 
@@ -39,14 +40,21 @@ void Process::start() {
   std::vector<char*> arguments;
   for (const std::string& word : words_) arguments.push_back(const_cast<char*>(word.c_str()));
   arguments.push_back(nullptr);
+  const pid_t parent = ::getpid();
   pid_ = ::fork();
   if (pid_ < 0) throw std::runtime_error(fmt::format("cannot fork: {}", std::strerror(errno)));
   if (pid_ > 0) return;
   // The child, which may do little: the parent has threads.
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // also where the measurement is killed
   const int log = ::open(log_file_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   ::dup2(log, STDOUT_FILENO);
   ::dup2(log, STDERR_FILENO);
+  if (const auto& account = options_.account;
+      account && (::setgroups(0, nullptr) != 0 || ::setgid(account->group) != 0 ||
+                  ::setuid(account->user) != 0 || ::chdir("/") != 0))
+    ::_exit(126);
+  // A change of the user clears this setting, so it must come afterwards.
+  ::prctl(PR_SET_PDEATHSIG, options_.end_signal);
+  if (::getppid() != parent) ::_exit(126);
   ::execvp(arguments[0], arguments.data());
   ::_exit(127);
 }

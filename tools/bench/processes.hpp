@@ -1,20 +1,33 @@
 // Processes and folders that go with the objects which stand for them.
 #pragma once
 
+#include <signal.h>
 #include <sys/types.h>
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace bench {
 
+struct Account {
+  uid_t user = 0;
+  gid_t group = 0;
+};
+
+struct ProcessOptions {
+  std::optional<Account> account;  // If this is set, the process runs as that user, in "/".
+  // This signal ends the process when its object is destroyed or the benchmark is killed.
+  int end_signal = SIGKILL;
+};
+
 // A process with its output in a file; it ends with this one at the latest.
 class Process {
  public:
-  Process(std::vector<std::string> words, std::string log_file);
-  ~Process();  // SIGKILL where it runs
+  Process(std::vector<std::string> words, std::string log_file, ProcessOptions options = {});
+  ~Process();
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
 
@@ -29,6 +42,7 @@ class Process {
  private:
   const std::vector<std::string> words_;
   const std::string log_file_;
+  const ProcessOptions options_;
   pid_t pid_ = 0;
 };
 

@@ -46,13 +46,17 @@ double milliseconds_of(std::chrono::nanoseconds time) {
 }
 
 void Rounds::add(const LoadResult& result, const CpuUse& use) {
+  add(result);
+  add_cpu(use, static_cast<double>(std::max<std::uint64_t>(result.done, 1)));
+}
+
+void Rounds::add(const LoadResult& result) {
   rates_.push_back(result.rate());
   p50_ms_.push_back(milliseconds_of(result.latency.at(0.5)));
   p99_ms_.push_back(milliseconds_of(result.latency.at(0.99)));
   latency_.add(result.latency);
   failed_ += result.failed;
   if (first_failure_.empty()) first_failure_ = result.first_failure;
-  add_cpu(use, static_cast<double>(std::max<std::uint64_t>(result.done, 1)));
 }
 
 void Rounds::add_cpu(const CpuUse& use, double requests) {
@@ -125,10 +129,11 @@ void Report::add(const std::string& work, const std::string& system, const Round
              rounds.p50().median,
              fmt::format("{:.2f} ({:.1f}-{:.1f})", p99.median, p99.least, p99.most));
   const auto cpu_us = rounds.cpu_us();
-  fmt::print("  us of processor each: servers {:.1f}{}{}; generator {:.1f}\n",
-             cpu_us.at("all") / parts, text_of_node(cpu_us, "leader", "leader", parts),
-             text_of_node(cpu_us, "follower", "each follower", parts),
-             cpu_us.at("generator") / parts);
+  if (!cpu_us.empty())
+    fmt::print("  us of processor each: servers {:.1f}{}{}; generator {:.1f}\n",
+               cpu_us.at("all") / parts, text_of_node(cpu_us, "leader", "leader", parts),
+               text_of_node(cpu_us, "follower", "each follower", parts),
+               cpu_us.at("generator") / parts);
   if (rounds.failed() > 0)
     fmt::print("  {} tries failed, the first with: {:.160}\n", rounds.failed(),
                rounds.first_failure());
@@ -143,6 +148,17 @@ void Report::add_ratio(const Rounds& a, const Rounds& b) {
   fmt::print("{:<38} {:<6} {:>8.2f}x {:>19} {:>8.2f}x {:>16.2f}x\n", "", "ratio",
              part(a.rate().median, b.rate().median), "",
              part(a.p50().median, b.p50().median), part(a.p99().median, b.p99().median));
+  std::fflush(stdout);
+}
+
+void Report::add_round_ratios(const std::string& name, const Rounds& a, const Rounds& b) {
+  std::vector<double> ratios;
+  std::string each;
+  for (std::size_t i = 0; i < a.rates().size(); ++i) {
+    ratios.push_back(b.rates()[i] > 0 ? a.rates()[i] / b.rates()[i] : 0);
+    each += fmt::format(" {:.2f}", ratios.back());
+  }
+  fmt::print("{:<38} {:<6} {:>8.2f}x   rounds:{}\n", name, "ratio", spread_of(ratios).median, each);
   std::fflush(stdout);
 }
 

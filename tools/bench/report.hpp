@@ -24,6 +24,7 @@ Spread spread_of(std::vector<double> values);
 class Rounds {
  public:
   void add(const LoadResult& result, const CpuUse& use);
+  void add(const LoadResult& result);  // Adds a round whose CPU time was not measured.
   Spread rate() const { return spread_of(rates_); }  // a second
   Spread p50() const { return spread_of(p50_ms_); }
   Spread p99() const { return spread_of(p99_ms_); }
@@ -62,6 +63,9 @@ class Report {
            double parts = 1);
   // How much more `a` is than `b`, by the medians.
   void add_ratio(const Rounds& a, const Rounds& b);
+  // Prints the ratio of the rates in each round, and the median of these ratios.
+  // REQUIRES: `a` and `b` have the same number of rounds.
+  void add_round_ratios(const std::string& name, const Rounds& a, const Rounds& b);
   // One number, measured as often as there are values.
   void add(const std::string& work, const std::string& system, const std::string& unit,
            std::vector<double> values);

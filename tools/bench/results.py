@@ -22,7 +22,7 @@ def measured_by(command):
     out = []
     while words:
         word = words.pop(0)
-        if word in ('--ipam', '--etcd', '--json', '--commit', '--folder'):
+        if word in ('--ipam', '--etcd', '--postgres', '--json', '--commit', '--folder'):
             words = words[1:]
         else:
             out.append(word)
@@ -87,27 +87,67 @@ def table(titles, rows):
 
 
 # ---- beside others ----
+WRITERS = {'keyed': ('allocate with keys', 'ipam'), 'unkeyed': ('allocate', 'ipam'),
+           'postgres': ('PostgreSQL insert', 'pg'), 'etcd': ('put of 100 bytes', 'etcd'),
+           'bare': ('the same bytes', 'bare')}
+# The goals are multiples of another rate, by the place and the number of connections.
+WRITE_GOALS = {('the leader', 1): {('keyed', 'postgres'): 1.2},
+               ('the leader', 64): {('keyed', 'postgres'): 2.0, ('keyed', 'unkeyed'): 0.85,
+                                    ('unkeyed', 'etcd'): 5.0, ('keyed', 'bare'): 0.4},
+               ('the leader', 256): {('keyed', 'bare'): 0.5},
+               ('a follower', 64): {}}
+
+
+def connections_of(clients):
+    return f'{clients} connection{"" if clients == 1 else "s"}'
+
+
+def writers_at(results, place, clients):
+    """Returns the result of each system in WRITERS, or None if it was not measured."""
+    return {name: results.get(f'writes at {place}', f'{work}, {connections_of(clients)}', system)
+            for name, (work, system) in WRITERS.items()}
+
+
+def multiple(ours, theirs, goal):
+    """Formats the ratios of the rates in each round."""
+    if ours is None or theirs is None:
+        return '–'
+    ratios = [a / b for a, b in zip(ours['rates'], theirs['rates'])]
+    if goal is None:
+        return spread(ratios)
+    return marked(spread(ratios), statistics.median(ratios) >= goal) + f', goal {goal:g}'
+
+
 def writes_of(results):
-    rows = []
-    for place, clients, goal in (('the leader', 1, 0), ('the leader', 64, 40),
-                                 ('the leader', 256, 50), ('a follower', 64, 0)):
-        connections = f'{clients} connection{"" if clients == 1 else "s"}'
-        ours = results.get(f'writes at {place}', f'allocate, {connections}')
-        theirs = results.get(f'writes at {place}', f'put of 100 bytes, {connections}', 'etcd')
-        if ours is None or theirs is None:
+    """Returns three tables: the rate with keys and its multiples, the other rates, and p99."""
+    headline, others, latencies = [], [], []
+    for (place, clients), goals in WRITE_GOALS.items():
+        found = writers_at(results, place, clients)
+        if found['keyed'] is None:
             continue
-        ratios = [a / b for a, b in zip(ours['rates'], theirs['rates'])]
-        ratio = statistics.median(ours['rates']) / statistics.median(theirs['rates'])
-        slow, slower = (statistics.median(side['p99_ms']) for side in (ours, theirs))
-        bare = results.values(f'writes at {place}', f'the same bytes, {connections}', 'bare')
-        share = 100 * statistics.median(ours['rates']) / statistics.median(bare)
-        rows.append((f'At {place}, {connections}',
-                     marked(f'{share:.0f}', share >= goal) + (f' ({goal})' if goal else ''),
-                     f'{ratio:.2f} ({min(ratios):.2f}–{max(ratios):.2f})',
-                     spread(ours['rates']), spread(theirs['rates']),
-                     marked(number(slow), slow < slower), number(slower)))
-    return table(('Requests', '% of bare server rate (goal)', 'Multiple of etcd rate',
-                  'ipam allocations/s', 'etcd puts/s', 'ipam p99 (ms)', 'etcd p99 (ms)'), rows)
+        name = f'At {place}, {connections_of(clients)}'
+        rates = {key: spread(one['rates']) if one else '–' for key, one in found.items()}
+        *keyed, unkeyed_to_etcd, keyed_to_bare = (
+            multiple(found[a], found[b], goals.get((a, b)))
+            for a, b in (('keyed', 'postgres'), ('keyed', 'etcd'), ('keyed', 'unkeyed'),
+                         ('unkeyed', 'etcd'), ('keyed', 'bare')))
+        headline.append((name, rates['keyed'], *keyed, keyed_to_bare))
+        others.append((name, rates['postgres'], rates['etcd'], rates['unkeyed'], unkeyed_to_etcd))
+        p99 = {key: statistics.median(one['p99_ms']) for key, one in found.items() if one}
+        is_lowest = all(p99['keyed'] < p99[key] for key in ('postgres', 'etcd') if key in p99)
+        latencies.append((name, marked(number(p99['keyed']), is_lowest),
+                          *(number(p99[key]) if key in p99 else '–'
+                            for key in ('unkeyed', 'postgres', 'etcd'))))
+    if not headline:
+        return ''
+    return '\n'.join((
+        table(('Requests', 'ipam allocations/s with keys', 'Multiple of PostgreSQL',
+               'Multiple of etcd', 'Multiple of ipam without keys', 'Multiple of bare server'),
+              headline),
+        table(('Requests', 'PostgreSQL inserts/s', 'etcd puts/s', 'ipam allocations/s without keys',
+               'ipam without keys as a multiple of etcd'), others),
+        table(('Requests', 'ipam p99 with keys (ms)', 'ipam p99 without keys (ms)',
+               'PostgreSQL p99 (ms)', 'etcd p99 (ms)'), latencies)))
 
 
 def reads_of(results):
@@ -144,6 +184,18 @@ class Goals:
     def value(self, goal, what, work, is_met, unit=''):
         self.add(goal, self.results.values(what, work), is_met, unit)
 
+    def retries(self):
+        """Adds the row for `bench retries`. A check that did not finish counts as failed."""
+        keys = self.results.values('retries', 'keys sent')
+        passed = all(self.results.values('retries', f'first response after {event}') == [1]
+                     for event in ('the load', 'a restart', 'a snapshot'))
+        measured = 'not measured'
+        if keys:
+            measured = marked(f'{"Yes" if passed else "No"}, after {keys[0]:,.0f} other keys',
+                              passed)
+        self.rows.append(('A retry gets its first response after full load, after a restart and '
+                          'on a node that received a snapshot', measured))
+
     def steady(self, goal, column, most):
         """A goal for the last minute of each round beside its second one."""
         ratios = []
@@ -179,6 +231,7 @@ def goals_of(results):
         goals.value(f'A leadership transfer by {work} always takes less than 50 ms',
                     'failover', work,
                     lambda values: max(values) < 50, ' ms')
+    goals.retries()
     goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
                  'p99 ms', 1.5)
     goals.steady('Under steady load, memory grows to at most 1.1 times its early value',
@@ -210,10 +263,11 @@ def goals_of(results):
 # ---- where the time goes, and on what it was measured ----
 def costs_of(results):
     """Processor time by threads of what clients ask for most."""
-    works = [('64 connections', 'writes at the leader', 'allocate, 64 connections'),
-             ('256 connections', 'writes at the leader', 'allocate, 256 connections'),
-             ('1 connection', 'writes at the leader', 'allocate, 1 connection'),
-             ('In a transaction', 'batches', 'transaction, 4 connections')]
+    works = [(f'{connections_of(clients)}, {keys}', 'writes at the leader',
+              f'{WRITERS[writer][0]}, {connections_of(clients)}')
+             for clients in (64, 256, 1)
+             for writer, keys in (('keyed', 'with keys'), ('unkeyed', 'without keys'))]
+    works.append(('In a transaction', 'batches', 'transaction, 4 connections'))
     columns = [f'{role}{thread}' for role in ('leader', 'follower')
                for thread in ('/io', '/raft.db', '/state.db')]
     rows = []

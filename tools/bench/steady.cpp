@@ -8,6 +8,7 @@
 
 #include "bench/fixture.hpp"
 #include "bench/machine.hpp"
+#include "bench/random_keys.hpp"
 
 namespace bench {
 namespace {
@@ -81,13 +82,15 @@ Minute pass_minute(Bed& bed, const Settings& settings, Workload& work) {
 }  // namespace
 
 void measure_steady(const Settings& settings, Report& report) {
-  report.begin("steady", fmt::format("{} minutes of allocations and releases at 70 % of each "
-                                     "minute's highest rate, open loop, {} connections, {} nodes",
+  report.begin("steady", fmt::format("{} minutes of allocations and releases with idempotency "
+                                     "keys at 70 % of each minute's highest rate, open loop, "
+                                     "{} connections, {} nodes",
                                      settings.minutes, steady_clients, settings.nodes));
   std::vector<double> rates, latencies, highests, growths;
   for (std::size_t round = 0; round < settings.rounds; ++round) {
     Bed bed(settings);
-    AllocateAndRelease work(bed.network, steady_clients);
+    AllocateAndRelease without_keys(bed.network, steady_clients);
+    WithRandomKeys work(without_keys, steady_clients);
     std::vector<Minute> minutes;
     for (std::size_t i = 0; i < settings.minutes; ++i) {
       const double stolen_before = stolen_seconds();

@@ -5,11 +5,15 @@
 #include <algorithm>
 #include <asio/ip/tcp.hpp>
 #include <random>
+#include <set>
+#include <sstream>
 #include <vector>
 
 #include "bench/bare_server.hpp"
 #include "bench/histogram.hpp"
 #include "bench/http_load.hpp"
+#include "bench/pgbench_log.hpp"
+#include "bench/random_keys.hpp"
 #include "bench/workloads.hpp"
 
 using namespace bench;
@@ -129,4 +133,47 @@ TEST_CASE("what was released may be handed out again, and only then") {
   CHECK_THROWS(work.accept(1, answer(201, R"({"id":"alloc-9","ip":"10.0.0.1"})")));
   CHECK(work.accept(0, answer(409, "")));
   CHECK(work.request(0).find("POST /api/v1/allocations HTTP") == 0);
+}
+
+TEST_CASE("every request gets a new idempotency key, also in another run") {
+  SameRequest plain(request_bytes("POST", "/x", "{}"), 201);
+  constexpr std::string_view start = "POST /x HTTP/1.1\r\nIdempotency-Key: ";
+  std::set<std::string> keys;
+  for (int run = 0; run < 2; ++run) {
+    WithRandomKeys keyed(plain, 2);
+    const std::string_view pending = keyed.request(1);
+    const std::string copy(pending);
+    for (int i = 0; i < 1000; ++i) {
+      const std::string request(keyed.request(0));
+      const std::string key = request.substr(start.size(), 36);
+      CHECK(key.find_first_not_of("0123456789abcdef-") == std::string::npos);
+      CHECK(request == fmt::format("{}{}{}", start, key, plain.request(0).substr(16)));
+      keys.insert(key);
+    }
+    CHECK(pending == copy);
+    CHECK(keyed.keys_count() == 1001);
+    CHECK(keyed.accept(0, answer(201, "")));
+    CHECK_FALSE(keyed.accept(0, answer(503, "")));
+  }
+  CHECK(keys.size() == 2000);
+}
+
+TEST_CASE("a pgbench log is counted from the end of the warm-up to the end of the round") {
+  const auto read = [](const std::string& text, std::chrono::milliseconds duration) {
+    std::istringstream log(text);
+    return read_pgbench_log(log, 500ms, duration);
+  };
+  const std::string log =
+      "0 1 90000 0 100 0\n"
+      "1 1 2000 0 100 600000\n"
+      "0 2 3000 0 101 400000 17\n"  // With --rate, a line ends with the schedule lag.
+      "1 2 80000 0 102 500000\n";
+  const LoadResult second = read(log, 1s);
+  CHECK(second.done == 2);
+  CHECK(second.seconds == 1);
+  CHECK(second.latency.max() == 3ms);
+  CHECK(read(log, 10s).seconds == 2);  // The log ends before the round does.
+  CHECK_THROWS(read("", 1s));
+  CHECK_THROWS(read("0 1 90000 0 100 0\n", 1s));
+  CHECK_THROWS(read(log + "0 3 failed 0 103 0\n", 1s));
 }

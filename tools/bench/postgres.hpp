@@ -1,0 +1,44 @@
+// A PostgreSQL primary with streaming standbys on loopback, for comparison with ipam. A commit
+// waits until a majority of the servers has synced it to disk, as a Raft commit does.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bench/http_load.hpp"
+#include "bench/processes.hpp"
+
+namespace bench {
+
+class Postgres {
+ public:
+  // `binaries` is the directory of initdb, postgres and pgbench. The data goes into a temporary
+  // directory under `parent`. Returns when all standbys are streaming, and throws on any failure.
+  Postgres(std::string binaries, const std::string& parent, std::size_t nodes,
+           std::size_t clients_max);
+
+  // Runs pgbench with the clients, times and rate of `load`. Each transaction is one INSERT.
+  LoadResult run(const LoadOptions& load) const;
+  // Returns when every standby has replayed all commits.
+  void wait_for_standbys() const;
+
+ private:
+  void start_server(std::size_t node);
+  std::string data_of(std::size_t node) const;
+  // Runs a PostgreSQL program to its end and returns its output. Throws if the program fails.
+  std::string run_program(std::vector<std::string> words) const;
+  std::string query(const std::string& sql) const;
+
+  const std::string binaries_;
+  const std::optional<Account> account_;  // PostgreSQL refuses to run as root.
+  const std::vector<std::uint16_t> ports_;
+  const std::string password_;
+  const Folder folder_;
+  const std::string connection_;  // The connection string for the primary.
+  std::vector<std::unique_ptr<Process>> servers_;
+};
+
+}  // namespace bench

@@ -1,0 +1,139 @@
+// `bench writes`: durable writes of ipam, PostgreSQL and etcd in alternating rounds.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <memory>
+#include <thread>
+
+#include "bench/bare_server.hpp"
+#include "bench/fixture.hpp"
+#include "bench/postgres.hpp"
+#include "bench/random_keys.hpp"
+
+namespace bench {
+namespace {
+
+// A cluster counts as idle if all its nodes together use less than a tenth of a core.
+constexpr std::chrono::milliseconds idle_interval{250};
+constexpr std::chrono::milliseconds idle_cpu_max{25};
+constexpr unsigned idle_wait_seconds_max = 120;
+
+std::chrono::nanoseconds cpu_time_of_cluster(const Cluster& cluster) {
+  std::chrono::nanoseconds sum{0};
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    for (const auto& [thread, time] : cpu_times_of(cluster.node(i).pid())) sum += time;
+  return sum;
+}
+
+// Waits for the background work of a round, which would slow down the round of the next system.
+void finish_background_work(const Cluster& cluster) {
+  cluster.wait_for_all();
+  wait_until("the background work of " + cluster.name(), idle_wait_seconds_max, [&] {
+    const auto before = cpu_time_of_cluster(cluster);
+    std::this_thread::sleep_for(idle_interval);
+    return cpu_time_of_cluster(cluster) - before < idle_cpu_max;
+  });
+  ::sync();
+}
+
+struct WriteRounds {
+  Rounds keyed;
+  Rounds unkeyed;
+  Rounds postgres;
+  Rounds etcd;
+  Rounds bare;
+};
+
+class WriteComparison {
+ public:
+  explicit WriteComparison(const Settings& settings)
+      : settings_(settings),
+        bed_(settings),
+        allocate_(bed_.network),
+        body_(fmt::format(R"({{"network_id":"{}","hostname":"bench"}})", bed_.network)),
+        bare_(ask_for(201, bed_.ipam.port(0), "POST", path, body_)) {
+    if (!settings.etcd.empty())
+      etcd_ = start_etcd(settings.etcd, bed_.folder.path(), settings.nodes);
+    if (!settings.postgres.empty())
+      postgres_ = std::make_unique<Postgres>(
+          settings.postgres, settings.parent, settings.nodes,
+          *std::max_element(settings.clients.begin(), settings.clients.end()));
+    ::sync();
+  }
+
+  WriteRounds measure(std::size_t clients, bool at_follower) {
+    WriteRounds out;
+    WithRandomKeys keyed(allocate_, clients);
+    EtcdPut put(clients);
+    SameRequest same(request_bytes("POST", path, body_), 200);
+    WithRandomKeys same_keyed(same, clients);
+    const auto round_of = [&](Rounds& rounds, const Cluster& cluster, Workload& workload) {
+      run_round(rounds, load_of(settings_, cluster.port(cluster.node_at(at_follower)), clients),
+                workload, {cluster, cluster.leader()});
+      finish_background_work(cluster);
+    };
+    for (std::size_t round = 0; round < settings_.rounds; ++round) {
+      round_of(out.keyed, bed_.ipam, keyed);
+      if (postgres_ && !at_follower) {  // A standby does not accept writes.
+        out.postgres.add(postgres_->run(load_of(settings_, 0, clients)));
+        postgres_->wait_for_standbys();
+        ::sync();
+      }
+      round_of(out.unkeyed, bed_.ipam, allocate_);
+      if (etcd_) round_of(out.etcd, *etcd_, put);
+      run_round(out.bare, load_of(settings_, bare_.port(), clients), same_keyed,
+                CpuMeter(BareServer::thread_name));
+    }
+    return out;
+  }
+
+  std::uint64_t addresses() const { return allocate_.addresses(); }
+
+ private:
+  static constexpr const char* path = "/api/v1/allocations";
+
+  const Settings& settings_;
+  Bed bed_;
+  Allocate allocate_;
+  const std::string body_;
+  BareServer bare_;
+  std::unique_ptr<Cluster> etcd_;
+  std::unique_ptr<Postgres> postgres_;
+};
+
+void report_writes(Report& report, std::size_t clients, const WriteRounds& rounds) {
+  const auto add = [&](const std::string& work, const char* system, const Rounds& measured) {
+    if (!measured.rates().empty()) report.add(work + ", " + connections(clients), system, measured);
+  };
+  add("allocate with keys", "ipam", rounds.keyed);
+  add("allocate", "ipam", rounds.unkeyed);
+  add("PostgreSQL insert", "pg", rounds.postgres);
+  add("put of 100 bytes", "etcd", rounds.etcd);
+  add("the same bytes", "bare", rounds.bare);
+  const auto compare = [&](const char* name, const Rounds& ours, const Rounds& other) {
+    if (!other.rates().empty()) report.add_round_ratios(name, ours, other);
+  };
+  compare("with keys / PostgreSQL", rounds.keyed, rounds.postgres);
+  compare("with keys / without keys", rounds.keyed, rounds.unkeyed);
+  compare("with keys / etcd", rounds.keyed, rounds.etcd);
+  compare("without keys / etcd", rounds.unkeyed, rounds.etcd);
+  compare("with keys / bare server", rounds.keyed, rounds.bare);
+}
+
+}  // namespace
+
+void measure_writes(const Settings& settings, Report& report) {
+  WriteComparison comparison(settings);
+  for (const bool at_follower : {false, true}) {
+    if (at_follower && (settings.nodes == 1 || settings.is_leader_only)) continue;
+    const std::string place = at_follower ? "a follower" : "the leader";
+    report.begin_rounds("writes at " + place,
+                        fmt::format("Durable writes at {}, {} nodes", place, settings.nodes));
+    for (const std::size_t clients : settings.clients)
+      report_writes(report, clients, comparison.measure(clients, at_follower));
+  }
+  fmt::print("{} addresses were allocated, none twice\n", comparison.addresses());
+}
+
+}  // namespace bench
