@@ -79,8 +79,6 @@ OptionSpec at_option();
 void add_at(const Arguments& arguments, Query& query);
 // --limit of a list that is whole without it, and --at.
 CommandResult check_limit(const Arguments& arguments);
-base::Result<std::string, CommandError> get_list(Context& context, std::string_view path,
-                                                 Query query);
 
 // The file, or standard input where it is called "-". The stream lives as long as what is returned.
 class Input {

@@ -17,8 +17,10 @@ cli_sources = files(
   'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp',
   'client/connection.cpp', 'client/failover_connection.cpp', 'client/resend.cpp',
   'client/wait_limits.cpp', 'support/observation_report.cpp',
-  'commands/observation_commands.cpp', 'commands/adopt_command.cpp')
+  'commands/observation_commands.cpp', 'commands/adopt_command.cpp',
+  'lists/list.cpp', 'lists/list_printer.cpp', 'lists/output_queue.cpp', 'lists/row_parser.cpp',
+  'lists/sorter.cpp', 'lists/spool.cpp', 'commands/tree_command.cpp')
 cli_lib = static_library('cli', cli_sources,
-  dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options])
+  dependencies: [usual, base, ipam, transfer, net, http, api, boost_json, boost_options, threads])
 cli = declare_dependency(link_with: cli_lib,
-  dependencies: [base, ipam, transfer, net, http, api, boost_json, boost_options])
+  dependencies: [base, ipam, transfer, net, http, api, boost_json, boost_options, threads])

@@ -23,21 +23,6 @@ void print_json(Io& io, const std::string& body) {
   if (!body.ends_with('\n')) io.out << '\n';
 }
 
-void print_rows(Context& context, const std::vector<Column>& columns,
-                const boost::json::array& rows) {
-  ASSERT(context.format != OutputFormat::json);
-  const auto print = [&context](const std::vector<Column>& shown, const boost::json::array& list) {
-    context.io.out << (context.format == OutputFormat::csv
-                           ? render_csv(shown, list)
-                           : render_table(shown, list, context.io.width));
-  };
-  if (!is_arranged(context.arguments)) return print(columns, rows);
-  std::vector<Column> chosen = columns;
-  boost::json::array sorted = rows;
-  arrange(context, chosen, sorted);
-  print(chosen, sorted);
-}
-
 PositionalSpec network_argument() {
   return {.name = "NETWORK",
           .help = "the network's CIDR or id (net-1), instead of --network-id",
@@ -61,16 +46,6 @@ CommandResult check_limit(const Arguments& arguments) {
   const auto limit = parse_number("--limit", *text, 1, list_limit_max);
   if (!limit) return base::fail(usage(limit.error()));
   return base::Ok{};
-}
-
-base::Result<std::string, CommandError> get_list(Context& context, std::string_view path,
-                                                 Query query) {
-  add_at(context.arguments, query);
-  const auto text = context.arguments.get("limit");
-  // With --sort, the limit applies after the complete list has been sorted.
-  if (!text || context.arguments.has("sort")) return context.client.get(path, query);
-  return context.client.get_first(path, query,
-                                  *parse_number("--limit", *text, 1, list_limit_max));
 }
 
 void print_field(Io& io, const std::string& title, const std::string& value) {
@@ -285,9 +260,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (token->empty()) *token = std::move(target->token);
   Client client(*target->connection, target->name, std::move(*token));
   Context context{*arguments, client, *format, io, hooks};
-  const auto done = *format == OutputFormat::json && is_arranged(*arguments)
-                        ? perform_arranged_json(command, context)
-                        : command.perform(context);
+  const auto done = command.perform(context);
   if (!done) return fail_with(io, done.error());
   for (const std::string& warning : client.warnings())
     io.err << "Warning: " << printable(warning) << '\n';

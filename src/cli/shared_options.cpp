@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "cli/common/table.hpp"
 
@@ -21,24 +20,6 @@ constexpr std::string_view commands_with_network[] = {
     "reservation edit", "reservation list", "stats"};
 
 constexpr std::string_view cidr_vrf_help = "VRF of the network, if it is given by its CIDR";
-
-std::vector<std::string> names_in(const Arguments& arguments, const std::string& option) {
-  return split_list(arguments.get(option).value_or(""));
-}
-
-// Unset fields are missing from responses, so a misspelled name cannot be treated as an error.
-void note_unknown_names(Context& context, const std::vector<Column>& columns,
-                        const boost::json::array& rows, const std::string& option) {
-  for (std::string name : names_in(context.arguments, option)) {
-    if (name.starts_with('-')) name.erase(0, 1);
-    const Column column = column_named(columns, name);
-    const auto has_it = [&](const boost::json::value& row) {
-      return value_named(row.as_object(), name) != nullptr || !column.text(row.as_object()).empty();
-    };
-    if (!rows.empty() && std::ranges::none_of(rows, has_it))
-      context.io.err << fmt::format("Note: no row has a value for '{}' in --{}\n", name, option);
-  }
-}
 
 }  // namespace
 
@@ -77,42 +58,15 @@ bool is_arranged(const Arguments& arguments) {
   return arguments.has("sort") || arguments.has("columns");
 }
 
-void arrange(Context& context, std::vector<Column>& columns, boost::json::array& rows) {
-  const Arguments& arguments = context.arguments;
-  for (const char* option : {"sort", "columns"}) note_unknown_names(context, columns, rows, option);
-  sort_rows(rows, columns, names_in(arguments, "sort"));
-  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, SIZE_MAX);
-  if (limit && *limit < rows.size()) rows.resize(*limit);
-  if (!arguments.has("columns")) return;
-  std::vector<Column> chosen;
-  for (const std::string& name : names_in(arguments, "columns"))
-    chosen.push_back(column_named(columns, name));
-  columns = std::move(chosen);
+std::vector<std::string> names_in(const Arguments& arguments, const std::string& option) {
+  return split_list(arguments.get(option).value_or(""));
 }
 
-CommandResult perform_arranged_json(const Command& command, Context& context) {
-  std::ostringstream output;
-  Io captured{output, context.io.err};
-  Context inner{context.arguments, context.client, context.format, captured, context.hooks};
-  if (auto done = command.perform(inner); !done) return done;
-  auto rows = context.client.list(output.str());
-  if (!rows)
+CommandResult print_json_object(Context& context, const std::string& response) {
+  if (is_arranged(context.arguments))
     return base::fail(usage("the JSON output of this command is not a list, so --sort and "
                             "--columns need --output table or --output csv"));
-  std::vector<Column> no_columns;
-  arrange(context, no_columns, *rows);
-  if (context.arguments.has("columns")) {
-    const std::vector<std::string> names = names_in(context.arguments, "columns");
-    for (boost::json::value& row : *rows) {
-      boost::json::object chosen;
-      for (const std::string& name : names) {
-        const boost::json::value* const value = value_named(row.as_object(), name);
-        chosen[name] = value != nullptr ? *value : boost::json::value();
-      }
-      row = std::move(chosen);
-    }
-  }
-  print_json(context.io, boost::json::serialize(*rows));
+  print_json(context.io, response);
   return base::Ok{};
 }
 

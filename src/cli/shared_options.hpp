@@ -1,5 +1,5 @@
 // The options that whole groups of commands share: --sort and --columns for lists, and --vrf for
-// commands that take a network's CIDR. A list needs no code for them if it uses print_rows().
+// commands that take a network's CIDR. A list needs no code for them if it uses print_list().
 #pragma once
 
 #include <vector>
@@ -17,10 +17,10 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
 bool is_for_terminal(const Context& context);
 // Returns true if --sort or --columns is given.
 bool is_arranged(const Arguments& arguments);
-// Applies --sort, --limit and --columns.
-void arrange(Context& context, std::vector<Column>& columns, boost::json::array& rows);
-// Performs a list command with --output json, and applies --sort and --columns to its output.
-CommandResult perform_arranged_json(const Command& command, Context& context);
+// Returns the names in --sort or --columns.
+std::vector<std::string> names_in(const Arguments& arguments, const std::string& option);
+// Prints the JSON response of a list command that is an object, and rejects --sort and --columns.
+CommandResult print_json_object(Context& context, const std::string& response);
 
 // Prints every field of the object in a response.
 CommandResult print_all_fields(Context& context, const std::string& response);

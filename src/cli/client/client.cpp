@@ -19,6 +19,9 @@ constexpr int attempts_max = 40;
 // Of one request for a list: few of them, none of which takes long.
 constexpr std::uint64_t page_size = 1000;
 
+// Limits how often a list is requested if nodes fail while they send it.
+constexpr int list_attempts_max = 5;
+
 // Of the Link to the next page; empty where there is none.
 std::string cursor_of(const http::Response& response) {
   constexpr std::string_view name = "cursor=";
@@ -166,34 +169,73 @@ base::Result<std::string, CommandError> Client::get_first(std::string_view path,
                                                           const Query& query,
                                                           std::uint64_t limit) {
   std::string list;
+  const auto read = read_pages({std::string(path), query}, limit, [&list](std::string_view bytes) {
+    list += bytes;
+    return true;
+  });
+  if (!read) return base::fail(read.error());
+  return list;
+}
+
+base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& request,
+                                                        std::uint64_t limit,
+                                                        const Connection::TakeBytes& take) {
   std::string cursor;
+  bool is_empty = true;
   do {
     const std::uint64_t count = std::min(limit, page_size);
-    Query page = query;
+    Query page = request.query;
     page.emplace_back("limit", fmt::format_int(count).str());
     if (!cursor.empty()) page.emplace_back("cursor", cursor);
-    auto answer = exchange(make_get(path, page));
+    auto answer = exchange(make_get(request.path, page));
     if (!answer) return base::fail(answer.error());
     const std::string& body = answer->body;
     if (!body.starts_with('[') || !body.ends_with(']')) return base::fail(not_ipam());
     const std::string_view objects = std::string_view(body).substr(1, body.size() - 2);
-    if (!list.empty() && !objects.empty()) list += ',';
-    list += objects;
+    if (!objects.empty() && !(take(is_empty ? "[" : ",") && take(objects))) return base::Ok{};
+    is_empty = is_empty && objects.empty();
     limit -= count;
     cursor = cursor_of(*answer);
   } while (limit > 0 && !cursor.empty());
-  return "[" + list + "]";
+  take(is_empty ? "[]" : "]");
+  return base::Ok{};
+}
+
+base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& request,
+                                                       const Connection::TakeBytes& take,
+                                                       const std::function<bool()>& restart) {
+  if (request.paged_limit) return read_pages(request, *request.paged_limit, take);
+  for (int attempt = 1;; ++attempt) {
+    bool has_begun = false;
+    const auto answer = stream(request.path, request.query, [&](std::string_view bytes) {
+      has_begun = has_begun || !bytes.empty();
+      return take(bytes);
+    });
+    if (answer) {
+      note_warning(*answer);
+      if (answer->status != 200) take(answer->body);
+      return base::Ok{};
+    }
+    // The connection tries the other nodes itself until the first byte of the list arrives.
+    const bool has_other_node = !connection_.node_in_use().empty();
+    if (!has_begun || !has_other_node || attempt == list_attempts_max || !restart())
+      return base::fail(answer.error());
+  }
 }
 
 base::Result<std::string, CommandError> Client::send(http::Request request) {
   auto answer = exchange(std::move(request));
   if (!answer) return base::fail(answer.error());
+  note_warning(*answer);
+  return std::move(answer->body);
+}
+
+void Client::note_warning(const http::Response& response) {
   // The header has a code, an agent and the text in quotes (RFC 7234 §5.5).
-  if (const std::string* const warning = answer->header("Warning")) {
+  if (const std::string* const warning = response.header("Warning")) {
     const std::size_t begin = warning->find('"') + 1;
     warnings_.push_back(warning->substr(begin, warning->find('"', begin) - begin));
   }
-  return std::move(answer->body);
 }
 
 base::Result<http::Response, CommandError> Client::exchange(http::Request request,

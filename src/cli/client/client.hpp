@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +24,13 @@ http::Request text_post(std::string_view path, std::string query, std::string_vi
 
 using Query = std::vector<std::pair<std::string, std::string>>;
 
+struct ListRequest {
+  std::string path;
+  Query query = {};
+  // If it is set, at most this many objects are requested, one page after the other.
+  std::optional<std::uint64_t> paged_limit = {};
+};
+
 class Client {
  public:
   // `connection` outlives the client. `server` is how messages call the other side.
@@ -36,6 +44,12 @@ class Client {
   // The first `limit` objects of a list, as one array: page after page.
   base::Result<std::string, CommandError> get_first(std::string_view path, const Query& query,
                                                     std::uint64_t limit);
+  // Passes a list to `take` as one JSON array, in pieces, until it ends or `take` returns false. If
+  // a node fails during its response and there are other nodes, `restart` is called. If it returns
+  // true, the caller has discarded the pieces and receives the list from its beginning.
+  base::Result<base::Ok, CommandError> read_list(const ListRequest& request,
+                                                 const Connection::TakeBytes& take,
+                                                 const std::function<bool()>& restart);
   // Hands the body of a 200 over as it comes, until it ends or `take` gives false.
   // Returns the status and the headers.
   base::Result<http::Response, CommandError> stream(std::string_view path, const Query& query,
@@ -62,6 +76,8 @@ class Client {
                                                                const std::string& key,
                                                                const std::function<void()>& pause);
   CommandError refused(const http::Response& response) const;
+  // The error for a response that does not have the expected form.
+  CommandError not_ipam() const;
 
   Connection& connection() { return connection_; }
 
@@ -80,7 +96,9 @@ class Client {
   base::Result<http::Response, CommandError> exchange(
       http::Request request, const Connection::TakeBytes& take = nullptr, Wait wait = Wait::usual);
   base::Result<std::string, CommandError> send(http::Request request);
-  CommandError not_ipam() const;
+  base::Result<base::Ok, CommandError> read_pages(const ListRequest& request, std::uint64_t limit,
+                                                  const Connection::TakeBytes& take);
+  void note_warning(const http::Response& response);
   std::string server_name() const;
   void note_write(const http::Request& request, const http::Response& response);
 

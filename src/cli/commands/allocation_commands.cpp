@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/where_option.hpp"
 
@@ -137,20 +138,8 @@ CommandResult list_allocations(Context& context) {
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
   if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  auto answer = get_list(context, "/allocations", std::move(query));
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto allocations = context.client.list(*answer);
-  if (!allocations) return base::fail(allocations.error());
-  if (allocations->empty() && context.format == OutputFormat::table) {
-    context.io.out << "No allocations found\n";
-  } else {
-    print_rows(context, allocation_columns(), *allocations);
-  }
-  return base::Ok{};
+  return print_list(context, limited_list(context.arguments, "/allocations", std::move(query)),
+                    {allocation_columns(), "No allocations found"});
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 #include "ipam/model/history.hpp"
 
 namespace cli {
@@ -46,30 +47,17 @@ CommandResult show_history(Context& context) {
   for (const char* filter : {"vrf", "actor", "revision"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
   const auto limit = arguments.get("limit");
-  auto answer = context.client.get_first(
-      "/history", query,
-      limit ? *parse_number("--limit", *limit, 1, ipam::number_max) : history_limit_default);
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  const auto items = context.client.list(*answer);
-  if (!items) return base::fail(items.error());
-  if (items->empty() && context.format == OutputFormat::table) {
-    context.io.out << "No changes found\n";
-    return base::Ok{};
-  }
-  print_rows(context,
-             {{"Revision", field("revision"), Shown::always, false, true},
-              {"Time", field("timestamp")},
-              {"User", field("user")},
-              {"Action", field("action")},
-              {"ID", field("resource")},
-              {"Object", field("name")},
-              {"Changes", changes_text, Shown::always, true}},
-             *items);
-  return base::Ok{};
+  const std::uint64_t count =
+      limit ? *parse_number("--limit", *limit, 1, ipam::number_max) : history_limit_default;
+  return print_list(context, {"/history", query, count},
+                    {{{"Revision", field("revision"), Shown::always, false, true},
+                      {"Time", field("timestamp")},
+                      {"User", field("user")},
+                      {"Action", field("action")},
+                      {"ID", field("resource")},
+                      {"Object", field("name")},
+                      {"Changes", changes_text, Shown::always, true}},
+                     "No changes found"});
 }
 
 base::Result<std::string, CommandError> last_own_revision(Client& client) {

@@ -1,6 +1,7 @@
 // ipam label add, list, show, edit, rename and delete.
 #include <fmt/format.h>
 
+#include "cli/lists/list.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/records.hpp"
 #include "ipam/model/label.hpp"
@@ -84,8 +85,8 @@ CommandResult check_label_list(const Arguments& arguments) {
 CommandResult label_list(Context& context) {
   Query query;
   for (const std::string& kind : context.arguments.positionals()) query.emplace_back("kind", kind);
-  return print_records(context, get_list(context, "/labels", std::move(query)), label_columns(),
-                       "No labels found");
+  return print_list(context, limited_list(context.arguments, "/labels", std::move(query)),
+                    {label_columns(), "No labels found"});
 }
 
 CommandResult label_show(Context& context) {

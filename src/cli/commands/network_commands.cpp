@@ -4,6 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/common/table.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/place_options.hpp"
@@ -161,6 +162,12 @@ CommandResult network_add(Context& context) {
   return print_network(context, *answer, "Network added successfully");
 }
 
+ListLayout network_layout(const Context& context) {
+  ListLayout layout = is_for_terminal(context) ? network_overview() : ListLayout{network_columns()};
+  layout.if_empty = "No networks found";
+  return layout;
+}
+
 CommandResult network_list(Context& context) {
   Query query;
   for (const char* filter : {"vrf", "within", "contains", "family", "tag", "status"})
@@ -168,39 +175,8 @@ CommandResult network_list(Context& context) {
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
   add_stats_parameter(context, query);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  auto answer = get_list(context, "/networks", std::move(query));
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto networks = context.client.list(*answer);
-  if (!networks) return base::fail(networks.error());
-  if (networks->empty() && context.format == OutputFormat::table) {
-    context.io.out << "No networks found\n";
-  } else if (is_for_terminal(context)) {
-    print_network_overview(context, *std::move(networks));
-  } else {
-    print_rows(context, network_columns(), *networks);
-  }
-  return base::Ok{};
-}
-
-CommandResult print_networks(Context& context, const std::string& answer,
-                             std::string_view where_none) {
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  auto networks = context.client.list(answer);
-  if (!networks) return base::fail(networks.error());
-  if (networks->empty() && context.format == OutputFormat::table)
-    context.io.out << where_none << '\n';
-  else if (is_for_terminal(context))
-    print_network_overview(context, *std::move(networks));
-  else
-    print_rows(context, network_columns(), *networks);
-  return base::Ok{};
+  return print_list(context, limited_list(context.arguments, "/networks", std::move(query)),
+                    network_layout(context));
 }
 
 CommandResult network_children(Context& context) {
@@ -208,9 +184,7 @@ CommandResult network_children(Context& context) {
   if (!id) return base::fail(id.error());
   Query query;
   add_stats_parameter(context, query);
-  auto answer = context.client.get("/networks/" + *id + "/children", query);
-  if (!answer) return base::fail(answer.error());
-  return print_networks(context, *answer, "No networks found");
+  return print_list(context, {"/networks/" + *id + "/children", query}, network_layout(context));
 }
 
 CommandResult check_network_edit(const Arguments& arguments) {
@@ -256,19 +230,8 @@ CommandResult network_free(Context& context) {
   if (const auto length = context.arguments.get("prefix-length"))
     query.emplace_back("prefix_length", *length);
   if (const auto limit = context.arguments.get("limit")) query.emplace_back("limit", *limit);
-  auto answer = context.client.get("/networks/" + *id + "/free", query);
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto blocks = context.client.list(*answer);
-  if (!blocks) return base::fail(blocks.error());
-  if (blocks->empty() && context.format == OutputFormat::table)
-    context.io.out << "No free blocks found\n";
-  else
-    print_rows(context, {{"CIDR", field("cidr")}}, *blocks);
-  return base::Ok{};
+  return print_list(context, {"/networks/" + *id + "/free", query},
+                    {{Column{"CIDR", field("cidr")}}, "No free blocks found"});
 }
 
 CommandResult check_carve(const Arguments& arguments) {
@@ -296,7 +259,7 @@ CommandResult network_carve(Context& context) {
   auto answer = context.client.post(path, body);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table) context.io.out << "Networks added successfully\n";
-  return print_networks(context, *answer, "");
+  return print_returned_list(context, *answer, network_layout(context));
 }
 
 // What happens, or would happen.
@@ -320,7 +283,7 @@ CommandResult network_split(Context& context) {
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
     context.io.out << done(context, "Network split successfully") << '\n';
-  return print_networks(context, *answer, "");
+  return print_returned_list(context, *answer, network_layout(context));
 }
 
 CommandResult network_merge(Context& context) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "cli/lists/list.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/sightings/reader.hpp"
@@ -94,20 +95,19 @@ CommandResult observation_list(Context& context) {
     return Column{
         .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
   };
-  return print_records(
-      context,
-      context.client.get_first("/networks/" + *id + "/observations", query,
-                               limit && !arguments.has("sort") ? *limit : UINT64_MAX),
-      {{"IP", field("ip")},
-       {"Status", field("status")},
-       {"MAC", field("mac")},
-       optional_column("Other MAC", "other_mac"),
-       optional_column("Planned MAC", "planned_mac"),
-       {"Hostname", field("hostname"), Shown::always, true},
-       {"First seen", field("first_seen")},
-       {"Last seen", field("last_seen")},
-       optional_column("Allocation", "allocation_id")},
-      "No observations found");
+  return print_list(context,
+                    {"/networks/" + *id + "/observations", query,
+                     limit && !arguments.has("sort") ? *limit : UINT64_MAX},
+                    {{{"IP", field("ip")},
+                      {"Status", field("status")},
+                      {"MAC", field("mac")},
+                      optional_column("Other MAC", "other_mac"),
+                      optional_column("Planned MAC", "planned_mac"),
+                      {"Hostname", field("hostname"), Shown::always, true},
+                      {"First seen", field("first_seen")},
+                      {"Last seen", field("last_seen")},
+                      optional_column("Allocation", "allocation_id")},
+                     "No observations found"});
 }
 
 CommandResult observation_forget(Context& context) {

@@ -2,6 +2,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/common/table.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 
 namespace cli {
@@ -40,40 +41,39 @@ base::Result<boost::json::object, CommandError> with_cidr(Client& client, const 
   return stats;
 }
 
-CommandResult stats(Context& context) {
-  std::string id;
-  if (const auto name = context.arguments.get("network-id")) {
-    auto found = find_network(context, *name);
-    if (!found) return base::fail(found.error());
-    id = *found;
-  }
-  auto answer = context.client.get(id.empty() ? "/stats" : "/networks/" + id + "/stats");
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  boost::json::array rows;
-  if (id.empty()) {
-    auto list = context.client.list(*answer);
-    if (!list) return base::fail(list.error());
-    rows = std::move(*list);
-  } else {
-    auto row = with_cidr(context.client, id, *answer);
-    if (!row) return base::fail(row.error());
-    rows.emplace_back(std::move(*row));
-  }
-  if (rows.empty() && context.format == OutputFormat::table) {
-    context.io.out << "No networks found\n";
-  } else {
-    print_rows(context, stats_columns(is_for_terminal(context)), rows);
-  }
+// A piped table with one network is followed by the used share, if that differs from its column.
+void print_used_share(Context& context, const boost::json::object& row) {
   const bool is_piped_table = context.format == OutputFormat::table && !is_for_terminal(context);
-  if (is_piped_table && rows.size() == 1 && !is_arranged(context.arguments)) {
-    const boost::json::object& row = rows.front().as_object();
-    if (used_share(row) != utilization(row))
-      print_field(context.io, "Used (allocated or reserved)", used_share(row));
-  }
+  if (is_piped_table && !is_arranged(context.arguments) && used_share(row) != utilization(row))
+    print_field(context.io, "Used (allocated or reserved)", used_share(row));
+}
+
+CommandResult stats_of_all_networks(Context& context) {
+  std::size_t count = 0;
+  boost::json::object first;
+  ListLayout layout{stats_columns(is_for_terminal(context)), "No networks found"};
+  layout.prepare = [&](const boost::json::object& row) {
+    if (++count == 1) first = row;
+  };
+  auto printed = print_list(context, {"/stats"}, layout);
+  if (printed && count == 1) print_used_share(context, first);
+  return printed;
+}
+
+CommandResult stats(Context& context) {
+  const auto name = context.arguments.get("network-id");
+  if (!name) return stats_of_all_networks(context);
+  const auto id = find_network(context, *name);
+  if (!id) return base::fail(id.error());
+  const auto answer = context.client.get("/networks/" + *id + "/stats");
+  if (!answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::json) return print_json_object(context, *answer);
+  const auto row = with_cidr(context.client, *id, *answer);
+  if (!row) return base::fail(row.error());
+  boost::json::array rows;
+  rows.emplace_back(*row);
+  print_rows(context, stats_columns(is_for_terminal(context)), rows);
+  print_used_share(context, *row);
   return base::Ok{};
 }
 
@@ -96,27 +96,14 @@ CommandResult audit(Context& context) {
   Query query{{"limit", context.arguments.get("limit").value_or("100")}};
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
-  auto answer = context.client.get("/audit", query);
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto entries = context.client.list(*answer);
-  if (!entries) return base::fail(entries.error());
-  if (entries->empty() && context.format == OutputFormat::table) {
-    context.io.out << "No audit entries found\n";
-    return base::Ok{};
-  }
-  print_rows(context,
-             {{"ID", field("id"), Shown::csv_only},
-              {"Time", field("timestamp")},
-              {"Action", field("action")},
-              {"Resource", field("resource")},
-              {"Details", field("details"), Shown::always, true},
-              {"User", field("user")}},
-             *entries);
-  return base::Ok{};
+  return print_list(context, {"/audit", query},
+                    {{{"ID", field("id"), Shown::csv_only},
+                      {"Time", field("timestamp")},
+                      {"Action", field("action")},
+                      {"Resource", field("resource")},
+                      {"Details", field("details"), Shown::always, true},
+                      {"User", field("user")}},
+                     "No audit entries found"});
 }
 
 CommandResult verify_audit(Context& context) {

@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/where_option.hpp"
 
@@ -89,19 +90,7 @@ CommandResult reservation_list(Context& context) {
   if (!path) return base::fail(path.error());
   Query query;
   if (auto added = add_where(context.arguments, query); !added) return added;
-  auto answer = context.client.get(*path, query);
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto reservations = context.client.list(*answer);
-  if (!reservations) return base::fail(reservations.error());
-  if (reservations->empty() && context.format == OutputFormat::table)
-    context.io.out << "No reservations found\n";
-  else
-    print_rows(context, reservation_columns(), *reservations);
-  return base::Ok{};
+  return print_list(context, {*path, query}, {reservation_columns(), "No reservations found"});
 }
 
 CommandResult check_reservation_edit(const Arguments& arguments) {

@@ -136,10 +136,7 @@ CommandResult search(Context& context) {
   if (auto added = add_where(context.arguments, query); !added) return added;
   auto answer = context.client.get("/search", query);
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
+  if (context.format == OutputFormat::json) return print_json_object(context, *answer);
   auto found = context.client.object(*answer);
   if (!found) return base::fail(found.error());
   boost::json::array rows;

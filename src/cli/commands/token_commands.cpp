@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 #include "ipam/model/model.hpp"
 
 namespace cli {
@@ -90,16 +91,7 @@ CommandResult token_create(Context& context) {
 }
 
 CommandResult token_list(Context& context) {
-  auto answer = context.client.get("/tokens");
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto tokens = context.client.list(*answer);
-  if (!tokens) return base::fail(tokens.error());
-  print_rows(context, token_columns(), *tokens);
-  return base::Ok{};
+  return print_list(context, {"/tokens"}, {token_columns()});
 }
 
 CommandResult token_revoke(Context& context) {

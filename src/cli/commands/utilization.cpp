@@ -18,30 +18,18 @@ CommandResult network_fullest(Context& context) {
   Query query;
   for (const char* option : {"vrf", "limit"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
-  const auto response = context.client.get("/stats/fullest", query);
-  if (!response) return base::fail(response.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *response);
-    return base::Ok{};
-  }
-  const auto networks = context.client.list(*response);
-  if (!networks) return base::fail(networks.error());
-  if (networks->empty() && context.format == OutputFormat::table) {
-    context.io.out << "No networks with used addresses found\n";
-    return base::Ok{};
-  }
-  print_rows(context,
-             {{"ID", field("network_id")},
-              {"CIDR", field("cidr")},
-              {"VRF", field("vrf")},
-              {"Utilization", used_share, Shown::always, false, true},
-              {"Available", field("available_ips"), Shown::always, false, true},
-              {"Growth per day", field("growth_per_day"), Shown::always, false, true, true},
-              {"Full by", exhaustion_text, Shown::table_only},
-              {"Full by", field("exhaustion_date"), Shown::csv_only},
-              {"Description", field("description"), Shown::always, true, false, true}},
-             *networks);
-  return base::Ok{};
+  return print_list(
+      context, {"/stats/fullest", query},
+      {{{"ID", field("network_id")},
+        {"CIDR", field("cidr")},
+        {"VRF", field("vrf")},
+        {"Utilization", used_share, Shown::always, false, true},
+        {"Available", field("available_ips"), Shown::always, false, true},
+        {"Growth per day", field("growth_per_day"), Shown::always, false, true, true},
+        {"Full by", exhaustion_text, Shown::table_only},
+        {"Full by", field("exhaustion_date"), Shown::csv_only},
+        {"Description", field("description"), Shown::always, true, false, true}},
+       "No networks with used addresses found"});
 }
 
 }  // namespace
@@ -52,7 +40,7 @@ void add_stats_parameter(const Context& context, Query& query) {
     query.emplace_back("stats", "true");
 }
 
-void print_network_overview(Context& context, boost::json::array networks) {
+ListLayout network_overview() {
   const auto unusual_status = [](const boost::json::object& network) {
     const std::string status = text_of(network, "status");
     return status == "active" ? "" : status;
@@ -70,8 +58,7 @@ void print_network_overview(Context& context, boost::json::array networks) {
       {"Tags", field("tags"), Shown::always, true, false, true},
       {"Created", field("created_at"), Shown::csv_only},
       {"Updated", field("updated_at"), Shown::csv_only}};
-  sort_rows(networks, columns, {"cidr", "vrf"});
-  print_rows(context, columns, networks);
+  return {.columns = columns, .order = {"cidr", "vrf"}};
 }
 
 std::vector<Command> utilization_commands() {

@@ -4,13 +4,14 @@
 #include <vector>
 
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 
 namespace cli {
 
 // Requests the statistics of each listed network if the output may need them.
 void add_stats_parameter(const Context& context, Query& query);
-// Prints networks sorted by address, with their VRF, VLAN, site and utilization.
-void print_network_overview(Context& context, boost::json::array networks);
+// Shows networks sorted by address, with their VRF, VLAN, site and utilization.
+ListLayout network_overview();
 
 std::vector<Command> utilization_commands();
 

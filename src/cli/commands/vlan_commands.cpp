@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/lists/list.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/records.hpp"
 #include "ipam/model/vlan.hpp"
@@ -106,8 +107,8 @@ CommandResult vlan_list(Context& context) {
   Query query;
   for (const char* filter : {"group", "vid", "name", "status", "tag", "site", "tenant", "role"})
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
-  return print_records(context, get_list(context, "/vlans", std::move(query)), vlan_columns(),
-                       "No VLANs found");
+  return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
+                    {vlan_columns(), "No VLANs found"});
 }
 
 CommandResult vlan_show(Context& context) {
@@ -172,12 +173,12 @@ CommandResult vlan_free(Context& context) {
   };
   Query query;
   if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
-  return print_records(context, context.client.get("/vlan-groups", query),
-                       {{"Group", field("group")},
-                        {"VLANs", field("vlan_count"), Shown::always, false, true},
-                        {"Used", ranges("used"), Shown::always, true},
-                        {"Free", ranges("free"), Shown::always, true}},
-                       "No VLAN groups found");
+  return print_list(context, {"/vlan-groups", query},
+                    {{{"Group", field("group")},
+                      {"VLANs", field("vlan_count"), Shown::always, false, true},
+                      {"Used", ranges("used"), Shown::always, true},
+                      {"Free", ranges("free"), Shown::always, true}},
+                     "No VLAN groups found"});
 }
 
 OptionSpec vlan_status_option(const std::string& help) {

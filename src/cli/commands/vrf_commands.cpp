@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 
 namespace cli {
@@ -45,21 +46,14 @@ CommandResult vrf_add(Context& context) {
 }
 
 CommandResult vrf_list(Context& context) {
-  auto answer = context.client.get("/vrfs");
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto vrfs = context.client.list(*answer);
-  if (!vrfs) return base::fail(vrfs.error());
+  ListLayout layout{vrf_columns()};
   // The default VRF has no creation time, which the API reports as the start of 1970.
   if (is_for_terminal(context))
-    for (boost::json::value& vrf : *vrfs)
+    layout.prepare = [](boost::json::object& vrf) {
       for (const char* time : {"created_at", "updated_at"})
-        if (text_of(vrf.as_object(), time).starts_with("1970-01-01")) vrf.as_object().erase(time);
-  print_rows(context, vrf_columns(), *vrfs);
-  return base::Ok{};
+        if (text_of(vrf, time).starts_with("1970-01-01")) vrf.erase(time);
+    };
+  return print_list(context, {"/vrfs"}, layout);
 }
 
 CommandResult check_vrf_edit(const Arguments& arguments) {

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/assert.hpp"
+#include "cli/common/packed.hpp"
 
 namespace cli {
 
@@ -27,55 +29,28 @@ std::string cut(std::string_view text, std::size_t width) {
 
 namespace {
 
-// Takes characters from the widest shrinking column until the row fits or all are at their minimum.
-void fit(const std::vector<const Column*>& columns, std::vector<std::size_t>& widths,
-         std::size_t width) {
-  constexpr std::size_t cell_min = 8;  // shorter tells a reader nothing
-  std::size_t total = 2 * (widths.size() - 1);
-  for (const std::size_t w : widths) total += w;
-  while (total > width) {
-    std::size_t* widest = nullptr;
-    for (std::size_t i = 0; i < widths.size(); ++i) {
-      const std::size_t minimum = std::max(cell_min, columns[i]->title.size());
-      if (!columns[i]->shrinks || widths[i] <= minimum) continue;
-      if (widest == nullptr || widths[i] > *widest) widest = &widths[i];
-    }
-    if (widest == nullptr) return;
-    --*widest;
-    --total;
+void append_csv_field(std::string& out, const std::string& text) {
+  const auto needs_quotes = [](char c) { return c == ',' || c == '"' || c == '\r' || c == '\n'; };
+  if (std::ranges::none_of(text, needs_quotes)) {
+    out += text;
+    return;
   }
-}
-
-void append_row(std::string& out, const std::vector<const Column*>& columns,
-                const std::vector<std::size_t>& widths, const std::vector<std::string>& cells) {
-  std::string line;
-  for (std::size_t i = 0; i < columns.size(); ++i) {
-    const std::string cell = columns[i]->shrinks ? cut(cells[i], widths[i]) : cells[i];
-    const std::string padding(widths[i] - std::min(widths[i], width_of(cell)), ' ');
-    if (i > 0) line += "  ";
-    line += columns[i]->right_aligned ? padding + cell : cell + padding;
-  }
-  line.erase(line.find_last_not_of(' ') + 1);
-  out += line + "\n";
-}
-
-std::vector<const Column*> shown_columns(const std::vector<Column>& columns, Shown hidden) {
-  std::vector<const Column*> shown;
-  for (const Column& column : columns) {
-    if (column.shown != hidden) shown.push_back(&column);
-  }
-  ASSERT(!shown.empty());
-  return shown;
-}
-
-std::string csv_field(const std::string& text) {
-  if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
-  std::string quoted = "\"";
+  out.push_back('"');
   for (const char c : text) {
-    if (c == '"') quoted.push_back('"');
-    quoted.push_back(c);
+    if (c == '"') out.push_back('"');
+    out.push_back(c);
   }
-  return quoted + "\"";
+  out.push_back('"');
+}
+
+void append_csv_line(std::string& out, const std::vector<Column>& columns, const auto& text_for) {
+  bool is_first = true;
+  for (const Column& column : columns) {
+    if (column.shown == Shown::table_only) continue;
+    if (!std::exchange(is_first, false)) out.push_back(',');
+    append_csv_field(out, text_for(column));
+  }
+  out += "\r\n";
 }
 
 std::string scalar_text(const boost::json::value& value) {
@@ -87,45 +62,95 @@ std::string scalar_text(const boost::json::value& value) {
 
 }  // namespace
 
+TableLayout::TableLayout(const std::vector<Column>& columns) {
+  for (const Column& column : columns)
+    if (column.shown != Shown::csv_only)
+      columns_.push_back({column, width_of(column.title), column.hidden_if_empty});
+  ASSERT(!columns_.empty());
+}
+
+void TableLayout::pack_cells(std::string& cells, const boost::json::object& row) const {
+  for (const MeasuredColumn& measured : columns_) pack(cells, printable(measured.column.text(row)));
+}
+
+void TableLayout::measure(std::string_view cells) {
+  for (MeasuredColumn& measured : columns_) {
+    const std::string_view cell = unpack(cells);
+    if (cell.size() > measured.width) measured.width = std::max(measured.width, width_of(cell));
+    measured.is_hidden = measured.is_hidden && cell.empty();
+  }
+}
+
+// Takes characters from the widest shrinking column until the row fits or all are at their minimum.
+void TableLayout::fit(std::size_t width) {
+  constexpr std::size_t cell_min = 8;  // shorter tells a reader nothing
+  std::size_t total = 0;
+  for (const MeasuredColumn& measured : columns_)
+    if (!measured.is_hidden) total += measured.width + (total > 0 ? 2 : 0);
+  for (; total > width; --total) {
+    MeasuredColumn* widest = nullptr;
+    for (MeasuredColumn& measured : columns_) {
+      const std::size_t minimum = std::max(cell_min, measured.column.title.size());
+      if (measured.is_hidden || !measured.column.shrinks || measured.width <= minimum) continue;
+      if (widest == nullptr || measured.width > widest->width) widest = &measured;
+    }
+    if (widest == nullptr) return;
+    --widest->width;
+  }
+}
+
+void TableLayout::append_header(std::string& out, std::size_t width) {
+  if (width > 0) fit(width);
+  std::string titles;
+  for (const MeasuredColumn& measured : columns_) pack(titles, measured.column.title);
+  append_row(out, titles);
+}
+
+void TableLayout::append_row(std::string& out, std::string_view cells) const {
+  const std::size_t begin = out.size();
+  for (const MeasuredColumn& measured : columns_) {
+    const std::string_view cell = unpack(cells);
+    if (measured.is_hidden) continue;
+    const std::size_t used = width_of(cell);
+    const std::size_t padding = measured.width - std::min(measured.width, used);
+    if (measured.column.right_aligned) out.append(padding, ' ');
+    if (used > measured.width)
+      out += cut(cell, measured.width);
+    else
+      out += cell;
+    out.append((measured.column.right_aligned ? 0 : padding) + 2, ' ');
+  }
+  while (out.size() > begin && out.back() == ' ') out.pop_back();
+  out.push_back('\n');
+}
+
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
                          std::size_t width) {
-  std::vector<const Column*> shown = shown_columns(columns, Shown::csv_only);
-  std::erase_if(shown, [&rows](const Column* column) {
-    return column->hidden_if_empty &&
-           std::all_of(rows.begin(), rows.end(), [column](const boost::json::value& row) {
-             return column->text(row.as_object()).empty();
-           });
-  });
-  std::vector<std::vector<std::string>> table(1);
-  for (const Column* column : shown) table.front().push_back(column->title);
+  TableLayout layout(columns);
+  std::vector<std::string> table;
   for (const boost::json::value& row : rows) {
-    std::vector<std::string>& cells = table.emplace_back();
-    for (const Column* column : shown) cells.push_back(printable(column->text(row.as_object())));
+    layout.pack_cells(table.emplace_back(), row.as_object());
+    layout.measure(table.back());
   }
-  std::vector<std::size_t> widths(shown.size(), 0);
-  for (const auto& cells : table) {
-    for (std::size_t i = 0; i < cells.size(); ++i)
-      widths[i] = std::max(widths[i], width_of(cells[i]));
-  }
-  if (width > 0) fit(shown, widths, width);
   std::string out;
-  for (const auto& cells : table) append_row(out, shown, widths, cells);
+  layout.append_header(out, width);
+  for (const std::string& cells : table) layout.append_row(out, cells);
   return out;
 }
 
+void append_csv_header(std::string& out, const std::vector<Column>& columns) {
+  append_csv_line(out, columns, [](const Column& column) { return column.title; });
+}
+
+void append_csv_row(std::string& out, const std::vector<Column>& columns,
+                    const boost::json::object& row) {
+  append_csv_line(out, columns, [&row](const Column& column) { return column.text(row); });
+}
+
 std::string render_csv(const std::vector<Column>& columns, const boost::json::array& rows) {
-  const std::vector<const Column*> shown = shown_columns(columns, Shown::table_only);
   std::string out;
-  const auto append = [&out, &shown](const auto& text_of_column) {
-    for (std::size_t i = 0; i < shown.size(); ++i) {
-      if (i > 0) out.push_back(',');
-      out += csv_field(text_of_column(*shown[i]));
-    }
-    out += "\r\n";
-  };
-  append([](const Column& column) { return column.title; });
-  for (const boost::json::value& row : rows)
-    append([&row](const Column& column) { return column.text(row.as_object()); });
+  append_csv_header(out, columns);
+  for (const boost::json::value& row : rows) append_csv_row(out, columns, row.as_object());
   return out;
 }
 

@@ -31,8 +31,33 @@ struct Column {
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
                          std::size_t width);
 
+// Renders the same table in two passes, so that the caller can store the rows between them. Call
+// measure() for every row, then append_header(), and then append_row() for every row.
+class TableLayout {
+ public:
+  explicit TableLayout(const std::vector<Column>& columns);
+  // Appends the cells of a row in the form that the other functions take.
+  void pack_cells(std::string& cells, const boost::json::object& row) const;
+  void measure(std::string_view cells);
+  void append_header(std::string& out, std::size_t width);
+  void append_row(std::string& out, std::string_view cells) const;
+
+ private:
+  struct MeasuredColumn {
+    Column column;
+    std::size_t width = 0;
+    bool is_hidden = false;
+  };
+  void fit(std::size_t width);
+
+  std::vector<MeasuredColumn> columns_;
+};
+
 // RFC 4180, with a header row and CRLF.
 std::string render_csv(const std::vector<Column>& columns, const boost::json::array& rows);
+void append_csv_header(std::string& out, const std::vector<Column>& columns);
+void append_csv_row(std::string& out, const std::vector<Column>& columns,
+                    const boost::json::object& row);
 
 // The field as users read it: null or missing is empty, a list is joined with commas.
 std::string text_of(const boost::json::object& object, std::string_view key);

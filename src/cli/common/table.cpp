@@ -4,12 +4,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdlib>
-#include <numeric>
-#include <tuple>
 
 #include "base/ascii.hpp"
-#include "base/stable_sort.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -49,61 +47,57 @@ std::string value_text(const boost::json::value& value) {
   return text_of(holder, "value");
 }
 
-// Pads each number with zeros, so that net-9 comes before net-10.
+// Prefixes each number with its count of significant digits, so that net-9 comes before net-10.
 std::string natural_order(std::string_view text) {
   constexpr std::size_t digits_max = 40;  // enough for a count of IPv6 addresses
-  std::string padded;
+  std::string ordered;
   while (!text.empty()) {
     const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-    if (digits > 0) padded.append(digits_max - std::min(digits, digits_max), '0');
-    const std::size_t taken = std::max<std::size_t>(digits, 1);
-    padded += text.substr(0, taken);
-    text.remove_prefix(taken);
+    std::string_view part = text.substr(0, std::max<std::size_t>(digits, 1));
+    text.remove_prefix(part.size());
+    if (digits > 0 && digits < digits_max) {
+      part.remove_prefix(std::min(part.find_first_not_of('0'), part.size()));
+      ordered += {'0', static_cast<char>(part.size())};
+    }
+    ordered += part;
   }
-  return base::lower_case(padded);
+  return base::lower_case(ordered);
 }
 
-struct SortKey {
-  enum class Kind : std::uint8_t { number, address, text, empty };
-  Kind kind = Kind::empty;
-  double number = 0;
-  ipam::Address address = {};
-  std::string text = {};
+void append_big_endian(std::string& key, std::uint64_t number) {
+  for (int shift = 56; shift >= 0; shift -= 8) key.push_back(static_cast<char>(number >> shift));
+}
 
-  bool operator<(const SortKey& other) const {
-    return std::tie(kind, number, address, text) <
-           std::tie(other.kind, other.number, other.address, other.text);
+void append_number_key(std::string& key, double number) {
+  constexpr std::uint64_t sign = std::uint64_t{1} << 63;
+  const auto bits = std::bit_cast<std::uint64_t>(number);
+  append_big_endian(key, number < 0 ? ~bits : bits | sign);
+}
+
+// Cells of different kinds have this order in both directions.
+enum class CellKind : std::uint8_t { number, address, text, empty };
+
+CellKind append_cell_key(std::string& key, const std::string& text) {
+  if (text.empty()) return CellKind::empty;
+  if (const auto address = ipam::parse_address(text.substr(0, text.find_first_of("/ ")))) {
+    append_address_key(key, *address);
+    append_text_key(key, natural_order(text.substr(text.find('/') + 1)));
+    return CellKind::address;
   }
-};
-
-SortKey sort_key(const std::string& text) {
-  using Kind = SortKey::Kind;
-  if (text.empty()) return {};
-  if (const auto address = ipam::parse_address(text.substr(0, text.find_first_of("/ "))))
-    return {Kind::address, 0, *address, natural_order(text.substr(text.find('/') + 1))};
-  if (const auto time = ipam::parse_rfc3339(text))
-    return {Kind::number, static_cast<double>(*time)};
+  if (const auto time = ipam::parse_rfc3339(text)) {
+    append_number_key(key, static_cast<double>(*time));
+    return CellKind::number;
+  }
   if (text.find_first_not_of("0123456789.-+E%") == std::string::npos) {
     char* end = nullptr;
     const double number = std::strtod(text.c_str(), &end);
-    if (*end == '\0' || std::string_view(end) == "%") return {Kind::number, number};
+    if (*end == '\0' || std::string_view(end) == "%") {
+      append_number_key(key, number);
+      return CellKind::number;
+    }
   }
-  return {Kind::text, 0, {}, natural_order(text)};
-}
-
-void sort_by_column(boost::json::array& rows, const Column& column, bool is_descending) {
-  std::vector<SortKey> keys;
-  keys.reserve(rows.size());
-  for (const auto& row : rows) keys.push_back(sort_key(column.text(row.as_object())));
-  std::vector<std::size_t> order(rows.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  base::stable_sort(order, [&](std::size_t a, std::size_t b) {
-    return is_descending && keys[a].kind == keys[b].kind ? keys[b] < keys[a] : keys[a] < keys[b];
-  });
-  boost::json::array sorted;
-  sorted.reserve(rows.size());
-  for (const std::size_t index : order) sorted.push_back(std::move(rows[index]));
-  rows = std::move(sorted);
+  append_text_key(key, natural_order(text));
+  return CellKind::text;
 }
 
 // "vlan_id" becomes "VLAN ID", and "created_at" becomes "Created at".
@@ -178,12 +172,41 @@ Column column_named(const std::vector<Column>& columns, const std::string& name)
           }};
 }
 
-void sort_rows(boost::json::array& rows, const std::vector<Column>& columns,
-               const std::vector<std::string>& names) {
-  for (auto name = names.rbegin(); name != names.rend(); ++name) {
-    const bool is_descending = name->starts_with('-');
-    sort_by_column(rows, column_named(columns, name->substr(is_descending ? 1 : 0)), is_descending);
+// A zero byte ends the text, so the bytes 0 and 1 are escaped.
+void append_text_key(std::string& key, std::string_view text) {
+  for (const char c : text) {
+    const bool is_escaped = c == 0 || c == 1;
+    if (is_escaped) key.push_back(1);
+    key.push_back(is_escaped ? static_cast<char>(c + 1) : c);
   }
+  key.push_back(0);
+}
+
+void append_address_key(std::string& key, const ipam::Address& address) {
+  key.push_back(static_cast<char>(address.family));
+  if (address.family == ipam::Family::ipv6)
+    append_big_endian(key, static_cast<std::uint64_t>(address.value >> 64));
+  append_big_endian(key, static_cast<std::uint64_t>(address.value));
+}
+
+RowOrder::RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    const bool is_descending = name.starts_with('-');
+    terms_.push_back({column_named(columns, name.substr(is_descending ? 1 : 0)), is_descending});
+  }
+}
+
+std::string RowOrder::key_of(const boost::json::object& row) const {
+  std::string key;
+  for (const Term& term : terms_) {
+    const std::size_t kind_at = key.size();
+    key.push_back(0);
+    const CellKind kind = append_cell_key(key, term.column.text(row));
+    key[kind_at] = static_cast<char>(kind);
+    if (!term.is_descending) continue;
+    for (std::size_t i = kind_at + 1; i < key.size(); ++i) key[i] = static_cast<char>(~key[i]);
+  }
+  return key;
 }
 
 std::string render_fields(const boost::json::object& object) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/common/output.hpp"
+#include "ipam/model/address.hpp"
 
 namespace cli {
 
@@ -14,9 +15,25 @@ namespace cli {
 Column column_named(const std::vector<Column>& columns, const std::string& name);
 
 // Sorts by each name in turn, in descending order if the name starts with "-". Addresses, numbers
-// and times are compared by value. Empty cells come last, and equal rows keep their order.
-void sort_rows(boost::json::array& rows, const std::vector<Column>& columns,
-               const std::vector<std::string>& names);
+// and times are compared by value. Empty cells come last.
+class RowOrder {
+ public:
+  RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names);
+  bool is_empty() const { return terms_.empty(); }
+  // Rows are in order if their keys are in ascending byte order.
+  std::string key_of(const boost::json::object& row) const;
+
+ private:
+  struct Term {
+    Column column;
+    bool is_descending = false;
+  };
+  std::vector<Term> terms_;
+};
+
+// These append one part of a sort key. No encoded part is a prefix of another one.
+void append_text_key(std::string& key, std::string_view text);
+void append_address_key(std::string& key, const ipam::Address& address);
 
 // Returns the JSON value that a name means in a row, or nullptr.
 const boost::json::value* value_named(const boost::json::object& row, std::string_view name);

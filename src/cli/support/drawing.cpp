@@ -15,6 +15,7 @@ namespace cli {
 namespace {
 
 constexpr std::size_t bar_cells = 20;
+constexpr std::size_t branch_width = 3;
 constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
 constexpr std::size_t map_row_cells_min = 8;  // narrower terminals break the lines
@@ -71,22 +72,6 @@ std::string bar_of(const Use& use, const Canvas& canvas) {
 std::string percent_of(const Use& use) {
   const double used = 100 * (parts_of(use).back() == 0 ? 1 : used_of(use));
   return used > 0 && used < 1 ? "<1%" : fmt::format("{}%", std::floor(used));
-}
-
-// What stands before the name of each row: lines to the rows that it lies in and beside.
-std::vector<std::string> branches_of(const std::vector<TreeRow>& rows) {
-  std::vector<std::string> branches(rows.size());
-  std::vector<bool> goes_on;  // by depth: another row comes below at that depth
-  for (std::size_t i = rows.size(); i-- > 0;) {
-    const std::size_t depth = rows[i].depth;
-    goes_on.resize(std::max(goes_on.size(), depth + 1));
-    for (std::size_t outer = 1; outer < depth; ++outer)
-      branches[i] += goes_on[outer] ? "│  " : "   ";
-    if (depth > 0) branches[i] += goes_on[depth] ? "├─ " : "└─ ";
-    goes_on.resize(depth + 1);
-    goes_on[depth] = true;
-  }
-  return branches;
 }
 
 std::string legend(const Canvas& canvas) {
@@ -181,35 +166,40 @@ bool wants_colors(const Environment& environment) {
   return !environment.get("NO_COLOR") && environment.get("TERM").value_or("dumb") != "dumb";
 }
 
-std::string draw_tree(const std::vector<TreeRow>& rows, const Canvas& canvas) {
-  const std::vector<std::string> branches = branches_of(rows);
-  std::size_t name_width = 0;
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    name_width = std::max(name_width, width_of(branches[i]) + rows[i].name.size());
-  std::string out;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const TreeRow& row = rows[i];
-    const std::size_t used = width_of(branches[i]) + row.name.size();
-    std::string line = branches[i] + row.name;
-    std::size_t width = used;
-    if (row.use || !row.text.empty()) {
-      line += std::string(name_width - used + 2, ' ');
-      width = name_width + 2;
-    }
-    if (row.use) {
-      line += fmt::format("{} {:>4}  ", bar_of(*row.use, canvas), percent_of(*row.use));
-      width += bar_cells + 7;
-    }
-    const std::string text = printable(row.text);
-    if (canvas.width == 0)
-      line += text;
-    else if (canvas.width > width)
-      line += cut(text, canvas.width - width);
-    line.erase(line.find_last_not_of(' ') + 1);
-    out += line + "\n";
-  }
-  return out + "\n" + legend(canvas);
+void TreeDrawing::measure(const TreeRow& row) {
+  name_width_ = std::max(name_width_, branch_width * row.depth + row.name.size());
+  if (row.depth < path_.size()) has_next_sibling_[path_[row.depth]] = true;
+  path_.resize(row.depth);
+  path_.push_back(has_next_sibling_.size());
+  has_next_sibling_.push_back(false);
 }
+
+void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
+  path_.resize(row.depth);
+  path_.push_back(drawn_++);
+  for (std::size_t outer = 1; outer < row.depth; ++outer)
+    out += has_next_sibling_[path_[outer]] ? "│  " : "   ";
+  if (row.depth > 0) out += has_next_sibling_[path_.back()] ? "├─ " : "└─ ";
+  out += row.name;
+  std::size_t width = branch_width * row.depth + row.name.size();
+  if (row.use || !row.text.empty()) {
+    out.append(name_width_ - width + 2, ' ');
+    width = name_width_ + 2;
+  }
+  if (row.use) {
+    out += fmt::format("{} {:>4}  ", bar_of(*row.use, canvas_), percent_of(*row.use));
+    width += bar_cells + 7;
+  }
+  const std::string text = printable(row.text);
+  if (canvas_.width == 0)
+    out += text;
+  else if (canvas_.width > width)
+    out += cut(text, canvas_.width - width);
+  out.erase(out.find_last_not_of(' ') + 1);
+  out.push_back('\n');
+}
+
+void TreeDrawing::append_legend(std::string& out) const { out += "\n" + legend(canvas_); }
 
 std::size_t map_cells(const ipam::Prefix& network, const Canvas& canvas) {
   return map_lines * row_cells(network, canvas);

@@ -34,7 +34,22 @@ struct TreeRow {
   std::string text = {};        // cut where the line is too long
 };
 
-std::string draw_tree(const std::vector<TreeRow>& rows, const Canvas& canvas);
+// Draws a tree in two passes and keeps one bit per row between them. Call measure() for every row,
+// then append_row() for the same rows, and then append_legend().
+class TreeDrawing {
+ public:
+  explicit TreeDrawing(const Canvas& canvas) : canvas_(canvas) {}
+  void measure(const TreeRow& row);
+  void append_row(std::string& out, const TreeRow& row);
+  void append_legend(std::string& out) const;
+
+ private:
+  const Canvas canvas_;
+  std::size_t name_width_ = 0;
+  std::vector<bool> has_next_sibling_;  // It is indexed by row.
+  std::vector<std::size_t> path_;       // The current row and its ancestors, indexed by depth.
+  std::size_t drawn_ = 0;
+};
 
 struct AddressMap {
   ipam::Prefix network;

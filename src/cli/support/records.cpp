@@ -47,20 +47,4 @@ CommandResult print_record(Context& context, const ResponseBody& answer,
   return base::Ok{};
 }
 
-CommandResult print_records(Context& context, const ResponseBody& answer,
-                            const std::vector<Column>& columns, std::string_view if_empty) {
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto records = context.client.list(*answer);
-  if (!records) return base::fail(records.error());
-  if (records->empty() && context.format == OutputFormat::table)
-    context.io.out << if_empty << '\n';
-  else
-    print_rows(context, columns, *records);
-  return base::Ok{};
-}
-
 }  // namespace cli

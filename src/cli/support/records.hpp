@@ -19,7 +19,5 @@ std::function<std::string(const boost::json::object&)> metadata_field(std::strin
 // Prints the message and then one column per line. JSON and CSV output have no message.
 CommandResult print_record(Context& context, const ResponseBody& answer,
                            const std::vector<Column>& columns, std::string_view message = "");
-CommandResult print_records(Context& context, const ResponseBody& answer,
-                            const std::vector<Column>& columns, std::string_view if_empty);
 
 }  // namespace cli

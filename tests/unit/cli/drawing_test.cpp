@@ -21,6 +21,15 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
+std::string draw_tree(const std::vector<cli::TreeRow>& rows, const Canvas& canvas) {
+  cli::TreeDrawing drawing(canvas);
+  for (const cli::TreeRow& row : rows) drawing.measure(row);
+  std::string out;
+  for (const cli::TreeRow& row : rows) drawing.append_row(out, row);
+  drawing.append_legend(out);
+  return out;
+}
+
 const std::vector<cli::TreeRow> some_rows = {
     {0, "10.0.0.0/8", Use{0.001, 0.5, 0}, "Backbone of all that there is\x1b[2J"},
     {1, "10.0.0.0/9", Use{0, 1, 0}, ""},
@@ -33,7 +42,7 @@ const std::vector<cli::TreeRow> some_rows = {
 }  // namespace
 
 TEST_CASE("a tree has a bar for each network, and lines to what it lies in") {
-  CHECK(cli::draw_tree(some_rows, {}) ==
+  CHECK(draw_tree(some_rows, {}) ==
         "10.0.0.0/8         █▒▒▒▒▒▒▒▒▒··········  50%  Backbone of all that there is?[2J\n"
         "├─ 10.0.0.0/9      ▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒ 100%\n"
         "│  ├─ 10.0.0.0/16  ████████████████████ 100%  full\n"
@@ -47,17 +56,17 @@ TEST_CASE("a tree has a bar for each network, and lines to what it lies in") {
 TEST_CASE("no line of a tree is wider than the terminal, where its names leave room") {
   for (const std::size_t width : {46u, 50u, 60u, 80u}) {
     CAPTURE(width);
-    const auto lines = lines_of(cli::draw_tree(some_rows, {width, false}));
+    const auto lines = lines_of(draw_tree(some_rows, {width, false}));
     for (std::size_t i = 0; i < some_rows.size(); ++i) CHECK(cli::width_of(lines[i]) <= width);
   }
 }
 
 TEST_CASE("colours change nothing but colours") {
-  std::string colored = cli::draw_tree(some_rows, {0, true});
+  std::string colored = draw_tree(some_rows, {0, true});
   CHECK(colored.find("\x1b[32m█\x1b[0m\x1b[34m▒▒▒▒▒▒▒▒▒\x1b[0m") != std::string::npos);
   for (std::size_t at = 0; (at = colored.find('\x1b', at)) != std::string::npos;)
     colored.erase(at, colored.find('m', at) - at + 1);
-  CHECK(colored == cli::draw_tree(some_rows, {}));
+  CHECK(colored == draw_tree(some_rows, {}));
 }
 
 TEST_CASE("a map of single addresses has a letter for each, and says what they mean") {

@@ -1,5 +1,6 @@
 // Sorting, column names, field lists, durations and suggestions.
 #include "cli/common/table.hpp"
+#include "cli/lists/sorter.hpp"
 
 #include <doctest/doctest.h>
 
@@ -14,9 +15,12 @@ std::string sorted_ids(const std::vector<std::string>& names) {
       {"id":"net-9","cidr":"::/64","at":"2024-01-15T10:30:00Z","stats":{"used_percent":100}},
       {"id":"net-2","cidr":"10.0.9.0/24","metadata":{"Site":"A","id":"2"}},
       {"id":"net-3","cidr":"10.0.9.0/25","metadata":{"Site":"b"}}])").as_array();
-  cli::sort_rows(rows, {}, names);
+  const cli::RowOrder order({}, names);
+  cli::Sorter sorter;
+  for (const auto& row : rows)
+    sorter.add(order.key_of(row.as_object()), cli::text_of(row.as_object(), "id").substr(3));
   std::string ids;
-  for (const auto& row : rows) ids += cli::text_of(row.as_object(), "id").substr(3);
+  while (const auto id = sorter.next()) ids += *id;
   return ids;
 }
 

@@ -1,0 +1,312 @@
+#include "cli/commands/tree_command.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+
+#include "cli/common/packed.hpp"
+#include "cli/lists/list.hpp"
+#include "cli/support/drawing.hpp"
+#include "ipam/model/address.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::uint64_t depth_max = 129;        // of prefixes within one another
+constexpr std::size_t free_blocks_shown = 16;   // of a network, the largest ones
+constexpr std::size_t free_blocks_asked = 1000;
+
+double number_of(const boost::json::object& object, std::string_view key) {
+  const std::string text = text_of(object, key);  // beyond 2^53 it is one
+  return text.empty() ? 0 : std::strtod(text.c_str(), nullptr);
+}
+
+std::vector<Column> tree_columns() {
+  const auto stat = [](std::string key) {
+    return [key = std::move(key)](const boost::json::object& network) {
+      const auto* const stats = network.if_contains("stats");
+      return stats != nullptr && stats->is_object() ? text_of(stats->get_object(), key) : "";
+    };
+  };
+  return {{"ID", field("id")},
+          {"CIDR", field("cidr")},
+          {"Parent ID", field("parent_id")},
+          {"VRF", field("vrf")},
+          {"Description", field("description")},
+          {"Total IPs", stat("total_ips")},
+          {"Allocated", stat("allocated_ips")},
+          {"Available", stat("available_ips")},
+          {"Reserved", stat("reserved_ips")}};
+}
+
+std::optional<Use> use_of(const boost::json::object& network) {
+  const auto* const stats = network.if_contains("stats");
+  if (stats == nullptr || !stats->is_object()) return std::nullopt;
+  const boost::json::object& numbers = stats->get_object();
+  const double total = std::max(1.0, number_of(numbers, "total_ips"));
+  const double delegated = number_of(numbers, "delegated_ips");
+  return Use{number_of(numbers, "allocated_ips") / total, delegated / total,
+             (number_of(numbers, "reserved_ips") - delegated) / total};
+}
+
+void pack_tree_row(std::string& out, const TreeRow& row) {
+  pack_value(out, row.depth);
+  pack(out, row.name);
+  pack_value(out, row.use.has_value());
+  if (row.use) pack_value(out, *row.use);
+  pack(out, row.text);
+}
+
+TreeRow unpack_tree_row(std::string_view packed) {
+  TreeRow row;
+  row.depth = unpack_value<std::size_t>(packed);
+  row.name = unpack(packed);
+  if (unpack_value<bool>(packed)) row.use = unpack_value<Use>(packed);
+  row.text = unpack(packed);
+  return row;
+}
+
+struct PlanNetwork {
+  std::string vrf;
+  ipam::Prefix prefix;
+  std::string output;  // A line of CSV, a JSON object, or the packed id and TreeRow.
+
+  bool contains(const PlanNetwork& other) const {
+    return vrf == other.vrf && prefix.contains(other.prefix);
+  }
+};
+
+// Sorts the networks so that each comes before its subnets, and skips those that are too deep.
+class SortedPlan {
+ public:
+  SortedPlan(OutputFormat format, std::uint64_t depth) : format_(format), depth_(depth) {}
+
+  CommandResult read(Client& client, const ListRequest& request) {
+    const auto discard = [this] {
+      sorter_ = std::make_unique<Sorter>();
+      first_vrf_.reset();
+      has_several_vrfs_ = false;
+    };
+    auto done = read_rows(client, request, [this](boost::json::object& row) { add(row); }, discard);
+    if (!done) return done;
+    if (!error_.empty()) return base::fail(failed(error_));
+    advance();
+    return base::Ok{};
+  }
+
+  // Returns the network that take() returns next, or nullptr at the end.
+  const PlanNetwork* peek() const { return has_next_ ? &next_ : nullptr; }
+  PlanNetwork take() {
+    PlanNetwork network = std::move(next_);
+    advance();
+    return network;
+  }
+  bool has_several_vrfs() const { return has_several_vrfs_; }
+  bool has_failed() const { return sorter_->has_failed(); }
+
+ private:
+  void add(const boost::json::object& row) {
+    const auto prefix = ipam::parse_prefix(text_of(row, "cidr"));
+    if (!prefix) {
+      if (error_.empty()) error_ = prefix.error();
+      return;
+    }
+    const std::string vrf = text_of(row, "vrf");
+    if (!first_vrf_) first_vrf_ = vrf;
+    has_several_vrfs_ = has_several_vrfs_ || first_vrf_ != vrf;
+    key_.clear();
+    append_text_key(key_, vrf);
+    append_address_key(key_, prefix->base);
+    key_.push_back(static_cast<char>(prefix->length));
+    value_.clear();
+    pack(value_, vrf);
+    pack_value(value_, *prefix);
+    if (format_ == OutputFormat::json) value_ += boost::json::serialize(row);
+    if (format_ == OutputFormat::csv) append_csv_row(value_, columns_, row);
+    if (format_ == OutputFormat::table) {
+      pack(value_, text_of(row, "id"));
+      pack_tree_row(value_,
+                    {0, ipam::to_string(*prefix), use_of(row), text_of(row, "description")});
+    }
+    sorter_->add(key_, value_);
+  }
+
+  void advance() {
+    has_next_ = false;
+    while (auto value = sorter_->next()) {
+      PlanNetwork network;
+      network.vrf = unpack(*value);
+      network.prefix = unpack_value<ipam::Prefix>(*value);
+      while (!ancestors_.empty() && !ancestors_.back().contains(network)) ancestors_.pop_back();
+      if (ancestors_.size() >= depth_) continue;
+      ancestors_.push_back(network);
+      next_ = std::move(network);
+      next_.output = *value;
+      has_next_ = true;
+      return;
+    }
+  }
+
+  const OutputFormat format_;
+  const std::uint64_t depth_;
+  const std::vector<Column> columns_ = tree_columns();
+  std::unique_ptr<Sorter> sorter_ = std::make_unique<Sorter>();
+  std::optional<std::string> first_vrf_;
+  bool has_several_vrfs_ = false;
+  std::string error_;
+  std::string key_;
+  std::string value_;
+  std::vector<PlanNetwork> ancestors_;
+  PlanNetwork next_;
+  bool has_next_ = false;
+};
+
+struct FreeBlocks {
+  std::vector<ipam::Prefix> shown;  // by address
+  std::size_t others = 0;
+  bool are_all = true;  // else there are more than were asked for
+};
+
+base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::string& id) {
+  auto answer = client.get("/networks/" + id + "/free",
+                           {{"limit", std::to_string(free_blocks_asked)}});
+  if (!answer) return base::fail(answer.error());
+  auto list = client.list(*answer);
+  if (!list) return base::fail(list.error());
+  FreeBlocks free;
+  for (const boost::json::value& block : *list) {
+    const auto prefix = ipam::parse_prefix(text_of(block.as_object(), "cidr"));
+    if (!prefix) return base::fail(failed(prefix.error()));
+    free.shown.push_back(*prefix);
+  }
+  free.are_all = free.shown.size() < free_blocks_asked;
+  if (free.shown.size() <= free_blocks_shown) return free;
+  std::sort(free.shown.begin(), free.shown.end(),
+            [](const ipam::Prefix& a, const ipam::Prefix& b) {
+              return a.length != b.length ? a.length < b.length : a < b;
+            });
+  free.others = free.shown.size() - free_blocks_shown;
+  free.shown.resize(free_blocks_shown);
+  std::sort(free.shown.begin(), free.shown.end());
+  return free;
+}
+
+// Makes the rows of the tree, which are the networks and the free blocks between them, and prints
+// them once the width of the names is known.
+class TreePrinter {
+ public:
+  TreePrinter(Context& context, SortedPlan& plan)
+      : context_(context), plan_(plan), drawing_({context.io.width, context.io.has_colors}) {}
+
+  CommandResult print() {
+    const bool has_headings = plan_.has_several_vrfs();
+    std::optional<std::string> vrf;
+    while (const PlanNetwork* const next = plan_.peek()) {
+      if (has_headings && vrf != next->vrf) add_row({0, "VRF " + printable(next->vrf)});
+      vrf = next->vrf;
+      if (auto added = add_network(has_headings ? 1 : 0); !added) return added;
+    }
+    SpoolReader rows(rows_);
+    std::string line;
+    for (auto row = rows.next(); row && context_.io.out; row = rows.next()) {
+      drawing_.append_row(line, unpack_tree_row(*row));
+      context_.io.out << line;
+      line.clear();
+    }
+    if (rows.has_failed()) return base::fail(unreadable_spool());
+    drawing_.append_legend(line);
+    context_.io.out << line;
+    return base::Ok{};
+  }
+
+ private:
+  CommandResult add_network(std::size_t depth) {
+    const PlanNetwork network = plan_.take();
+    std::string_view packed = network.output;
+    const std::string id(unpack(packed));
+    TreeRow row = unpack_tree_row(packed);
+    row.depth = depth;
+    add_row(row);
+    if (!has_next_in(network)) return base::Ok{};
+    auto free = free_blocks(context_.client, id);
+    if (!free) return base::fail(free.error());
+    auto block = free->shown.begin();
+    const auto add_free = [&](auto is_before) {
+      for (; block != free->shown.end() && is_before(*block); ++block)
+        add_row({depth + 1, ipam::to_string(*block), std::nullopt, "free"});
+    };
+    while (has_next_in(network)) {
+      add_free([this](const ipam::Prefix& it) { return it < plan_.peek()->prefix; });
+      if (auto added = add_network(depth + 1); !added) return added;
+    }
+    add_free([](const ipam::Prefix&) { return true; });
+    if (free->others > 0)
+      add_row({depth + 1, "…", std::nullopt,
+               fmt::format("{}{} smaller free blocks: ipam network free {}", free->others,
+                           free->are_all ? "" : " or more", id)});
+    return base::Ok{};
+  }
+
+  bool has_next_in(const PlanNetwork& network) const {
+    const PlanNetwork* const next = plan_.peek();
+    return next != nullptr && network.contains(*next);
+  }
+
+  void add_row(const TreeRow& row) {
+    drawing_.measure(row);
+    packed_.clear();
+    pack_tree_row(packed_, row);
+    rows_.append_record(packed_);
+  }
+
+  Context& context_;
+  SortedPlan& plan_;
+  TreeDrawing drawing_;
+  Spool rows_;
+  std::string packed_;
+};
+
+void print_plan_records(Context& context, SortedPlan& plan) {
+  const bool is_json = context.format == OutputFormat::json;
+  std::ostream& out = context.io.out;
+  out << (is_json ? "[" : render_csv(tree_columns(), {}));
+  while (plan.peek() != nullptr && out) {
+    out << plan.take().output;
+    if (is_json && plan.peek() != nullptr) out << ',';
+  }
+  if (is_json && !plan.has_failed()) out << "]\n";
+}
+
+}  // namespace
+
+CommandResult check_tree(const Arguments& arguments) {
+  const auto depth = parse_number("--depth", arguments.get("depth").value_or("1"), 1, depth_max);
+  if (!depth) return base::fail(usage(depth.error()));
+  return base::Ok{};
+}
+
+CommandResult print_tree(Context& context) {
+  Query query{{"stats", "true"}};
+  if (!context.arguments.positionals().empty())
+    query.emplace_back("within", context.arguments.positional(0));
+  if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  const ListRequest request{"/networks", query};
+  const auto depth = context.arguments.get("depth");
+  if (context.format == OutputFormat::json && !depth) return print_list(context, request, {});
+  SortedPlan plan(context.format,
+                  depth ? *parse_number("--depth", *depth, 1, depth_max) : depth_max);
+  if (auto read = plan.read(context.client, request); !read) return read;
+  if (context.format != OutputFormat::table) {
+    print_plan_records(context, plan);
+  } else if (plan.peek() != nullptr) {
+    if (auto printed = TreePrinter(context, plan).print(); !printed) return printed;
+  } else if (!plan.has_failed()) {
+    context.io.out << "No networks found\n";
+  }
+  if (plan.has_failed()) return base::fail(unreadable_spool());
+  return base::Ok{};
+}
+
+}  // namespace cli

@@ -1,0 +1,111 @@
+#include "cli/lists/list.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "cli/shared_options.hpp"
+
+namespace cli {
+namespace {
+
+CommandError with_partial_output(CommandError error, const OutputQueue& output) {
+  if (output.has_printed())
+    error.message += "; the list that was printed is incomplete, so run the command again";
+  return error;
+}
+
+CommandResult copy_json_list(Context& context, const ListRequest& request) {
+  auto output = std::make_unique<OutputQueue>(context.io.out);
+  bool ends_line = false;
+  const auto take = [&](std::string_view bytes) {
+    if (!bytes.empty()) ends_line = bytes.back() == '\n';
+    output->write(bytes);
+    return !output->has_failed();
+  };
+  const auto restart = [&] {
+    if (output->has_printed()) return false;
+    output = std::make_unique<OutputQueue>(context.io.out);
+    return true;
+  };
+  if (auto read = context.client.read_list(request, take, restart); !read)
+    return base::fail(with_partial_output(read.error(), *output));
+  if (!ends_line) output->write("\n");
+  output->drain();
+  return base::Ok{};
+}
+
+// Stops early, without an error, once `is_unwanted` returns true.
+CommandResult parse_list(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
+                         const std::function<bool()>& restart,
+                         const std::function<bool()>& is_unwanted) {
+  auto parser = std::make_unique<RowParser>(take);
+  auto read = client.read_list(
+      request, [&](std::string_view bytes) { return parser->feed(bytes) && !is_unwanted(); },
+      [&] {
+        parser = std::make_unique<RowParser>(take);
+        return restart();
+      });
+  if (!read || parser->is_complete() || is_unwanted()) return read;
+  return base::fail(client.not_ipam());
+}
+
+}  // namespace
+
+ListRequest limited_list(const Arguments& arguments, std::string path, Query query) {
+  add_at(arguments, query);
+  ListRequest request{std::move(path), std::move(query)};
+  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, UINT64_MAX);
+  // With --sort, the limit applies after the complete list has been sorted.
+  if (limit && !arguments.has("sort")) request.paged_limit = *limit;
+  return request;
+}
+
+CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout) {
+  const bool is_json = context.format == OutputFormat::json;
+  if (is_json && !is_arranged(context.arguments)) return copy_json_list(context, request);
+  auto printer = std::make_unique<ListPrinter>(context, layout);
+  const auto take = [&](boost::json::object& row) {
+    if (layout.prepare && !is_json) layout.prepare(row);
+    printer->add(row);
+  };
+  const auto restart = [&] {
+    if (printer->output().has_printed()) return false;
+    printer = std::make_unique<ListPrinter>(context, layout);
+    return true;
+  };
+  const auto read = parse_list(context.client, request, take, restart,
+                               [&] { return printer->output().has_failed(); });
+  if (!read) return base::fail(with_partial_output(read.error(), printer->output()));
+  return printer->finish();
+}
+
+CommandResult print_returned_list(Context& context, const std::string& body,
+                                  const ListLayout& layout) {
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, body);
+    return base::Ok{};
+  }
+  ListPrinter printer(context, layout);
+  RowParser parser([&printer](boost::json::object& row) { printer.add(row); });
+  if (!parser.feed(body) || !parser.is_complete()) return base::fail(context.client.not_ipam());
+  return printer.finish();
+}
+
+CommandResult read_rows(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
+                        const std::function<void()>& discard) {
+  const auto restart = [&discard] {
+    discard();
+    return true;
+  };
+  return parse_list(client, request, take, restart, [] { return false; });
+}
+
+void print_rows(Context& context, const std::vector<Column>& columns,
+                const boost::json::array& rows) {
+  ASSERT(context.format != OutputFormat::json);
+  ListPrinter printer(context, {columns});
+  for (const boost::json::value& row : rows) printer.add(row.as_object());
+  if (!printer.finish()) context.io.out.setstate(std::ios::badbit);  // run() reports this.
+}
+
+}  // namespace cli

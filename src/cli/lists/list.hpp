@@ -1,0 +1,27 @@
+// Requests a list from the server and processes its rows while they arrive.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "cli/commands.hpp"
+#include "cli/lists/list_printer.hpp"
+#include "cli/lists/row_parser.hpp"
+
+namespace cli {
+
+// Adds --at and --limit to the request. Without --limit, it requests the complete list.
+ListRequest limited_list(const Arguments& arguments, std::string path, Query query);
+
+// Prints a list in the chosen format. Unless --sort or --columns is given, JSON is copied from the
+// response unchanged.
+CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout);
+// Prints a list that a write has returned.
+CommandResult print_returned_list(Context& context, const std::string& body,
+                                  const ListLayout& layout);
+
+// Passes each row to `take`. Before another node sends the list again, `discard` is called.
+CommandResult read_rows(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
+                        const std::function<void()>& discard);
+
+}  // namespace cli

@@ -1,0 +1,133 @@
+#include "cli/lists/list_printer.hpp"
+
+#include <fmt/format.h>
+
+#include "cli/shared_options.hpp"
+
+namespace cli {
+namespace {
+
+constexpr std::size_t list_text_bytes = std::size_t{32} << 10;
+
+std::vector<Column> chosen_columns(const std::vector<Column>& known,
+                                   const std::vector<std::string>& names) {
+  if (names.empty()) return known;
+  std::vector<Column> chosen;
+  chosen.reserve(names.size());
+  for (const std::string& name : names) chosen.push_back(column_named(known, name));
+  return chosen;
+}
+
+std::vector<std::string> sort_names(const Context& context, const ListLayout& layout) {
+  std::vector<std::string> names = names_in(context.arguments, "sort");
+  if (context.format != OutputFormat::json)
+    names.insert(names.end(), layout.order.begin(), layout.order.end());
+  return names;
+}
+
+std::uint64_t arranged_limit(const Arguments& arguments) {
+  if (!is_arranged(arguments)) return UINT64_MAX;
+  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, UINT64_MAX);
+  return limit ? *limit : UINT64_MAX;
+}
+
+}  // namespace
+
+ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
+    : context_(context),
+      if_empty_(layout.if_empty),
+      chosen_names_(names_in(context.arguments, "columns")),
+      known_columns_(context.format == OutputFormat::json ? std::vector<Column>() : layout.columns),
+      columns_(chosen_columns(known_columns_, chosen_names_)),
+      order_(known_columns_, sort_names(context, layout)),
+      limit_(arranged_limit(context.arguments)),
+      output_(context.io.out) {
+  for (const char* option : {"sort", "columns"}) {
+    for (std::string name : names_in(context.arguments, option)) {
+      if (name.starts_with('-')) name.erase(0, 1);
+      unused_names_.push_back({option, name, column_named(known_columns_, name)});
+    }
+  }
+  if (context.format == OutputFormat::table) table_.emplace(columns_);
+  if (context.format == OutputFormat::csv) append_csv_header(text_, columns_);
+  if (context.format == OutputFormat::json) text_ = "[";
+}
+
+void ListPrinter::add(const boost::json::object& row) {
+  std::erase_if(unused_names_, [&row](const UnusedName& unused) {
+    return value_named(row, unused.name) != nullptr || !unused.column.text(row).empty();
+  });
+  encode(row);
+  if (order_.is_empty())
+    emit(encoded_);
+  else
+    sorter_.add(order_.key_of(row), encoded_);
+}
+
+void ListPrinter::encode(const boost::json::object& row) {
+  encoded_.clear();
+  if (table_) return table_->pack_cells(encoded_, row);
+  if (context_.format == OutputFormat::csv) return append_csv_row(encoded_, columns_, row);
+  boost::json::object chosen;
+  for (const std::string& name : chosen_names_) {
+    const boost::json::value* const value = value_named(row, name);
+    chosen[name] = value != nullptr ? *value : boost::json::value();
+  }
+  encoded_ = boost::json::serialize(chosen_names_.empty() ? row : chosen);
+}
+
+void ListPrinter::emit(std::string_view encoded) {
+  if (emitted_ == limit_) return;
+  ++emitted_;
+  if (table_) {
+    table_->measure(encoded);
+    table_rows_.append_record(encoded);
+    return;
+  }
+  if (context_.format == OutputFormat::json && emitted_ > 1) text_ += ',';
+  text_ += encoded;
+  flush_if_long();
+}
+
+void ListPrinter::flush_if_long() {
+  if (text_.size() < list_text_bytes) return;
+  output_.write(text_);
+  text_.clear();
+}
+
+CommandResult ListPrinter::print_table() {
+  if (!table_) return base::Ok{};
+  if (emitted_ == 0 && !if_empty_.empty()) {
+    text_ = if_empty_ + "\n";
+    return base::Ok{};
+  }
+  table_->append_header(text_, context_.io.width);
+  SpoolReader rows(table_rows_);
+  for (auto cells = rows.next(); cells && !output_.has_failed(); cells = rows.next()) {
+    table_->append_row(text_, *cells);
+    flush_if_long();
+  }
+  if (rows.has_failed()) return base::fail(unreadable_spool());
+  return base::Ok{};
+}
+
+CommandResult ListPrinter::finish() {
+  output_.drain();
+  while (emitted_ < limit_ && !output_.has_failed()) {
+    const auto encoded = sorter_.next();
+    if (!encoded) break;
+    emit(*encoded);
+  }
+  if (sorter_.has_failed()) return base::fail(unreadable_spool());
+  // Unset fields are missing from responses, so a misspelled name cannot be treated as an error.
+  if (emitted_ > 0 && !output_.has_failed())
+    for (const UnusedName& unused : unused_names_)
+      context_.io.err << fmt::format("Note: no row has a value for '{}' in --{}\n", unused.name,
+                                     unused.option);
+  if (auto printed = print_table(); !printed) return printed;
+  if (context_.format == OutputFormat::json) text_ += "]\n";
+  output_.write(text_);
+  return base::Ok{};
+}
+
+}  // namespace cli

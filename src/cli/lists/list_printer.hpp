@@ -1,0 +1,64 @@
+// Prints rows as a table, CSV or JSON, and applies --sort, --limit and --columns. Its memory does
+// not depend on the number of rows.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/commands.hpp"
+#include "cli/common/table.hpp"
+#include "cli/lists/output_queue.hpp"
+#include "cli/lists/sorter.hpp"
+
+namespace cli {
+
+// How a command shows a list as a table or CSV. JSON output ignores all of it.
+struct ListLayout {
+  std::vector<Column> columns;
+  std::string if_empty = {};            // If it is set, it replaces a table that has no rows.
+  std::vector<std::string> order = {};  // These sort names apply after those of --sort.
+  std::function<void(boost::json::object&)> prepare = {};  // It sees each row that is parsed.
+};
+
+class ListPrinter {
+ public:
+  ListPrinter(Context& context, const ListLayout& layout);
+
+  void add(const boost::json::object& row);
+  // Prints the rows that had to wait for their order or for the widths of the columns.
+  CommandResult finish();
+  OutputQueue& output() { return output_; }
+
+ private:
+  // A name in --sort or --columns for which no row has had a value so far.
+  struct UnusedName {
+    std::string option;
+    std::string name;
+    Column column;
+  };
+  void encode(const boost::json::object& row);
+  void emit(std::string_view encoded);
+  CommandResult print_table();
+  void flush_if_long();
+
+  Context& context_;
+  const std::string if_empty_;
+  const std::vector<std::string> chosen_names_;
+  const std::vector<Column> known_columns_;
+  const std::vector<Column> columns_;
+  const RowOrder order_;
+  const std::uint64_t limit_;
+  std::vector<UnusedName> unused_names_;
+  std::optional<TableLayout> table_;
+  Sorter sorter_;
+  Spool table_rows_;
+  OutputQueue output_;
+  std::uint64_t emitted_ = 0;
+  std::string encoded_;  // The latest row: packed cells, a line of CSV or a JSON object.
+  std::string text_;     // The output that has not been passed to output_ yet.
+};
+
+}  // namespace cli

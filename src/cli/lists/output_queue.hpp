@@ -1,0 +1,48 @@
+// Decouples standard output from the connection to the server. The server closes a connection that
+// is not read, so a slow reader such as a pager must not block the download of a list.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <mutex>
+#include <ostream>
+#include <string_view>
+#include <thread>
+
+#include "cli/lists/spool.hpp"
+
+namespace cli {
+
+// Holds back the first 256 KiB, so that a short list is printed completely or not at all. After
+// that, a thread writes the text, and the backlog waits in a spool.
+class OutputQueue {
+ public:
+  // Nobody else may use `out` until drain() or the destructor has returned.
+  explicit OutputQueue(std::ostream& out) : out_(out) {}
+  OutputQueue(const OutputQueue&) = delete;
+  OutputQueue& operator=(const OutputQueue&) = delete;
+  // Discards the text if none of it has been printed, and otherwise prints the rest.
+  ~OutputQueue();
+
+  void write(std::string_view text);
+  // Prints everything. Later writes go directly to the stream and may block.
+  void drain();
+  bool has_printed() const { return is_drained_ || writer_.joinable(); }
+  // After a failure, the stream is in its bad state and all further text is discarded.
+  bool has_failed() const { return has_failed_; }
+
+ private:
+  void print_backlog();
+
+  std::ostream& out_;
+  std::mutex mutex_;  // It guards backlog_, printed_ and is_drained_.
+  std::condition_variable changed_;
+  Spool backlog_;
+  std::uint64_t printed_ = 0;
+  bool is_drained_ = false;
+  std::atomic<bool> has_failed_ = false;
+  std::thread writer_;
+};
+
+}  // namespace cli
