@@ -3,27 +3,58 @@
 #include <bit>
 #include <utility>
 
-#include "base/assert.hpp"
+#include "ipam/model/plan_limits.hpp"
 
 namespace ipam {
+namespace {
+
+static_assert(idempotency_keys_max < no_key_slot);
+
+// The chains of the buckets that are split next are fetched one entry at a time, this far apart.
+constexpr KeySlot prefetch_distance = 2;
+constexpr KeySlot prefetched_entries = 3;
+
+std::uint32_t filter_bit(const KeyFingerprint& fingerprint) {
+  return 1U << fingerprint.high % (32 - key_slot_bits);
+}
+
+}  // namespace
 
 // A bucket that does not exist yet is still part of the bucket that it will be split from.
-KeySlot& KeyTable::head_of(const KeyFingerprint& fingerprint) const {
-  const KeySlot span = std::bit_ceil(slots_);
-  const KeySlot bucket = static_cast<KeySlot>(fingerprint.low) & (span - 1);
-  return at(bucket < slots_ ? bucket : bucket - span / 2).bucket_head;
+KeyTable::Bucket& KeyTable::bucket_of(const KeyFingerprint& fingerprint) const {
+  const KeySlot span = std::bit_ceil(capacity_);
+  const KeySlot number = static_cast<KeySlot>(fingerprint.low) & (span - 1);
+  return bucket_at(number < capacity_ ? number : number - span / 2);
 }
 
 void KeyTable::link(KeySlot slot) {
   Slot& linked = at(slot);
-  linked.next_in_chain = std::exchange(head_of(linked.entry.fingerprint), slot);
+  Bucket& bucket = bucket_of(linked.entry.fingerprint);
+  linked.next_in_chain = bucket.head;
+  bucket = {slot, bucket.filter | filter_bit(linked.entry.fingerprint)};
+}
+
+void KeyTable::prefetch_splits(KeySlot splitting) const {
+  for (KeySlot depth = 0; depth < prefetched_entries; ++depth) {
+    const KeySlot ahead = splitting + (prefetched_entries - depth) * prefetch_distance;
+    KeySlot slot = ahead < capacity_ ? bucket_at(ahead).head : no_key_slot;
+    for (KeySlot i = 0; i < depth && slot != no_key_slot; ++i) slot = at(slot).next_in_chain;
+    if (slot == no_key_slot) continue;
+    __builtin_prefetch(&at(slot).entry);
+    __builtin_prefetch(&at(slot).next_in_chain);
+  }
 }
 
 KeySlot KeyTable::add_slot() {
-  if (slots_ % chunk_slots == 0) chunks_.push_back(std::make_unique<Chunk>());
-  const KeySlot added = slots_++;
+  if (capacity_ % chunk_slots == 0) {
+    slots_.push_back(std::make_unique<std::array<Slot, chunk_slots>>());
+    buckets_.push_back(std::make_unique<std::array<Bucket, chunk_slots>>());
+  }
+  const KeySlot added = capacity_++;
   if (added == 0) return added;
-  KeySlot next = std::exchange(at(added - std::bit_floor(added)).bucket_head, no_key_slot);
+  const KeySlot splitting = added - std::bit_floor(added);
+  prefetch_splits(splitting);
+  KeySlot next = std::exchange(bucket_at(splitting), {}).head;
   while (next != no_key_slot) link(std::exchange(next, at(next).next_in_chain));
   return added;
 }
@@ -38,18 +69,27 @@ KeySlot KeyTable::insert(const KeyEntry& entry) {
   return slot;
 }
 
+// The other entries of the chain are linked again, which also clears the entry's bit.
 void KeyTable::erase(KeySlot slot) {
-  KeySlot* link = &head_of(at(slot).entry.fingerprint);
-  for (; *link != slot; link = &at(*link).next_in_chain) ASSERT(*link != no_key_slot);
-  *link = std::exchange(at(slot).next_in_chain, first_free_);
-  first_free_ = slot;
+  KeySlot next = std::exchange(bucket_of(at(slot).entry.fingerprint), {}).head;
+  while (next != no_key_slot) {
+    const KeySlot one = std::exchange(next, at(next).next_in_chain);
+    if (one != slot) link(one);
+  }
+  at(slot).next_in_chain = std::exchange(first_free_, slot);
   if (--size_ == 0) *this = {};
+}
+
+void KeyTable::prefetch(KeySlot slot) const {
+  __builtin_prefetch(&bucket_of(at(slot).entry.fingerprint));
 }
 
 const KeyEntry* KeyTable::find(const KeyFingerprint& fingerprint) const {
   if (size_ == 0) return nullptr;
+  const Bucket bucket = bucket_of(fingerprint);
+  if ((bucket.filter & filter_bit(fingerprint)) == 0) return nullptr;
   const KeyEntry* found = nullptr;
-  for (KeySlot slot = head_of(fingerprint); slot != no_key_slot; slot = at(slot).next_in_chain) {
+  for (KeySlot slot = bucket.head; slot != no_key_slot; slot = at(slot).next_in_chain) {
     const KeyEntry& entry = at(slot).entry;
     if (entry.fingerprint == fingerprint && (found == nullptr || entry.revision > found->revision))
       found = &entry;
@@ -58,7 +98,8 @@ const KeyEntry* KeyTable::find(const KeyFingerprint& fingerprint) const {
 }
 
 std::size_t KeyTable::memory_bytes() const {
-  return chunks_.size() * sizeof(Chunk) + chunks_.capacity() * sizeof(void*);
+  return slots_.size() * chunk_slots * (sizeof(Slot) + sizeof(Bucket)) +
+         (slots_.capacity() + buckets_.capacity()) * sizeof(void*);
 }
 
 }  // namespace ipam

@@ -1,12 +1,12 @@
-// A hash table of idempotency keys with 56 bytes per key and no further overhead. It uses linear
-// hashing with chaining: slot n holds one entry and the head of bucket n, and each new slot splits
-// one bucket. The table therefore never pauses to grow. Pure.
+// A hash table of idempotency keys with 60 bytes per key and no further overhead. It uses linear
+// hashing with chaining. Each new slot adds one bucket by splitting another, so the table never
+// pauses to grow. Its cost is dominated by cache misses, so a bucket has a small Bloom filter that
+// spares most new keys the walk along its chain, and predictable accesses are prefetched. Pure.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <memory>
 #include <vector>
 
@@ -15,7 +15,8 @@
 namespace ipam {
 
 using KeySlot = std::uint32_t;
-inline constexpr KeySlot no_key_slot = std::numeric_limits<KeySlot>::max();
+inline constexpr int key_slot_bits = 26;
+inline constexpr KeySlot no_key_slot = (1U << key_slot_bits) - 1;
 
 struct KeyEntry {
   KeyFingerprint fingerprint;
@@ -34,6 +35,9 @@ class KeyTable {
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const;
 
+  // Announces that this entry will soon be erased.
+  void prefetch(KeySlot slot) const;
+
   KeyEntry& operator[](KeySlot slot) { return at(slot).entry; }
   const KeyEntry& operator[](KeySlot slot) const { return at(slot).entry; }
   std::size_t size() const { return size_; }
@@ -43,18 +47,25 @@ class KeyTable {
   struct Slot {
     KeyEntry entry;
     KeySlot next_in_chain = no_key_slot;  // It continues the entry's bucket, or the free list.
-    KeySlot bucket_head = no_key_slot;
+  };
+  struct Bucket {
+    KeySlot head : key_slot_bits = no_key_slot;
+    std::uint32_t filter : 32 - key_slot_bits = 0;  // Each entry of the chain sets one bit.
   };
   static constexpr std::size_t chunk_slots = 1024;
-  using Chunk = std::array<Slot, chunk_slots>;
+  template <class T>
+  using Chunks = std::vector<std::unique_ptr<std::array<T, chunk_slots>>>;
 
-  Slot& at(KeySlot slot) const { return (*chunks_[slot / chunk_slots])[slot % chunk_slots]; }
-  KeySlot& head_of(const KeyFingerprint& fingerprint) const;
+  Slot& at(KeySlot slot) const { return (*slots_[slot / chunk_slots])[slot % chunk_slots]; }
+  Bucket& bucket_at(KeySlot n) const { return (*buckets_[n / chunk_slots])[n % chunk_slots]; }
+  Bucket& bucket_of(const KeyFingerprint& fingerprint) const;
+  void prefetch_splits(KeySlot splitting) const;
   void link(KeySlot slot);
   KeySlot add_slot();
 
-  std::vector<std::unique_ptr<Chunk>> chunks_;
-  KeySlot slots_ = 0;
+  Chunks<Slot> slots_;
+  Chunks<Bucket> buckets_;
+  KeySlot capacity_ = 0;  // There are as many buckets as slots.
   KeySlot first_free_ = no_key_slot;
   std::size_t size_ = 0;
 };

@@ -271,7 +271,7 @@ std::vector<Setting> make_settings() {
       {.option = "idempotency-keys", .value_name = "N", .variable = "IPAM_IDEMPOTENCY_KEYS",
        .kind = number(&ServerOptions::idempotency_keys, idempotency_keys_min,
                       ipam::idempotency_keys_max),
-       .help = "maximum number of stored idempotency keys; each uses 56 bytes of memory"},
+       .help = "maximum number of stored idempotency keys; each uses 60 bytes of memory"},
       {.option = "history-retention", .value_name = "DAYS", .variable = "IPAM_HISTORY_RETENTION",
        .kind = number(&ServerOptions::history_days, 0, history_days_max),
        .help = "days of history to keep; 0 keeps everything"},

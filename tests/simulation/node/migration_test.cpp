@@ -102,7 +102,8 @@ class MigratingNode {
       ipam::Allocate allocate{};
       allocate.network = ipam::NetworkId(1);
       allocate.hostname = "web";
-      const ipam::IdempotencyKey key{fmt::format("key-{}", index()), 1, 60};
+      // The test schema lacks the table for the keys of version 3.
+      const ipam::IdempotencyKey key{version < 3 ? fmt::format("key-{}", index()) : "", 1, 60};
       apply(raft::EntryKind::command, ipam::encode({"tester", allocate, key}, version).value());
     }
   }

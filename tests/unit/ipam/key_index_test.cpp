@@ -144,7 +144,7 @@ TEST_CASE("a correction of the clock writes one offset, and keeps the age of the
 }
 
 TEST_CASE("under random use, the key index agrees with its rows and can be loaded from them") {
-  for (std::uint64_t seed = 1; seed <= unit::rounds(40); ++seed) {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(std::uint64_t{40}); ++seed) {
     INFO("seed ", seed);
     base::Random random(seed);
     IndexedKeys keys;

@@ -153,7 +153,11 @@ class Node {
       const std::uint64_t number = random_.below(20);
       command.idempotency = {fmt::format("key {}", number), number, 10};
     }
-    ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command);
+    // A node that is behind still writes version 2, whose keys have another table.
+    const bool is_old = !command.idempotency.key.empty() && position_.index % 2 == 0 &&
+                        std::holds_alternative<ipam::Allocate>(body) && ipam::encode(command, 2);
+    ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command,
+                                           is_old ? 2 : ipam::command_version_latest);
     state::Position position = position_;
     position.command_version = ipam::command_version_latest;
     if (random_.chance(5))
