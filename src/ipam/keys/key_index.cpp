@@ -94,7 +94,6 @@ void KeyIndex::remove(Front front, bool is_early, std::vector<Change>& changes) 
   } else {
     node.value() = front_of(front.owner, front.retention_seconds);
     fronts_.insert(std::move(node));
-    table_.prefetch(entry.next);
   }
   resize(front.owner, owner.keys - 1, owner.bytes - entry.bytes);
   changes.emplace_back(KeyRemoved{entry.revision, is_early});

@@ -10,10 +10,6 @@ namespace {
 
 static_assert(idempotency_keys_max < no_key_slot);
 
-// The chains of the buckets that are split next are fetched one entry at a time, this far apart.
-constexpr KeySlot prefetch_distance = 2;
-constexpr KeySlot prefetched_entries = 3;
-
 std::uint32_t filter_bit(const KeyFingerprint& fingerprint) {
   return 1U << fingerprint.high % (32 - key_slot_bits);
 }
@@ -34,17 +30,6 @@ void KeyTable::link(KeySlot slot) {
   bucket = {slot, bucket.filter | filter_bit(linked.entry.fingerprint)};
 }
 
-void KeyTable::prefetch_splits(KeySlot splitting) const {
-  for (KeySlot depth = 0; depth < prefetched_entries; ++depth) {
-    const KeySlot ahead = splitting + (prefetched_entries - depth) * prefetch_distance;
-    KeySlot slot = ahead < capacity_ ? bucket_at(ahead).head : no_key_slot;
-    for (KeySlot i = 0; i < depth && slot != no_key_slot; ++i) slot = at(slot).next_in_chain;
-    if (slot == no_key_slot) continue;
-    __builtin_prefetch(&at(slot).entry);
-    __builtin_prefetch(&at(slot).next_in_chain);
-  }
-}
-
 KeySlot KeyTable::add_slot() {
   if (capacity_ % chunk_slots == 0) {
     slots_.push_back(std::make_unique<std::array<Slot, chunk_slots>>());
@@ -52,9 +37,7 @@ KeySlot KeyTable::add_slot() {
   }
   const KeySlot added = capacity_++;
   if (added == 0) return added;
-  const KeySlot splitting = added - std::bit_floor(added);
-  prefetch_splits(splitting);
-  KeySlot next = std::exchange(bucket_at(splitting), {}).head;
+  KeySlot next = std::exchange(bucket_at(added - std::bit_floor(added)), {}).head;
   while (next != no_key_slot) link(std::exchange(next, at(next).next_in_chain));
   return added;
 }
@@ -78,10 +61,6 @@ void KeyTable::erase(KeySlot slot) {
   }
   at(slot).next_in_chain = std::exchange(first_free_, slot);
   if (--size_ == 0) *this = {};
-}
-
-void KeyTable::prefetch(KeySlot slot) const {
-  __builtin_prefetch(&bucket_of(at(slot).entry.fingerprint));
 }
 
 const KeyEntry* KeyTable::find(const KeyFingerprint& fingerprint) const {

@@ -1,7 +1,7 @@
 // A hash table of idempotency keys with 60 bytes per key and no further overhead. It uses linear
 // hashing with chaining. Each new slot adds one bucket by splitting another, so the table never
 // pauses to grow. Its cost is dominated by cache misses, so a bucket has a small Bloom filter that
-// spares most new keys the walk along its chain, and predictable accesses are prefetched. Pure.
+// spares most new keys the walk along its chain. Pure.
 #pragma once
 
 #include <array>
@@ -35,9 +35,6 @@ class KeyTable {
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const;
 
-  // Announces that this entry will soon be erased.
-  void prefetch(KeySlot slot) const;
-
   KeyEntry& operator[](KeySlot slot) { return at(slot).entry; }
   const KeyEntry& operator[](KeySlot slot) const { return at(slot).entry; }
   std::size_t size() const { return size_; }
@@ -59,7 +56,6 @@ class KeyTable {
   Slot& at(KeySlot slot) const { return (*slots_[slot / chunk_slots])[slot % chunk_slots]; }
   Bucket& bucket_at(KeySlot n) const { return (*buckets_[n / chunk_slots])[n % chunk_slots]; }
   Bucket& bucket_of(const KeyFingerprint& fingerprint) const;
-  void prefetch_splits(KeySlot splitting) const;
   void link(KeySlot slot);
   KeySlot add_slot();
 
