@@ -95,8 +95,8 @@ int Statement::columns() const { return sqlite3_column_count(statement_.get()); 
 
 // The value is the column's own, which the sqlite3_value_ functions take without a look at the
 // connection.
-Statement::Value Statement::value(int column) const {
-  sqlite3_value* const value = sqlite3_column_value(statement_.get(), column);
+static Statement::Value value_from(sqlite3_value* value) {
+  using Type = Statement::Type;
   const auto bytes = [value](const void* data) -> std::string_view {
     if (data == nullptr) return {};
     return {static_cast<const char*>(data), static_cast<std::size_t>(sqlite3_value_bytes(value))};
@@ -110,6 +110,10 @@ Statement::Value Statement::value(int column) const {
     case Type::null: break;
   }
   return {type};
+}
+
+Statement::Value Statement::value(int column) const {
+  return value_from(sqlite3_column_value(statement_.get(), column));
 }
 
 Statement::Type Statement::type(int column) const {
@@ -272,6 +276,35 @@ sqlite3_file& main_file(sqlite3* connection) {
 void Connection::sync() {
   sqlite3_file& file = main_file(handle());
   require_ok(file.pMethods->xSync(&file, SQLITE_SYNC_NORMAL));
+}
+
+void Connection::scan(std::string_view table, std::string_view where, const RowVisitor& visit) {
+  struct Scan {
+    const RowVisitor& visit;
+    std::vector<Statement::Value> values;
+    std::exception_ptr failure;
+  } scan{visit, {}, {}};
+  const auto step = [](sqlite3_context* context, int count, sqlite3_value** values) {
+    Scan& state = *static_cast<Scan*>(sqlite3_user_data(context));
+    try {
+      state.values.resize(static_cast<std::size_t>(count));
+      for (std::size_t i = 0; i < state.values.size(); ++i) state.values[i] = value_from(values[i]);
+      state.visit(state.values);
+    } catch (...) {
+      state.failure = std::current_exception();
+      sqlite3_result_error(context, "the scan was stopped", -1);
+    }
+  };
+  const std::string columns =
+      text(fmt::format("SELECT group_concat(name) FROM pragma_table_info('{}')", table));
+  require_ok(sqlite3_create_function(handle(), "visit_row", -1, SQLITE_UTF8 | SQLITE_DIRECTONLY,
+                                     &scan, nullptr, step, [](sqlite3_context*) {}));
+  try {
+    execute(fmt::format("SELECT visit_row({}) FROM {} NOT INDEXED {}", columns, table, where));
+  } catch (const Error&) {
+    if (!scan.failure) throw;
+  }
+  if (scan.failure) std::rethrow_exception(scan.failure);
 }
 
 void Connection::read_ahead() {

@@ -5,8 +5,10 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -143,6 +145,10 @@ class Connection {
   // Reads the file from end to end, into the system's cache. A walk through one table skips the
   // pages of the others, and would fetch its own from the disk one by one.
   void read_ahead();
+  // Visits all columns of the matching rows in the order of their primary key. The values are valid
+  // during the call. An aggregate function receives them, which is faster than a Statement.
+  using RowVisitor = std::function<void(std::span<const Statement::Value>)>;
+  void scan(std::string_view table, std::string_view where, const RowVisitor& visit);
   // Makes later reads come from the file instead of SQLite's cache.
   void forget_cached_pages();
   // Resets every statement, such as one that an exception has left in the middle of its rows.

@@ -42,12 +42,11 @@ class NumberCheck {
   std::uint64_t last_ = 0;
 };
 
-// The rows of a table, or of a part of it, in the order of their numbers.
+// The rows of a table, in the order of their numbers.
 template <class Visit>
 void for_each_numbered(sqlite::Connection& connection, std::string_view table, std::uint64_t next,
-                       const Visit& visit, std::string_view where = "") {
-  sqlite::Statement rows =
-      connection.prepare(fmt::format("SELECT * FROM {} {} ORDER BY id", table, where));
+                       const Visit& visit) {
+  sqlite::Statement rows = connection.prepare(fmt::format("SELECT * FROM {} ORDER BY id", table));
   NumberCheck numbers(table, next);
   while (rows.step()) {
     numbers.see(rows.number(0));
@@ -145,11 +144,12 @@ void Database::load_allocations(ipam::StateMachine& machine) {
     block.for_each([&](const Row& row) { machine.load_allocation(read_allocation(row)); });
   });
   RowBlock block;
-  const auto add = [&](const sqlite::Statement& row) {
+  NumberCheck numbers("allocations", counters_.next_allocation);
+  connection_.scan("allocations", "WHERE status=1", [&](std::span<const Row::Value> row) {
+    numbers.see(static_cast<std::uint64_t>(row.front().integer));
     block.add(row);
     if (block.size() == rows_per_block) worker.give(std::exchange(block, {}));
-  };
-  for_each_numbered(connection_, "allocations", counters_.next_allocation, add, "WHERE status=1");
+  });
   worker.give(std::move(block));
   worker.finish();
 }

@@ -85,15 +85,15 @@ void KeyRows::load(ipam::StateMachine& machine, ipam::Revision last_applied) {
     check_row("clock_offsets", row, 2);
     machine.load_clock_offset({ipam::Revision(row.number(0)), row.integer(1)});
   }
-  sqlite::Statement keys = connection_.prepare("SELECT * FROM outcomes ORDER BY revision");
-  for (ipam::Revision previous; keys.step();) {
-    const Row row(keys);
+  ipam::Revision previous;
+  connection_.scan("outcomes", "", [&](std::span<const Row::Value> values) {
+    const Row row(values);
     const ipam::KeyRecord record = read_key(row);
     if (record.revision <= previous || record.revision > last_applied)
       damaged_key(record.revision.value(), "is duplicated or out of order");
     previous = record.revision;
     machine.load_key(record, row.blob(outcome_column).size());
-  }
+  });
 }
 
 ipam::EncodedOutcome read_key_outcome(const Row& row) {

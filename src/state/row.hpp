@@ -2,9 +2,11 @@
 // read on another thread.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +29,11 @@ class Row {
     for (int i = 0; i < columns_; ++i) values_[static_cast<std::size_t>(i)] = statement.value(i);
   }
 
+  explicit Row(std::span<const Value> values) : columns_(static_cast<int>(values.size())) {
+    ASSERT(columns_ <= columns_max);
+    std::ranges::copy(values, values_.begin());
+  }
+
   int columns() const { return columns_; }
   const Value& value(int column) const { return values_[static_cast<std::size_t>(column)]; }
   Type type(int column) const { return value(column).type; }
@@ -47,7 +54,7 @@ class Row {
 
 class RowBlock {
  public:
-  void add(const sqlite::Statement& statement);  // its current row
+  void add(std::span<const Row::Value> row);
   std::size_t size() const { return ends_.size(); }
 
   // Calls visit(Row) for each, in their order.

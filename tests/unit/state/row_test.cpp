@@ -28,8 +28,9 @@ void check_values(const state::Row& row, std::int64_t number) {
 
 TEST_CASE("a row has its columns' kinds and values, and so it has in a block") {
   sqlite::Connection connection(":memory:", sqlite::OpenMode::create);
-  sqlite::Statement rows = connection.prepare(
-      "SELECT column1, 'a text', x'00ff', NULL, 1.5, '', x'' FROM (VALUES(-1),(0),(1 << 62))");
+  connection.execute("CREATE TABLE t(a, b, c, d, e, f, g); INSERT INTO t SELECT column1, 'a text', "
+                     "x'00ff', NULL, 1.5, '', x'' FROM (VALUES(-1),(0),(1 << 62))");
+  sqlite::Statement rows = connection.prepare("SELECT * FROM t");
   state::RowBlock block;
   CHECK(block.size() == 0);
   std::vector<std::int64_t> numbers;
@@ -37,8 +38,10 @@ TEST_CASE("a row has its columns' kinds and values, and so it has in a block") {
     const state::Row row(rows);
     check_values(row, row.integer(0));
     numbers.push_back(row.integer(0));
-    block.add(rows);
   }
+  CHECK_THROWS_AS(connection.scan("t", "", [](auto) { throw std::range_error("stop"); }),
+                  std::range_error);
+  connection.scan("t", "", [&](auto values) { block.add(values); });
   CHECK(numbers == std::vector<std::int64_t>{-1, 0, std::int64_t{1} << 62});
   CHECK(block.size() == 3);
   std::size_t at = 0;
