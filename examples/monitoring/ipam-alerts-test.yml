@@ -131,3 +131,18 @@ tests:
             exp_annotations:
               summary: "Hosts that use an address without an allocation: 3"
               description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."
+
+  - name: idempotency keys are evicted on one of two nodes
+    interval: 1m
+    input_series:
+      - series: 'ipam_idempotency_keys_evicted_total{job="ipam", instance="a"}'
+        values: '0+100x5'
+      - series: 'ipam_idempotency_keys_evicted_total{job="ipam", instance="b"}'
+        values: '7+0x5'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: IpamKeysEvictedEarly
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ipam, instance: a}
+            exp_annotations:
+              summary: "a evicts idempotency keys before their retention has passed"

@@ -78,6 +78,13 @@ groups:
         annotations:
           summary: "More than 1% of the Raft log writes on {{ $labels.instance }} take longer than 250 ms"
 
+      - alert: IpamKeysEvictedEarly
+        expr: increase(ipam_idempotency_keys_evicted_total[10m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} evicts idempotency keys before their retention has passed"
+
       - alert: IpamDiskNearlyFull
         expr: ipam_disk_free_bytes < 1e9
         for: 1m

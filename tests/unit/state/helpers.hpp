@@ -154,8 +154,10 @@ class Node {
       command.idempotency = {fmt::format("key {}", number), number, 10};
     }
     // A node that is behind still writes version 2, whose keys have another table.
-    const bool is_old = !command.idempotency.key.empty() && position_.index % 2 == 0 &&
-                        std::holds_alternative<ipam::Allocate>(body) && ipam::encode(command, 2);
+    const bool is_old = position_.index % 2 == 0 && !command.idempotency.key.empty() &&
+                        (std::holds_alternative<ipam::Allocate>(body) ||
+                         std::holds_alternative<ipam::AdvanceClock>(body)) &&
+                        ipam::encode(command, 2);
     ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command,
                                            is_old ? 2 : ipam::command_version_latest);
     state::Position position = position_;

@@ -56,6 +56,7 @@ std::string fill_to_verify(const fs::path& directory) {
     auto store = open(directory, loop);
     Node node(7, store->take_loaded());
     for (int i = 0; i < 1200; ++i) node.apply_random(*store);
+    for (int i = 0; i < 30; ++i) node.apply(*store, ipam::AdvanceClock{});  // Some have keys.
     const ipam::Verification found = verify(loop, *store);
     CHECK_MESSAGE(found.intact, found.problem);
     CHECK(found.entries == node.machine().counters().next_audit - 1);
@@ -115,6 +116,7 @@ TEST_CASE("what somebody changes by SQL is found") {
         "of table moved_allocations: its checksum is wrong");
   finds("UPDATE old_networks SET description='other'", "of table networks: its checksum is wrong");
   finds("UPDATE idempotency SET forgotten_at=forgotten_at+1", "of table idempotency: its checksum");
+  finds("UPDATE outcomes SET deadline=deadline+1", "of table outcomes: its checksum");
   finds("UPDATE audit SET user='nobody' WHERE id=9", "row 9 of table audit: its checksum");
   finds("DELETE FROM audit WHERE id=9", "audit-9 is missing");
   finds("DELETE FROM audit WHERE id=(SELECT max(id) FROM audit)", "Its last entry, audit-");
