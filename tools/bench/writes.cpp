@@ -74,13 +74,15 @@ class WriteComparison {
       finish_background_work(cluster);
     };
     for (std::size_t round = 0; round < settings_.rounds; ++round) {
+      // The first of the two finds the cluster cold, so they take turns in being first.
+      if (round % 2 == 1) round_of(out.unkeyed, bed_.ipam, allocate_);
       round_of(out.keyed, bed_.ipam, keyed);
+      if (round % 2 == 0) round_of(out.unkeyed, bed_.ipam, allocate_);
       if (postgres_ && !at_follower) {  // A standby does not accept writes.
         out.postgres.add(postgres_->run(load_of(settings_, 0, clients)));
         postgres_->wait_for_standbys();
         ::sync();
       }
-      round_of(out.unkeyed, bed_.ipam, allocate_);
       if (etcd_) round_of(out.etcd, *etcd_, put);
       run_round(out.bare, load_of(settings_, bare_.port(), clients), same_keyed,
                 CpuMeter(BareServer::thread_name));
