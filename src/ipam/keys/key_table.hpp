@@ -1,7 +1,7 @@
 // A hash table of idempotency keys with 60 bytes per key and no further overhead. It uses linear
 // hashing with chaining. Each new slot adds one bucket by splitting another, so the table never
-// pauses to grow. Its cost is dominated by cache misses, so a bucket has a small Bloom filter that
-// spares most new keys the walk along its chain. Pure.
+// pauses to grow. Cache misses dominate its cost. The chains are therefore in a small array of
+// their own, and a Bloom filter in each bucket spares most new keys the walk along its chain. Pure.
 #pragma once
 
 #include <array>
@@ -35,31 +35,35 @@ class KeyTable {
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const;
 
-  KeyEntry& operator[](KeySlot slot) { return at(slot).entry; }
-  const KeyEntry& operator[](KeySlot slot) const { return at(slot).entry; }
+  KeyEntry& operator[](KeySlot slot) { return at(entries_, slot); }
+  const KeyEntry& operator[](KeySlot slot) const { return at(entries_, slot); }
   std::size_t size() const { return size_; }
   std::size_t memory_bytes() const;
 
  private:
-  struct Slot {
-    KeyEntry entry;
-    KeySlot next_in_chain = no_key_slot;  // It continues the entry's bucket, or the free list.
+  struct Link {
+    KeySlot next = no_key_slot;  // It continues the entry's bucket, or the free list.
+    std::uint32_t hash = 0;      // Its low bits choose the bucket, and the others the filter's bit.
   };
   struct Bucket {
     KeySlot head : key_slot_bits = no_key_slot;
     std::uint32_t filter : 32 - key_slot_bits = 0;  // Each entry of the chain sets one bit.
   };
-  static constexpr std::size_t chunk_slots = 1024;
+  static constexpr std::size_t chunk_slots = 4096;
   template <class T>
   using Chunks = std::vector<std::unique_ptr<std::array<T, chunk_slots>>>;
 
-  Slot& at(KeySlot slot) const { return (*slots_[slot / chunk_slots])[slot % chunk_slots]; }
-  Bucket& bucket_at(KeySlot n) const { return (*buckets_[n / chunk_slots])[n % chunk_slots]; }
-  Bucket& bucket_of(const KeyFingerprint& fingerprint) const;
+  template <class T>
+  static T& at(const Chunks<T>& chunks, KeySlot index) {
+    return (*chunks[index / chunk_slots])[index % chunk_slots];
+  }
+  Bucket& bucket_of(std::uint32_t hash) const;
   void link(KeySlot slot);
+  void relink(Bucket& bucket, KeySlot except);
   KeySlot add_slot();
 
-  Chunks<Slot> slots_;
+  Chunks<KeyEntry> entries_;
+  Chunks<Link> links_;
   Chunks<Bucket> buckets_;
   KeySlot capacity_ = 0;  // There are as many buckets as slots.
   KeySlot first_free_ = no_key_slot;

@@ -86,7 +86,7 @@ TEST_CASE("a fingerprint is the first half of SHA-256 over the owner and the key
 }
 
 TEST_CASE("the key index finds every key while it grows, and needs under 64 bytes for each") {
-  constexpr std::size_t count = 50'000;
+  constexpr std::size_t count = 100'000;
   IndexedKeys keys;
   for (std::size_t i = 0; i < 2 * count; ++i) {
     keys.store("", std::to_string(i), count);
