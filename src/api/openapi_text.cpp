@@ -545,6 +545,8 @@ const FieldText parameters[] = {
     {"network_id", R"({"type":"string"})",
      "Return only results from the network with this ID or CIDR", R"("net-1")"},
     {"owner", R"({"type":"string"})", "Return only allocations with this owner", R"("team-web")"},
+    {"owner_prefix", R"({"type":"string"})",
+     "Return only allocations whose owner begins with this string", R"("cni/worker-3/")"},
     {"q", R"({"type":"string"})",
      "The text to search for, ignoring case. /search also accepts an address, a CIDR or an ID",
      R"("web")"},

@@ -106,7 +106,7 @@ constexpr Route routes[] = {
      {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within", "q",
       "limit", "cursor", "sort", "at", "from", "count"},
      {"network_id", "ip", "hostname", "owner", "tag", "status", "within", "q"}},
-     {"vrf", "name", "description"}),
+     {"vrf", "name", "description", "owner_prefix"}),
     {Method::post, "/allocations", create_allocation, edit},
     {Method::get, "/allocations/{id}", get_allocation, view, true, {"at"}},
     {Method::patch, "/allocations/{id}", update_allocation, edit},

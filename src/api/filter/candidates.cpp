@@ -63,6 +63,21 @@ std::vector<ipam::Term> terms_of(const Filter::Condition& condition) {
   return terms;
 }
 
+// The same for a condition on a field. A prefix is found by its complete segments.
+std::vector<ipam::Term> owner_terms_of(const Filter::Condition& condition) {
+  std::vector<ipam::Term> terms;
+  for (const std::string& value : condition.values) {
+    const std::vector<ipam::Term> prefixes = ipam::Term::owner_prefixes(value);
+    if (condition.name == "owner" && !value.empty())
+      terms.push_back(ipam::Term::owner(value));
+    else if (condition.name == "owner_prefix" && !prefixes.empty())
+      terms.push_back(prefixes.back());
+    else
+      return {};
+  }
+  return terms;
+}
+
 }  // namespace
 
 Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) {
@@ -82,7 +97,14 @@ Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) 
       links.push_back(ipam::Term::link(place));
     groups_.push_back(is_in_network ? Group{{}, links, {}, gathering} : Group{links});
   }
-  if (is_in_network && !filter.network_ids.empty())
+  for (const Filter::Condition& condition : filter.fields) {
+    std::vector<ipam::Term> terms = owner_terms_of(condition);
+    if (terms.empty()) continue;
+    groups_.push_back({std::move(terms)});
+    has_owner_ = true;
+  }
+  // Gathering a network would visit more allocations than most owners have.
+  if (is_in_network && !filter.network_ids.empty() && !has_owner_)
     groups_.push_back({{}, {}, filter.network_ids, gathering});
 }
 

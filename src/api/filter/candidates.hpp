@@ -37,6 +37,8 @@ class Candidates {
 
   // Whether the filter has a condition that lets the walk skip ids.
   bool is_selective() const { return !groups_.empty(); }
+  // Whether the index of owners narrows the walk.
+  bool has_owner() const { return has_owner_; }
 
   // Performs one short step of the gathering. `networks` differs from `state` only in a read of an
   // earlier revision, for which it has the networks of that revision.
@@ -81,6 +83,7 @@ class Candidates {
 
   ipam::Table table_ = ipam::Table::networks;
   std::vector<Group> groups_;
+  bool has_owner_ = false;
 };
 
 }  // namespace api

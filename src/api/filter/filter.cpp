@@ -19,7 +19,7 @@ namespace {
 constexpr std::string_view shorthand_filters[] = {ipam::site_key, ipam::tenant_key,
                                                   ipam::role_key, ipam::vlan_key,
                                                   ipam::vlan_group_key, ipam::mac_key};
-constexpr std::string_view field_filters[] = {"description", "hostname", "owner",
+constexpr std::string_view field_filters[] = {"description", "hostname", "owner", "owner_prefix",
                                               "name",        "reason",   "status"};
 constexpr std::string_view other_filters[] = {"tag",  "vrf",      "network_id", "within", "vlan_id",
                                               "cidr", "contains", "family",     "ip",     "q"};
@@ -55,6 +55,7 @@ FieldValue field_value(const ipam::Network& network, std::string_view name) {
 FieldValue field_value(const ipam::Allocation& allocation, std::string_view name) {
   if (name == "description") return allocation.description;
   if (name == "hostname") return allocation.hostname;
+  if (name == "owner_prefix") name = "owner";
   if (name == "status") return filter_statuses.at(static_cast<std::size_t>(allocation.status) - 1);
   for (const ipam::Attribute& one : ipam::attributes)
     if (name == one.name)
@@ -215,6 +216,7 @@ bool Filter::admits_fields(const Object& object) const {
     if (!value) return false;
     const std::string_view text = *value;
     const auto is_equal = [&](const std::string& one) {
+      if (condition.name == "owner_prefix") return text.starts_with(one);
       return condition.name == "hostname" ? base::equal_ignoring_case(text, one) : text == one;
     };
     if (std::ranges::none_of(condition.values, is_equal)) return false;

@@ -139,6 +139,29 @@ void AllocationList::visit_active(const View& view, Key first,
   else visit_in(view.state);
 }
 
+// A list in address order normally walks its network. If the owner has few allocations, they are
+// found by id instead, and found_ sorts them. Returns false if there are too many for one step.
+bool AllocationList::gather_by_owner(const View& view) {
+  if (!by_address_ || !candidates_.has_owner() || std::exchange(has_tried_owner_, true))
+    return false;
+  std::vector<ipam::Allocation> owned;
+  std::size_t visits = 0;
+  const auto collect = [&](const ipam::Allocation& allocation) {
+    if (allocation.network_id == filter_.network_id) owned.push_back(allocation);
+    return ++visits <= list_visits_max;
+  };
+  if (pinned_) candidates_.visit<ipam::Allocation>(view.state, *pinned_, 1, collect);
+  else candidates_.visit<ipam::Allocation>(view.state, view.state, 1, collect);
+  if (visits > list_visits_max) return false;
+  for (const ipam::Allocation& allocation : owned) {
+    find(allocation);
+    if (window_bytes_ <= list_step_bytes) continue;
+    window_bytes_ = 0;  // The walk that follows must make progress.
+    return false;
+  }
+  return true;
+}
+
 void AllocationList::gather_active(const View& view) {
   if (!by_address_) candidates_.gather(view.state, *networks_);
   std::size_t visits = 0;
@@ -158,7 +181,7 @@ void AllocationList::gather_active(const View& view) {
     find(allocation);
     return true;
   };
-  visit_active(view, first, visit);
+  if (!gather_by_owner(view)) visit_active(view, first, visit);
   if (pinned_ || view.applied == seen_) {
     const auto first_from = [&](std::uint64_t id) {
       std::uint64_t lowest = ipam::number_max;

@@ -37,6 +37,7 @@ class AllocationList : public ReaderAt {
                     const ipam::PinnedView::Visit<ipam::Allocation>& visit) const;
   void take_answer(const ipam::HistoryAnswer& answer);
   void gather(const View& view);
+  bool gather_by_owner(const View& view);
   void gather_active(const View& view);
   void ask_for_history();
   void ask_for_holders(const View& view);
@@ -63,6 +64,7 @@ class AllocationList : public ReaderAt {
   bool by_address_ = false;
   ipam::Family family_ = ipam::Family::ipv4;  // of the network, by address
   bool begun_ = false;
+  bool has_tried_owner_ = false;
 
   // Ascending: the next key to look at. Descending: what has been looked at begins here.
   Key position_ = 1;

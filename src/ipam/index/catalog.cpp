@@ -53,6 +53,10 @@ void Catalog::update_terms(const Object& object, Update update) {
     if (!term || !changes_use(*term)) continue;
     if (const auto kind = parse_label_kind(key)) touch_label(*kind, value);
   }
+  if (const std::string_view owner = owner_of(object); !owner.empty()) {
+    changes_use(Term::owner(owner));
+    for (const Term prefix : Term::owner_prefixes(owner)) changes_use(prefix);
+  }
   if constexpr (std::is_same_v<Object, Network>) {
     // Any of its networks can change the name of an implicit VLAN.
     if (auto place = vlan_place_of(metadata_of(object))) {

@@ -41,7 +41,8 @@ class Catalog {
   const LabelTable& labels() const { return labels_; }
 
   // The tags and documented metadata keys of each table. Networks also have Term::link, and a VLAN
-  // in a VLAN group has the term of that label. Implicit VLANs have no terms.
+  // in a VLAN group has the term of that label. Implicit VLANs have no terms. Allocations also
+  // have the terms of their owner.
   const TermIndex& terms(Table table) const { return terms_.at(static_cast<std::size_t>(table)); }
   // Counts the objects that use a label. It stops as soon as the result exceeds `limit`.
   std::uint64_t use_count(LabelKind kind, std::string_view name,
@@ -55,7 +56,9 @@ class Catalog {
   void remove_terms(const Object& object);
   template <class Object>
   void replace_terms(const Object& before, const Object& after) {
-    if (before.tags == after.tags && metadata_of(before) == metadata_of(after)) return;
+    if (before.tags == after.tags && metadata_of(before) == metadata_of(after) &&
+        owner_of(before) == owner_of(after))
+      return;
     remove_terms(before);
     add_terms(after);
   }
@@ -74,6 +77,11 @@ class Catalog {
   void forget_touched() { touched_.clear(); }
 
  private:
+  static std::string_view owner_of(const auto&) { return {}; }
+  static std::string_view owner_of(const Allocation& allocation) {
+    return allocation.extras ? std::string_view(allocation.extras->owner) : std::string_view();
+  }
+
   using Update = bool (TermIndex::*)(Term, std::uint64_t);
   template <class Object>
   void update_terms(const Object& object, Update update);

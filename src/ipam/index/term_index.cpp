@@ -53,6 +53,18 @@ Term Term::label(LabelKind kind, std::string_view name) {
   return kind == LabelKind::tag ? tag(name) : Term(Space::metadata, to_string(kind), name);
 }
 
+Term Term::owner(std::string_view name) { return {Space::owner, name, {}}; }
+
+std::vector<Term> Term::owner_prefixes(std::string_view text) {
+  constexpr std::size_t segments_max = 3;  // The CNI plugin searches for "cni/NODE/NETWORK/".
+  std::vector<Term> terms;
+  for (std::size_t slash = text.find('/');
+       slash != std::string_view::npos && terms.size() < segments_max;
+       slash = text.find('/', slash + 1))
+    terms.push_back({Space::owner_prefix, text.substr(0, slash), {}});
+  return terms;
+}
+
 Term Term::link(const VlanPlace& place) {
   return {Space::link, place.group, std::to_string(place.vid)};
 }

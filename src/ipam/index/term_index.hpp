@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <string_view>
+#include <vector>
 
 #include "ipam/index/btree.hpp"
 #include "ipam/model/label.hpp"
@@ -22,13 +23,17 @@ class Term {
   static std::optional<Term> metadata(std::string_view key, std::string_view value);
   // Objects that use the label have this term.
   static Term label(LabelKind kind, std::string_view name);
+  static Term owner(std::string_view name);
+  // Allocations have one of these for each of the first segments of their owner, such as "a/" and
+  // "a/b/" for "a/b/c". The result is empty if the text has no slash.
+  static std::vector<Term> owner_prefixes(std::string_view text);
   // The networks of the VLAN have this term.
   static Term link(const VlanPlace& place);
 
   std::uint64_t hash() const { return hash_; }
 
  private:
-  enum class Space : std::uint8_t { tag, metadata, link };
+  enum class Space : std::uint8_t { tag, metadata, link, owner, owner_prefix };
   Term(Space space, std::string_view first, std::string_view second);
 
   std::uint64_t hash_;

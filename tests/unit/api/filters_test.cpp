@@ -157,6 +157,53 @@ TEST_CASE("a filtered list skips what cannot match and keeps its revision during
   }
 }
 
+TEST_CASE("the allocations of an owner or an owner prefix are found without a scan") {
+  World world;
+  must_post(world, "networks", R"({"cidr":"10.0.0.0/16"})");
+  must_post(world, "networks", R"({"cidr":"10.1.0.0/24"})");
+  const auto allocate = [&](std::string_view ip, std::string_view owner) {
+    must_post(world, "allocations",
+              fmt::format(R"({{"network_id":"net-{}","ip":"{}","owner":"{}"}})",
+                          ip.starts_with("10.0.") ? 1 : 2, ip, owner));
+  };
+  allocate("10.0.99.9", "cni/a/pods/c1/eth0");
+  allocate("10.0.99.1", "cni/a/pods/c2/eth0");
+  allocate("10.1.0.1", "cni/a/pods/c1/eth0");
+  allocate("10.0.99.5", "cni/ab/pods/c1/eth0");
+  for (int i = 0; i < 5; ++i)
+    must_post(world, "allocations",
+              R"({"network_id":"net-1","count":1000,"contiguous":false,"owner":"crowd/x"})");
+  int steps = 0;
+  world.between_steps = [&steps] { ++steps; };
+  const auto indexed = [&](const std::string& query) {
+    steps = 0;
+    std::string ids = ids_of(world, "allocations?" + query);
+    CHECK_MESSAGE(steps <= 1, query);
+    return ids;
+  };
+  CHECK(indexed("owner=cni/a/pods/c1/eth0") == "alloc-1 alloc-3");
+  CHECK(indexed("network_id=net-1&owner=cni/a/pods/c1/eth0") == "alloc-1");
+  CHECK(indexed("network_id=net-1&owner_prefix=cni/a/") == "alloc-2 alloc-1");
+  CHECK(indexed("network_id=net-1&owner_prefix=cni/a&sort=id") == "alloc-1 alloc-2 alloc-4");
+  CHECK(indexed("owner_prefix=cni/a/pods/c2/e&owner_prefix=cni/ab/") == "alloc-2 alloc-4");
+  CHECK(ids_of(world, "allocations?owner_prefix=cn") == "alloc-1 alloc-2 alloc-3 alloc-4");
+  CHECK(steps > 1);
+  const http::Response crowd = world.perform(get("allocations?network_id=net-1&owner=crowd/x"));
+  CHECK(parsed(crowd).as_array().size() == 5000);
+
+  // Later pages still show the first page's revision, although the index has changed.
+  bool has_changed = false;
+  const auto change = [&] {
+    if (!std::exchange(has_changed, true))
+      REQUIRE(world.perform(patch("allocations/alloc-1", R"({"owner":"new"})")).status == 200);
+  };
+  CHECK(ids_of_pages(world, "allocations?network_id=net-1&owner_prefix=cni/&limit=1", change) ==
+        "alloc-2 alloc-4 alloc-1");
+  must_post(world, "allocations/alloc-2/release");
+  CHECK(indexed("network_id=net-1&owner_prefix=cni/") == "alloc-4");
+  CHECK(indexed("owner=new") == "alloc-1");
+}
+
 TEST_CASE("a search takes words and terms, and still finds the complete text") {
   World world = two_sites();
   CHECK(ids_of(world, "search?q=tier+web") == "net-1");
