@@ -1,6 +1,9 @@
 # The binary itself is defined in ../server/meson.build, because scripts and users rely on its path,
 # build/src/server/ipam.
 app_main = files('main.cpp')
+if allocator.found()
+  app_main += files('allocator_start.cpp')
+endif
 app_sources = files(
   'backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp', 'forced_recovery.cpp',
   'recover_command.cpp', 'restore_command.cpp', 'restore_source.cpp', 'unmade_database.cpp')
