@@ -51,6 +51,8 @@ strip --remove-section=.comment --remove-section=.note "$tree/usr/bin/ipam"
 scripts/installed_files.py "$binary" "$tree/usr"
 mv "$tree/usr/lib" "$tree/lib"  # where Debian 12 has its units
 mv "$tree/usr/share/zsh/site-functions" "$tree/usr/share/zsh/vendor-completions"
+install -d "$tree/usr/lib/cni"
+ln -s ../../bin/ipam "$tree/usr/lib/cni/ipam-cni"
 gzip -9n "$tree"/usr/share/man/man1/*
 
 # Every variable of the server with its default, switched off: made from the table of settings.
@@ -118,7 +120,8 @@ Description: IP address manager, standalone or as a Raft cluster
  ipam.service starts a standalone server, and ipam-cluster@N.service starts
  node N of a cluster. ipam-dns-sync.service and ipam-dhcp-sync.service keep DNS
  zones and DHCP reservations equal to the address plan. ipam-scan.timer scans
- networks for hosts that are missing from the address plan.
+ networks for hosts that are missing from the address plan. The CNI plugin
+ ipam-cni gives addresses to containers.
 TEXT
 echo /etc/ipam/ipam.env >"$tree/DEBIAN/conffiles"
 

@@ -20,6 +20,8 @@
 #include "app/unmade_database.hpp"
 #include "cli/run.hpp"
 #include "cli/support/drawing.hpp"
+#include "cni/gc_command.hpp"
+#include "cni/plugin.hpp"
 #include "scan/command.hpp"
 #include "server/config/options.hpp"
 #include "server/datadir/directory_lock.hpp"
@@ -95,6 +97,8 @@ int main(int argc, char** argv) {
   io.is_terminal = is_terminal;
   io.has_colors = is_terminal && cli::wants_colors(environment);
   io.has_user = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
+  if (argc > 0 && cni::is_plugin_call(argv[0], arguments, environment))
+    return cni::run_plugin(environment, io);
   cli::Hooks hooks;
   hooks.open_embedded = [&io](const std::string& data_dir) {
     return server::open_embedded(data_dir, [&io](const std::string& note) {
@@ -125,7 +129,8 @@ int main(int argc, char** argv) {
   hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
-  hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands};
+  hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands,
+                            cni::commands};
   hooks.commit = server::source_commit();
   hooks.check_backup = server::check_backup;
   hooks.read_cluster_config = read_endpoint;

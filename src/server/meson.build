@@ -37,4 +37,6 @@ app = declare_dependency(dependencies: server,
   link_with: static_library('app', app_sources, dependencies: [usual, server], cpp_args: not_fuzzed))
 
 ipam_binary = executable('ipam', app_main, link_with: commit_lib,
-  dependencies: [usual, app, syncer, scan, boost_options, allocator], install: true)
+  dependencies: [usual, app, syncer, scan, cni, boost_options, allocator], install: true)
+install_symlink('ipam-cni', install_dir: 'lib/cni',
+  pointing_to: get_option('prefix') / get_option('bindir') / 'ipam')

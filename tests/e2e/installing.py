@@ -30,7 +30,8 @@ def meson_installs_what_the_package_has(env):
             seconds_max=200)
     prefix = os.path.join(root, 'opt/ipam')
     found = files_below(prefix)
-    wanted = {'bin/ipam', 'share/man/man1/ipam.1', 'share/man/man1/ipam-network-add.1',
+    wanted = {'bin/ipam', 'lib/cni/ipam-cni',
+              'share/man/man1/ipam.1', 'share/man/man1/ipam-network-add.1',
               'share/bash-completion/completions/ipam', 'share/zsh/site-functions/_ipam',
               'share/fish/vendor_completions.d/ipam.fish', 'share/doc/ipam/docs/operations.md',
               'lib/systemd/system/ipam.service', 'lib/systemd/system/ipam-cluster@.service'}

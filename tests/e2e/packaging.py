@@ -60,6 +60,9 @@ def debian_package(env):
     check(f'\nVersion: {version.split()[1]}\n' in fields, fields)
     check(re.search(r'\nDepends: .*libc6 \(>= ', fields), fields)
 
+    plugin = env.run([os.path.join(tree, 'usr/lib/cni/ipam-cni')])
+    check('CNI IPAM plugin' in plugin.stderr, plugin.stderr)
+
     commands = json.loads(env.ipam('man', '--output', 'json').stdout)['commands']
     wanted = {f'usr/share/man/man1/{page}.1.gz'
               for page in ['ipam', *(command['page'] for command in commands)]}

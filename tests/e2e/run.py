@@ -32,7 +32,7 @@ MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_i
            'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
            'netbox_objects',
            'netbox_catalog', 'netbox_lists', 'netbox_replays',
-           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups', 'idempotency')
+           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups', 'idempotency', 'cni')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (
@@ -41,7 +41,7 @@ SELECTIONS = {'short': (
     'deployment_guide_secures_a_cluster_and_restores_it',
     'cluster_script_detached', 'readme_on_one_machine', 'readme_tour', 'configuration_document',
     'security_document', 'reference_is_what_the_binary_says', 'docker_entrypoint_forms_a_node',
-    'tutorial_prints_what_it_shows',
+    'tutorial_prints_what_it_shows', 'cni_calls_behave_as_specified_in_every_version',
     # No address twice, nothing acknowledged lost: whoever is killed, full or cut off.
     'cluster_survives_a_killed_leader', 'cluster_survives_the_death_of_all',
     'cluster_survives_an_unplugged_leader', 'writes_without_a_quorum_are_not_acknowledged',

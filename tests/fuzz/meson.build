@@ -15,6 +15,7 @@ fuzzers = [
   ['event_stream', [cli]],
   ['dns_sync', [syncer_dns]],
   ['scan_reply', [scan_core]],
+  ['cni', [cni]],
   ['tls', [net]],
   ['frame', [raft_transport]],
   ['message', [raft_transport]],

@@ -36,6 +36,7 @@ LAYERS = {
                 'boost/program_options'},
     'src/syncer': {'cli', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns', 'openssl'},
     'src/scan': {'cli', 'ipam', 'transfer', 'boost/json'},
+    'src/cni': {'cli', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
                    'boost/json', 'openssl'},
@@ -58,6 +59,7 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 # the files named; they alone see asio there.
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
+                  r'src/cni/(?:call|config|json|output|runtime_cache)\.|'
                   r'src/scan/(?:packets|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|kea_base)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'

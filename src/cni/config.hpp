@@ -1,0 +1,58 @@
+// The `ipam` section of a network configuration, and the owners of allocations. Pure.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/common/endpoint.hpp"
+#include "cni/error.hpp"
+#include "cni/json.hpp"
+#include "ipam/model/address.hpp"
+
+namespace cni {
+
+inline constexpr std::string_view plugin_name = "ipam-cni";
+inline constexpr std::size_t networks_max = 16;
+
+struct NetworkConfig {
+  std::string name;  // It is an id or a CIDR.
+  std::string vrf;   // It is empty unless it chooses among networks with the same CIDR.
+  std::optional<ipam::Address> gateway;
+};
+
+// A network interface of a container.
+struct Attachment {
+  std::string container;
+  std::string interface;
+};
+
+struct Config {
+  std::string name;  // This is the name of the CNI network.
+  std::string node;
+  std::vector<cli::ServerUrl> servers;
+  std::string token_file, ca_file, certificate_file, key_file;
+  std::vector<NetworkConfig> networks;
+  json::array routes;
+  std::optional<std::uint64_t> ttl_seconds;
+  std::chrono::seconds timeout{10};
+  bool is_del_best_effort = false;
+  bool status_asks_server = false;
+
+  // Every allocation of this node in this CNI network has an owner with this prefix.
+  std::string owner_prefix() const;
+  // The result can be longer than an owner may be, if the node and the network have long names.
+  std::string owner_of(const Attachment& attachment) const;
+};
+
+// Returns whether the text is a valid container id or network name.
+bool is_identifier(std::string_view text);
+
+// `hostname` is the default for `node`.
+Result<Config> read_config(std::string_view name, const json::value& section,
+                           std::string_view hostname);
+
+}  // namespace cni

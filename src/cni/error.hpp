@@ -1,0 +1,37 @@
+// The errors of the CNI specification, and those that this plugin adds.
+#pragma once
+
+#include <string>
+
+#include "base/result.hpp"
+
+namespace cni {
+
+// Runtimes and scripts test for these values, so they never change.
+enum class Code : int {
+  incompatible_version = 1,
+  unsupported_field = 2,
+  invalid_variable = 4,
+  io_failure = 5,
+  invalid_json = 6,
+  invalid_configuration = 7,
+  try_again_later = 11,
+  not_available = 50,
+  check_failed = 100,
+  network_full = 101,
+  address_unavailable = 102,
+  internal = 999,
+};
+
+struct Error {
+  Code code = Code::internal;
+  std::string message;
+  std::string details = {};  // It says what to do.
+  std::string reason = {};   // It is the `reason` of the API if the server refused a request.
+};
+
+template <class Value>
+using Result = base::Result<Value, Error>;
+using Done = Result<base::Ok>;
+
+}  // namespace cni

@@ -1,0 +1,24 @@
+// Writes what the plugin prints, in the form of each version of the specification. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cni/call.hpp"
+
+namespace cni {
+
+struct Assignment {
+  ipam::Address address;
+  int prefix_length = 0;
+  std::optional<ipam::Address> gateway;
+};
+
+std::string result_json(const Call& call, const std::vector<Assignment>& assignments);
+std::string version_json();
+// `command` is the value of CNI_COMMAND.
+std::string error_json(std::string_view command, std::string_view version, Error error);
+
+}  // namespace cni

@@ -1,0 +1,70 @@
+"""Plays the container runtime for the tests and the benchmark of the CNI plugin."""
+import base64
+import json
+import os
+import subprocess
+
+from harness import check, check_equal
+
+VERSIONS = ('0.1.0', '0.2.0', '0.3.0', '0.3.1', '0.4.0', '1.0.0', '1.1.0')
+REFERENCE_PLUGINS = '/usr/lib/cni'
+
+
+def url(port):
+    return f'http://127.0.0.1:{port}'
+
+
+def addresses_of(result):
+    """Returns the addresses of a result of any version, with their prefix lengths."""
+    return ([one['address'] for one in result.get('ips', [])]
+            + [result[family]['ip'] for family in ('ip4', 'ip6') if family in result])
+
+
+class Runtime:
+    """One node with one CNI network. `section` has the fields of `ipam`."""
+
+    def __init__(self, env, ports, networks, version='1.0.0', node='worker-1', **section):
+        self.env = env
+        self.plugins = env.path('plugins')
+        if not os.path.exists(self.plugins):
+            os.mkdir(self.plugins)
+            os.symlink(env.binary, os.path.join(self.plugins, 'ipam-cni'))
+        self.program = os.path.join(self.plugins, 'ipam-cni')
+        self.config = {'cniVersion': version, 'name': 'pods', 'type': 'bridge', 'ipam': {
+            'type': 'ipam-cni', 'server': [url(port) for port in ports], 'node': node,
+            'networks': [{'cidr': one} if isinstance(one, str) else one for one in networks],
+            **section}}
+
+    def variables(self, command, container):
+        return {**self.env.variables, 'CNI_COMMAND': command, 'CNI_CONTAINERID': container,
+                'CNI_IFNAME': 'eth0', 'CNI_NETNS': f'/run/netns/{container}',
+                'CNI_PATH': f'{REFERENCE_PLUGINS}:{self.plugins}'}
+
+    def call(self, command, container='', code=0, variables=None, **fields):
+        """Returns the output. `code` is the expected CNI error code, or 0."""
+        done = subprocess.run(
+            [self.program], input=json.dumps({**self.config, **fields}), capture_output=True,
+            text=True, timeout=60, env={**self.variables(command, container), **(variables or {})})
+        output = json.loads(done.stdout) if done.stdout else None
+        what = f'{command} of {container!r}: {done.stdout} {done.stderr}'
+        check_equal(output['code'] if output and done.returncode else done.returncode, code, what)
+        check(code or (output is not None) == (command in ('ADD', 'VERSION')), what)
+        return output
+
+    def add(self, container, **options):
+        return addresses_of(self.call('ADD', container, **options))
+
+    def cache(self, directory, container):
+        """Writes the entry that libcni writes after an ADD."""
+        os.makedirs(directory, exist_ok=True)
+        name = self.config['name']
+        with open(os.path.join(directory, f'{name}-{container}-eth0'), 'w') as file:
+            json.dump({'kind': 'cniCacheV1', 'containerId': container, 'ifName': 'eth0',
+                       'networkName': name,
+                       'config': base64.b64encode(json.dumps(self.config).encode()).decode()}, file)
+
+    def save(self):
+        path = self.env.path(self.config['ipam']['node'] + '.conf')
+        with open(path, 'w') as file:
+            json.dump(self.config, file)
+        return path

@@ -1,0 +1,1 @@
+test('cni', executable('test_cni', 'call_test.cpp', dependencies: [calm, unit, cni]))
