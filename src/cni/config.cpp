@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
 #include "base/sha256.hpp"
 #include "cli/common/arguments.hpp"

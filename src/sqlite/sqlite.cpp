@@ -1,8 +1,11 @@
 #include "sqlite/sqlite.hpp"
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <cstring>
+#include <exception>
+#include <vector>
 
 #include "base/assert.hpp"
 

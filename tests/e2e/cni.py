@@ -110,7 +110,7 @@ def cni_add_takes_requested_addresses_and_gateways(env):
     arguments = {'CNI_ARGS': 'K8S_POD_NAMESPACE=shop;K8S_POD_NAME=web-0;IP=10.88.0.9'}
     result = runtime.call('ADD', 'a', variables=arguments, isGateway=True)
     check_equal(result['ips'], [{'address': '10.88.0.9/16', 'gateway': '10.88.0.1'},
-                                {'address': 'fd00:88::2/64', 'gateway': 'fd00:88::1'}], 'the result')
+                                {'address': 'fd00:88::2/64', 'gateway': 'fd00:88::1'}], 'ips')
     made = client.get('/allocations/alloc-1').json()
     check_equal((made['hostname'], made['metadata'], made['owner']),
                 ('web-0', {'namespace': 'shop', 'pod': 'web-0'}, 'cni/worker-1/pods/a/eth0'), 'pod')
