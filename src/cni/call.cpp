@@ -126,7 +126,7 @@ Done read_add(const cli::Environment& environment, const json::value& input, Cal
   if (call.config.owner_of(call.attachment).size() > ipam::owner_bytes_max)
     return base::fail(Error{Code::invalid_configuration,
                             "the names of the node and the network are too long for an owner",
-                            "Set ipam.node to a shorter name."});
+                            "Use a shorter name for the network or the node."});
   CniArguments arguments = split_arguments(environment.get("CNI_ARGS").value_or(""));
   const std::string& pod = arguments["K8S_POD_NAME"];
   if (is_identifier(pod) && pod.size() <= ipam::hostname_bytes_max) call.pod = pod;

@@ -138,7 +138,7 @@ json::array read_routes(const json::value& value, std::optional<Error>& error) {
 std::string read_node(SectionReader& reader, std::string_view hostname) {
   std::string node = reader.text("node");
   if (node.empty() && (hostname.empty() || hostname.substr(0, hostname.find('.')) == "localhost"))
-    reader.refuse("node", "is required, because this machine has no unique hostname");
+    reader.refuse("node", "has no default, because this machine has no unique hostname");
   if (node.empty()) node = hostname;
   if (!is_identifier(node))
     reader.refuse("node", fmt::format("may contain only letters, digits, '_', '.' and '-', but it "
