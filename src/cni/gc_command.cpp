@@ -115,8 +115,8 @@ class Collector {
     if (!held->empty() && !used.has_entry && !arguments_.has("force"))
       return base::fail(Error{
           Code::check_failed,
-          fmt::format("no cache has an entry of this network, so none of the {} addresses of node "
-                      "{} was released", held->size(), config->node),
+          fmt::format("no cache has an entry of this network, so no address of node {} was "
+                      "released (it holds {})", config->node, held->size()),
           "Check --cache-dir. If no container on this node uses the network, add --force."});
     Done result = base::Ok{};
     for (const Allocation& allocation : *held)

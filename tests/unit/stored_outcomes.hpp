@@ -1,4 +1,4 @@
-// Stands in for the table `outcomes` of state.db in tests that use a state machine without a store.
+// Replaces the table `outcomes` of state.db in tests that use a state machine without a store.
 #pragma once
 
 #include <map>

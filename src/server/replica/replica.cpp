@@ -144,8 +144,9 @@ void Replica::complete(const raft::ProposalId& id, WriteResult result) {
 }
 
 // The query is queued before the changes of later entries, so none of them can evict the outcome.
+// REQUIRES: this node proposed the entry.
 void Replica::complete_retry(const raft::ProposalId& id, Decided decided) {
-  if (id.origin != origin_ || !writes_.contains(id.sequence)) return;
+  if (!writes_.contains(id.sequence)) return;
   const ipam::OutcomeQuery query{decided.first_revision};
   ask_store(query, [this, id, decided = std::move(decided)](
                        const base::Result<ipam::HistoryAnswer, std::string>& answer) mutable {

@@ -132,7 +132,7 @@ std::string name_text(std::string_view wire) {
   return text;
 }
 
-// Of a type that the synchronization does not know, only the name is kept.
+// If the synchronization does not know the type of a record, only its name is kept.
 Record decoded_record(const ldns_rr* wire) {
   const auto* const found = std::ranges::find(wire_types, ldns_rr_get_type(wire));
   Record record{name_text(field_bytes(ldns_rr_owner(wire))), Type::other, {}, ldns_rr_ttl(wire)};
