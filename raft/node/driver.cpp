@@ -14,6 +14,11 @@ namespace {
 // A minute, with the usual election timeout of a second.
 constexpr std::uint64_t low_disk_patience_elections = 60;
 
+bool only_announces_commit(const Message& message) {
+  const auto* const append = std::get_if<AppendEntries>(&message.body);
+  return append != nullptr && append->entries.empty() && append->previous.index <= append->commit;
+}
+
 }  // namespace
 
 Driver::Driver(const DriverOptions& options, DurableState durable)
@@ -192,6 +197,9 @@ bool Driver::may_send(const Message& message) const {
 }
 
 void Driver::handle_driver_message(Message& message) {
+  if (std::holds_alternative<ForwardProposals>(message.body) ||
+      std::holds_alternative<ReadIndexRequest>(message.body))
+    followers_busy_until_tick_ = now_ticks_ + options_.core.election_timeout_ticks;
   if (auto* forward = std::get_if<ForwardProposals>(&message.body)) {
     forwarded_to_us_.add(message.from, std::move(forward->proposals), output_.messages);
   } else if (const auto* refused = std::get_if<ForwardRefused>(&message.body)) {
@@ -412,6 +420,9 @@ Output Driver::take_output(const ClockReading& now) {
   tell_role();
   for (auto& failed : proposals_.take_failed()) output_.failed_proposals.push_back(failed);
   for (auto& reply : member_changes_.take_replies()) output_.member_changes.push_back(reply);
+  output_.messages_can_wait = !output_.messages.empty() &&
+                              now_ticks_ >= followers_busy_until_tick_ &&
+                              std::ranges::all_of(output_.messages, only_announces_commit);
   return std::exchange(output_, {});
 }
 

@@ -14,6 +14,7 @@ constexpr unsigned hand_over_ticks = 20;  // how long a stopping leader waits fo
 constexpr unsigned drain_ticks = 4;       // and then for its last messages to leave
 constexpr unsigned disk_check_ticks = 10;  // a full log may grow by some MiB meanwhile
 constexpr unsigned clock_check_ticks = 20;
+constexpr std::chrono::milliseconds flush_delay_max{2};
 
 // A node that waits to be added belongs to no epoch yet.
 std::uint64_t epoch_of(const RaftCore& core) {
@@ -42,7 +43,8 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
       loop_(logger, options.driver, std::move(durable), host, *this),
       storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); },
                [&host](const std::string& damage) { host.on_log_damage(damage); }),
-      tick_timer_(io) {
+      tick_timer_(io),
+      flush_timer_(io) {
   if (options_.address.empty()) return;
   Handshake self;
   self.cluster_id = options_.identity.cluster_id;
@@ -94,6 +96,17 @@ bool Node::send(const Message& message) { return transport_ && transport_->send(
 
 void Node::flush_messages() {
   if (transport_) transport_->flush();
+}
+
+// A flush does not cancel the timer, because setting it again would cost a system call per write.
+void Node::flush_messages_soon() {
+  if (std::exchange(flush_scheduled_, true)) return;
+  flush_timer_.expires_after(flush_delay_max);
+  flush_timer_.async_wait([this](const std::error_code& ec) {
+    if (ec) return;
+    flush_scheduled_ = false;
+    flush_messages();
+  });
 }
 
 void Node::persist(PersistBatch batch, std::function<void()> done) {
@@ -267,6 +280,7 @@ void Node::continue_stop() {
 void Node::finish_stop() {
   if (transport_) transport_->close();
   tick_timer_.cancel();
+  flush_timer_.cancel();
   if (auto done = std::exchange(stopped_, nullptr)) done();
 }
 

@@ -109,6 +109,7 @@ class Node : public Proposer, private HostLoop::Shell {
   // ---- HostLoop::Shell ----
   bool send(const Message& message) override;
   void flush_messages() override;
+  void flush_messages_soon() override;
   void persist(PersistBatch batch, std::function<void()> done) override;
   void schedule_turn() override;
   ClockReading clocks() override;
@@ -133,6 +134,8 @@ class Node : public Proposer, private HostLoop::Shell {
   StorageThread storage_;
   std::unique_ptr<Transport> transport_;  // none in standalone mode
   asio::steady_timer tick_timer_;
+  asio::steady_timer flush_timer_;
+  bool flush_scheduled_ = false;
   bool turn_scheduled_ = false;
   unsigned ticks_until_disk_check_ = 0;
   unsigned ticks_until_clock_check_ = 0;

@@ -58,6 +58,7 @@ struct TestNode {
   std::vector<Record> records;  // one for each command, where histories are compared
   ProcessInfo process;
   NodeId taken_back_by;
+  std::vector<Message> delayed;  // the messages that the driver allowed to wait
 };
 
 class TestCluster {
@@ -228,6 +229,7 @@ class TestCluster {
       node.driver->on_record(node.records.at(number - 1));
     if (output.taken_back_by) node.taken_back_by = output.taken_back_by;
     for (Message& message : output.messages) {
+      if (output.messages_can_wait) node.delayed.push_back(message);
       if (node.process.run != 0) message.sender = node.process;
       if (!node.driver->may_send(message)) {
         node.driver->on_not_sent(message);
