@@ -326,6 +326,7 @@ void Database::migrate(ipam::CommandVersion version) {
   while (migrated_ < migrations_.size() && migrations_[migrated_].command_version <= version) {
     begin();
     flush();
+    if (keys_) keys_->flush();
     run_last_migration(connection_, migrations_.first(migrated_ + 1));
     ++migrated_;
     prepare_statements();
@@ -474,12 +475,12 @@ void Database::flush() {
   new_networks_.flush();
   new_allocations_.flush();
   new_audit_.flush();
-  if (keys_) keys_->flush();
 }
 
 void Database::commit() {
   if (!in_transaction_) return;
   flush();
+  if (keys_) keys_->flush();
   if (NODE_MUTANT(position_in_own_transaction)) {
     commit_.run();
     begin_.run();

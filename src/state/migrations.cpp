@@ -49,10 +49,8 @@ constexpr std::array<Migration, 3> migration_table = {{
                             PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
     // Format 11 adds the tables of key_rows.hpp. The rows of `idempotency` stay until they expire.
     {3, R"(
-  CREATE TABLE outcomes(revision INTEGER PRIMARY KEY, fingerprint BLOB NOT NULL,
-                        owner TEXT NOT NULL, request_hash INTEGER NOT NULL,
-                        retention_seconds INTEGER NOT NULL, deadline INTEGER NOT NULL,
-                        outcome BLOB NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE outcomes(last_revision INTEGER PRIMARY KEY, records BLOB NOT NULL,
+                        crc INTEGER NOT NULL);
   CREATE TABLE clock_offsets(after_revision INTEGER PRIMARY KEY, offset_ms INTEGER NOT NULL,
                              crc INTEGER NOT NULL);)"},
 }};

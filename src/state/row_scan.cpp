@@ -41,15 +41,18 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"observations", check_by_reading<read_observation>},
     {"tokens", check_by_reading<read_token>},
     {"idempotency", check_by_reading<read_outcome>},
-    {"outcomes", check_by_reading<read_key_outcome>},
+    {"outcomes", check_key_row},
 });
 
-// The reported count of an address plan stays what it was before format 9 added these rows.
-bool is_reported(std::string_view table, const Row& row) {
-  if (table == "vlans") return !read_vlan(row).is_implicit;
-  if (table == "labels") return !read_label(row).is_implicit;
-  return table != "catalog_meta" && table != "old_vlans" && table != "old_labels" &&
-         table != "old_reservations";
+// The reported count of an address plan stays what it was in format 8, which had none of the rows
+// that count as 0 here, and one row for each idempotency key.
+std::size_t reported_count(std::string_view table, const Row& row) {
+  if (table == "outcomes") return count_keys(row);
+  if (table == "vlans") return read_vlan(row).is_implicit ? 0 : 1;
+  if (table == "labels") return read_label(row).is_implicit ? 0 : 1;
+  const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||
+                        table == "old_reservations";
+  return is_later ? 0 : 1;
 }
 
 std::string scan_sql(const Table& table, bool resumes) {
@@ -77,7 +80,7 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max) {
       const Row row(rows);
       check(table.name, row);
       ++rows_;
-      if (!is_reported(table.name, row)) ++unreported_rows_;
+      reported_rows_ += reported_count(table.name, row);
       if (++count < rows_max) continue;
       for (const int column : table.key_columns)
         last_key_.push_back({row.type(column), row.integer(column), std::string(row.text(column))});

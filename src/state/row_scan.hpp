@@ -25,8 +25,8 @@ class RowScan {
   bool step(sqlite::Connection& connection, std::size_t rows_max);
 
   std::uint64_t rows() const { return rows_; }
-  // The count for users, which omits implicit records and the other bookkeeping of format 9.
-  std::uint64_t reported_rows() const { return rows_ - unreported_rows_; }
+  // The count for users. It omits the bookkeeping of format 9, and counts each idempotency key.
+  std::uint64_t reported_rows() const { return reported_rows_; }
   std::uint64_t audit_entries() const { return audit_entries_; }
   // The hash of the last audit entry that was verified.
   const base::Sha256& audit_head() const { return audit_head_; }
@@ -44,7 +44,7 @@ class RowScan {
   std::size_t table_ = 0;
   std::vector<KeyPart> last_key_;  // Empty before the first row of a table.
   std::uint64_t rows_ = 0;
-  std::uint64_t unreported_rows_ = 0;
+  std::uint64_t reported_rows_ = 0;
   std::uint64_t audit_entries_ = 0;
   base::Sha256 audit_head_{};
   std::uint64_t newest_allocation_ = 0;

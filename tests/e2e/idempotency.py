@@ -69,10 +69,10 @@ def a_retry_whose_stored_result_is_unreadable_is_not_executed(env):
     server.stop()
     # A start verifies the checksum of the row, but does not decode the result.
     with contextlib.closing(sqlite3.connect(env.path('data', 'state.db'))) as database:
-        *values, outcome, _ = database.execute('SELECT * FROM outcomes').fetchone()
-        garbage = b'\x7f' * len(outcome)
-        database.execute('UPDATE outcomes SET outcome=?, crc=?',
-                         (garbage, row_checksum('outcomes', [*values, garbage])))
+        last_revision, records, _ = database.execute('SELECT * FROM outcomes').fetchone()
+        garbage = records[:-8] + b'\xff' * 8  # The result is the last field of the record.
+        database.execute('UPDATE outcomes SET records=?, crc=?',
+                         (garbage, row_checksum('outcomes', [last_revision, garbage])))
         database.commit()
     server = start()
     again = allocate(Client(port), 'key')

@@ -12,6 +12,7 @@ fuzzers = [
   ['command', [ipam]],
   ['outcome', [ipam]],
   ['state_tags', [state]],
+  ['key_records', [state]],
   ['event_stream', [cli]],
   ['dns_sync', [syncer_dns]],
   ['scan_reply', [scan_core]],

@@ -1,6 +1,6 @@
 #include "ipam/keys/key_table.hpp"
 
-#include <bit>
+#include <algorithm>
 #include <utility>
 
 #include "ipam/model/plan_limits.hpp"
@@ -10,76 +10,80 @@ namespace {
 
 static_assert(idempotency_keys_max < no_key_slot);
 
+constexpr std::size_t shard_cells_min = 8;
+
 std::uint32_t short_hash(const KeyFingerprint& fingerprint) {
   return static_cast<std::uint32_t>(fingerprint.low);
 }
 
-std::uint32_t filter_bit(std::uint32_t hash) {
-  return 1U << (hash >> key_slot_bits) % (32 - key_slot_bits);
-}
-
 }  // namespace
 
-// A bucket that does not exist yet is still part of the bucket that it will be split from.
-KeyTable::Bucket& KeyTable::bucket_of(std::uint32_t hash) const {
-  const KeySlot span = std::bit_ceil(capacity_);
-  const KeySlot number = hash & (span - 1);
-  return at(buckets_, number < capacity_ ? number : number - span / 2);
+// The homes are in the order of the hashes, so a shard that grows is written from front to back.
+std::size_t KeyTable::Shard::home_of(std::uint32_t hash) const {
+  return static_cast<std::size_t>(std::uint64_t{hash} * cells.size() >> 32);
 }
 
-void KeyTable::link(KeySlot slot) {
-  Link& linked = at(links_, slot);
-  Bucket& bucket = bucket_of(linked.hash);
-  linked.next = bucket.head;
-  bucket = {slot, bucket.filter | filter_bit(linked.hash)};
+void KeyTable::Shard::place(Cell cell) {
+  std::size_t index = home_of(cell.hash);
+  while (cells[index].slot != no_key_slot) index = after(index);
+  cells[index] = cell;
 }
 
-// Empties the bucket and links its entries again, which also rebuilds its filter.
-void KeyTable::relink(Bucket& bucket, KeySlot except) {
-  for (KeySlot next = std::exchange(bucket, {}).head; next != no_key_slot;) {
-    const KeySlot slot = std::exchange(next, at(links_, next).next);
-    if (slot != except) link(slot);
+// A shard grows by only a quarter, which keeps a key under 64 bytes at every size.
+void KeyTable::Shard::insert(Cell cell) {
+  if (4 * ++used > 3 * cells.size()) {
+    const std::size_t size = std::max(shard_cells_min, cells.size() + cells.size() / 4);
+    for (const Cell& kept : std::exchange(cells, std::vector<Cell>(size)))
+      if (kept.slot != no_key_slot) place(kept);
   }
+  place(cell);
 }
 
-KeySlot KeyTable::add_slot() {
-  if (capacity_ % chunk_slots == 0) {
-    entries_.push_back(std::make_unique<std::array<KeyEntry, chunk_slots>>());
-    links_.push_back(std::make_unique<std::array<Link, chunk_slots>>());
-    buckets_.push_back(std::make_unique<std::array<Bucket, chunk_slots>>());
-  }
-  const KeySlot added = capacity_++;
-  if (added > 0) relink(at(buckets_, added - std::bit_floor(added)), no_key_slot);
-  return added;
+// Each later cell of the run moves into the gap, unless that would put it before its home.
+void KeyTable::Shard::erase(Cell cell) {
+  const auto distance = [this](std::size_t from, std::size_t to) {
+    return from <= to ? to - from : to + cells.size() - from;
+  };
+  std::size_t gap = home_of(cell.hash);
+  while (cells[gap].slot != cell.slot) gap = after(gap);
+  for (std::size_t index = after(gap); cells[index].slot != no_key_slot; index = after(index))
+    if (distance(home_of(cells[index].hash), index) >= distance(gap, index))
+      cells[std::exchange(gap, index)] = cells[index];
+  cells[gap] = {};
+  --used;
+}
+
+KeySlot KeyTable::take_slot() {
+  if (first_free_ != no_key_slot) return std::exchange(first_free_, (*this)[first_free_].next);
+  if (slots_ % chunk_slots == 0)
+    chunks_.push_back(std::make_unique<std::array<KeyEntry, chunk_slots>>());
+  return slots_++;
 }
 
 KeySlot KeyTable::insert(const KeyEntry& entry) {
-  const KeySlot slot = first_free_ != no_key_slot
-                           ? std::exchange(first_free_, at(links_, first_free_).next)
-                           : add_slot();
-  at(entries_, slot) = entry;
-  at(links_, slot).hash = short_hash(entry.fingerprint);
-  link(slot);
+  const KeySlot slot = take_slot();
+  (*this)[slot] = entry;
+  shards_[entry.fingerprint.high % shard_count].insert({short_hash(entry.fingerprint), slot});
   ++size_;
   return slot;
 }
 
 void KeyTable::erase(KeySlot slot) {
-  Link& erased = at(links_, slot);
-  relink(bucket_of(erased.hash), slot);
+  KeyEntry& erased = (*this)[slot];
+  shards_[erased.fingerprint.high % shard_count].erase({short_hash(erased.fingerprint), slot});
   erased.next = std::exchange(first_free_, slot);
   if (--size_ == 0) *this = {};
 }
 
 const KeyEntry* KeyTable::find(const KeyFingerprint& fingerprint) const {
-  if (size_ == 0) return nullptr;
+  const Shard& shard = shards_[fingerprint.high % shard_count];
+  if (shard.used == 0) return nullptr;
   const std::uint32_t hash = short_hash(fingerprint);
-  const Bucket bucket = bucket_of(hash);
-  if ((bucket.filter & filter_bit(hash)) == 0) return nullptr;
   const KeyEntry* found = nullptr;
-  for (KeySlot slot = bucket.head; slot != no_key_slot; slot = at(links_, slot).next) {
-    if (at(links_, slot).hash != hash) continue;
-    const KeyEntry& entry = at(entries_, slot);
+  for (std::size_t index = shard.home_of(hash); shard.cells[index].slot != no_key_slot;
+       index = shard.after(index)) {
+    if (shard.cells[index].hash != hash) continue;
+    const KeyEntry& entry = (*this)[shard.cells[index].slot];
     if (entry.fingerprint == fingerprint && (found == nullptr || entry.revision > found->revision))
       found = &entry;
   }
@@ -87,8 +91,10 @@ const KeyEntry* KeyTable::find(const KeyFingerprint& fingerprint) const {
 }
 
 std::size_t KeyTable::memory_bytes() const {
-  return entries_.size() * chunk_slots * (sizeof(KeyEntry) + sizeof(Link) + sizeof(Bucket)) +
-         3 * entries_.capacity() * sizeof(void*);
+  std::size_t bytes = sizeof *this + chunks_.size() * chunk_slots * sizeof(KeyEntry) +
+                      chunks_.capacity() * sizeof(void*);
+  for (const Shard& shard : shards_) bytes += shard.cells.capacity() * sizeof(Cell);
+  return bytes;
 }
 
 }  // namespace ipam

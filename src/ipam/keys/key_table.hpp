@@ -1,12 +1,12 @@
-// A hash table of idempotency keys with 60 bytes per key and no further overhead. It uses linear
-// hashing with chaining. Each new slot adds one bucket by splitting another, so the table never
-// pauses to grow. Cache misses dominate its cost. The chains are therefore in a small array of
-// their own, and a Bloom filter in each bucket spares most new keys the walk along its chain. Pure.
+// A hash table of idempotency keys with about 60 bytes per key. Cache misses dominate its cost. The
+// entries therefore never move, and an index with linear probing finds them, so a new key touches
+// only one random place. The index has shards that grow separately, so no pause is long. Pure.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <vector>
 
@@ -15,8 +15,7 @@
 namespace ipam {
 
 using KeySlot = std::uint32_t;
-inline constexpr int key_slot_bits = 26;
-inline constexpr KeySlot no_key_slot = (1U << key_slot_bits) - 1;
+inline constexpr KeySlot no_key_slot = std::numeric_limits<KeySlot>::max();
 
 struct KeyEntry {
   KeyFingerprint fingerprint;
@@ -35,38 +34,38 @@ class KeyTable {
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const;
 
-  KeyEntry& operator[](KeySlot slot) { return at(entries_, slot); }
-  const KeyEntry& operator[](KeySlot slot) const { return at(entries_, slot); }
+  KeyEntry& operator[](KeySlot slot) { return (*chunks_[slot / chunk_slots])[slot % chunk_slots]; }
+  const KeyEntry& operator[](KeySlot slot) const {
+    return (*chunks_[slot / chunk_slots])[slot % chunk_slots];
+  }
   std::size_t size() const { return size_; }
   std::size_t memory_bytes() const;
 
  private:
-  struct Link {
-    KeySlot next = no_key_slot;  // It continues the entry's bucket, or the free list.
-    std::uint32_t hash = 0;      // Its low bits choose the bucket, and the others the filter's bit.
+  struct Cell {
+    std::uint32_t hash = 0;
+    KeySlot slot = no_key_slot;
   };
-  struct Bucket {
-    KeySlot head : key_slot_bits = no_key_slot;
-    std::uint32_t filter : 32 - key_slot_bits = 0;  // Each entry of the chain sets one bit.
+  // At most three quarters of the cells are in use, so every probe ends at an empty one.
+  struct Shard {
+    std::vector<Cell> cells;
+    std::size_t used = 0;
+
+    std::size_t home_of(std::uint32_t hash) const;
+    std::size_t after(std::size_t index) const { return index + 1 < cells.size() ? index + 1 : 0; }
+    void place(Cell cell);
+    void insert(Cell cell);
+    void erase(Cell cell);
   };
-  static constexpr std::size_t chunk_slots = 4096;
-  template <class T>
-  using Chunks = std::vector<std::unique_ptr<std::array<T, chunk_slots>>>;
+  static constexpr std::size_t chunk_slots = 1024;
+  static constexpr std::size_t shard_count = 256;
 
-  template <class T>
-  static T& at(const Chunks<T>& chunks, KeySlot index) {
-    return (*chunks[index / chunk_slots])[index % chunk_slots];
-  }
-  Bucket& bucket_of(std::uint32_t hash) const;
-  void link(KeySlot slot);
-  void relink(Bucket& bucket, KeySlot except);
-  KeySlot add_slot();
+  KeySlot take_slot();
 
-  Chunks<KeyEntry> entries_;
-  Chunks<Link> links_;
-  Chunks<Bucket> buckets_;
-  KeySlot capacity_ = 0;  // There are as many buckets as slots.
-  KeySlot first_free_ = no_key_slot;
+  std::vector<std::unique_ptr<std::array<KeyEntry, chunk_slots>>> chunks_;
+  std::array<Shard, shard_count> shards_;
+  KeySlot slots_ = 0;                 // The number of slots that have ever been taken.
+  KeySlot first_free_ = no_key_slot;  // KeyEntry::next continues the list of free slots.
   std::size_t size_ = 0;
 };
 

@@ -91,12 +91,33 @@ TEST_CASE("the key index finds every key while it grows, and needs under 64 byte
   for (std::size_t i = 0; i < 2 * count; ++i) {
     keys.store("", std::to_string(i), count);
     keys.changes.clear();
+    if (i >= count / 2 && i % 1000 == 0) CHECK(keys.index.memory_bytes() <= 64 * keys.index.size());
   }
   std::size_t wrong = 0;
   for (std::size_t i = 0; i < 2 * count; ++i)
     wrong += keys.has("", std::to_string(i)) == (i >= count) ? 0 : 1;
   CHECK(wrong == 0);
   CHECK(keys.index.memory_bytes() <= 64 * count);
+}
+
+TEST_CASE("the key table keeps keys whose hashes collide or wrap around the end of a shard") {
+  base::Random random(1);
+  KeyTable table;
+  std::vector<std::pair<KeySlot, KeyFingerprint>> kept;
+  for (std::uint64_t step = 1; step <= 3000; ++step) {
+    if (kept.empty() || random.below(kept.size() < 60 ? 3 : 2) > 0) {
+      // All keys share one shard, and their hashes have one of five values, which span its range.
+      const KeyFingerprint fingerprint{step << 32, random.below(5) * 0x3fff'ffff};
+      kept.emplace_back(table.insert({.fingerprint = fingerprint, .revision = {}}), fingerprint);
+    } else {
+      std::swap(kept[random.below(kept.size())], kept.back());
+      table.erase(kept.back().first);
+      REQUIRE(table.find(kept.back().second) == nullptr);
+      kept.pop_back();
+    }
+    REQUIRE(std::ranges::all_of(
+        kept, [&table](const auto& one) { return table.find(one.second) == &table[one.first]; }));
+  }
 }
 
 TEST_CASE("the owner with the largest share loses the key that would expire first") {

@@ -93,6 +93,7 @@ TEST_CASE("a truncated or overwritten state.db is refused, wherever the damage i
     check_damaged(whole.substr(0, size));
   for (std::size_t page = 0; page < whole.size() / 4096; ++page) {
     CAPTURE(page);
+    if (is_free_page(whole, page)) continue;
     std::string bytes = whole;
     bytes.replace(page * 4096, 4096, std::string(4096, '\x5a'));
     check_damaged(bytes);

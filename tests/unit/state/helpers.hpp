@@ -124,6 +124,21 @@ inline std::string read_file(const fs::path& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
+// Returns whether a page, counted from 0, is a leaf of SQLite's freelist, whose content is never
+// read. The offsets are those of SQLite's file format.
+inline bool is_free_page(const std::string& file, std::size_t page) {
+  const auto number_at = [&file](std::size_t offset) {
+    std::size_t number = 0;
+    for (const char byte : file.substr(offset, 4))
+      number = number << 8 | static_cast<unsigned char>(byte);
+    return number;
+  };
+  for (std::size_t trunk = number_at(32); trunk != 0; trunk = number_at((trunk - 1) * 4096))
+    for (std::size_t leaf = 0; leaf < number_at((trunk - 1) * 4096 + 4); ++leaf)
+      if (number_at((trunk - 1) * 4096 + 8 + 4 * leaf) == page + 1) return true;
+  return false;
+}
+
 inline void write_file(const fs::path& path, const std::string& bytes) {
   std::ofstream(path, std::ios::binary | std::ios::trunc) << bytes;
 }

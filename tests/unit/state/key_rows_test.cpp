@@ -1,9 +1,60 @@
 // Tests the tables of idempotency keys and the migration that adds them.
+#include <map>
+
 #include "helpers.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "state/database.hpp"
+#include "state/key_records.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace state_test;
+
+namespace {
+
+// Writes keys to a file of the latest format, and remembers what the file should hold.
+struct KeyFile {
+  KeyFile() { database->migrate(ipam::command_version_latest); }
+
+  void append(ipam::Change change) {
+    ++position.index;
+    database->append({}, position, {std::move(change)});
+  }
+  void store(std::size_t text_bytes) {
+    const ipam::Revision revision(position.index + 1);
+    const ipam::Error error{ipam::ErrorCode::network_full, std::string(text_bytes, 'x')};
+    const ipam::KeyRecord record{revision, {revision.value(), 1}, "red", 7, 60, -5,
+                                 ipam::encode_outcome(error)};
+    expected[revision] = record;
+    append(ipam::KeyStored{record});
+  }
+  void remove(ipam::Revision revision) {
+    expected.erase(revision);
+    append(ipam::KeyRemoved{revision});
+  }
+  std::string outcome_of(ipam::Revision revision) const {
+    return std::get<ipam::EncodedOutcome>(database->query(ipam::OutcomeQuery{revision})).bytes;
+  }
+  std::map<ipam::Revision, ipam::KeyRecord> stored() const {
+    std::map<ipam::Revision, ipam::KeyRecord> found;
+    sqlite::Statement rows = database->connection().prepare("SELECT records FROM outcomes");
+    while (rows.step())
+      CHECK(state::read_key_records(rows.blob(0), [&found](const state::StoredKey& key) {
+        (found[key.record.revision] = key.record).outcome = key.outcome;
+      }));
+    return found;
+  }
+  std::int64_t rows() const {
+    return database->connection().integer("SELECT count(*) FROM outcomes");
+  }
+
+  TemporaryDirectory directory;
+  std::unique_ptr<state::Database> database =
+      state::Database::open(files, directory.path() / "state.db").value();
+  state::Position position;
+  std::map<ipam::Revision, ipam::KeyRecord> expected;
+};
+
+}  // namespace
 
 TEST_CASE("keys of both versions survive the migration, a clock correction and a restart") {
   const TemporaryDirectory directory;
@@ -39,5 +90,65 @@ TEST_CASE("keys of both versions survive the migration, a clock correction and a
 
   write(3, 161'000, {"system", ipam::ExpireLeases{}});
   CHECK(machine.key_usage().keys == 0);
-  CHECK_THROWS_WITH(database->query(query), "row 2 of table outcomes is missing");
+  CHECK_THROWS_WITH(database->query(query), "the key of revision 2 in table outcomes is missing");
+}
+
+TEST_CASE("a key record is these bytes") {
+  using namespace std::string_view_literals;
+  base::Bytes bytes;
+  state::append_key_record(bytes, {ipam::Revision(300), {1, 2}, "red", 3, 60, -1, "\x04"});
+  CHECK(bytes == "\xac\x02\1\0\0\0\0\0\0\0\2\0\0\0\0\0\0\0\3red\3\0\0\0\0\0\0\0\x3c"
+                 "\xff\xff\xff\xff\xff\xff\xff\xff\1\4"sv);
+  const auto ignore = [](const state::StoredKey&) {};
+  CHECK(state::read_key_records(bytes, ignore));
+  CHECK_FALSE(state::read_key_records(bytes + bytes, ignore));
+  for (std::size_t size = 1; size < bytes.size(); ++size)
+    CHECK_FALSE(state::read_key_records(bytes.substr(0, size), ignore));
+}
+
+TEST_CASE("keys share rows, and a row is deleted with its last key") {
+  KeyFile file;
+  for (int i = 0; i < 1000; ++i) file.store(40);
+  file.database->commit();
+  CHECK(file.rows() > 10);
+  CHECK(file.rows() < 30);
+  while (!file.expected.empty()) file.remove(file.expected.begin()->first);
+  file.database->commit();
+  CHECK(file.rows() == 0);
+}
+
+TEST_CASE("keys of any size can be stored, read and removed in any order") {
+  for (std::uint64_t seed = 1; seed <= unit::rounds(10U); ++seed) {
+    CAPTURE(seed);
+    base::Random random(seed);
+    KeyFile file;
+    const auto any_key = [&] {
+      const auto place = static_cast<std::ptrdiff_t>(random.below(file.expected.size()));
+      return std::next(file.expected.begin(), place)->second;
+    };
+    for (int step = 1; step <= 2000; ++step) {
+      if (file.expected.empty() || random.below(5) < 3)
+        file.store(random.below(random.below(50) == 0 ? 10'000 : 200));
+      else
+        file.remove(any_key().revision);
+      if (!file.expected.empty()) {
+        const ipam::KeyRecord key = any_key();
+        REQUIRE(file.outcome_of(key.revision) == key.outcome);
+      }
+      if (random.below(200) > 0 && step < 2000) continue;
+      file.database->commit();
+      REQUIRE(file.stored() == file.expected);
+    }
+    CHECK(file.database->load().value().state_machine.key_usage().keys == file.expected.size());
+  }
+}
+
+TEST_CASE("removing a key does not give its damaged row a new checksum") {
+  KeyFile file;
+  file.store(10);
+  file.store(10);
+  file.database->commit();
+  file.database->connection().execute("UPDATE outcomes SET crc=crc+1");
+  file.remove(ipam::Revision(1));
+  CHECK_THROWS_WITH(file.database->commit(), "row 2 of table outcomes: its checksum is wrong");
 }

@@ -182,6 +182,7 @@ TEST_CASE("a received file that is not what was promised is refused, and the old
   refused(std::string(10'000, 'x'), source.position, "not a SQLite database");
   for (std::size_t page = 0; page < source.bytes.size() / 4096; page += 2) {
     CAPTURE(page);
+    if (is_free_page(source.bytes, page)) continue;
     base::Bytes bytes = source.bytes;
     bytes.replace(page * 4096, 4096, std::string(4096, '\x5a'));
     refused(bytes, source.position, "");

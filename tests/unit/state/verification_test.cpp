@@ -116,7 +116,7 @@ TEST_CASE("what somebody changes by SQL is found") {
         "of table moved_allocations: its checksum is wrong");
   finds("UPDATE old_networks SET description='other'", "of table networks: its checksum is wrong");
   finds("UPDATE idempotency SET forgotten_at=forgotten_at+1", "of table idempotency: its checksum");
-  finds("UPDATE outcomes SET deadline=deadline+1", "of table outcomes: its checksum");
+  finds("UPDATE outcomes SET records=substr(records,2)", "of table outcomes: its checksum");
   finds("UPDATE audit SET user='nobody' WHERE id=9", "row 9 of table audit: its checksum");
   finds("DELETE FROM audit WHERE id=9", "audit-9 is missing");
   finds("DELETE FROM audit WHERE id=(SELECT max(id) FROM audit)", "Its last entry, audit-");

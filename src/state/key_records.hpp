@@ -1,0 +1,25 @@
+// The encoding of the column `records` of table `outcomes` (key_rows.hpp). The records follow each
+// other in revision order. Each has the fields of ipam::KeyRecord in their order (base/bytes.hpp).
+// The revision and the retention are varints, and the other numbers have eight bytes. Pure.
+#pragma once
+
+#include <functional>
+
+#include "base/bytes.hpp"
+#include "ipam/model/model.hpp"
+
+namespace state {
+
+void append_key_record(base::Bytes& records, const ipam::KeyRecord& record);
+
+// The views refer to the records that are being read.
+struct StoredKey {
+  ipam::KeyRecord record;  // Its outcome is left empty, because most readers do not need a copy.
+  base::BytesView outcome;
+  base::BytesView encoded;  // This is the whole record.
+};
+
+// Stops and returns false at the first record that is invalid or out of order.
+bool read_key_records(base::BytesView records, const std::function<void(const StoredKey&)>& visit);
+
+}  // namespace state
