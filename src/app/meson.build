@@ -2,7 +2,7 @@
 # build/src/server/ipam.
 app_main = files('main.cpp')
 if allocator.found()
-  app_main += files('allocator_start.cpp')
+  app_main += files('huge_pages.cpp')
 endif
 app_sources = files(
   'backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp', 'forced_recovery.cpp',
