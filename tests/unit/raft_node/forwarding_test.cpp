@@ -176,8 +176,9 @@ TEST_CASE("only the commit index may wait, and only while no follower has reques
   TestCluster cluster({1, 2, 3});
   cluster.elect(1);
   const auto delayed_by_a_write_at = [&cluster](std::uint64_t id) {
-    cluster.nodes[1].delayed.clear();
+    for (auto& [_, node] : cluster.nodes) node.delayed.clear();
     cluster.write(id, 1);
+    CHECK(cluster.nodes[2].delayed.empty());
     return cluster.nodes[1].delayed;
   };
   const std::vector<Message> delayed = delayed_by_a_write_at(1);
@@ -192,5 +193,4 @@ TEST_CASE("only the commit index may wait, and only while no follower has reques
   cluster.nodes[3].driver->read(1);
   cluster.run();
   CHECK(delayed_by_a_write_at(1).empty());
-  CHECK(cluster.nodes[2].delayed.empty());
 }
