@@ -5,7 +5,7 @@
 // faults for that take a third of the start, which a container runtime waits for in every CNI call.
 //
 // A large heap has fewer TLB misses and page faults with huge pages. A small heap keeps ordinary
-// pages, so that a client or an idle server uses no more memory than it touches.
+// pages, so that clients and small servers do not use more memory.
 #include <gperftools/malloc_extension.h>
 #include <sys/mman.h>
 

@@ -4,7 +4,7 @@
 // A row of `outcomes` holds up to a page of records (key_records.hpp), so most keys are written and
 // deleted without a statement of their own. Its `last_revision` is the highest revision that it has
 // ever held. A key is therefore in the first row whose `last_revision` is not below its own
-// revision. Where one row ends and the next begins differs between nodes.
+// revision. Different nodes can divide the same keys into different rows.
 #pragma once
 
 #include <cstddef>
