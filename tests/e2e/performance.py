@@ -94,6 +94,25 @@ def writes_are_compared_with_postgresql(env):
 
 
 @test()
+def growth_is_compared_with_a_reference_cluster(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    env.run([BENCH, 'growth', '--ipam', env.binary, '--folder', env.directory, '--nodes', '1',
+             '--records', '10000', '--networks', '1000', '--seconds', '1', '--rounds', '1',
+             '--json', env.path('results.json')])
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = json.load(file)['results']
+    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
+                      env.path('results.json')]).stdout.replace('*', '')
+    for what, sizes in (('allocations', [10000]), ('networks', [1, 1001])):
+        rows = [dict(zip(result['columns'], result['row'], strict=True))
+                for result in results if result.get('series') == what]
+        check_equal([row[what] for row in rows], sizes, f'numbers of {what}')
+        increase = 100 * (rows[-1]['p50 ms'] / rows[-1]['reference p50'] - 1)
+        check(f'as {what} are added | {number(increase)} % |' in tables, tables)
+
+
+@test()
 def retry_benchmark_passes_only_with_a_real_snapshot(env):
     if not os.path.exists(BENCH):
         raise Skip('build/tools/bench is not built')

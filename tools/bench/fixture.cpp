@@ -1,9 +1,11 @@
 #include "bench/fixture.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <boost/json.hpp>
 #include <stdexcept>
+#include <thread>
 
 #include "base/assert.hpp"
 
@@ -11,6 +13,18 @@ namespace bench {
 namespace {
 
 constexpr std::size_t fill_clients = 4;
+
+// A cluster counts as idle if all its nodes together use less than a tenth of a core.
+constexpr std::chrono::milliseconds idle_interval{250};
+constexpr std::chrono::milliseconds idle_cpu_max{25};
+constexpr unsigned idle_wait_seconds_max = 120;
+
+std::chrono::nanoseconds cpu_time_of_cluster(const Cluster& cluster) {
+  std::chrono::nanoseconds sum{0};
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    for (const auto& [thread, time] : cpu_times_of(cluster.node(i).pid())) sum += time;
+  return sum;
+}
 
 std::vector<std::string> joined(std::vector<std::string> a, const std::vector<std::string>& b) {
   a.insert(a.end(), b.begin(), b.end());
@@ -63,6 +77,16 @@ void fill(Bed& bed, std::uint64_t count) {
   AllocateMany many(bed.network, operations_per_transaction);
   run_number(count / operations_per_transaction, bed.ipam.port(bed.ipam.leader()), fill_clients,
              many);
+}
+
+void finish_background_work(const Cluster& cluster) {
+  cluster.wait_for_all();
+  wait_until("the background work of " + cluster.name(), idle_wait_seconds_max, [&] {
+    const auto before = cpu_time_of_cluster(cluster);
+    std::this_thread::sleep_for(idle_interval);
+    return cpu_time_of_cluster(cluster) - before < idle_cpu_max;
+  });
+  ::sync();
 }
 
 std::string connections(std::size_t clients) {

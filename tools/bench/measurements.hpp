@@ -69,7 +69,7 @@ void measure_snapshot(const Settings& settings, Report& report);
 void measure_steady(const Settings& settings, Report& report);
 // Memory for each of `records` allocations; how long a start with them takes.
 void measure_memory(const Settings& settings, Report& report);
-// One allocation after another, with ever more allocations, and with ever more networks.
+// The latency of one client as allocations or networks are added, compared with a small cluster.
 void measure_growth(const Settings& settings, Report& report);
 // `ipam import` of a file of prefixes.
 void measure_import(const Settings& settings, Report& report);

@@ -130,7 +130,7 @@ def plots_of(results):
         lines = columns_of(results, steady, 'minute', columns)
         out[name] = lines and plot(title, 'minute', unit, lines)
     for what in ('allocations', 'networks'):
-        lines = columns_of(results, ('growth', what), what, ['p50 ms', 'p99 ms'])
+        lines = columns_of(results, ('growth', what), what, ['p50 ms', 'p99 ms', 'reference p50'])
         title = f'Latency of one allocation, by the number of {what}'
         out[f'growth-{what}'] = lines and plot(title, what, 'ms', lines, True)
     return out

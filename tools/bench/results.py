@@ -63,9 +63,8 @@ class Results:
 
 
 def number(value):
-    if value >= 1000:
-        return f'{value:,.0f}'
-    return f'{value:.0f}' if value >= 100 else f'{value:.1f}' if value >= 10 else f'{value:.2f}'
+    size = abs(value)
+    return f'{value:,.0f}' if size >= 100 else f'{value:.1f}' if size >= 10 else f'{value:.2f}'
 
 
 def spread(values, unit=''):
@@ -256,7 +255,7 @@ def goals_of(results):
                 'from the start of the process to ready', median_at_most(10), ' s')
     for what in ('allocations', 'networks'):
         goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
-                    f'p50 of the last to the first, {what}', median_at_most(20), ' %')
+                    f'p50 above the reference, {what}', median_at_most(20), ' %')
     return table(('Goal', 'Measured'), goals.rows)
 
 

@@ -1,10 +1,8 @@
 // `bench writes`: durable writes of ipam, PostgreSQL and etcd in alternating rounds.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <memory>
-#include <thread>
 
 #include "bench/bare_server.hpp"
 #include "bench/fixture.hpp"
@@ -13,29 +11,6 @@
 
 namespace bench {
 namespace {
-
-// A cluster counts as idle if all its nodes together use less than a tenth of a core.
-constexpr std::chrono::milliseconds idle_interval{250};
-constexpr std::chrono::milliseconds idle_cpu_max{25};
-constexpr unsigned idle_wait_seconds_max = 120;
-
-std::chrono::nanoseconds cpu_time_of_cluster(const Cluster& cluster) {
-  std::chrono::nanoseconds sum{0};
-  for (std::size_t i = 0; i < cluster.size(); ++i)
-    for (const auto& [thread, time] : cpu_times_of(cluster.node(i).pid())) sum += time;
-  return sum;
-}
-
-// Waits for the background work of a round, which would slow down the round of the next system.
-void finish_background_work(const Cluster& cluster) {
-  cluster.wait_for_all();
-  wait_until("the background work of " + cluster.name(), idle_wait_seconds_max, [&] {
-    const auto before = cpu_time_of_cluster(cluster);
-    std::this_thread::sleep_for(idle_interval);
-    return cpu_time_of_cluster(cluster) - before < idle_cpu_max;
-  });
-  ::sync();
-}
 
 struct WriteRounds {
   Rounds keyed;
