@@ -35,6 +35,17 @@ def engine_is_measured_to_the_end(env):
     check_equal(printed.count('state machine\n'), 2, 'families')
 
 
+@test()
+def unreadable_benchmark_results_are_named(env):
+    for name, text in (('output.log', 'allocations  ipam  9694\n'), ('other.json', '{}')):
+        with open(env.path(name), 'w', encoding='utf-8') as file:
+            file.write(text)
+    for name in ('missing.json', 'output.log', 'other.json'):
+        error = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'), env.path(name)],
+                        expect=1).stderr
+        check(error.startswith(f'Cannot read benchmark results from {env.path(name)}: '), error)
+
+
 @test(seconds_max=180)
 def performance_document(env):
     if not os.path.exists(BENCH):

@@ -35,8 +35,12 @@ class Results:
         self.by_key = {}
         self.series = {}
         for path in paths:
-            with open(path, encoding='utf-8') as file:
-                self._add(json.load(file))
+            try:
+                with open(path, encoding='utf-8') as file:
+                    self._add(json.load(file))
+            except (OSError, ValueError, KeyError, TypeError) as error:
+                sys.exit(f'Cannot read benchmark results from {path}: {error}. '
+                         'Nothing was changed. Pass a file that `bench --json FILE` wrote.')
 
     def _add(self, run):
         self.runs.append(run)
