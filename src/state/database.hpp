@@ -21,7 +21,6 @@
 #include "state/key_rows.hpp"
 #include "state/observation_rows.hpp"
 #include "state/schema.hpp"
-#include "state/state_store.hpp"
 #include "state/versions.hpp"
 
 namespace state {

@@ -22,27 +22,10 @@
 #include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
 #include "sqlite/file_system.hpp"
+#include "state/loaded.hpp"
 #include "state/migrations.hpp"
 
 namespace state {
-
-// How far the database has come. `configuration` is raft::encode(Configuration): opaque here.
-struct Position {
-  std::uint64_t index = 0;
-  std::uint64_t term = 0;
-  base::Bytes configuration;
-  // A command version that all members know as of this position. A file that is written or
-  // installed at the position goes through its migrations. The value itself is not stored.
-  ipam::CommandVersion command_version = 0;
-};
-
-struct Loaded {
-  ipam::StateMachine state_machine;
-  Position position;
-  // None: nothing was done yet.
-  std::optional<ipam::AuditEntry> first_audit_entry = {};
-  std::optional<ipam::AuditEntry> last_audit_entry = {};
-};
 
 // Runs the function on the io thread; may be called from any thread.
 using Post = std::function<void(std::function<void()>)>;
@@ -53,9 +36,6 @@ using OnFailure = std::function<void(std::string)>;
 
 // A point of a clock that never goes back.
 using Moment = std::chrono::steady_clock::time_point;
-
-// Who does the work: a thread of the store's own, or the caller of perform_due().
-enum class Execution : std::uint8_t { thread, caller };
 
 // Backups that exist at once, each as large as state.db on the same disk: what one operator and one
 // job on a timer take.
@@ -80,10 +60,7 @@ struct ProblemListeners {
 
 class StateStore {
  public:
-  // Ends every error that means that state.db is lost. A caller may replace it with its own advice.
-  static constexpr std::string_view remedy =
-      "Move the data directory away. Then restore a backup, or add the node to the cluster under a "
-      "new node id.";
+  static constexpr std::string_view remedy = lost_database_remedy;
 
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.

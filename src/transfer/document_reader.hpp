@@ -9,11 +9,10 @@
 
 #include "transfer/fields.hpp"
 #include "transfer/format_reader.hpp"
+#include "transfer/json_text.hpp"
 #include "transfer/limits.hpp"
 
 namespace transfer {
-
-inline constexpr std::size_t nesting_max = 32;
 
 // A document whose records refer to one another, later ones too.
 class DocumentReader : public FormatReader {
@@ -58,12 +57,6 @@ class JsonReader final : public FormatReader {
   std::uint64_t line_ = 1;    // where the object begins
   std::uint64_t object_ = 0;  // the last one in the array, from 1
 };
-
-// The error says at which byte.
-base::Result<boost::json::value, std::string> parse_document(std::string_view text);
-
-// A string as it is, a number or a boolean as text; "" for null and what has members.
-std::string text_of(const boost::json::value& value);
 
 // Appends a list as one text (join_tags), an object (metadata) as one field a member.
 void add_field(std::vector<Field>& fields, std::string name, const boost::json::value& value);

@@ -10,7 +10,7 @@
 
 #include "ipam/model/mac.hpp"
 #include "transfer/columns.hpp"
-#include "transfer/document_reader.hpp"
+#include "transfer/json_text.hpp"
 #include "transfer/values.hpp"
 
 namespace transfer {

@@ -2,7 +2,7 @@ transfer_sources = files('code_pages.cpp', 'columns.cpp', 'csv_records.cpp',
   'document_reader.cpp', 'fields.cpp', 'findings.cpp', 'infoblox_table.cpp',
   'list_reader.cpp', 'netbox_reader.cpp', 'netbox_records.cpp', 'plan.cpp', 'reader.cpp',
   'spreadsheet.cpp', 'table_reader.cpp', 'text_reader.cpp', 'values.cpp', 'writer.cpp', 'zone.cpp',
-  'formats.cpp', 'xml.cpp', 'detection.cpp', 'encoding.cpp', 'invisible.cpp', 'plan_formats.cpp')
+  'json_text.cpp', 'formats.cpp', 'xml.cpp', 'detection.cpp', 'encoding.cpp', 'invisible.cpp', 'plan_formats.cpp')
 
 # Tables.
 transfer_sources += files('address_table.cpp', 'cell_values.cpp', 'free_rows.cpp',

@@ -1,0 +1,27 @@
+// Parses the JSON of imported files, which may have comments and trailing commas. Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+
+namespace transfer {
+
+inline constexpr std::size_t nesting_max = 32;
+
+// Replaces the comments "#", "//" and "/* */" with spaces, so that byte positions stay valid.
+void blank_comments(std::string& text);
+
+// Parses the document at `begin`, and moves `begin` to the next document or the end of the text.
+base::Result<boost::json::value, std::string> parse_next_document(std::string_view text,
+                                                                  std::size_t& begin);
+
+// Parses a text that is exactly one document. The error names the byte at which parsing failed.
+base::Result<boost::json::value, std::string> parse_document(std::string_view text);
+
+// Returns a string unchanged, and a number or a boolean as text. Other values give "".
+std::string text_of(const boost::json::value& value);
+
+}  // namespace transfer
