@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/run.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 
 namespace server {
 

@@ -7,7 +7,7 @@
 
 #include "raft/node/recovery.hpp"
 #include "server/replica/node_files.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 
 namespace server {
 

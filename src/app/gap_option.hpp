@@ -13,7 +13,7 @@
 #include "cli/client/client.hpp"
 #include "cli/common/arguments.hpp"
 #include "ipam/gap.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 
 namespace server {
 

@@ -7,7 +7,7 @@
 #include "cli/support/backup_stream.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "sqlite/files.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 
 namespace server {
 namespace {

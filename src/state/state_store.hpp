@@ -22,8 +22,8 @@
 #include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
 #include "sqlite/file_system.hpp"
-#include "state/loaded.hpp"
-#include "state/migrations.hpp"
+#include "state/database/loaded.hpp"
+#include "state/tables/migrations.hpp"
 
 namespace state {
 

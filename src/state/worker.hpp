@@ -10,11 +10,11 @@
 #include <variant>
 #include <vector>
 
-#include "state/copy_check.hpp"
-#include "state/database.hpp"
-#include "state/receiver.hpp"
-#include "state/row_scan.hpp"
-#include "state/snapshot.hpp"
+#include "state/checks/row_scan.hpp"
+#include "state/copies/copy_check.hpp"
+#include "state/copies/receiver.hpp"
+#include "state/copies/snapshot.hpp"
+#include "state/database/database.hpp"
 #include "state/state_store.hpp"
 
 namespace state {

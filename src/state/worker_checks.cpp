@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "state/verification.hpp"
+#include "state/checks/verification.hpp"
 #include "state/worker.hpp"
 
 namespace state {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sqlite/files.hpp"
-#include "state/verification.hpp"
+#include "state/checks/verification.hpp"
 #include "state/worker.hpp"
 
 namespace state {

@@ -8,7 +8,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer {
 namespace {

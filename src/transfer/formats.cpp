@@ -4,11 +4,11 @@
 
 #include "transfer/devices/readers.hpp"
 #include "transfer/dhcp/readers.hpp"
-#include "transfer/document_reader.hpp"
-#include "transfer/list_reader.hpp"
-#include "transfer/markdown_reader.hpp"
+#include "transfer/documents/document_reader.hpp"
 #include "transfer/plan_formats.hpp"
-#include "transfer/table_reader.hpp"
+#include "transfer/syntax/list_reader.hpp"
+#include "transfer/tables/markdown_reader.hpp"
+#include "transfer/tables/table_reader.hpp"
 #include "transfer/workbook/workbook_reader.hpp"
 
 namespace transfer {

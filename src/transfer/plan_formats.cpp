@@ -4,10 +4,10 @@
 #include <array>
 #include <vector>
 
-#include "transfer/columns.hpp"
-#include "transfer/netbox_reader.hpp"
-#include "transfer/table_reader.hpp"
-#include "transfer/values.hpp"
+#include "transfer/documents/netbox_reader.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/table_reader.hpp"
 
 namespace transfer {
 namespace {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "transfer/detection.hpp"
-#include "transfer/invisible.hpp"
-#include "transfer/text_reader.hpp"
+#include "transfer/syntax/text_reader.hpp"
+#include "transfer/text/invisible.hpp"
 
 namespace transfer {
 

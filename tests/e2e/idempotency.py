@@ -13,7 +13,7 @@ def allocate(client, key):
 
 
 def row_checksum(table, values):
-    """Follows src/state/row_checksum.hpp for values of fewer than 128 bytes."""
+    """Follows src/state/tables/row_checksum.hpp for values of fewer than 128 bytes."""
     data = bytes([len(table)]) + table.encode()
     for value in values:
         if isinstance(value, int):

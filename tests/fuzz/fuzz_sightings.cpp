@@ -7,7 +7,7 @@
 #include "base/utf8.hpp"
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
-#include "transfer/sightings/reader.hpp"
+#include "transfer/sighting_reader.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using transfer::sightings::read_seen_file;

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "state/tags.hpp"
+#include "state/tables/tags.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

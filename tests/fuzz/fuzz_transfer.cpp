@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "transfer/plan.hpp"
 #include "transfer/reader.hpp"
+#include "transfer/rows/plan.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "transfer/limits.hpp"
+#include "transfer/text/limits.hpp"
 #include "transfer/workbook/grid.hpp"
 #include "transfer/workbook/workbook_reader.hpp"
 #include "transfer/workbook/zip_writer.hpp"

@@ -27,7 +27,7 @@ FILES = {
     'src/api/watch/watch_hub.hpp': r'\w+_max',
     'src/state/state_store.hpp': r'\w+_max',
     'src/transfer/dhcp/limits.hpp': r'\w+_max',
-    'src/transfer/limits.hpp': r'\w+_max',
+    'src/transfer/text/limits.hpp': r'\w+_max',
     'raft/node/driver.hpp': r'\w+queue_max',
     'raft/core/node.hpp': r'(?:uncommitted_bytes|reads)_max',
     'raft/core/progress.hpp': r'\w+_max',

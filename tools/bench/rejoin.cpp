@@ -84,7 +84,7 @@ struct Transfer {
   std::uint64_t bytes = 0;
 };
 
-// Watches the file that the snapshot is received into; see state/receiver.hpp.
+// Watches the file that the snapshot is received into; see state/copies/receiver.hpp.
 Transfer join_new_node(Bed& bed) {
   const std::size_t leader = bed.ipam.leader();
   const std::uint64_t wanted = bed.ipam.status(leader, "commit_index");

@@ -10,7 +10,7 @@
 #include "api/core/text.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/pinned_view.hpp"
-#include "transfer/dhcp/export_writer.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace api {
 namespace {

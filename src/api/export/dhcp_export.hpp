@@ -8,7 +8,7 @@
 #include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/state_machine.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace api {
 

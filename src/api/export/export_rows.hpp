@@ -5,9 +5,9 @@
 #include <utility>
 #include <variant>
 
+#include "transfer/export/writer.hpp"
+#include "transfer/export/zone.hpp"
 #include "transfer/workbook/xlsx_writer.hpp"
-#include "transfer/writer.hpp"
-#include "transfer/zone.hpp"
 
 namespace api {
 

@@ -6,9 +6,9 @@
 #include <optional>
 
 #include "base/ascii.hpp"
-#include "transfer/code_pages.hpp"
-#include "transfer/invisible.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/text/code_pages.hpp"
+#include "transfer/text/invisible.hpp"
 
 namespace api {
 namespace {

@@ -8,7 +8,7 @@
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/records.hpp"
-#include "transfer/dhcp/export_writer.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace cli {
 namespace {

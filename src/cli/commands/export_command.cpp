@@ -3,7 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/support/where_option.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace cli {
 

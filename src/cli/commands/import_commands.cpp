@@ -12,7 +12,7 @@
 #include <functional>
 #include <random>
 
-#include "api/routes/import_rows.hpp"
+#include "api/import/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/import_includes.hpp"

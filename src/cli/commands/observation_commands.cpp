@@ -8,7 +8,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/records.hpp"
-#include "transfer/sightings/reader.hpp"
+#include "transfer/sighting_reader.hpp"
 
 namespace cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <climits>
 #include <fstream>
 
-#include "transfer/text_reader.hpp"
+#include "transfer/syntax/text_reader.hpp"
 
 namespace cli {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "transfer/encoding.hpp"
+#include "transfer/text/encoding.hpp"
 
 namespace cli {
 

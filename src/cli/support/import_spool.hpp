@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "transfer/plan.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
+#include "transfer/rows/plan.hpp"
 
 namespace cli {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "transfer/workbook/options.hpp"
+#include "transfer/rows/workbook_options.hpp"
 
 namespace cli {
 

@@ -14,7 +14,7 @@
 #include "api/auth/request_rate.hpp"
 #include "api/auth/sign_in.hpp"
 #include "http/handler.hpp"
-#include "netbox/bookmarks.hpp"
+#include "netbox/core/bookmarks.hpp"
 #include "server/requests/executor.hpp"
 
 namespace server {

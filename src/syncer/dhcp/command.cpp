@@ -10,8 +10,8 @@
 #include "syncer/dhcp/installer.hpp"
 #include "syncer/dhcp/kea_base.hpp"
 #include "syncer/follow/follower.hpp"
-#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "base/ascii.hpp"
 #include "ipam/model/mac.hpp"
-#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
 namespace {

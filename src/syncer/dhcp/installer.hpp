@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace syncer::dhcp {
 

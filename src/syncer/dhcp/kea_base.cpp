@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "syncer/dhcp/config_text.hpp"
-#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
 namespace {

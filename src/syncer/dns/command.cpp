@@ -9,7 +9,7 @@
 
 #include "ipam/model/address.hpp"
 #include "syncer/dns/runner.hpp"
-#include "transfer/zone.hpp"
+#include "transfer/export/zone.hpp"
 
 namespace syncer::dns {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/ascii.hpp"
-#include "transfer/zone.hpp"
+#include "transfer/export/zone.hpp"
 
 namespace syncer::dns {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "transfer/zone_record.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 

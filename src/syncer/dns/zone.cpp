@@ -7,8 +7,8 @@
 
 #include "base/assert.hpp"
 #include "syncer/dns/bookmark.hpp"
-#include "transfer/zone.hpp"
-#include "transfer/zone_record.hpp"
+#include "transfer/export/zone.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "transfer/zone_record.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {

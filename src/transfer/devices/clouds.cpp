@@ -12,9 +12,9 @@
 #include "base/stable_sort.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
-#include "transfer/document_reader.hpp"
+#include "transfer/documents/document_reader.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {

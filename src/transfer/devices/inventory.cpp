@@ -9,9 +9,9 @@
 #include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/plan_limits.hpp"
-#include "transfer/devices/lines.hpp"
-#include "transfer/dhcp/export_writer.hpp"
-#include "transfer/fields.hpp"
+#include "transfer/export/dhcp_writer.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/findings.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/findings.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer::devices {
 

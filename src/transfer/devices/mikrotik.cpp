@@ -4,8 +4,8 @@
 
 #include "base/utf8.hpp"
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {

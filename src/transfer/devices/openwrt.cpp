@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {

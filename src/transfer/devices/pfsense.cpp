@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
-#include "transfer/devices/xml_tree.hpp"
+#include "transfer/syntax/lines.hpp"
+#include "transfer/syntax/xml_tree.hpp"
 
 namespace transfer::devices {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "base/ascii.hpp"
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
-#include "transfer/devices/xml_tree.hpp"
+#include "transfer/syntax/lines.hpp"
+#include "transfer/syntax/xml_tree.hpp"
 
 namespace transfer::devices {
 namespace {

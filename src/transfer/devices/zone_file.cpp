@@ -13,9 +13,9 @@
 
 #include "base/ascii.hpp"
 #include "transfer/devices/inventory.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/devices/readers.hpp"
-#include "transfer/zone_record.hpp"
+#include "transfer/export/zone_record.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {

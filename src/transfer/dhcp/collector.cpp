@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "ipam/model/timestamp.hpp"
-#include "transfer/dhcp/export_writer.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace transfer::dhcp {
 namespace {

@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
-#include "transfer/fields.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer::dhcp {
 

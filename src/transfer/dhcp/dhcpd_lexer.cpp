@@ -8,7 +8,7 @@
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/limits.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
 namespace {

@@ -13,7 +13,7 @@
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/document_reader.hpp"
+#include "transfer/documents/document_reader.hpp"
 
 namespace transfer::dhcp {
 namespace {

@@ -5,7 +5,7 @@
 #include "base/ascii.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer::dhcp {
 

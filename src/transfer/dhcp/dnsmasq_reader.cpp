@@ -13,7 +13,7 @@
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/limits.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
 namespace {

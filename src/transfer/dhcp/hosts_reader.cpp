@@ -7,9 +7,9 @@
 
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/fields.hpp"
-#include "transfer/list_reader.hpp"
-#include "transfer/values.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/syntax/list_reader.hpp"
 
 namespace transfer::dhcp {
 namespace {

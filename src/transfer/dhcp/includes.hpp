@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/findings.hpp"
+#include "transfer/rows/findings.hpp"
 
 namespace transfer::dhcp {
 

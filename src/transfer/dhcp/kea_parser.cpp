@@ -9,8 +9,8 @@
 #include "base/ascii.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
-#include "transfer/document_reader.hpp"
-#include "transfer/values.hpp"
+#include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer::dhcp {
 

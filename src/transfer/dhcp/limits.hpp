@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "transfer/limits.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
 

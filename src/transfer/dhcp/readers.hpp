@@ -5,7 +5,7 @@
 #include <memory>
 #include <string_view>
 
-#include "transfer/format_reader.hpp"
+#include "transfer/rows/format_reader.hpp"
 
 namespace transfer::dhcp {
 

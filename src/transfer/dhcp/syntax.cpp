@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "transfer/values.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace transfer::dhcp {
 

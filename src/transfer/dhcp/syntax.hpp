@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/format_reader.hpp"
+#include "transfer/rows/format_reader.hpp"
 
 namespace transfer::dhcp {
 

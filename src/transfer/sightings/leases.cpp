@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "ipam/model/mac.hpp"
-#include "transfer/csv_records.hpp"
-#include "transfer/devices/lines.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/sightings/parsers.hpp"
+#include "transfer/syntax/csv_records.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::sightings {
 namespace {

@@ -1,9 +1,9 @@
 // Reads ARP and IPv6 neighbor tables: `ip neigh`, `arp -a` and `arp -n` on Unix and Windows, and
 // `show ip arp` on routers. In all of them, an entry is a line with an IP and a MAC address.
 #include "ipam/model/mac.hpp"
-#include "transfer/devices/lines.hpp"
+#include "transfer/rows/values.hpp"
 #include "transfer/sightings/parsers.hpp"
-#include "transfer/values.hpp"
+#include "transfer/syntax/lines.hpp"
 
 namespace transfer::sightings {
 namespace {

@@ -3,11 +3,11 @@
 
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
-#include "transfer/devices/xml_tree.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/rows/values.hpp"
 #include "transfer/sightings/parsers.hpp"
-#include "transfer/values.hpp"
-#include "transfer/xml.hpp"
+#include "transfer/syntax/xml_tree.hpp"
+#include "transfer/text/xml.hpp"
 
 namespace transfer::sightings {
 namespace {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string_view>
 
-#include "transfer/findings.hpp"
+#include "transfer/rows/findings.hpp"
 #include "transfer/sightings/sighting.hpp"
 
 namespace transfer::sightings {

@@ -8,7 +8,7 @@
 #include <cmath>
 
 #include "base/ascii.hpp"
-#include "transfer/spreadsheet.hpp"
+#include "transfer/text/spreadsheet.hpp"
 
 namespace transfer::workbook {
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/utf8.hpp"
-#include "transfer/limits.hpp"
-#include "transfer/workbook/options.hpp"
+#include "transfer/rows/workbook_options.hpp"
+#include "transfer/text/limits.hpp"
 #include "transfer/workbook/zip_reader.hpp"
 
 namespace transfer::workbook {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/csv_records.hpp"
-#include "transfer/findings.hpp"
+#include "transfer/rows/findings.hpp"
+#include "transfer/syntax/csv_records.hpp"
 #include "transfer/workbook/cell_text.hpp"
 
 namespace transfer::workbook {

@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "transfer/limits.hpp"
-#include "transfer/workbook/options.hpp"
+#include "transfer/rows/workbook_options.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace transfer::workbook {
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
-#include "transfer/limits.hpp"
-#include "transfer/sheet_reader.hpp"
+#include "transfer/tables/sheet_reader.hpp"
+#include "transfer/text/limits.hpp"
 #include "transfer/workbook/ods_reader.hpp"
 #include "transfer/workbook/xls_reader.hpp"
 #include "transfer/workbook/xlsx_reader.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "transfer/format_reader.hpp"
+#include "transfer/rows/format_reader.hpp"
 
 namespace transfer::workbook {
 

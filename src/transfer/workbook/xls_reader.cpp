@@ -6,8 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "transfer/rows/workbook_options.hpp"
 #include "transfer/workbook/binary.hpp"
-#include "transfer/workbook/options.hpp"
 #include "transfer/workbook/zip_reader.hpp"
 
 namespace transfer::workbook {

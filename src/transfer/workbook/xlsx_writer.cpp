@@ -4,8 +4,8 @@
 
 #include <iterator>
 
+#include "transfer/export/writer.hpp"
 #include "transfer/workbook/cell_text.hpp"
-#include "transfer/writer.hpp"
 
 namespace transfer::workbook {
 

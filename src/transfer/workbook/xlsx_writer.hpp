@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "transfer/row.hpp"
+#include "transfer/rows/row.hpp"
 #include "transfer/workbook/zip_writer.hpp"
 
 namespace transfer::workbook {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/ascii.hpp"
+#include "transfer/rows/workbook_options.hpp"
 #include "transfer/workbook/binary.hpp"
-#include "transfer/workbook/options.hpp"
 
 namespace transfer::workbook {
 

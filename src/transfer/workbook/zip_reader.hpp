@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "transfer/xml.hpp"
+#include "transfer/text/xml.hpp"
 
 namespace transfer::workbook {
 

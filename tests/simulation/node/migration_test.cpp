@@ -11,7 +11,7 @@
 #include "server/replica/restoration.hpp"
 #include "simulated_files.hpp"
 #include "sqlite/posix_file_system.hpp"
-#include "state/database.hpp"
+#include "state/database/database.hpp"
 #include "tests/unit/rounds.hpp"
 #include "tests/unit/server/temporary_directory.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "simulated_files.hpp"
-#include "state/database.hpp"
+#include "state/database/database.hpp"
 
 namespace simulation {
 

@@ -6,7 +6,7 @@
 
 #include "raft/storage/log_store.hpp"
 #include "simulated_files.hpp"
-#include "state/snapshot.hpp"
+#include "state/copies/snapshot.hpp"
 
 using namespace simulation;
 

@@ -7,7 +7,7 @@
 
 #include "server/replica/node_files.hpp"
 #include "server/replica/set_aside.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 #include "state/worker.hpp"
 #include "violation.hpp"
 #include "watched_host.hpp"

@@ -1,8 +1,8 @@
 // An import with on_conflict=update keeps what a person entered if the file has only a lease or a
 // value that the reader made up.
 #include "both_apis.hpp"
+#include "transfer/export/writer.hpp"
 #include "transfer/reader.hpp"
-#include "transfer/writer.hpp"
 
 using namespace api_test;
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "helpers.hpp"
-#include "state/backup_file.hpp"
-#include "state/database.hpp"
+#include "state/copies/backup_file.hpp"
+#include "state/database/database.hpp"
 #include "state/worker.hpp"
 
 namespace audit_tables_test {

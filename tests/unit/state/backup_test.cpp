@@ -1,6 +1,6 @@
 // Backups: copies of state.db beside the snapshot of Raft, and what becomes of them.
 #include "helpers.hpp"
-#include "state/backup_file.hpp"
+#include "state/copies/backup_file.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace state_test;

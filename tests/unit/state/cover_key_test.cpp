@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "state/rows.hpp"
+#include "state/tables/rows.hpp"
 
 TEST_CASE("hosts of equal numbers in consecutive networks have different keys") {
   const auto base = ipam::parse_address("2001:db8::");

@@ -18,8 +18,8 @@
 #include "base/random.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "sqlite/sqlite.hpp"
-#include "state/row_checksum.hpp"
 #include "state/state_store.hpp"
+#include "state/tables/row_checksum.hpp"
 #include "tests/unit/catalog_commands.hpp"
 #include "tests/unit/observation_commands.hpp"
 

@@ -3,8 +3,8 @@
 
 #include "helpers.hpp"
 #include "ipam/model/outcome_codec.hpp"
-#include "state/database.hpp"
-#include "state/key_records.hpp"
+#include "state/database/database.hpp"
+#include "state/tables/key_records.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace state_test;

@@ -1,6 +1,6 @@
 // Tests the table of observations and the migration that adds it.
 #include "helpers.hpp"
-#include "state/database.hpp"
+#include "state/database/database.hpp"
 
 using namespace state_test;
 

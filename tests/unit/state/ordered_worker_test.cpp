@@ -1,4 +1,4 @@
-#include "state/ordered_worker.hpp"
+#include "state/database/ordered_worker.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "state/row.hpp"
+#include "state/tables/row.hpp"
 
 #include <doctest/doctest.h>
 

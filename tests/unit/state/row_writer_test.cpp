@@ -1,9 +1,9 @@
-#include "state/row_writer.hpp"
+#include "state/tables/row_writer.hpp"
 
 #include <doctest/doctest.h>
 
 #include "base/random.hpp"
-#include "state/row_checksum.hpp"
+#include "state/tables/row_checksum.hpp"
 
 TEST_CASE("a row writer leaves the table that one insert for each row leaves") {
   sqlite::Connection connection(":memory:", sqlite::OpenMode::create);

@@ -1,6 +1,6 @@
 // Tests that a running store detects damaged and missing files.
 #include "helpers.hpp"
-#include "state/row_scan.hpp"
+#include "state/checks/row_scan.hpp"
 
 using namespace state_test;
 

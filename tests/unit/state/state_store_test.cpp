@@ -5,7 +5,7 @@
 #include <set>
 
 #include "helpers.hpp"
-#include "state/tags.hpp"
+#include "state/tables/tags.hpp"
 #include "tests/unit/history_model.hpp"
 #include "tests/unit/rounds.hpp"
 

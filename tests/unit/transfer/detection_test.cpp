@@ -6,7 +6,7 @@
 #include <string>
 
 #include "read.hpp"
-#include "transfer/limits.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace {
 

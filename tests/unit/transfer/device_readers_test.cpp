@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "device_samples.hpp"
+#include "transfer/export/zone.hpp"
 #include "transfer/formats.hpp"
-#include "transfer/zone.hpp"
 
 namespace device_tests {
 namespace {

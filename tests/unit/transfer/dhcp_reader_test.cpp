@@ -4,7 +4,7 @@
 #include <string>
 
 #include "read.hpp"
-#include "transfer/plan.hpp"
+#include "transfer/rows/plan.hpp"
 
 namespace {
 

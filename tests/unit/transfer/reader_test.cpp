@@ -4,10 +4,10 @@
 #include <string>
 
 #include "read.hpp"
-#include "transfer/document_reader.hpp"
-#include "transfer/fields.hpp"
-#include "transfer/plan.hpp"
 #include "tests/unit/rounds.hpp"
+#include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/plan.hpp"
 
 namespace {
 

@@ -1,11 +1,11 @@
 // Tests how tables are found in a grid, how their columns are judged and which rows are free.
-#include "transfer/sheet_reader.hpp"
+#include "transfer/tables/sheet_reader.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "transfer/markdown_reader.hpp"
-#include "transfer/table_reader.hpp"
+#include "transfer/tables/markdown_reader.hpp"
+#include "transfer/tables/table_reader.hpp"
 
 namespace sheet_test {
 

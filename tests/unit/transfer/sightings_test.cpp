@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "transfer/reader.hpp"
-#include "transfer/sightings/reader.hpp"
+#include "transfer/sighting_reader.hpp"
 
 namespace {
 

@@ -1,11 +1,11 @@
-#include "transfer/spreadsheet.hpp"
+#include "transfer/text/spreadsheet.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
 #include "read.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace {
 

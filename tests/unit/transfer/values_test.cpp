@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "transfer/values.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace {
 

@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 
 #include "read.hpp"
-#include "transfer/plan.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
+#include "transfer/rows/plan.hpp"
 
 using namespace transfer;
 

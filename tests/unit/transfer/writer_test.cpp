@@ -5,7 +5,7 @@
 #include "base/random.hpp"
 #include "read.hpp"
 #include "tests/unit/rounds.hpp"
-#include "transfer/writer.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "transfer/zone.hpp"
+#include "transfer/export/zone.hpp"
 
 #include <doctest/doctest.h>
 

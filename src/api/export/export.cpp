@@ -1,0 +1,512 @@
+// GET /export: the address plan as a file, which is produced in pieces while it is sent. The node
+// does other work between two pieces. The file shows the revision at which the request was served
+// (ipam/pinned_view.hpp). If that becomes impossible, the response is truncated.
+// With `at`, the objects come from the history in state.db instead.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <variant>
+
+#include "api/core/field_parsers.hpp"
+#include "api/core/handlers.hpp"
+#include "api/core/problems.hpp"
+#include "api/export/dhcp_export.hpp"
+#include "api/export/export_rows.hpp"
+#include "api/filter/filter.hpp"
+#include "api/query/past_plan.hpp"
+#include "api/query/reader_at.hpp"
+#include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/pinned_view.hpp"
+#include "transfer/export/dhcp_writer.hpp"
+
+namespace api {
+
+namespace {
+
+// A piece ends with the row that reaches it.
+constexpr std::size_t piece_bytes = 128u << 10;
+// Objects that are looked at for one piece, wanted or not: some milliseconds.
+constexpr std::size_t piece_objects_max = 5000;
+// The history lists allocations by id, so an export with `at` sorts them in memory. A network with
+// more allocations than this is written in several sorted runs.
+constexpr std::size_t sorted_allocations_max = 65'536;
+
+struct Selection {
+  Caller caller;  // sees nothing of other VRFs, where the token is limited to some
+  std::optional<ipam::VrfId> vrf;
+  std::optional<ipam::NetworkId> network;
+  std::optional<ipam::Prefix> within;
+  Filter filter;
+
+  bool admits(const ipam::Network& candidate) const {
+    return has(candidate) && (!within || within->contains(candidate.prefix)) &&
+           filter.admits(candidate);
+  }
+  // Whether some of its allocations may be wanted.
+  bool touches(const ipam::Network& candidate) const {
+    return has(candidate) &&
+           (!within || within->contains(candidate.prefix) || candidate.prefix.contains(*within));
+  }
+  bool has(const ipam::Network& candidate) const {
+    return caller.may_see(candidate.vrf) && (!vrf || candidate.vrf == *vrf) &&
+           (!network || candidate.id == *network);
+  }
+  // VLANs and labels belong to no VRF, so only an export of everything has rows for them.
+  bool has_catalog() const {
+    return !caller.is_limited() && !vrf && !network && !within && filter.is_empty();
+  }
+  // An allocation or a reservation.
+  bool covers(const auto& range) const {
+    return !within || (within->contains(range.first) && within->contains(range.last));
+  }
+  bool admits(const auto& range, const ipam::Network& home) const {
+    return covers(range) && filter.admits(range, &home);
+  }
+};
+
+void write_vrfs(std::string& out, const auto& plan, const Selection& selection, ExportFile& file) {
+  if (selection.network || selection.within) return;
+  plan.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
+    // The default VRF already exists wherever this file is imported.
+    const bool is_told = vrf.id != ipam::vrf_default || !vrf.description.empty();
+    const bool is_wanted = !selection.vrf || *selection.vrf == vrf.id;
+    if (is_told && is_wanted && selection.caller.may_see(vrf.id))
+      file.write(out, transfer::VrfRow{vrf.name, vrf.description});
+    return true;
+  });
+}
+
+class ExportSource final : public http::BodySource {
+ public:
+  ExportSource(const ipam::StateMachine& state, Selection selection, ExportFile file)
+      : plan_(state), selection_(std::move(selection)), file_(std::move(file)) {}
+
+  void next(std::function<void(Piece)> done) override {
+    Piece piece;
+    if (is_cancelled_ || !plan_.is_valid()) {
+      piece.after = After::broken;
+    } else {
+      const bool is_last = write_catalog(piece.bytes) && write_networks(piece.bytes);
+      piece.after = is_last ? After::end : After::more;
+      if (is_last)
+        file_.end(piece.bytes);
+      else
+        file_.end_piece(piece.bytes);
+    }
+    done(std::move(piece));
+  }
+  void cancel() override { is_cancelled_ = true; }
+
+ private:
+  // Writes the permanent labels and VLANs, and then the VRFs. Returns false if there is more.
+  bool write_catalog(std::string& out) {
+    if (has_written_catalog_) return true;
+    std::size_t left = piece_objects_max;
+    bool is_complete = true;
+    const auto visit = [&](auto& next, const auto& record) {
+      is_complete = left > 0 && !is_full(out);
+      if (!is_complete) return false;
+      --left;
+      next = record.id + 1;
+      if (ipam::is_permanent(record)) file_.write(out, export_row(record));
+      return true;
+    };
+    if (selection_.has_catalog()) {
+      plan_.visit_labels(next_label_, [&](const auto& one) { return visit(next_label_, one); });
+      if (!is_complete) return false;
+      plan_.visit_vlans(next_vlan_, [&](const auto& one) { return visit(next_vlan_, one); });
+      if (!is_complete) return false;
+    }
+    write_vrfs(out, plan_, selection_, file_);
+    has_written_catalog_ = true;
+    return true;
+  }
+
+  // Each network with its reservations and then its allocations behind it, by address. False: there
+  // is more.
+  bool write_networks(std::string& out) {
+    std::size_t left = piece_objects_max;
+    bool is_whole = true;
+    const ipam::NetworkId from = selection_.network ? *selection_.network : next_;
+    plan_.visit_networks(from, [&](const ipam::Network& network) {
+      if (selection_.network && network.id != *selection_.network) return false;
+      is_whole = left > 0 && !is_full(out) && write_network(out, network, left);
+      return is_whole;
+    });
+    return is_whole;
+  }
+
+  bool write_network(std::string& out, const ipam::Network& network, std::size_t& left) {
+    const bool goes_on = network.id == next_ && (next_reservation_ || next_allocation_);
+    next_ = network.id;
+    --left;
+    if (!goes_on && selection_.admits(network)) write(out, export_row(vrf_of(network), network));
+    if (!selection_.touches(network)) return true;
+    ipam::U128 from = selection_.within.value_or(network.prefix).base.value;
+    if (!next_allocation_ && !write_reservations(out, network, left, from)) return false;
+    if (next_allocation_) from = *next_allocation_;
+    next_allocation_.reset();
+    plan_.visit_allocations_in(network.id, from, [&](const ipam::Allocation& allocation) {
+      if (left == 0 || is_full(out)) {
+        next_allocation_ = allocation.first.value;
+        return false;
+      }
+      --left;
+      if (selection_.admits(allocation, network))
+        write(out, export_row(vrf_of(network), network, allocation));
+      return !selection_.within || selection_.within->contains(allocation.first);
+    });
+    if (!next_allocation_) next_ = ipam::NetworkId(network.id.value() + 1);
+    return !next_allocation_;
+  }
+
+  // Those from this address on, or from where the last piece ended. False: there is more.
+  bool write_reservations(std::string& out, const ipam::Network& network, std::size_t& left,
+                          ipam::U128 from) {
+    const ipam::U128 begin = next_reservation_.value_or(from);
+    next_reservation_.reset();
+    plan_.visit_reservations_in(network.id, begin, [&](const ipam::Reservation& reservation) {
+      if (left == 0 || is_full(out)) {
+        next_reservation_ = reservation.first.value;
+        return false;
+      }
+      --left;
+      if (selection_.admits(reservation, network))
+        write(out, export_row(vrf_of(network), reservation));
+      return !selection_.within || selection_.within->contains(reservation.first);
+    });
+    return !next_reservation_;
+  }
+
+  bool is_full(const std::string& out) const { return file_.piece_size(out) >= piece_bytes; }
+  void write(std::string& out, const transfer::Object& object) { file_.write(out, object); }
+  const ipam::Vrf& vrf_of(const ipam::Network& network) const { return *plan_.vrf(network.vrf); }
+
+  const ipam::PinnedView plan_;
+  const Selection selection_;
+  ExportFile file_;
+  ipam::LabelId next_label_;
+  ipam::VlanId next_vlan_;
+  bool has_written_catalog_ = false;
+  bool is_cancelled_ = false;
+  ipam::NetworkId next_;  // what comes next, from this network on
+  // In next_, where that is begun: one of the two.
+  std::optional<ipam::U128> next_reservation_;
+  std::optional<ipam::U128> next_allocation_;
+};
+
+struct WantedExport {
+  transfer::ExportFormat format = transfer::ExportFormat::json;
+  std::optional<ipam::VrfReference> vrf;
+  std::optional<ipam::NetworkId> network;
+  std::optional<ipam::Prefix> within;
+  Filter filter;
+  transfer::ZoneOptions zone;
+  transfer::ForWhom readers = transfer::ForWhom::people;
+};
+
+std::string file_name(const WantedExport& wanted) {
+  switch (wanted.format) {
+    case transfer::ExportFormat::csv: return "ipam.csv";
+    case transfer::ExportFormat::json: return "ipam.ndjson";
+    case transfer::ExportFormat::hosts: return "hosts";
+    case transfer::ExportFormat::xlsx: return "ipam.xlsx";
+    case transfer::ExportFormat::kea: return "ipam.json";
+    case transfer::ExportFormat::dnsmasq: return "dnsmasq.hosts";
+    case transfer::ExportFormat::dhcpd: return "ipam.conf";
+    case transfer::ExportFormat::zone: break;
+  }
+  std::string name = wanted.zone.name + ".zone";
+  std::replace(name.begin(), name.end(), '/', '-');  // of a part of a /24
+  return name;
+}
+
+// hosts(5), DNS and DHCP know one address space: the default VRF's where none is named.
+bool knows_vrfs(transfer::ExportFormat format) {
+  return format != transfer::ExportFormat::hosts && format != transfer::ExportFormat::zone &&
+         !transfer::is_dhcp_format(format);
+}
+
+base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
+                                                     const Caller& caller, WantedExport wanted) {
+  Selection selection{caller, std::nullopt, wanted.network, wanted.within, wanted.filter};
+  selection.filter.resolve(state);
+  if (wanted.network && !caller.network(state, *wanted.network))
+    return base::fail(network_not_found(ipam::to_string(*wanted.network)));
+  // Who has one VRF means that one.
+  if (!wanted.vrf && !knows_vrfs(wanted.format) && !wanted.network)
+    wanted.vrf = caller.vrfs.size() == 1 ? caller.vrfs.front() : ipam::vrf_default;
+  if (wanted.vrf) {
+    const ipam::Vrf* vrf = state.vrf(*wanted.vrf);
+    if (!vrf || !caller.may_see(vrf->id)) return base::fail(vrf_not_found(*wanted.vrf));
+    selection.vrf = vrf->id;
+  }
+  return selection;
+}
+
+ExportFile file_of(const WantedExport& wanted, ipam::TimeMs time) {
+  if (wanted.format == transfer::ExportFormat::xlsx)
+    return ExportFile(transfer::workbook::XlsxWriter());
+  if (wanted.format != transfer::ExportFormat::zone)
+    return ExportFile(transfer::Writer(wanted.format, wanted.readers));
+  transfer::ZoneOptions zone = wanted.zone;
+  // Seconds of the replicated clock: it never goes back, as the serial of a zone must not.
+  zone.serial = static_cast<std::uint32_t>(time / 1000);
+  return ExportFile(transfer::ZoneWriter(std::move(zone)));
+}
+
+http::Response with_file_headers(http::Response response, const WantedExport& wanted) {
+  response.content_type = transfer::media_type(wanted.format);
+  response.headers.push_back(
+      {"Content-Disposition", fmt::format("attachment; filename=\"{}\"", file_name(wanted))});
+  return response;
+}
+
+http::Response render_export(const ipam::StateMachine& state, const Caller& caller,
+                             const WantedExport& wanted) {
+  auto selection = selection_of(state, caller, wanted);
+  if (!selection) return selection.error();
+  http::Response response = with_file_headers({}, wanted);
+  if (transfer::is_dhcp_format(wanted.format)) {
+    const std::vector<std::string>& tags = wanted.filter.tags;
+    auto source = dhcp_export(state, wanted.format, selection->vrf.value_or(ipam::vrf_default),
+                              tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front());
+    if (!source) return source.error();
+    response.stream = *std::move(source);
+    return response;
+  }
+  response.stream = std::make_shared<ExportSource>(state, *std::move(selection),
+                                                   file_of(wanted, state.counters().now));
+  return response;
+}
+
+// Writes the file that ExportSource would have written at an earlier revision. The reservations are
+// read first, because the response headers report whether their history is complete.
+class PastExport final : public ReaderAt {
+ public:
+  PastExport(Moment moment, Caller caller, WantedExport wanted)
+      : ReaderAt(moment), caller_(std::move(caller)), wanted_(std::move(wanted)) {}
+
+ private:
+  struct Output {
+    Selection selection;
+    ExportFile file;
+  };
+  template <class Object>
+  static bool is_read(const ipam::AtQuery<Object>& query) {
+    return query.from == query.to;
+  }
+  template <class Object>
+  Step ask(ipam::AtQuery<Object> query) const {
+    query.at = revision();
+    return Ask{std::move(query)};
+  }
+
+  bool is_full(const Output& output) const {
+    return output.file.piece_size(out_) >= list_piece_bytes;
+  }
+
+  Step go_on(const View& view) override {
+    // Memory has all reservations of the current revision, even if state.db has no history of them.
+    if (!output_ && revision() == view.applied) {
+      http::Response response = render_export(view.state, caller_, wanted_);
+      response.headers.push_back({"X-Ipam-Revision", fmt::format("{}", revision().value())});
+      return response;
+    }
+    const ipam::StateMachine* const plan = plan_.state(view, revision());
+    if (plan == nullptr) return plan_.step();
+    if (!output_) {
+      auto selection = selection_of(*plan, caller_, wanted_);
+      if (!selection) return selection.error();
+      output_.emplace(Output{*std::move(selection), file_of(wanted_, moment_ms().value_or(0))});
+    }
+    if (knows_vrfs(wanted_.format) && !is_read(reservation_query_)) return ask(reservation_query_);
+    if (is_full(*output_)) {
+      output_->file.end_piece(out_);
+      return Piece{std::exchange(out_, {}), false};
+    }
+    if (output_->selection.has_catalog() && !is_read(label_query_)) return ask(label_query_);
+    if (output_->selection.has_catalog() && !is_read(vlan_query_)) return ask(vlan_query_);
+    if (!std::exchange(has_written_vrfs_, true))
+      write_vrfs(out_, *plan, output_->selection, output_->file);
+    return network_ ? write_contents(*plan->vrf(network_->vrf), *network_, *output_)
+                    : write_next_network(*plan, *output_);
+  }
+
+  Step write_next_network(const ipam::StateMachine& plan, Output& output) {
+    std::size_t left = list_visits_max;
+    bool has_more = false;
+    plan.visit_networks(next_, [&](const ipam::Network& network) {
+      has_more = !output.selection.network || network.id <= *output.selection.network;
+      next_ = network.id + 1;
+      if (output.selection.admits(network))
+        output.file.write(out_, export_row(*plan.vrf(network.vrf), network));
+      if (output.selection.touches(network)) network_ = network;
+      return has_more && !network_ && --left > 0;
+    });
+    allocation_query_ = {};
+    if (has_more) return Yield{};
+    output.file.end(out_);
+    return Piece{std::exchange(out_, {}), true};
+  }
+
+  Step write_contents(const ipam::Vrf& vrf, const ipam::Network& network, Output& output) {
+    auto reservation = reservations_.lower_bound({network.id, 0});
+    while (reservation != reservations_.end() && reservation->first.first == network.id) {
+      if (is_full(output)) return Yield{};
+      if (output.selection.admits(reservation->second, network))
+        output.file.write(out_, export_row(vrf, reservation->second));
+      reservation = reservations_.erase(reservation);
+    }
+    if (allocations_.empty()) is_run_complete_ = false;
+    if (!is_run_complete_ && !is_read(allocation_query_)) {
+      allocation_query_.network_id = network.id;
+      return ask(allocation_query_);
+    }
+    for (; !allocations_.empty(); allocations_.erase(allocations_.begin())) {
+      if (is_full(output)) return Yield{};
+      if (output.selection.admits(allocations_.begin()->second, network))
+        output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
+    }
+    if (is_read(allocation_query_)) network_.reset();
+    return Yield{};
+  }
+
+  void accept(const ipam::HistoryAnswer& answer) override {
+    if (plan_.take(answer) || !output_) return;
+    Output& output = *output_;
+    const auto write_records = [&](const auto* piece, auto& query) {
+      if (piece == nullptr) return;
+      for (const auto& record : piece->objects)
+        if (ipam::is_permanent(record)) output.file.write(out_, export_row(record));
+      query.from = piece->next;
+    };
+    write_records(std::get_if<ipam::PieceAt<ipam::Label>>(&answer), label_query_);
+    write_records(std::get_if<ipam::PieceAt<ipam::Vlan>>(&answer), vlan_query_);
+    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Reservation>>(&answer)) {
+      for (const ipam::Reservation& one : piece->objects)
+        if (output.selection.covers(one))
+          reservations_.emplace(std::pair(one.network_id, one.first.value), one);
+      reservation_query_.from = piece->next;
+      lacks_reservations_ = lacks_reservations_ || piece->oldest > revision();
+    }
+    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Allocation>>(&answer)) {
+      for (const ipam::Allocation& one : piece->objects)
+        if (one.status == ipam::AllocationStatus::allocated && output.selection.covers(one))
+          allocations_.emplace(one.first.value, one);
+      allocation_query_.from = piece->next;
+      is_run_complete_ = allocations_.size() >= sorted_allocations_max;
+    }
+  }
+
+  http::Response head() const override {
+    http::Response response = with_file_headers(ReaderAt::head(), wanted_);
+    if (lacks_reservations_)
+      response.headers.push_back(
+          {"X-Ipam-Warning",
+           fmt::format("reservations may be missing from this export, because their history does "
+                       "not reach back to revision {}",
+                       revision().value())});
+    return response;
+  }
+
+  const Caller caller_;
+  const WantedExport wanted_;
+  PlanAt plan_;
+  std::optional<Output> output_;  // once the networks have been read
+  std::string out_;               // the next piece
+  ipam::AtQuery<ipam::Reservation> reservation_query_;
+  ipam::AtQuery<ipam::Label> label_query_;
+  ipam::AtQuery<ipam::Vlan> vlan_query_;
+  ipam::AtQuery<ipam::Allocation> allocation_query_;
+  std::map<std::pair<ipam::NetworkId, ipam::U128>, ipam::Reservation> reservations_;
+  std::map<ipam::U128, ipam::Allocation> allocations_;  // of network_, not yet written
+  std::optional<ipam::Network> network_;                // whose contents are being written
+  ipam::NetworkId next_;
+  bool lacks_reservations_ = false;
+  bool has_written_vrfs_ = false;
+  bool is_run_complete_ = false;
+};
+
+// The zone of format=zone, which alone has one.
+base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query, bool is_zone) {
+  transfer::ZoneOptions zone;
+  const std::string* name = query.find("zone");
+  const std::string* server = query.find("name_server");
+  const std::string* domain = query.find("domain");
+  if (!is_zone && (name || server || domain))
+    return base::fail(invalid_parameter("zone, name_server and domain require format=zone"));
+  if (!is_zone) return zone;
+  if (!name) return base::fail(invalid_parameter(
+      "format=zone needs the zone parameter, such as zone=example.com"));
+  auto parsed = transfer::parse_zone_name(*name);
+  if (!parsed) return base::fail(invalid_parameter("zone: " + parsed.error()));
+  zone.name = *std::move(parsed);
+  for (const auto& [parameter, text, member] :
+       {std::tuple{"name_server", server, &transfer::ZoneOptions::name_server},
+        {"domain", domain, &transfer::ZoneOptions::domain}}) {
+    if (!text) continue;
+    auto host = transfer::parse_host_name(*text);
+    if (!host) return base::fail(invalid_parameter(fmt::format("{}: {}", parameter, host.error())));
+    zone.*member = *std::move(host);
+  }
+  return zone;
+}
+
+// A DHCP server needs complete subnets, because it would lease an address that a filter hides.
+bool is_dhcp_selection(const WantedExport& wanted) {
+  Filter others = wanted.filter;
+  others.tags.clear();
+  return !wanted.network && !wanted.within && others.is_empty() && wanted.filter.tags.size() <= 1;
+}
+
+}  // namespace
+
+Body export_rows(const Call& call) {
+  WantedExport wanted;
+  if (const std::string* text = call.query.find("format")) {
+    const auto format = transfer::parse_export_format(*text);
+    if (!format)
+      return Answer{invalid_parameter(
+          fmt::format("format must be {}, not {}", transfer::export_format_names, quoted(*text)))};
+    wanted.format = *format;
+  }
+  auto zone = read_zone(call.query, wanted.format == transfer::ExportFormat::zone);
+  if (!zone) return Answer{zone.error()};
+  wanted.zone = *std::move(zone);
+  const auto is_raw = call.query.boolean("raw");
+  if (!is_raw) return Answer{is_raw.error()};
+  if (*is_raw && wanted.format != transfer::ExportFormat::csv)
+    return Answer{invalid_parameter("raw requires format=csv")};
+  if (*is_raw) wanted.readers = transfer::ForWhom::programs;
+  if (const std::string* vrf = call.query.find("vrf")) wanted.vrf = parse_vrf(*vrf);
+  if (const std::string* text = call.query.find("network_id")) {
+    wanted.network = ipam::parse_network_id(*text);
+    if (!wanted.network) return Answer{network_not_found(*text)};
+  }
+  if (const std::string* text = call.query.find("within")) {
+    const auto prefix = parse_cidr(*text);
+    if (!prefix) return Answer{invalid_cidr(prefix.error())};
+    wanted.within = *prefix;
+  }
+  auto filter = Filter::read(call.query.pairs(), {"vrf", "network_id", "within"});
+  if (!filter) return Answer{filter.error()};
+  wanted.filter = *std::move(filter);
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (transfer::is_dhcp_format(wanted.format) && (*moment || !is_dhcp_selection(wanted)))
+    return Answer{invalid_parameter("an export for a DHCP server contains complete subnets as they "
+                                    "are now, so select them only by VRF and by one tag")};
+  if (*moment && !wanted.filter.vlan_ids.empty())
+    return Answer{invalid_parameter("vlan_id cannot be combined with at in an export. Filter by "
+                                    "vlan and site instead")};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency, std::make_shared<PastExport>(*at, call.caller, wanted)};
+  return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {
+                return render_export(state, caller, wanted);
+              }};
+}
+
+}  // namespace api

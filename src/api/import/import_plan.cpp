@@ -1,0 +1,491 @@
+#include "api/import/import_plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "api/core/field_parsers.hpp"
+#include "api/import/import_rows.hpp"
+#include "ipam/index/catalog.hpp"
+#include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/imports/derived_fields.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/plan.hpp"
+
+namespace api {
+
+namespace {
+
+using transfer::AllocationRow;
+using transfer::LabelRow;
+using transfer::NetworkRow;
+using transfer::ReservationRow;
+using transfer::VlanRow;
+using transfer::VrfRow;
+
+std::string vrf_named_by(const transfer::Object& object) {
+  return std::visit(
+      [](const auto& row) {
+        if constexpr (requires { row.vrf; }) return row.vrf;
+        else return std::string();
+      },
+      object);
+}
+
+// nullptr also where the caller may not see it.
+const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
+                             const std::string& name) {
+  const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
+  return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
+}
+
+std::string vrf_suffix(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
+std::string range_title(const auto& row) {
+  return ipam::to_string(row.first) +
+         (row.last == row.first ? "" : "-" + ipam::to_string(row.last)) + vrf_suffix(row.vrf);
+}
+
+std::string row_title(const VrfRow& row) { return "vrf " + row.name; }
+std::string row_title(const NetworkRow& row) {
+  return "network " + ipam::to_string(row.prefix) + vrf_suffix(row.vrf);
+}
+std::string row_title(const AllocationRow& row) { return "allocation " + range_title(row); }
+std::string row_title(const ReservationRow& row) { return "reservation " + range_title(row); }
+std::string row_title(const VlanRow& row) {
+  return ipam::to_string(ipam::VlanPlace{row.group, row.vid});
+}
+std::string row_title(const LabelRow& row) {
+  return fmt::format("{} {}", ipam::noun_of(row.kind), row.name);
+}
+std::string object_title(const transfer::Object& object) {
+  return std::visit([](const auto& row) { return row_title(row); }, object);
+}
+
+// These two ignore an implicit record, because a row takes its place and counts as created.
+const ipam::Vlan* explicit_record(const ipam::StateMachine& state, const VlanRow& row) {
+  const ipam::Vlan* const vlan = state.catalog().vlan(ipam::VlanPlace{row.group, row.vid});
+  return vlan != nullptr && !ipam::yields_to_row(*vlan, row.is_name_inherited) ? vlan : nullptr;
+}
+std::optional<ipam::Label> explicit_record(const ipam::StateMachine& state, const LabelRow& row) {
+  auto label = state.catalog().labels().find_name(row.kind, row.name);
+  return label && !label->is_implicit ? label : std::nullopt;
+}
+
+// ---- what rows would change ----
+
+class Comparison {
+ public:
+  Comparison(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
+      : fields_(fields), terms_(terms) {}
+
+  // What a row has as a new object has it stays as it is, unless the row resets it.
+  void text(std::string_view name, const std::string& before, const std::string& after,
+            std::string_view in_new = {}) {
+    if (after != before && (after != in_new || resets(name)))
+      fields_.push_back({std::string(name), before, after});
+  }
+  void tags(const std::vector<std::string>& before, const std::vector<std::string>& after) {
+    text("tags", transfer::join_tags(before), transfer::join_tags(after));
+  }
+  void number(std::string_view name, std::uint64_t before, std::uint64_t after) {
+    text(name, std::to_string(before), std::to_string(after), "0");
+  }
+  void flag(std::string_view name, bool before, bool after) {
+    text(name, before ? "true" : "false", after ? "true" : "false", "false");
+  }
+  void metadata(const ipam::Metadata& before, const ipam::Metadata& after) {
+    for (const auto& [key, value] : before)
+      if (!after.contains(key) && (resets("metadata") || resets("metadata." + key)))
+        fields_.push_back({"metadata." + key, value, ""});
+    for (const auto& [key, value] : after) {
+      const auto held = before.find(key);
+      text("metadata." + key, held == before.end() ? "" : held->second, value);
+    }
+  }
+
+ private:
+  bool resets(std::string_view name) const {
+    return std::find(terms_.resets.begin(), terms_.resets.end(), name) != terms_.resets.end();
+  }
+
+  std::vector<ImportChange::Field>& fields_;
+  const ipam::RowTerms& terms_;
+};
+
+struct Describe {
+  const ipam::StateMachine& state;
+  const Caller& caller;
+  const ipam::RowTerms& terms;
+  ImportChange& change;
+
+  // True: it is there, and its fields were compared.
+  bool operator()(const VrfRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
+    if (vrf != nullptr)
+      Comparison(change.fields, terms).text("description", vrf->description, row.description);
+    return vrf != nullptr;
+  }
+  bool operator()(const NetworkRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
+    if (network == nullptr) return false;
+    const ipam::NetworkExtras extras = network->extras.value_or_default();
+    Comparison compare(change.fields, terms);
+    compare.text("description", network->description, row.description);
+    compare.tags(network->tags, row.tags);
+    const std::string active(ipam::to_string(ipam::NetworkStatus::active));
+    compare.text("status", std::string(ipam::to_string(network->status())),
+                 row.status.empty() ? active : row.status, active);
+    const std::string first(ipam::to_string(ipam::Strategy::first));
+    compare.text("strategy", std::string(ipam::to_string(extras.strategy)),
+                 row.strategy.empty() ? first : row.strategy, first);
+    compare.text("gateway", extras.gateway ? ipam::to_string(*extras.gateway) : "",
+                 row.gateway ? ipam::to_string(*row.gateway) : "");
+    compare.number("quarantine_seconds", network->quarantine_seconds, row.quarantine_seconds);
+    compare.number("threshold_percent", extras.threshold_percent, row.threshold_percent);
+    compare.text("comments", extras.comments, row.comments);
+    compare.flag("pool", extras.is_pool, row.is_pool);
+    compare.metadata(extras.metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const AllocationRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
+    if (!held) return false;
+    const ipam::AllocationExtras extras = held->extras.value_or_default();
+    Comparison compare(change.fields, terms);
+    compare.text("hostname", held->hostname, row.hostname);
+    compare.text("description", held->description, row.description);
+    compare.tags(held->tags, row.tags);
+    for (const ipam::Attribute& one : ipam::attributes)
+      compare.text(one.name, extras.*one.member, row.*one.member);
+    const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
+    compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
+    compare.metadata(extras.metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const ReservationRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    if (held == nullptr) return false;
+    Comparison compare(change.fields, terms);
+    compare.text("reason", held->reason, row.reason);
+    compare.tags(held->tags, row.tags);
+    compare.metadata(held->metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const VlanRow& row) const {
+    const ipam::Vlan* const vlan = explicit_record(state, row);
+    if (vlan == nullptr) return false;
+    Comparison compare(change.fields, terms);
+    if (!row.is_name_inherited) compare.text("name", vlan->name, row.name);
+    const auto name_of = [](ipam::VlanStatus status) { return std::string(to_string(status)); };
+    constexpr auto active = ipam::VlanStatus::active;
+    compare.text("status", name_of(vlan->status), name_of(row.status.value_or(active)),
+                 to_string(active));
+    compare.text("description", vlan->description, row.description);
+    compare.tags(vlan->tags, row.tags);
+    compare.metadata(vlan->metadata, row.metadata);
+    return true;
+  }
+  bool operator()(const LabelRow& row) const {
+    const auto label = explicit_record(state, row);
+    if (!label) return false;
+    Comparison compare(change.fields, terms);
+    compare.text("slug", label->slug, row.slug);
+    compare.text("description", label->description, row.description);
+    compare.metadata(label->metadata, row.metadata);
+    return true;
+  }
+};
+
+// Empties the derived fields of a row that would replace the values of an existing object.
+struct KeepValues {
+  const ipam::StateMachine& state;
+  const Caller& caller;
+  const ipam::FieldNames& derived;
+
+  // Each returns the names of those fields.
+  ipam::FieldNames operator()(NetworkRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Network* const held = vrf ? state.network(row.prefix, vrf->id) : nullptr;
+    if (held == nullptr) return {};
+    ipam::FieldNames kept = ipam::kept_fields(*held, derived);
+    if (ipam::has_field(kept, "description")) row.description.clear();
+    return kept;
+  }
+  ipam::FieldNames operator()(AllocationRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
+    if (!held) return {};
+    ipam::FieldNames kept = ipam::kept_fields(*held, row.metadata, derived);
+    if (ipam::has_field(kept, "hostname")) row.hostname.clear();
+    if (ipam::has_field(kept, "name")) row.name.clear();
+    if (ipam::has_field(kept, "description")) row.description.clear();
+    if (ipam::has_field(kept, "expires_at")) row.expires_at.reset();
+    if (ipam::has_field(kept, "metadata.mac")) row.metadata.erase(std::string(ipam::mac_key));
+    return kept;
+  }
+  ipam::FieldNames operator()(ReservationRow& row) const {
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
+    const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    if (held == nullptr) return {};
+    ipam::FieldNames kept = ipam::kept_fields(*held, derived);
+    if (ipam::has_field(kept, "reason")) row.reason.clear();
+    return kept;
+  }
+  ipam::FieldNames operator()(auto&) const { return {}; }
+};
+
+// The most specific network that the file implies for the row, of those that the plan had.
+std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
+                                               const transfer::Object& object) {
+  const auto* const allocation = std::get_if<AllocationRow>(&object);
+  const auto* const reservation = std::get_if<ReservationRow>(&object);
+  if (plan.implied.empty() || (allocation == nullptr && reservation == nullptr))
+    return std::nullopt;
+  const ipam::Address& first = allocation ? allocation->first : reservation->first;
+  for (int length = ipam::bits_of(first.family); length >= 0; --length) {
+    ipam::Prefix prefix{first, length};
+    prefix.base.value &= prefix.mask();
+    if (plan.implied.contains({vrf_named_by(object), prefix})) return prefix;
+  }
+  return std::nullopt;
+}
+
+// A title can name the gateway of a network that another row creates.
+void share_implied_gateways(ImportPlan& plan) {
+  std::map<std::pair<std::string, ipam::Prefix>, ipam::Address> gateways;
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
+      if (network->is_implied && network->gateway)
+        gateways.try_emplace({network->vrf, network->prefix}, *network->gateway);
+  for (transfer::Row& row : plan.rows) {
+    auto* const network = std::get_if<NetworkRow>(&row.object);
+    if (network == nullptr || network->gateway) continue;
+    const auto named = gateways.find({network->vrf, network->prefix});
+    if (named != gateways.end()) network->gateway = named->second;
+  }
+}
+
+// An existing network stays unchanged, but the router that the file names for it must not be
+// allocated. `routers` has the position of each one, by its VRF and address.
+using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
+void reserve_routers(ImportPlan& plan, Routers routers) {
+  if (routers.empty()) return;
+  const auto drop_covered = [&routers](const auto* row) {
+    if (row == nullptr) return;
+    routers.erase(routers.lower_bound({row->vrf, row->first}),
+                  routers.upper_bound({row->vrf, row->last}));
+  };
+  for (const transfer::Row& row : plan.rows) {
+    drop_covered(std::get_if<AllocationRow>(&row.object));
+    drop_covered(std::get_if<ReservationRow>(&row.object));
+  }
+  for (const auto& [router, position] : routers)
+    plan.rows.push_back({.position = position,
+                         .object = ReservationRow{router.first, router.second, router.second,
+                                                  "router"},
+                         .derived = {"reason"}});
+}
+
+}  // namespace
+
+ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
+  return {row.position, problem, std::move(detail), row.source, object_title(row.object)};
+}
+
+bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
+                       const Caller& caller) {
+  const ipam::Vrf* const known = state.vrf(parse_vrf(vrf));
+  const auto creates_it = [&vrf](const transfer::Row& row) {
+    const auto* const created = std::get_if<VrfRow>(&row.object);
+    return created != nullptr && created->name == vrf;
+  };
+  const bool is_visible = known != nullptr && caller.may_see(known->id);
+  if (!is_visible && std::ranges::none_of(plan.rows, creates_it)) return false;
+  if (is_visible && known->id == ipam::vrf_default) return true;
+  const std::string name = is_visible ? known->name : vrf;
+  const auto fill = [&name](auto& row) {
+    if constexpr (requires { row.vrf; })
+      if (row.vrf.empty()) row.vrf = name;
+  };
+  for (transfer::Row& row : plan.rows) std::visit(fill, row.object);
+  transfer::arrange(plan.rows);  // A range may now share its VRF with more networks.
+  return true;
+}
+
+void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller) {
+  const bool is_supported = version >= ipam::command_version_with_vlans;
+  if (is_supported && !caller.is_limited()) return;
+  const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!transfer::is_catalog_row(row.object)) return false;
+    // A slug that merely accompanies a network must not prevent the import of that network.
+    const auto* const label = std::get_if<LabelRow>(&row.object);
+    const bool is_only_slug = label != nullptr && label->is_implied &&
+                              label->description.empty() && label->metadata.empty();
+    if (caller.is_limited() && !is_only_slug)
+      plan.not_allowed.push_back(
+          refused_row(row, Problem::forbidden,
+                      "a token that is limited to VRFs is not allowed to import VLANs or labels. "
+                      "Import this row with a token for all VRFs"));
+    return true;
+  });
+  if (count > 0 && !caller.is_limited())
+    plan.ignored.push_back({std::string(catalog_rows_skipped), count});
+}
+
+void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
+                                 ipam::OnConflict on_conflict) {
+  std::set<std::string> titles;
+  std::set<std::pair<ipam::LabelKind, std::string>> slugs;
+  transfer::Findings duplicates(0);
+  const auto is_redundant = [&](const auto& row) {
+    const bool is_first = titles.insert(row_title(row)).second;
+    if (!row.is_implied) return false;
+    if (!is_first) duplicates.ignore("duplicate of " + row_title(row));
+    return !is_first || (on_conflict == ipam::OnConflict::fail && explicit_record(state, row));
+  };
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (const auto* vlan = std::get_if<VlanRow>(&row.object)) return is_redundant(*vlan);
+    const auto* const label = std::get_if<LabelRow>(&row.object);
+    return label != nullptr && is_redundant(*label);
+  });
+  for (transfer::Row& row : plan.rows) {
+    auto* const label = std::get_if<LabelRow>(&row.object);
+    if (label == nullptr || label->slug.empty()) continue;
+    const auto holder = state.catalog().labels().find_slug(label->kind, label->slug);
+    const bool is_taken =
+        !slugs.emplace(label->kind, label->slug).second || (holder && holder->name != label->name);
+    if (!is_taken || !label->is_implied) continue;
+    duplicates.ignore("duplicate slug of " + row_title(*label));
+    label->slug.clear();
+  }
+  for (transfer::Ignored& one : duplicates.ignored()) plan.ignored.push_back(std::move(one));
+}
+
+void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const auto is_implied = [](const transfer::Row& row) {
+    const auto* network = std::get_if<NetworkRow>(&row.object);
+    return network != nullptr && network->is_implied;
+  };
+  if (std::ranges::none_of(plan.rows, is_implied)) return;
+  share_implied_gateways(plan);
+  decltype(plan.implied) made;
+  Routers routers;
+  const auto key_of = [](const NetworkRow& row) { return std::pair(row.vrf, row.prefix); };
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
+      if (!network->is_implied) made.insert(key_of(*network));
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!is_implied(row)) return false;
+    const auto* network = &std::get<NetworkRow>(row.object);
+    if (!made.insert(key_of(*network)).second) return true;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
+    if (vrf == nullptr || state.network(network->prefix, vrf->id) == nullptr) return false;
+    plan.implied.emplace(network->vrf, network->prefix);
+    const std::optional<ipam::Address>& router = network->gateway;
+    if (router && network->prefix.contains(*router) &&
+        state.network(network->prefix, vrf->id)->gateway() != router &&
+        !state.allocation_of(*router, vrf->id) && state.reservation_of(*router, vrf->id) == nullptr)
+      routers.emplace(std::pair(network->vrf, *router), row.position);
+    return true;
+  });
+  reserve_routers(plan, std::move(routers));
+}
+
+void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  if (caller.is_limited()) return;
+  std::set<std::string> there = {std::string(ipam::vrf_default_name), ""};
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* vrf = std::get_if<VrfRow>(&row.object)) there.insert(vrf->name);
+  std::vector<transfer::Row> missing;
+  for (const transfer::Row& row : plan.rows) {
+    const std::string name = vrf_named_by(row.object);
+    if (there.insert(name).second && state.vrf(import_vrf_of(name)) == nullptr)
+      missing.push_back({row.position, VrfRow{name, {}}, {}, row.source});
+  }
+  plan.rows.insert(plan.rows.begin(), std::make_move_iterator(missing.begin()),
+                   std::make_move_iterator(missing.end()));
+}
+
+void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const auto names_network = [](const transfer::Row& row) {
+    const auto* allocation = std::get_if<AllocationRow>(&row.object);
+    return allocation != nullptr && allocation->has_network;
+  };
+  if (std::ranges::none_of(plan.rows, names_network)) return;
+  std::set<std::pair<std::string, std::string>> made;
+  for (const transfer::Row& row : plan.rows)
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
+      made.emplace(network->vrf, ipam::to_string(network->prefix));
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    if (!names_network(row)) return false;
+    const auto* allocation = &std::get<AllocationRow>(row.object);
+    const std::string named = ipam::to_string(allocation->network);
+    if (made.contains({allocation->vrf, named})) return false;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
+    if (vrf == nullptr && caller.is_limited()) return false;
+    // It may have been split since: a narrower one will do.
+    const ipam::Network* const network =
+        vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
+    if (network != nullptr && network->prefix.length >= allocation->network.length) return false;
+    plan.refused.push_back(refused_row(
+        row, Problem::network_not_found,
+         fmt::format("network not found: {}. The row for address {} refers to this network. Create "
+                     "the network first, or add a row for it to the file",
+                     named, ipam::to_string(allocation->first))));
+    return true;
+  });
+}
+
+void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  for (transfer::Row& row : plan.rows) {
+    if (row.derived.empty()) continue;
+    for (const std::string& name : std::visit(KeepValues{state, caller, row.derived}, row.object))
+      std::erase(row.resets, name);
+  }
+}
+
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version) {
+  std::vector<ipam::RowTerms> terms;
+  terms.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows) {
+    terms.push_back(import_terms_of(row));
+    if (version < ipam::command_version_with_address_rules) terms.back().derived.clear();
+    if (!terms.back().network) terms.back().network = implied_network_of(plan, row.object);
+  }
+  if (std::count(terms.begin(), terms.end(), ipam::RowTerms()) == std::ssize(terms)) terms.clear();
+  return terms;
+}
+
+ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
+                        std::vector<ipam::RowTerms> terms) {
+  ipam::Import import{{}, on_conflict, std::move(terms)};
+  import.rows.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows)
+    import.rows.push_back({import_command_of(row.object), {}});
+  return import;
+}
+
+std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
+                                     const std::vector<ipam::RowTerms>& terms) {
+  const ipam::RowTerms none;
+  std::vector<ImportChange> changes;
+  changes.reserve(plan.rows.size());
+  for (const transfer::Row& row : plan.rows) {
+    const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
+    ImportChange change{row.position, object_title(row.object), "create", {}, row.source};
+    if (std::visit(Describe{state, caller, of_row, change}, row.object)) {
+      const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
+      change.action = is_update ? "update" : "keep";
+    }
+    changes.push_back(std::move(change));
+  }
+  return changes;
+}
+
+}  // namespace api

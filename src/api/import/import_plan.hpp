@@ -1,0 +1,89 @@
+// Compares the rows of a file with the address plan, to find the missing objects that they need and
+// the changes that they would make. Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/core/caller.hpp"
+#include "api/core/problems.hpp"
+#include "ipam/model/command.hpp"
+#include "transfer/rows/findings.hpp"
+#include "transfer/rows/row.hpp"
+
+namespace api {
+
+// A file on its way into one command.
+struct ImportPlan {
+  std::vector<transfer::Row> rows;  // those of the command, in its order
+  struct Refused {
+    std::uint64_t position = 0;
+    Problem problem = Problem::invalid_argument;
+    std::string detail;
+    std::string source = {};
+    std::string object = {};  // as in ImportChange
+  };
+  std::vector<Refused> refused;  // rows that no command has
+  std::vector<Refused> not_allowed;  // These rows do not stop the others in any conflict mode.
+  std::vector<transfer::Ignored> ignored;
+  // Networks that the file implies and the plan has, with the names of their VRFs.
+  std::set<std::pair<std::string, ipam::Prefix>> implied;
+};
+
+ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail);
+
+// Puts the rows that name no VRF into `vrf`, which is an id or a name. Returns false if neither the
+// file nor the VRFs that the caller may see have it.
+bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
+                       const Caller& caller);
+// Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
+// them. The network rows still imply the records that they need.
+void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller);
+// Keeps implied VLAN and label rows from failing the import. A duplicate is reported as ignored, a
+// slug that is taken is derived again, and in the mode `fail` an existing record is left unchanged.
+void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
+                                 ipam::OnConflict on_conflict);
+// Takes out the networks that the file only implies, where it or the plan has them; the latter are
+// noted. Their gateways become reservations if the addresses are free.
+void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+// Rows before the others for VRFs that rows name and nobody has made. Only those that the caller
+// may see are looked at: the command is refused for others.
+void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+// Takes out the addresses whose rows name a network that neither the rows nor the plan have: they
+// would land in a wider one.
+void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+
+// Removes the derived values that the mode `update` must not apply to existing objects. The state
+// machine does this itself from command version 4 on, when only the report of a dry run needs it.
+void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+
+// What the rows say beside their objects: one for each, or none where no row says anything. The
+// plan may change until the command is decided: by these no row lands in another network than the
+// one that its file names or implies.
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version);
+
+// `terms`: those, or none.
+ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
+                        std::vector<ipam::RowTerms> terms);
+
+// What a row does, for a person to look at first.
+struct ImportChange {
+  std::uint64_t position = 0;
+  std::string object;  // "network 10.0.0.0/24"
+  std::string action;  // create, update, keep
+  struct Field {
+    std::string name;
+    std::string before;
+    std::string after;
+  };
+  std::vector<Field> fields;  // in which the row differs from the existing object
+  std::string source = {};
+};
+std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
+                                     const Caller& caller, ipam::OnConflict on_conflict,
+                                     const std::vector<ipam::RowTerms>& terms);
+
+}  // namespace api

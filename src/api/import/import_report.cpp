@@ -1,0 +1,202 @@
+#include "api/import/import_report.hpp"
+
+#include <fmt/format.h>
+
+#include <functional>
+
+#include "api/core/error_wording.hpp"
+#include "api/core/render.hpp"
+#include "api/core/text.hpp"
+#include "base/stable_sort.hpp"
+
+namespace api {
+namespace {
+
+void write_file_position(JsonWriter& json, const auto& item) {
+  json.count("position", item.position);
+  if (!item.source.empty()) json.text("source", item.source);
+}
+
+void write_file_messages(JsonWriter& json, std::string_view key,
+                         const std::vector<transfer::ReadError>& messages) {
+  json.key(key);
+  json.begin_array();
+  for (const transfer::ReadError& message : messages) {
+    json.begin_object();
+    write_file_position(json, message);
+    json.text("detail", message.text);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+void write_how_read(JsonWriter& json, const ImportedFile& file) {
+  if (!file.format.empty()) json.text("format", file.format);
+  json.key("columns");
+  json.begin_array();
+  for (const transfer::ColumnUse& column : file.columns) {
+    json.begin_object();
+    json.text("header", column.header);
+    json.text("field", column.field);
+    json.end_object();
+  }
+  json.end_array();
+  write_file_messages(json, "warnings", file.warnings);
+}
+
+void write_changed_fields(JsonWriter& json, const std::vector<ImportChange::Field>& fields) {
+  json.key("fields");
+  json.begin_object();
+  for (const ImportChange::Field& field : fields) {
+    json.text_key(field.name);
+    json.begin_array();
+    json.text(field.before);
+    json.text(field.after);
+    json.end_array();
+  }
+  json.end_object();
+}
+
+void write_import_changes(JsonWriter& json, const std::vector<ImportChange>& changes) {
+  const std::vector<ImportChange::Field> no_fields;
+  json.key("changes");
+  json.begin_array();
+  for (const ImportChange& change : changes) {
+    json.begin_object();
+    write_file_position(json, change);
+    json.text("object", change.object);
+    json.text("action", change.action);
+    write_changed_fields(json, change.action == "update" ? change.fields : no_fields);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+// A row of a dry run. Exactly one of the two pointers is set.
+struct PreviewedRow {
+  std::uint64_t position = 0;
+  std::string source;
+  const ImportChange* change = nullptr;
+  const ImportPlan::Refused* refused = nullptr;
+};
+
+void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
+                          const ipam::ImportReport& report,
+                          const std::vector<ImportPlan::Refused>& refused) {
+  std::vector<bool> is_refused(file.changes.size());
+  for (const ipam::Error& error : report.refused)
+    if (error.operation && *error.operation < is_refused.size())
+      is_refused[*error.operation] = true;
+  std::vector<PreviewedRow> rows;
+  for (std::size_t i = 0; i < file.changes.size(); ++i) {
+    const ImportChange& change = file.changes[i];
+    if (!is_refused[i]) rows.push_back({change.position, change.source, &change, nullptr});
+  }
+  for (const ImportPlan::Refused& row : refused)
+    rows.push_back({row.position, row.source, nullptr, &row});
+  base::stable_sort(rows, std::cref(file.order));
+  const std::string_view kept = file.on_conflict == ipam::OnConflict::skip ? "skip" : "unchanged";
+  json.key("rows");
+  json.begin_array();
+  for (const PreviewedRow& row : rows) {
+    json.begin_object();
+    write_file_position(json, row);
+    if (row.change != nullptr) {
+      json.text("object", row.change->object);
+      const std::string_view action = row.change->action;
+      json.text("outcome", action == "keep" ? kept : action);
+      if (!row.change->fields.empty()) write_changed_fields(json, row.change->fields);
+    } else {
+      json.text("object", row.refused->object);
+      json.text("outcome", "error");
+      json.text("reason", row_of(row.refused->problem).reason);
+      json.text("detail", row.refused->detail);
+    }
+    json.end_object();
+  }
+  json.end_array();
+}
+
+// The position is 0 if the command that was decided had other rows. That happens for a retry when
+// the history no longer has the address plan of the first request.
+ImportPlan::Refused refused_by_command(const ipam::Error& error, std::uint64_t rows_decided,
+                                       const ImportPlan& plan) {
+  if (error.operation && rows_decided == plan.rows.size() && *error.operation < rows_decided)
+    return refused_row(plan.rows[*error.operation], problem_of(error.code),
+                       detail_for_users(error));
+  return {0, problem_of(error.code), detail_for_users(error)};
+}
+
+void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
+                         const ImportedFile& file) {
+  std::vector<ImportPlan::Refused> refused = file.plan.refused;
+  refused.insert(refused.end(), file.plan.not_allowed.begin(), file.plan.not_allowed.end());
+  const std::uint64_t rows_decided = report.created + report.updated + report.unchanged +
+                                     report.skipped + report.refused.size();
+  for (const ipam::Error& error : report.refused)
+    refused.push_back(refused_by_command(error, rows_decided, file.plan));
+  json.begin_object();
+  json.count("created", report.created);
+  json.count("updated", report.updated);
+  json.count("unchanged", report.unchanged);
+  json.count("skipped", report.skipped);
+  json.key("refused");
+  json.begin_array();
+  for (const ImportPlan::Refused& row : refused) {
+    json.begin_object();
+    write_file_position(json, row);
+    json.text("reason", row_of(row.problem).reason);
+    json.text("detail", row.detail);
+    json.end_object();
+  }
+  json.end_array();
+  json.key("ignored");
+  json.begin_array();
+  for (const transfer::Ignored& ignored : file.plan.ignored) {
+    json.begin_object();
+    json.text("kind", ignored.kind);
+    json.count("count", ignored.count);
+    json.end_object();
+  }
+  json.end_array();
+  write_how_read(json, file);
+  if (file.is_dry_run) {
+    write_import_changes(json, file.changes);
+    write_previewed_rows(json, file, report, refused);
+  }
+  json.end_object();
+}
+
+}  // namespace
+
+http::Response problem_with_file(Problem problem, const std::vector<transfer::ReadError>& errors,
+                                 const ImportedFile& file) {
+  ASSERT(!errors.empty());
+  const transfer::ReadError& first = errors.front();
+  std::string place;
+  if (first.position != 0) place = fmt::format(" at {}", first.position);
+  if (!first.source.empty()) place += " in " + api::quoted(first.source);
+  const std::string detail =
+      fmt::format("nothing was imported:{}{} {}", place, place.empty() ? "" : ":", first.text);
+  return problem_with_members(problem, detail, [&](JsonWriter& json) {
+    write_file_position(json, first);
+    write_file_messages(json, "errors", errors);
+    write_how_read(json, file);
+  });
+}
+
+http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file) {
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
+    if (!error->operation) return problem(*error);
+    const ImportPlan::Refused row = refused_by_command(*error, file.plan.rows.size(), file.plan);
+    return problem_with_file(row.problem, {{row.position, row.detail, row.source}}, file);
+  }
+  const auto* report = std::get_if<ipam::ImportReport>(&outcome);
+  ASSERT(report);
+  std::string body;
+  JsonWriter json(body);
+  write_import_report(json, *report, file);
+  return json_response(200, std::move(body));
+}
+
+}  // namespace api

@@ -1,0 +1,29 @@
+// The responses of POST /import: the report, and the problem that lists a file's errors. Pure.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "api/import/import_plan.hpp"
+
+namespace api {
+
+// What the response needs to know about the file.
+struct ImportedFile {
+  std::string_view format;  // empty if it was not detected
+  std::vector<transfer::ColumnUse> columns;
+  std::vector<transfer::ReadError> warnings;
+  transfer::SourceOrder order;
+  ImportPlan plan;
+  ipam::OnConflict on_conflict = ipam::OnConflict::fail;
+  bool is_dry_run = false;
+  std::vector<ImportChange> changes;  // of a dry run, one for each row of the plan
+};
+
+// The first error is the problem's `detail`. REQUIRES: there is an error.
+http::Response problem_with_file(Problem problem, const std::vector<transfer::ReadError>& errors,
+                                 const ImportedFile& file);
+
+http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file);
+
+}  // namespace api

@@ -1,0 +1,31 @@
+// Converts an imported row to the command that creates its object, and validates its strings by the
+// same rules as a request. `ipam import` also uses this to check a file before sending it. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+#include "ipam/model/command.hpp"
+#include "transfer/rows/row.hpp"
+
+namespace api {
+
+// The entry of a report's `ignored` list during a rolling upgrade.
+inline constexpr std::string_view catalog_rows_skipped =
+    "VLAN and label rows, which were skipped because the cluster cannot store them yet; upgrade "
+    "all nodes, then import the file again and skip existing objects";
+
+// All that is wrong with it, each a sentence that names the field; empty: nothing.
+std::vector<std::string> complaints_of(const transfer::Object& object);
+
+// REQUIRES: there are no complaints.
+ipam::CommandBody import_command_of(const transfer::Object& object);
+// What it says beside that.
+ipam::RowTerms import_terms_of(const transfer::Row& row);
+
+// Files name VRFs: a name that looks like an id is one all the same.
+ipam::VrfReference import_vrf_of(const std::string& name);
+
+}  // namespace api

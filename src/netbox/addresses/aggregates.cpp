@@ -1,0 +1,43 @@
+#include "netbox/addresses/aggregates.hpp"
+
+#include "netbox/core/handlers.hpp"
+#include "netbox/core/objects.hpp"
+
+namespace netbox {
+
+bool is_aggregate(const ipam::Network& network, const ipam::NetworkContext& context) {
+  return network.vrf == ipam::vrf_default && network.status() == ipam::NetworkStatus::container &&
+         !context.parent_id;
+}
+
+json::object Display::aggregate(const ipam::StateMachine& state,
+                                const ipam::Network& network) const {
+  const std::string text = ipam::to_string(network.prefix);
+  const ipam::Metadata& metadata = ipam::metadata_of(network);
+  json::object object = head("ipam/aggregates", network.id.value(), text);
+  object["family"] = shown(network.prefix.base.family);
+  object["prefix"] = text;
+  // An import keeps these two in the custom fields.
+  object["rir"] = nullptr;
+  object["date_added"] = nullptr;
+  object["tenant"] = label_in_metadata(state, base_url_, ipam::LabelKind::tenant, metadata);
+  object["description"] = network.description;
+  object["comments"] = network.extras ? network.extras->comments : "";
+  add_labels(state, object, network.tags, metadata);
+  object["created"] = ipam::to_rfc3339(network.created_at);
+  object["last_updated"] = ipam::to_rfc3339(network.updated_at);
+  return selected(std::move(object), "id,url,display,family,prefix,description");
+}
+
+api::Body get_aggregate(const api::Call& call) {
+  auto render = [id = id_of(call), caller = call.caller,
+                 display = Display(call)](const ipam::StateMachine& state) {
+    const ipam::Network* const network = caller.network(state, ipam::NetworkId(id));
+    if (network == nullptr || !is_aggregate(*network, state.context(*network)))
+      return not_found("aggregate", id);
+    return answer(200, display.aggregate(state, *network));
+  };
+  return api::Read{call.consistency, std::move(render)};
+}
+
+}  // namespace netbox

@@ -1,0 +1,193 @@
+#include "netbox/addresses/ranges.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "api/core/render.hpp"
+#include "netbox/core/handlers.hpp"
+#include "netbox/core/item.hpp"
+#include "netbox/core/range_fields.hpp"
+
+namespace netbox {
+namespace {
+
+// NetBox's clients decode `size` as a 32-bit integer.
+constexpr ipam::U128 range_size_max = INT32_MAX;
+
+std::optional<Interface> read_range_end(Item& item, std::string_view field) {
+  const auto text = item.required(field);
+  const auto address = text ? parse_interface(*text) : std::nullopt;
+  if (text && !address)
+    item.form.complain(field, "must be an address such as 10.0.0.5/24, not " + api::quoted(*text));
+  return address;
+}
+
+// Returns the prefix length that the request gives for both ends, if any.
+std::optional<int> length_of_range(Item& item, const std::optional<Interface>& start,
+                                   const std::optional<Interface>& end) {
+  const std::optional<int> first = start ? start->length : std::nullopt;
+  const std::optional<int> last = end ? end->length : std::nullopt;
+  if (first && last && first != last)
+    item.form.complain("end_address", "must have the same prefix length as start_address");
+  return first ? first : last;
+}
+
+void check_range_end(Item& item, const ipam::Network& network, const ipam::Address& first,
+                     const ipam::Address& last) {
+  if (!network.prefix.contains(last) || last < first)
+    item.form.complain("end_address",
+                       fmt::format("must be in the prefix {}, and not before start_address",
+                                   ipam::to_string(network.prefix)));
+}
+
+ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& before,
+                                          const ipam::Network& network, std::optional<int> length) {
+  Form& form = item.form;
+  ipam::MetadataPatch patch = form.custom_fields();
+  const RangeFields had(before);
+  // An empty field must not remove an ordinary custom field of the same name.
+  const auto keep = [&](const std::string& key, const std::string& value, bool was_set) {
+    if (was_set || !value.empty()) item.keep(patch, key, value);
+  };
+  if (const auto status = form.choice("status", range_statuses))
+    keep("status", *status == "active" ? "" : *status, had.status != nullptr);
+  if (const auto is_marked = form.boolean("mark_populated"))
+    keep("mark_populated", *is_marked ? "true" : "", had.is_populated);
+  if (const auto is_marked = form.boolean("mark_utilized"))
+    keep("mark_utilized", *is_marked ? "true" : "", had.is_utilized);
+  if (const auto comments = form.text("comments", ipam::metadata_value_bytes_max))
+    keep("comments", *comments, true);
+  if (length)
+    keep("prefix_length", *length == network.prefix.length ? "" : std::to_string(*length),
+         had.prefix_length.has_value());
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    item.read_label(kind, before.metadata, patch);
+  form.pass_over({"size"});
+  return {.id = before.id,
+          .reason = form.text("description"),
+          .tags = item.tags(before.tags, before.revision),
+          .metadata = std::move(patch)};
+}
+
+void create_range(Item& item) {
+  const auto start = read_range_end(item, "start_address");
+  const auto end = read_range_end(item, "end_address");
+  const ipam::VrfId vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
+  if (!start || !end) return;
+  const ipam::Network* const network = item.state.network_of(start->address, vrf);
+  if (network == nullptr || !item.caller.may_see(vrf))
+    return item.form.complain("start_address",
+                              fmt::format("no prefix in this VRF contains {}: create the prefix "
+                                          "first", ipam::to_string(start->address)));
+  check_range_end(item, *network, start->address, end->address);
+  const ipam::UpdateReservation fields =
+      read_range_fields(item, {}, *network, length_of_range(item, start, end));
+  item.add(ipam::CreateReservation{
+      .network_id = network->id,
+      .first = start->address,
+      .last = end->address,
+      .reason = fields.reason.value_or(""),
+      .tags = fields.tags.value_or(std::vector<std::string>()),
+      .metadata = ipam::patched({}, fields.metadata.value_or(ipam::MetadataPatch()))});
+}
+
+void update_range(Item& item) {
+  const ipam::Reservation* const range = find_range(item.state, item.caller, item.id);
+  if (range == nullptr) {
+    item.refusal = not_found("IP range", item.id);
+    return;
+  }
+  const ipam::Network& network = *item.state.network(range->network_id);
+  const auto start = read_range_end(item, "start_address");
+  const auto end = read_range_end(item, "end_address");
+  const ipam::Address first = start ? start->address : range->first;
+  const ipam::Address last = end ? end->address : range->last;
+  if (!network.prefix.contains(first) || (!end && last < first))
+    item.form.complain("start_address",
+                       fmt::format("must be in the prefix {}, and not after end_address",
+                                   ipam::to_string(network.prefix)));
+  else
+    check_range_end(item, network, first, last);
+  if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
+    item.form.complain("vrf", "cannot be changed: delete this IP range and create a new one");
+  ipam::UpdateReservation command =
+      read_range_fields(item, *range, network, length_of_range(item, start, end));
+  // A PUT repeats both ends, and must also work while an older command version is active.
+  if (first != range->first) command.first = first;
+  if (last != range->last) command.last = last;
+  item.add(std::move(command));
+}
+
+void delete_range(Item& item) { item.add(ipam::DeleteReservation{ipam::ReservationId(item.id)}); }
+
+}  // namespace
+
+const ipam::Reservation* find_range(const ipam::StateMachine& state, const api::Caller& caller,
+                                    std::uint64_t id) {
+  const ipam::Reservation* const range = state.reservation(ipam::ReservationId(id));
+  return range != nullptr && caller.network(state, range->network_id) != nullptr ? range : nullptr;
+}
+
+json::object Display::range(const ipam::StateMachine& state, const ipam::Reservation& range) const {
+  // The network may be gone if this is a replay and the history no longer has it.
+  const ipam::Network* const network = caller_.network(state, range.network_id);
+  return this->range(state, range, network, network ? state.vrf(network->vrf) : nullptr);
+}
+
+json::object Display::range(const ipam::StateMachine& state, const ipam::Reservation& range,
+                            const ipam::Network* network, const ipam::Vrf* vrf) const {
+  const RangeFields fields(range);
+  const int length = fields.prefix_length.value_or(
+      network != nullptr ? network->prefix.length : ipam::bits_of(range.first.family));
+  const std::string first = ipam::to_string(range.first);
+  const std::string last = ipam::to_string(range.last);
+  json::object object =
+      head("ipam/ip-ranges", range.id.value(), fmt::format("{}-{}/{}", first, last, length));
+  object["family"] = shown(range.first.family);
+  object["start_address"] = fmt::format("{}/{}", first, length);
+  object["end_address"] = fmt::format("{}/{}", last, length);
+  object["size"] = static_cast<std::uint64_t>(
+      std::min(range.last.value - range.first.value, range_size_max - 1) + 1);
+  object["vrf"] = nested_vrf(vrf);
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    object[ipam::to_string(kind)] = label_in_metadata(state, base_url_, kind, range.metadata);
+  object["status"] = shown(fields.status != nullptr ? fields.status : &range_statuses[0]);
+  object["mark_populated"] = fields.is_populated;
+  object["mark_utilized"] = fields.is_utilized;
+  object["description"] = range.reason;
+  ipam::Metadata custom = range.metadata;
+  object["comments"] = custom["comments"];
+  custom.erase("comments");
+  if (fields.status != nullptr) custom.erase("status");
+  if (fields.prefix_length) custom.erase("prefix_length");
+  if (fields.is_populated) custom.erase("mark_populated");
+  if (fields.is_utilized) custom.erase("mark_utilized");
+  add_labels(state, object, range.tags, custom);
+  for (const char* name : {"created", "last_updated"})
+    object[name] = ipam::to_rfc3339(range.created_at);
+  return selected(std::move(object),
+                  "id,url,display,family,start_address,end_address,description");
+}
+
+api::Body get_range(const api::Call& call) {
+  auto render = [id = id_of(call), caller = call.caller,
+                 display = Display(call)](const ipam::StateMachine& state) {
+    const ipam::Reservation* const range = find_range(state, caller, id);
+    if (range == nullptr) return not_found("IP range", id);
+    return api::with_entity_tag(answer(200, display.range(state, *range)), range->revision);
+  };
+  return api::Read{call.consistency, std::move(render)};
+}
+
+api::Body create_ranges(const api::Call& call) { return submit(call, create_range); }
+
+api::Body update_ranges(const api::Call& call) {
+  return submit(call, update_range, ipam::UpdateReservation());
+}
+
+api::Body delete_ranges(const api::Call& call) {
+  return submit(call, delete_range, ipam::DeleteReservation());
+}
+
+}  // namespace netbox

@@ -1,0 +1,449 @@
+// Each object in a request body becomes an operation, and several objects form one transaction. The
+// translation reads the address plan, because NetBox names an address without its network. The
+// state machine chooses free addresses and checks that the objects have not changed since.
+#include <fmt/format.h>
+
+#include "api/core/error_wording.hpp"
+#include "api/core/field_parsers.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "api/query/first_outcome.hpp"
+#include "base/ascii.hpp"
+#include "netbox/core/handlers.hpp"
+#include "netbox/core/item.hpp"
+#include "netbox/core/page.hpp"
+#include "netbox/core/past_catalog.hpp"
+
+namespace netbox {
+namespace {
+
+// For results_max objects, which is as many as an array may have.
+constexpr std::size_t objects_bytes_max = 1 << 20;
+// From it on an operation can refer to a carved network, and a parent takes over addresses.
+constexpr ipam::CommandVersion version_of_netbox = 2;
+
+// ---- prefixes ----
+
+std::optional<ipam::Prefix> read_prefix(Item& item) {
+  const auto text = item.required("prefix");
+  if (!text) return std::nullopt;
+  const auto prefix = api::parse_cidr(*text);
+  if (prefix) return *prefix;
+  item.form.complain("prefix", prefix.error());
+  return std::nullopt;
+}
+
+ipam::UpdateNetwork read_prefix_fields(Item& item, const ipam::Network& before) {
+  Form& form = item.form;
+  ipam::UpdateNetwork fields{.id = ipam::NetworkId(item.id)};
+  fields.description = form.text("description");
+  fields.comments = form.text("comments", ipam::comments_bytes_max);
+  fields.tags = item.tags(before.tags, before.revision);
+  fields.status = ipam::parse_network_status(form.choice("status", prefix_statuses).value_or(""));
+  fields.is_pool = form.boolean("is_pool");
+  fields.metadata = form.custom_fields();
+  if (const auto is_marked = form.boolean("mark_utilized"))
+    item.keep(*fields.metadata, "mark_utilized", *is_marked ? "true" : "");
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    item.read_label(kind, ipam::metadata_of(before), *fields.metadata);
+  item.read_site_and_vlan(before, fields);
+  return fields;
+}
+
+void create_prefix(Item& item) {
+  ipam::CreateNetwork command;
+  command.prefix = read_prefix(item).value_or(ipam::Prefix());
+  command.vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
+  const ipam::UpdateNetwork fields = read_prefix_fields(item, {});
+  command.description = fields.description.value_or("");
+  if (fields.tags) command.tags = *fields.tags;
+  ipam::NetworkExtras extras;
+  extras.status = fields.status.value_or(ipam::NetworkStatus::active);
+  extras.is_pool = fields.is_pool.value_or(false);
+  extras.comments = fields.comments.value_or("");
+  extras.metadata = ipam::patched({}, *fields.metadata);
+  command.extras = std::move(extras);
+  command.vlan = fields.vlan;
+  item.add(std::move(command));
+}
+
+void update_prefix(Item& item) {
+  const ipam::Network* const network = item.network();
+  if (network == nullptr) return;
+  ipam::UpdateNetwork command = read_prefix_fields(item, *network);
+  if (const auto prefix = read_prefix(item); prefix != network->prefix) command.prefix = prefix;
+  if (const auto vrf = item.form.vrf(item.state, item.caller); vrf && *vrf != network->vrf)
+    command.vrf = *vrf;
+  item.add(std::move(command));
+}
+
+// Its addresses stay, as they do in NetBox.
+void delete_prefix(Item& item) {
+  item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id), item.version >= version_of_netbox});
+}
+
+// From `least` to the bits of the network's family.
+std::optional<int> read_length(Item& item, const ipam::Prefix& network, int least) {
+  const auto length = item.form.number("prefix_length");
+  if (!length) return std::nullopt;
+  const int most = ipam::bits_of(network.base.family);
+  if (*length >= static_cast<unsigned>(least) && *length <= static_cast<unsigned>(most))
+    return static_cast<int>(*length);
+  item.form.complain("prefix_length", fmt::format("must be from {} to {} for the prefix {}", least,
+                                                  most, ipam::to_string(network)));
+  return std::nullopt;
+}
+
+void take_prefix(Item& item) {
+  const ipam::Network* const parent = item.network();
+  if (parent == nullptr) return;
+  if (item.version < version_of_netbox) item.refusal = api::problem_too_new();
+  item.form.pass_over({"prefix", "vrf", "parent"});
+  const auto length = read_length(item, parent->prefix, 0);
+  if (!length) return item.form.complain("prefix_length", "is required");
+  if (*length <= parent->prefix.length) {
+    item.refusal = api::problem(api::Problem::network_full,
+                                fmt::format("no free /{} in {}: request a longer prefix_length",
+                                            *length, ipam::to_string(parent->prefix)));
+    return;
+  }
+  ipam::UpdateNetwork fields = read_prefix_fields(item, {});
+  // A subnet inherits these keys from its parent, but NetBox's clients expect only what they sent.
+  for (const std::string_view key : {ipam::site_key, ipam::tenant_key})
+    if (ipam::find_value(ipam::metadata_of(*parent), key) != nullptr)
+      fields.metadata->entries.try_emplace(std::string(key));
+  ipam::CarveNetworks carve;
+  carve.parent = parent->id;
+  carve.prefix_length = static_cast<std::uint8_t>(*length);
+  carve.description = fields.description.value_or("");
+  if (fields.tags) carve.tags = *fields.tags;
+  const ipam::Reference carved{.operation = static_cast<std::uint32_t>(item.operations.size())};
+  item.add(std::move(carve));
+  item.operations.push_back({std::move(fields), {carved}});
+}
+
+// ---- addresses ----
+
+std::optional<Interface> read_address(Item& item) {
+  const auto text = item.required("address");
+  const auto address = text ? parse_interface(*text) : std::nullopt;
+  if (text && !address)
+    item.form.complain("address", "must be an address with a prefix length, such as 10.0.0.5/24, "
+                                  "not " + api::quoted(*text));
+  return address;
+}
+
+// Returns true if the name is a hostname with a final dot.
+bool put_dns_name(Form& form, const std::string& name, const ipam::Allocation& before,
+                  ipam::UpdateAllocation& fields) {
+  const std::string old_name = before.extras ? before.extras->name : "";
+  const bool had_wildcard = before.hostname.empty() && is_wildcard_name(old_name);
+  if (is_wildcard_name(name)) {
+    if (!old_name.empty() && !is_wildcard_name(old_name))
+      form.complain("dns_name", "a wildcard would replace the name of this allocation: remove the "
+                                "name with PATCH /api/v1/allocations/ID first");
+    fields.hostname = "";
+    fields.attributes[&ipam::AllocationExtras::name] = name;
+    return false;
+  }
+  form.complain("dns_name", api::check_hostname("dns_name", name));
+  fields.hostname = std::string(api::without_root(name));
+  if (had_wildcard) fields.attributes[&ipam::AllocationExtras::name] = "";
+  return fields.hostname != name;
+}
+
+// `length`: of its mask, where the request gives one.
+ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& before,
+                                           const ipam::Network& network,
+                                           std::optional<int> length) {
+  Form& form = item.form;
+  ipam::UpdateAllocation fields{.id = before.id};
+  fields.description = form.text("description");
+  fields.attributes[&ipam::AllocationExtras::comments] =
+      form.text("comments", ipam::comments_bytes_max);
+  fields.tags = item.tags(before.tags, before.revision);
+  fields.metadata = form.custom_fields();
+  const AddressFields had(before);
+  // What somebody has of their own under such a key is neither taken out nor written over.
+  const auto keep = [&](const std::string& key, const std::string& value, bool was_ours) {
+    const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
+                           !fields.metadata->entries.contains(key);
+    if (!is_theirs) item.keep(*fields.metadata, key, value);
+    else if (!value.empty()) form.complain(key, "cannot be set while the object has a custom field "
+                                                "of the same name: set the custom field to null "
+                                                "first");
+  };
+  if (const auto name = form.text("dns_name")) {
+    const bool has_dot = put_dns_name(form, base::lower_case(*name), before, fields);
+    if (has_dot || had.has_final_dot) keep(final_dot_key, has_dot ? "true" : "", had.has_final_dot);
+  }
+  item.read_label(ipam::LabelKind::tenant, ipam::metadata_of(before), *fields.metadata);
+  if (const auto status = form.choice("status", address_statuses))
+    keep("status", *status == "active" ? "" : *status, had.status != nullptr);
+  if (const auto role = form.choice("role", address_roles))
+    keep("role", *role, had.role != nullptr);
+  if (length)
+    keep("prefix_length", *length == network.prefix.length ? "" : std::to_string(*length),
+         had.prefix_length.has_value());
+  return fields;
+}
+
+void create_address(Item& item) {
+  const auto given = read_address(item);
+  const ipam::VrfId vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
+  if (!given) return;
+  const ipam::Address& ip = given->address;
+  const ipam::Network* const network = item.state.network_of(ip, vrf);
+  if (network == nullptr || !item.caller.may_see(vrf))
+    return item.form.complain("address", fmt::format(
+        "no prefix in this VRF contains {}: create the prefix first", ipam::to_string(ip)));
+  // Who names an address gets it, in a container and in a range too; but a quarantine holds.
+  const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
+  ipam::AllocateOptions options;
+  options.ip = ip;
+  if (item.version >= ipam::command_version_with_address_rules)
+    options.overrides = ipam::overrides_of_records;
+  else
+    options.force = !item.state.quarantine_of(ip, vrf) && !item.state.allocation_of(ip, vrf) &&
+                    (!ipam::hands_out_addresses(network->status()) || ip < usable.first ||
+                     ip > usable.last || item.state.reservation_of(ip, vrf));
+  allocate(item, *network, given->length, std::move(options));
+}
+
+void take_address(Item& item) {
+  const ipam::Network* const network = item.network();
+  if (network == nullptr) return;
+  item.form.pass_over({"address", "vrf", "prefix"});
+  allocate(item, *network, read_length(item, network->prefix, network->prefix.length), {});
+}
+
+void update_address(Item& item) {
+  const auto held = find_address(item.state, item.caller, item.id);
+  if (!held) {
+    item.refusal = not_found("IP address", item.id);
+    return;
+  }
+  const ipam::Network& network = *item.state.network(held->network_id);
+  const auto given = read_address(item);
+  if (given && given->address != held->first)
+    item.form.complain("address", fmt::format("only the mask of {} can change. To use a different "
+                                              "IP address, delete this address and create a new "
+                                              "one",
+                                              ipam::to_string(held->first)));
+  if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
+    item.form.complain("vrf", fmt::format("must be the VRF of the parent prefix {}, or be left out",
+                                          ipam::to_string(network.prefix)));
+  item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
+}
+
+// Of one that is gone the state machine tells, which knows whether this request was made before.
+void delete_address(Item& item) {
+  const auto held = item.state.allocation(ipam::AllocationId(item.id));
+  if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
+    item.refusal = not_found("IP address", item.id);
+  item.add(ipam::Release{ipam::AllocationId(item.id)});
+}
+
+// ---- the request ----
+
+// Of what NetBox answers with 400 and a field; empty for the rest.
+std::string_view field_of(ipam::ErrorCode code) {
+  switch (code) {
+    case ipam::ErrorCode::network_exists: return "prefix";
+    case ipam::ErrorCode::address_in_use:
+    case ipam::ErrorCode::address_not_usable:
+    case ipam::ErrorCode::address_in_quarantine: return "address";
+    case ipam::ErrorCode::reservation_overlaps: return "start_address";
+    case ipam::ErrorCode::vrf_not_found: return "vrf";
+    case ipam::ErrorCode::vrf_exists: return "name";
+    default: return {};
+  }
+}
+
+class Submission {
+ public:
+  Submission(const api::Call& call, Translate* translate)
+      : translate_(translate), method_(call.request.method), caller_(call.caller), display_(call) {
+    if (!call.id.empty()) id_ = id_of(call);
+  }
+
+  // Returns the response if the body is invalid or there is nothing to do.
+  std::optional<http::Response> read(const http::Request& request) {
+    json::value body = json::object();
+    if (!request.body.empty() && !(id_ && method_ == http::Method::delete_)) {
+      auto parsed = api::read_json_body(request, objects_bytes_max);
+      if (!parsed) return parsed.error();
+      body = *std::move(parsed);
+    }
+    is_array_ = body.is_array();
+    if (is_array_) objects_ = std::move(body.get_array());
+    else objects_.push_back(std::move(body));
+    const auto must_be = [](std::string_view what) {
+      return api::problem(api::Problem::invalid_json, fmt::format("the body must be {}", what));
+    };
+    if (method_ != http::Method::post && is_array_ == id_.has_value())
+      return must_be(id_ ? "one object" : "an array of objects, each with its id");
+    if (objects_.size() > results_max)
+      return must_be(fmt::format("an array of at most {} objects", results_max));
+    if (objects_.empty())
+      return method_ == http::Method::delete_ ? api::no_content() : answer(status(), objects_);
+    for (const json::value& object : objects_)
+      if (!object.is_object()) return must_be("an object, or an array of objects");
+    return std::nullopt;
+  }
+
+  std::optional<http::Response> prepare(const ipam::StateMachine& state,
+                                        ipam::CommandVersion version, ipam::Command& command) {
+    state_ = &state;
+    display_.use_catalog_of(state);
+    std::vector<ipam::Operation> operations;
+    for (std::size_t i = 0; i < objects_.size(); ++i) {
+      Form form(std::move(objects_[i].get_object()));
+      const auto id = id_ ? id_ : form.number("id");
+      if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
+      Item item{state, version, caller_, operations, std::move(form), id.value_or(0),
+                method_ == http::Method::patch};
+      translate_(item);
+      if (item.refusal) return item.refusal;
+      if (method_ == http::Method::delete_) continue;
+      if (const auto error = item.form.error()) return refused(i, *error);
+      if (version >= ipam::command_version_with_vlans || objects_.size() == 1)
+        operations.back().if_revision = item.if_revision;
+    }
+    if (operations.size() != 1) {
+      command.body = ipam::Transaction{std::move(operations)};
+      return std::nullopt;
+    }
+    ipam::Operation& only = operations.front();
+    command.body = std::move(only.body);
+    has_if_match_ = command.precondition.has_value();
+    if (only.if_revision && !has_if_match_)
+      command.precondition = ipam::Precondition{{*only.if_revision}};
+    return std::nullopt;
+  }
+
+  void use_catalog_of(const ipam::StateMachine& records) { display_.use_catalog_of(records); }
+
+  http::Response render(const ipam::Outcome& outcome) const { return render(*state_, outcome); }
+
+  http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
+    if (const auto* error = std::get_if<ipam::Error>(&outcome)) return refused(*error);
+    if (method_ == http::Method::delete_) return api::no_content();
+    const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
+    json::array all;
+    ipam::Revision revision;
+    // A carved network is shown by the update that follows it.
+    for (const ipam::Outcome& one :
+         several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
+      if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
+        all.push_back(display_.prefix(plan, *network));
+        revision = network->revision;
+      } else if (const auto* allocation = std::get_if<ipam::Allocation>(&one)) {
+        all.push_back(display_.address(plan, *allocation));
+        revision = allocation->revision;
+      } else if (const auto* range = std::get_if<ipam::Reservation>(&one)) {
+        all.push_back(display_.range(plan, *range));
+        revision = range->revision;
+      } else if (const auto* vrf = std::get_if<ipam::VrfView>(&one)) {
+        all.push_back(display_.vrf(plan, *vrf));
+        revision = vrf->revision;
+      }
+    }
+    if (is_array_ || all.empty()) return answer(status(), std::move(all));
+    return api::with_entity_tag(answer(status(), all.front()), revision);
+  }
+
+ private:
+  int status() const { return method_ == http::Method::post ? 201 : 200; }
+
+  http::Response refused(const ipam::Error& error) const {
+    if (error.code == ipam::ErrorCode::precondition_failed && !has_if_match_)
+      return answer(409, json::object{{"detail", "another request changed the object at the same "
+                                                 "time, so nothing was changed: try again"}});
+    if (error.code == ipam::ErrorCode::address_in_use && method_ == http::Method::post && id_)
+      return answer(409, json::object{{"detail", "other requests took the available addresses at "
+                                                 "the same time, so none was allocated: try again, "
+                                                 "with a new Idempotency-Key if you sent one"}});
+    std::string detail = api::detail_for_users(error);
+    if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
+    if (const std::string_view field = field_of(error.code); !field.empty())
+      return refused(error.operation.value_or(0), {std::string(field), detail});
+    const bool is_gone = error.code == ipam::ErrorCode::already_released;
+    return api::problem(is_gone ? api::Problem::not_found : api::problem_of(error.code), detail);
+  }
+
+  http::Response refused(std::size_t index, const FieldError& error) const {
+    return field_refusal(error, is_array_, index, objects_.size());
+  }
+
+  Translate* const translate_;
+  const http::Method method_;
+  const api::Caller caller_;
+  Display display_;
+  std::optional<std::uint64_t> id_;  // of the path
+  json::array objects_;
+  bool is_array_ = false;
+  bool has_if_match_ = false;
+  const ipam::StateMachine* state_ = nullptr;  // from prepare() on
+};
+
+}  // namespace
+
+void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
+              ipam::AllocateOptions options) {
+  const ipam::UpdateAllocation fields = read_address_fields(item, {}, network, length);
+  ipam::Allocate command;
+  command.network = network.id;
+  command.hostname = fields.hostname.value_or("");
+  command.description = fields.description.value_or("");
+  if (fields.tags) command.tags = *fields.tags;
+  options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
+  options.name = fields.attributes[&ipam::AllocationExtras::name].value_or("");
+  options.metadata = ipam::patched({}, *fields.metadata);
+  command.options = std::move(options);
+  item.add(std::move(command));
+}
+
+api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody target) {
+  const auto submission = std::make_shared<Submission>(call, translate);
+  if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
+  api::Write write;
+  if (!call.id.empty()) write.command.body = std::move(target);
+  write.prepare = [submission](const ipam::StateMachine& state, ipam::CommandVersion version,
+                               ipam::Command& command) {
+    return submission->prepare(state, version, command);
+  };
+  write.render = [submission](const ipam::Outcome& outcome) { return submission->render(outcome); };
+  if (call.request.method == http::Method::delete_) return write;  // Its response has no body.
+  api::replay_with_plan(write, api::PlanMoment::after,
+                        [submission](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
+                          return submission->render(plan, outcome);
+                        });
+  replay_with_catalog(write, [submission](const ipam::StateMachine& records) {
+    submission->use_catalog_of(records);
+  });
+  return write;
+}
+
+api::Body create_prefixes(const api::Call& call) { return submit(call, create_prefix); }
+api::Body take_available_prefixes(const api::Call& call) { return submit(call, take_prefix); }
+api::Body create_addresses(const api::Call& call) { return submit(call, create_address); }
+api::Body take_available_ips(const api::Call& call) { return submit(call, take_address); }
+
+api::Body update_prefixes(const api::Call& call) {
+  return submit(call, update_prefix, ipam::UpdateNetwork());
+}
+
+api::Body delete_prefixes(const api::Call& call) {
+  return submit(call, delete_prefix, ipam::DeleteNetwork());
+}
+
+api::Body update_addresses(const api::Call& call) {
+  return submit(call, update_address, ipam::UpdateAllocation());
+}
+
+api::Body delete_addresses(const api::Call& call) {
+  return submit(call, delete_address, ipam::Release());
+}
+
+}  // namespace netbox

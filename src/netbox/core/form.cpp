@@ -1,0 +1,252 @@
+#include "netbox/core/form.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "api/core/render.hpp"
+
+namespace netbox {
+namespace {
+
+bool is_empty(const json::value& value) {
+  return value.is_null() || (value.is_string() && value.get_string().empty()) ||
+         (value.is_array() && value.get_array().empty());
+}
+
+// nullptr where the value is no object, or says nothing under this name.
+const json::value* member(const json::value& value, std::string_view name) {
+  const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
+  return found != nullptr && !is_empty(*found) ? found : nullptr;
+}
+
+std::string text_of(const json::value& value) {
+  if (value.is_string()) return std::string(value.get_string());
+  return value.is_double() ? fmt::format("{}", value.get_double()) : json::serialize(value);
+}
+
+// Templates make texts of numbers.
+std::optional<std::uint64_t> number_of(const json::value& value) {
+  return api::parse_whole_number(text_of(value));
+}
+
+// Clients also send null as an object whose members are all null.
+bool is_null_reference(const json::value& value) {
+  if (!value.is_object()) return is_empty(value);
+  return std::ranges::all_of(value.get_object(),
+                             [](const auto& field) { return is_empty(field.value()); });
+}
+
+// Returns the reference itself, or the `id` of an object, which may be nullptr.
+const json::value* id_in_reference(const json::value& value) {
+  return value.is_object() ? member(value, "id") : &value;
+}
+
+std::optional<ipam::Label> referenced_label(const json::value& value, ipam::LabelKind kind,
+                                            const ipam::StateMachine& state,
+                                            const api::Caller& caller) {
+  if (const json::value* id = id_in_reference(value))
+    return find_label(state, caller, kind, number_of(*id).value_or(0));
+  if (const json::value* name = member(value, "name"))
+    return find_label(state, caller, kind, text_of(*name));
+  const json::value* const slug = member(value, "slug");
+  return slug != nullptr ? find_label_by_slug(state, caller, kind, text_of(*slug)) : std::nullopt;
+}
+
+// Returns an empty string if the element of `tags` is an unknown id.
+std::string name_of_tag(const json::value& tag, const ipam::StateMachine& state,
+                        const api::Caller& caller) {
+  if (tag.is_string()) {
+    // A client that looked up a tag before it was stored sends the slug in place of the id.
+    const std::string text = text_of(tag);
+    if (find_label(state, caller, ipam::LabelKind::tag, text)) return text;
+    const auto label = find_label_by_slug(state, caller, ipam::LabelKind::tag, text);
+    return label ? label->name : text;
+  }
+  if (const json::value* name = member(tag, "name")) return text_of(*name);
+  if (const auto label = referenced_label(tag, ipam::LabelKind::tag, state, caller))
+    return label->name;
+  if (const json::value* slug = member(tag, "slug")) return text_of(*slug);
+  const json::value* const id = member(tag, "id");
+  return id != nullptr && id->is_string() ? text_of(*id) : "";
+}
+
+}  // namespace
+
+bool Form::has_value(std::string_view name) const {
+  const json::value* const found = object_.if_contains(name);
+  return found != nullptr && !is_empty(*found);
+}
+
+std::optional<json::value> Form::take(std::string_view name) {
+  json::value* const found = object_.if_contains(name);
+  if (found == nullptr) return std::nullopt;
+  std::optional<json::value> value(std::move(*found));
+  object_.erase(name);
+  return value;
+}
+
+std::optional<std::string> Form::text(std::string_view name, std::size_t bytes_max) {
+  const auto value = take(name);
+  if (!value) return std::nullopt;
+  if (value->is_structured() || value->is_bool()) complain(name, "must be a string");
+  std::string given = value->is_null() ? "" : text_of(*value);
+  std::erase(given, '\r');
+  given.erase(given.find_last_not_of(" \t\n") + 1);
+  given.erase(0, given.find_first_not_of(" \t\n"));
+  complain(name, api::check_text(name, given, bytes_max));
+  return given;
+}
+
+std::optional<std::string> Form::choice(std::string_view name, Choices choices) {
+  const auto value = take(name);
+  if (!value) return std::nullopt;
+  if (is_empty(*value)) return "";
+  const json::value* const as_shown = member(*value, "value");
+  const std::string given = text_of(as_shown ? *as_shown : *value);
+  if (const Choice* found = find_choice(choices, given)) return std::string(found->value);
+  complain(name, fmt::format("{}, not {}", must_be_one_of(choices), api::quoted(given)));
+  return std::nullopt;
+}
+
+std::optional<bool> Form::boolean(std::string_view name) {
+  const auto value = take(name);
+  if (value && value->is_bool()) return value->get_bool();
+  if (value && !value->is_null()) complain(name, "must be true or false");
+  return std::nullopt;
+}
+
+std::optional<std::uint64_t> Form::number(std::string_view name) {
+  const auto value = take(name);
+  if (!value || value->is_null()) return std::nullopt;
+  const auto given = number_of(*value);
+  if (!given) complain(name, "must be a whole number, not " + api::quoted(text_of(*value)));
+  return given;
+}
+
+std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api::Caller& caller) {
+  const auto value = take("vrf");
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return ipam::vrf_default;
+  const json::value* const id = id_in_reference(*value);
+  const json::value* const name = member(*value, "name");
+  const ipam::Vrf* const found = id     ? state.vrf(ipam::VrfId(number_of(*id).value_or(0)))
+                                 : name ? state.vrf(text_of(*name))
+                                        : nullptr;
+  if (found != nullptr && caller.may_see(found->id)) return found->id;
+  complain("vrf", fmt::format("no VRF matches {}: give null, an id, or an object with id or name",
+                              api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<std::string> Form::label(std::string_view field, ipam::LabelKind kind,
+                                       const ipam::StateMachine& state, const api::Caller& caller) {
+  const auto value = take(field);
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return "";
+  if (const auto found = referenced_label(*value, kind, state, caller)) return found->name;
+  complain(field, fmt::format("no {} matches {}: give null, an id, or an object with id, name or "
+                              "slug", ipam::noun_of(kind), api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<const ipam::Vlan*> Form::vlan(const ipam::StateMachine& state,
+                                            const api::Caller& caller) {
+  const auto value = take("vlan");
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return nullptr;
+  if (const json::value* id = id_in_reference(*value))
+    if (const ipam::Vlan* found = find_vlan(state, caller, number_of(*id).value_or(0)))
+      return found;
+  complain("vlan", fmt::format("no VLAN has the id {}. To find the id of a VID, use GET "
+                               "/api/ipam/vlans/?vid=VID", api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
+std::optional<std::vector<std::string>> Form::tags(const ipam::StateMachine& state,
+                                                   const api::Caller& caller,
+                                                   std::string_view field) {
+  const auto value = take(field);
+  if (!value || value->is_null()) return std::nullopt;
+  if (!value->is_array() || value->get_array().size() > ipam::tags_max) {
+    complain(field, fmt::format("must be an array of at most {} tags", ipam::tags_max));
+    return std::nullopt;
+  }
+  std::vector<std::string> all;
+  for (const json::value& tag : value->get_array()) {
+    std::string name = name_of_tag(tag, state, caller);
+    if (name.empty())
+      complain(field, fmt::format("no existing tag matches {}. To create a tag, give its name, "
+                                  R"(such as {{"name": "web"}})",
+                                  api::quoted(text_of(tag))));
+    complain(field, api::check_tag("a tag", name));
+    if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(std::move(name));
+  }
+  return all;
+}
+
+ipam::MetadataPatch Form::custom_fields() {
+  constexpr std::string_view name = "custom_fields";
+  const auto value = take(name);
+  ipam::MetadataPatch patch;
+  if (!value || is_empty(*value)) return patch;
+  if (!value->is_object() || value->get_object().size() > ipam::metadata_entries_max) {
+    complain(name,
+             fmt::format("must be an object of at most {} fields", ipam::metadata_entries_max));
+    return patch;
+  }
+  for (const auto& field : value->get_object()) {
+    const std::string key(field.key());
+    complain(name, api::check_text("the name of a field", key, ipam::metadata_key_bytes_max));
+    complain(name, api::check_tag("the name of a field", key));
+    if (field.value().is_structured())
+      complain(name, api::quoted(key) + " must be a string, a number, a boolean or null");
+    std::optional<std::string>& entry = patch.entries[key];
+    if (field.value().is_null()) continue;
+    entry = text_of(field.value());
+    complain(name, api::check_text(api::quoted(key), *entry, ipam::metadata_value_bytes_max));
+  }
+  return patch;
+}
+
+void Form::pass_over(std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) object_.erase(name);
+}
+
+void Form::complain(std::string_view name, const api::Complaint& complaint) {
+  if (complaint && !error_)
+    error_ = {std::string(name.substr(0, api::quoted_bytes_max)), *complaint};
+}
+
+std::optional<FieldError> Form::error() {
+  // What only the server says comes back with an object that was read.
+  pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
+             "_depth"});
+  for (const auto& field : object_)
+    if (!is_empty(field.value()))
+      complain(field.key(), "this server has no such field, and its value would be lost: omit the "
+                            "field, or put it into custom_fields");
+  return error_;
+}
+
+http::Response field_refusal(const FieldError& error, bool is_array, std::size_t index,
+                             std::size_t count) {
+  std::string body;
+  api::JsonWriter out(body);
+  if (is_array) out.begin_array();
+  for (std::size_t i = 0; i < count; ++i) {
+    out.begin_object();
+    if (i == index) {
+      out.text_key(error.field);
+      out.begin_array();
+      out.text(error.detail);
+      out.end_array();
+    }
+    out.end_object();
+  }
+  if (is_array) out.end_array();
+  return api::json_response(400, std::move(body));
+}
+
+}  // namespace netbox

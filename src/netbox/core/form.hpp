@@ -1,0 +1,59 @@
+// Reads one object sent by a NetBox client. Each getter consumes its field and returns nothing if
+// the field is absent. The first error is recorded. Pure.
+#pragma once
+
+#include <initializer_list>
+
+#include "netbox/core/objects.hpp"
+#include "netbox/core/references.hpp"
+
+namespace netbox {
+
+struct FieldError {
+  std::string field;
+  std::string detail;
+};
+
+// Returns 400 with {"field": ["…"]}. For an array of `count` objects, the body is an array that has
+// this at `index` and empty objects elsewhere.
+http::Response field_refusal(const FieldError& error, bool is_array, std::size_t index,
+                             std::size_t count);
+
+class Form {
+ public:
+  explicit Form(json::object object) : object_(std::move(object)) {}
+
+  // Without blanks around it; null is empty.
+  std::optional<std::string> text(std::string_view name,
+                                  std::size_t bytes_max = ipam::description_bytes_max);
+  std::optional<std::string> choice(std::string_view name, Choices choices);  // or empty
+  std::optional<bool> boolean(std::string_view name);
+  std::optional<std::uint64_t> number(std::string_view name);
+  std::optional<ipam::VrfId> vrf(const ipam::StateMachine& state, const api::Caller& caller);
+  // Returns the name of the label that the field refers to by its id, or by an object with `id`,
+  // `name` or `slug`. The name is empty for null.
+  std::optional<std::string> label(std::string_view field, ipam::LabelKind kind,
+                                   const ipam::StateMachine& state, const api::Caller& caller);
+  // Reads the field `vlan`. The pointer is nullptr for null.
+  std::optional<const ipam::Vlan*> vlan(const ipam::StateMachine& state, const api::Caller& caller);
+  // Returns the names of the tags. A name or slug that no tag has yet creates a tag.
+  std::optional<std::vector<std::string>> tags(const ipam::StateMachine& state,
+                                               const api::Caller& caller,
+                                               std::string_view field = "tags");
+  // Returns true if the field has a value other than null, "" or []. It does not consume the field.
+  bool has_value(std::string_view name) const;
+  ipam::MetadataPatch custom_fields();
+  void pass_over(std::initializer_list<std::string_view> names);
+
+  void complain(std::string_view name, const api::Complaint& complaint);
+  // At the end: what says something and was not taken would be lost, and is an error too.
+  std::optional<FieldError> error();
+
+ private:
+  std::optional<json::value> take(std::string_view name);
+
+  json::object object_;
+  std::optional<FieldError> error_;
+};
+
+}  // namespace netbox

@@ -1,0 +1,282 @@
+#include "netbox/core/objects.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+
+#include "api/core/forwarded.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+#include "base/ascii.hpp"
+#include "netbox/core/references.hpp"
+
+namespace netbox {
+namespace {
+
+std::optional<int> parse_length(std::string_view text, ipam::Family family) {
+  const auto length = api::parse_whole_number(text);
+  if (!length || *length > static_cast<unsigned>(ipam::bits_of(family))) return std::nullopt;
+  return static_cast<int>(*length);
+}
+
+}  // namespace
+
+json::value shown(const Choice* choice) {
+  if (choice == nullptr) return nullptr;
+  return json::object{{"value", choice->value}, {"label", choice->label}};
+}
+
+json::object shown(ipam::Family family) {
+  return {{"value", static_cast<int>(family)},
+          {"label", family == ipam::Family::ipv4 ? "IPv4" : "IPv6"}};
+}
+
+json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
+                              ipam::LabelKind kind, const ipam::Metadata& metadata) {
+  const std::string* const name = ipam::find_value(metadata, ipam::to_string(kind));
+  return name != nullptr ? nested_label(state, base_url, kind, *name) : json::value();
+}
+
+const Choice* find_choice(Choices choices, std::string_view value) {
+  for (const Choice& choice : choices)
+    if (base::equal_ignoring_case(choice.value, value)) return &choice;
+  return nullptr;
+}
+
+std::string must_be_one_of(Choices choices) {
+  std::string text;
+  for (const Choice& choice : choices)
+    text.append(text.empty() ? "must be one of " : ", ").append(choice.value);
+  return text;
+}
+
+ipam::Prefix Interface::network() const {
+  ipam::Prefix prefix{address, length.value_or(host().length)};
+  prefix.base.value &= prefix.mask();
+  return prefix;
+}
+
+std::optional<Interface> parse_interface(std::string_view text) {
+  const std::size_t slash = text.find('/');
+  const auto address = ipam::parse_address(text.substr(0, slash));
+  if (!address) return std::nullopt;
+  if (slash == std::string_view::npos) return Interface{*address, std::nullopt};
+  const auto length = parse_length(text.substr(slash + 1), address->family);
+  return length ? std::optional(Interface{*address, length}) : std::nullopt;
+}
+
+AddressFields::AddressFields(const ipam::Allocation& allocation) {
+  if (!allocation.extras) return;
+  for (const auto& [key, value] : allocation.extras->metadata) {
+    if (key == "status") status = find_choice(address_statuses, value);
+    if (key == "role") role = find_choice(address_roles, value);
+    if (key == "prefix_length") prefix_length = parse_length(value, allocation.first.family);
+    if (key == final_dot_key) has_final_dot = value == "true";
+  }
+}
+
+bool is_wildcard_name(std::string_view name) {
+  return (name == "*" || name.starts_with("*.")) && name.size() <= ipam::hostname_bytes_max &&
+         !api::check_hostname("dns_name", name.substr(1));
+}
+
+std::string dns_name_of(const ipam::Allocation& allocation) {
+  if (!allocation.hostname.empty())
+    return base::lower_case(allocation.hostname) +
+           (AddressFields(allocation).has_final_dot ? "." : "");
+  if (!allocation.extras || !is_wildcard_name(allocation.extras->name)) return "";
+  return base::lower_case(allocation.extras->name);
+}
+
+std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
+                                             const api::Caller& caller, std::uint64_t id) {
+  auto found = state.allocation(ipam::AllocationId(id));
+  if (!found || found->first != found->last || !caller.network(state, found->network_id))
+    return std::nullopt;
+  return found;
+}
+
+Display::Display(const api::Call& call)
+    : caller_(call.caller),
+      base_url_(api::base_url(call.request)),
+      fields_(call.query.text("fields").value_or("")) {
+  if (const auto omit = call.query.text("omit")) omitted_ = fmt::format(",{},", *omit);
+  const std::string brief = base::lower_case(call.query.text("brief").value_or(""));
+  is_brief_ = !brief.empty() && brief != "0" && brief != "false";
+}
+
+json::object Display::prefix(const ipam::StateMachine& state, const ipam::Network& network) const {
+  return prefix(state, network, state.vrf(network.vrf));
+}
+
+json::object Display::prefix(const ipam::PinnedView& plan, const ipam::Network& network) const {
+  return prefix(plan.current(), network, plan.vrf(network.vrf));
+}
+
+json::object Display::prefix(const ipam::StateMachine& state, const ipam::Network& network,
+                             const ipam::Vrf* vrf) const {
+  const std::string text = ipam::to_string(network.prefix);
+  ipam::NetworkExtras extras = network.extras.value_or_default();
+  json::object object = head("ipam/prefixes", network.id.value(), text);
+  object["family"] = shown(network.prefix.base.family);
+  object["prefix"] = text;
+  object["vrf"] = nested_vrf(vrf);
+  const ipam::StateMachine& records = with_catalog(state);
+  add_site_and_vlan(records, object, network);
+  for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
+    object[ipam::to_string(kind)] = label_in_metadata(records, base_url_, kind, extras.metadata);
+  object["status"] = shown(find_choice(prefix_statuses, ipam::to_string(extras.status)));
+  object["is_pool"] = extras.is_pool;
+  const auto mark = extras.metadata.find("mark_utilized");
+  const bool is_marked = mark != extras.metadata.end() && mark->second == "true";
+  if (is_marked) extras.metadata.erase(mark);
+  object["mark_utilized"] = is_marked;
+  object["description"] = network.description;
+  object["comments"] = extras.comments;
+  add_labels(state, object, network.tags, extras.metadata);
+  object["created"] = ipam::to_rfc3339(network.created_at);
+  object["last_updated"] = ipam::to_rfc3339(network.updated_at);
+  std::size_t children = state.network_count_within(network.vrf, network.prefix);
+  std::size_t depth = 0;
+  state.for_each_network_containing(network.vrf, network.prefix, [&](const ipam::Network& other) {
+    if (other.prefix == network.prefix) --children;
+    else ++depth;
+  });
+  object["children"] = children;
+  object["_depth"] = depth;
+  return selected(std::move(object), "id,url,display,family,prefix,description,_depth");
+}
+
+json::object Display::address(const ipam::StateMachine& state,
+                              const ipam::Allocation& allocation) const {
+  // The network may be gone if this is a replay and the history no longer has it.
+  const ipam::Network* const network = caller_.network(state, allocation.network_id);
+  return address(state, allocation, network, network ? state.vrf(network->vrf) : nullptr);
+}
+
+json::object Display::address(const ipam::PinnedView& plan,
+                              const ipam::Allocation& allocation) const {
+  const ipam::Network* const network = plan.network(allocation.network_id);
+  return address(plan.current(), allocation, network, plan.vrf(network->vrf));
+}
+
+json::object Display::address(const ipam::StateMachine& state, const ipam::Allocation& allocation,
+                              const ipam::Network* network, const ipam::Vrf* vrf) const {
+  const AddressFields fields(allocation);
+  const int length = network ? network->prefix.length : ipam::bits_of(allocation.first.family);
+  const std::string text = fmt::format("{}/{}", ipam::to_string(allocation.first),
+                                       fields.prefix_length.value_or(length));
+  ipam::AllocationExtras extras = allocation.extras.value_or_default();
+  if (fields.status) extras.metadata.erase("status");
+  if (fields.role) extras.metadata.erase("role");
+  if (fields.prefix_length) extras.metadata.erase("prefix_length");
+  if (fields.has_final_dot) extras.metadata.erase(final_dot_key);
+  json::object object = head("ipam/ip-addresses", allocation.id.value(), text);
+  object["family"] = shown(allocation.first.family);
+  object["address"] = text;
+  object["vrf"] = nested_vrf(vrf);
+  object["status"] = shown(fields.status ? fields.status : &address_statuses[0]);
+  object["role"] = shown(fields.role);
+  object["tenant"] =
+      label_in_metadata(with_catalog(state), base_url_, ipam::LabelKind::tenant, extras.metadata);
+  for (const char* name :
+       {"assigned_object_type", "assigned_object_id", "assigned_object", "nat_inside"})
+    object[name] = nullptr;
+  object["nat_outside"] = json::array();
+  object["dns_name"] = dns_name_of(allocation);
+  object["description"] = allocation.description;
+  object["comments"] = extras.comments;
+  add_labels(state, object, allocation.tags, extras.metadata);
+  for (const char* name : {"created", "last_updated"})
+    object[name] = ipam::to_rfc3339(allocation.allocated_at);
+  return selected(std::move(object), "id,url,display,family,address,description");
+}
+
+json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const {
+  json::object object = nested_vrf(&vrf).as_object();
+  object["tenant"] = nullptr;
+  object["enforce_unique"] = true;
+  object["comments"] = "";
+  for (const char* name : {"import_targets", "export_targets"}) object[name] = json::array();
+  add_labels(state, object, {}, {});
+  object["created"] = ipam::to_rfc3339(vrf.created_at);
+  object["last_updated"] = ipam::to_rfc3339(vrf.updated_at);
+  object["prefix_count"] = state.network_count_in(vrf.id);
+  return selected(std::move(object), "id,url,display,name,rd,description,prefix_count");
+}
+
+json::value Display::nested_vrf(const ipam::StateMachine& state, ipam::VrfId id) const {
+  return nested_vrf(state.vrf(id));
+}
+
+json::value Display::nested_vrf(const ipam::Vrf* vrf) const {
+  if (vrf == nullptr || vrf->id == ipam::vrf_default) return nullptr;
+  json::object object = head("ipam/vrfs", vrf->id.value(), vrf->name);
+  object["name"] = vrf->name;
+  object["rd"] = nullptr;
+  object["description"] = vrf->description;
+  return object;
+}
+
+json::object Display::head(std::string_view path, std::uint64_t id,
+                           std::string_view display) const {
+  return {{"id", id}, {"url", fmt::format("{}/api/{}/{}/", base_url_, path, id)},
+          {"display", display}};
+}
+
+void Display::add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
+                                const ipam::Network& network) const {
+  const ipam::Metadata& metadata = ipam::metadata_of(network);
+  const json::value site = label_in_metadata(state, base_url_, ipam::LabelKind::site, metadata);
+  object["scope_type"] = site.is_null() ? json::value() : json::value("dcim.site");
+  object["scope_id"] = site.is_null() ? json::value() : site.at("id");
+  object["scope"] = site;
+  object["site"] = site;  // Clients for NetBox 4.1 and earlier use this field.
+  const ipam::Vlan* const vlan = state.catalog().vlan_of(network);
+  if (vlan == nullptr || !vlan->is_implicit || !caller_.is_limited()) {
+    object["vlan"] = nested_vlan(base_url_, vlan);
+    return;
+  }
+  // The stored name of an implicit VLAN may come from a network in another VRF.
+  ipam::Vlan own = *vlan;
+  const std::string* const name = ipam::find_value(metadata, ipam::vlan_name_key);
+  own.name = name != nullptr ? *name : "";
+  object["vlan"] = nested_vlan(base_url_, &own);
+}
+
+void Display::add_labels(const ipam::StateMachine& state, json::object& object,
+                         const std::vector<std::string>& tags,
+                         const ipam::Metadata& metadata) const {
+  json::array& list = object["tags"].emplace_array();
+  for (const std::string& name : tags)
+    list.push_back(nested_label(with_catalog(state), base_url_, ipam::LabelKind::tag, name));
+  json::object& custom = object["custom_fields"].emplace_object();
+  for (const auto& [key, value] : metadata) custom[key] = value;
+}
+
+json::object Display::selected(json::object object, std::string_view brief) const {
+  std::string_view names = fields_.empty() && is_brief_ ? brief : std::string_view(fields_);
+  if (names.empty() && omitted_.empty()) return object;
+  json::object some;
+  if (names.empty())
+    for (auto& field : object)
+      if (omitted_.find(fmt::format(",{},", std::string_view(field.key()))) == std::string::npos)
+        some[field.key()] = std::move(field.value());
+  while (!names.empty()) {
+    const std::string_view name = names.substr(0, names.find(','));
+    names.remove_prefix(std::min(names.size(), name.size() + 1));
+    if (json::value* value = object.if_contains(name); value && !some.contains(name))
+      some[name] = std::move(*value);
+  }
+  return some;
+}
+
+http::Response answer(int status, const json::value& body) {
+  return api::json_response(status, json::serialize(body));
+}
+
+http::Response not_found(std::string_view kind, std::uint64_t id) {
+  return api::problem(api::Problem::not_found, fmt::format("no {} has the id {}", kind, id));
+}
+
+}  // namespace netbox

@@ -1,0 +1,77 @@
+// One page of a NetBox list. Paging by `offset` counts all matches, and paging by `start` (an id)
+// does not. A page shows one revision. Pure.
+#pragma once
+
+#include "api/core/json_writer.hpp"
+#include "api/query/pinned_reader.hpp"
+#include "netbox/core/objects.hpp"
+
+namespace netbox {
+
+// As NetBox has them.
+inline constexpr std::uint64_t results_default = 50;
+inline constexpr std::uint64_t results_max = 1000;
+// A page that grows beyond this size is streamed, with its count and links after the results.
+inline constexpr std::size_t results_bytes_max = 2 << 20;
+
+// Whether the parameter selects a page or its form, as opposed to being a filter.
+bool is_page_parameter(std::string_view name);
+
+// 0, and what is more than the most, are the most. The error is the answer.
+base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
+                                                       std::uint64_t otherwise);
+
+class Page {
+ public:
+  static base::Result<Page, http::Response> read(const api::Call& call);
+
+  const std::optional<std::uint64_t>& start() const { return start_; }
+  std::uint64_t offset() const { return offset_; }
+  std::uint64_t count() const { return count_; }  // of the objects so far
+  // Skips to the object with this index in a list whose length is known.
+  void resume(std::uint64_t index, std::uint64_t length);
+  // For each object of the list, in its order. True: it is on this page, add() it.
+  bool counts(std::uint64_t id);
+  std::size_t add(const json::object& object);  // gives its bytes
+  // Nothing that follows would change it.
+  bool is_whole() const { return next_start_ || (length_ && count_ >= offset_ + limit_); }
+  http::Response response() const;
+
+  // A large page is sent with take_piece() instead of response().
+  bool is_streamed() const { return has_sent_ || results_.size() > results_bytes_max; }
+  api::ListReader::Step take_piece(bool is_last);
+
+ private:
+  void write_links(api::JsonWriter& out) const;
+
+  std::string link_;  // to other pages, but for the number at its end
+  std::uint64_t limit_ = 0;
+  std::uint64_t offset_ = 0;
+  std::optional<std::uint64_t> start_;
+  std::optional<std::uint64_t> next_start_;
+  std::uint64_t count_ = 0;
+  std::optional<std::uint64_t> length_;
+  std::string results_;  // those that have not been sent
+  bool has_results_ = false;
+  bool has_sent_ = false;
+};
+
+// A reader of memory alone, whose steps end when they have done enough.
+class Walk : public api::PinnedReader {
+ protected:
+  // Nothing: it is called again.
+  virtual std::optional<http::Response> go_on(const ipam::PinnedView& plan) = 0;
+  // Returns the page that go_on() fills, if it may be streamed.
+  virtual Page* page_to_stream() { return nullptr; }
+  // False: this step has to end before that. Each step may do one thing at least.
+  bool may_visit() { return ++visits_ <= api::list_visits_max; }
+  bool is_spent() const { return visits_ > api::list_visits_max; }  // may_visit() has said so
+  void charge(std::size_t visits) { visits_ = std::min(visits_ + visits, api::list_visits_max); }
+
+ private:
+  Step step(const ipam::PinnedView& plan) final;
+
+  std::size_t visits_ = 0;
+};
+
+}  // namespace netbox

@@ -1,0 +1,133 @@
+#include "state/checks/row_scan.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "ipam/model/audit_chain.hpp"
+#include "state/history/versions.hpp"
+#include "state/tables/key_rows.hpp"
+#include "state/tables/observation_rows.hpp"
+#include "state/tables/rows.hpp"
+
+namespace state {
+namespace {
+
+using RowCheck = void (*)(const Row&);
+
+template <auto read>
+void check_by_reading(const Row& row) {
+  (void)read(row);
+}
+
+// The values of these tables are verified too. For any other table, only the checksums are.
+constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck>>({
+    {"allocations", check_by_reading<read_allocation>},
+    {"old_allocations", check_by_reading<Versions<ipam::Allocation>::read>},
+    {"networks", check_by_reading<read_network>},
+    {"old_networks", check_by_reading<Versions<ipam::Network>::read>},
+    {"vrfs", check_by_reading<read_vrf>},
+    {"old_vrfs", check_by_reading<Versions<ipam::Vrf>::read>},
+    {"quarantines", check_by_reading<read_quarantine>},
+    {"last_held", check_by_reading<read_last_held>},
+    {"reservations", check_by_reading<read_reservation>},
+    {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
+    {"vlans", check_by_reading<read_vlan>},
+    {"old_vlans", check_by_reading<Versions<ipam::Vlan>::read>},
+    {"labels", check_by_reading<read_label>},
+    {"old_labels", check_by_reading<Versions<ipam::Label>::read>},
+    {"observations", check_by_reading<read_observation>},
+    {"tokens", check_by_reading<read_token>},
+    {"idempotency", check_by_reading<read_outcome>},
+    {"outcomes", check_key_row},
+});
+
+// The reported count of an address plan stays what it was in format 8, which had none of the rows
+// that count as 0 here, and one row for each idempotency key.
+std::size_t reported_count(std::string_view table, const Row& row) {
+  if (table == "outcomes") return count_keys(row);
+  if (table == "vlans") return read_vlan(row).is_implicit ? 0 : 1;
+  if (table == "labels") return read_label(row).is_implicit ? 0 : 1;
+  const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||
+                        table == "old_reservations" || table.starts_with("audit_");
+  return is_later ? 0 : 1;
+}
+
+std::string scan_sql(const Table& table, bool resumes) {
+  std::string sql = table.name == "audit" ? std::string(select_audit_sql)
+                                          : fmt::format("SELECT * FROM {}", table.name);
+  if (resumes) {
+    sql += fmt::format(" WHERE ({}) > (?", table.key);
+    for (std::size_t part = 1; part < table.key_columns.size(); ++part) sql += ", ?";
+    sql += ')';
+  }
+  return fmt::format("{} ORDER BY {}", sql, table.key);
+}
+
+}  // namespace
+
+bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
+                   const ipam::AuditCut& cut) {
+  cut_ = cut;
+  for (std::size_t count = 0; table_ < tables_.size(); ++table_) {
+    const Table& table = tables_.at(table_);
+    const std::vector<KeyPart> after = std::exchange(last_key_, {});
+    sqlite::Statement rows = connection.prepare(scan_sql(table, !after.empty()));
+    int position = 0;
+    for (const KeyPart& part : after)
+      rows.bind(++position, Row::Value{part.type, part.integer, part.bytes});
+    while (rows.step()) {
+      const Row row(rows);
+      check(table.name, row);
+      ++rows_;
+      if (table.name != "audit" || row.number(0) > cut.id.value())
+        reported_rows_ += reported_count(table.name, row);
+      if (++count < rows_max) continue;
+      for (const int column : table.key_columns)
+        last_key_.push_back({row.type(column), row.integer(column), std::string(row.text(column))});
+      return false;
+    }
+  }
+  return true;
+}
+
+void RowScan::check(std::string_view table, const Row& row) {
+  if (table == "audit") return follow_chain(row);
+  for (const auto& [name, check_values] : value_checks)
+    if (name == table) return check_values(row);
+  if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
+  table.remove_prefix(std::string_view("old_").size());
+  check_version(table, row);
+  check_row(table, row, row.columns() - 3);
+}
+
+void RowScan::follow_chain(const Row& row) {
+  const ipam::AuditEntry entry = read_audit(row);
+  if (entry.id < cut_.id) return;  // It is about to be deleted.
+  if (entry.id == cut_.id) {
+    if (entry.hash != cut_.hash)
+      throw Damage(fmt::format("the hash of {} does not match the checkpoint of the audit log",
+                               ipam::to_string(entry.id)));
+    audit_entries_ = entry.id.value();
+    audit_head_ = entry.hash;
+    return;
+  }
+  if (entry.id.value() != audit_entries_ + 1)
+    throw Damage(fmt::format("audit-{} is missing from the audit log",
+                             std::max(audit_entries_ + 1, cut_.id.value())));
+  if (entry.previous_hash != audit_head_ || entry.hash != ipam::chain_hash(entry))
+    throw Damage(
+        fmt::format("the hash of {} does not match its contents", ipam::to_string(entry.id)));
+  const ipam::AllocationId newest(row.number(8));
+  const bool made_it = entry.action == making_action;
+  if (newest.value() < newest_allocation_ || (made_it && entry.resource != ipam::to_string(newest)))
+    throw Damage(fmt::format("{} has a wrong value in its newest_allocation column",
+                             ipam::to_string(entry.id)));
+  audit_head_ = entry.hash;
+  newest_allocation_ = newest.value();
+  ++audit_entries_;
+}
+
+}  // namespace state

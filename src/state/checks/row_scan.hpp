@@ -1,0 +1,57 @@
+// Verifies every row of a state.db, a limited number of rows at a time: the checksum, the values
+// and the hash chain of the audit log. The database may be written between two steps, but not
+// migrated. Used on the thread that owns the connection.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/sha256.hpp"
+#include "ipam/model/model.hpp"
+#include "sqlite/sqlite.hpp"
+#include "state/checks/schema.hpp"
+#include "state/tables/row.hpp"
+
+namespace state {
+
+class RowScan {
+ public:
+  explicit RowScan(std::vector<Table> tables) : tables_(std::move(tables)) {}
+
+  // Verifies the next rows, and returns true after the last table. Throws Damage or sqlite::Error.
+  // The hash chain begins at `cut`, which may advance between two steps.
+  bool step(sqlite::Connection& connection, std::size_t rows_max, const ipam::AuditCut& cut = {});
+
+  std::uint64_t rows() const { return rows_; }
+  // The count for users. It omits the bookkeeping of format 9, and counts each idempotency key.
+  std::uint64_t reported_rows() const { return reported_rows_; }
+  // The id of the last audit entry that was verified.
+  std::uint64_t audit_entries() const { return audit_entries_; }
+  // The hash of the last audit entry that was verified.
+  const base::Sha256& audit_head() const { return audit_head_; }
+
+ private:
+  struct KeyPart {
+    Row::Type type = Row::Type::null;
+    std::int64_t integer = 0;
+    std::string bytes;
+  };
+  void check(std::string_view table, const Row& row);
+  void follow_chain(const Row& row);
+
+  std::vector<Table> tables_;
+  std::size_t table_ = 0;
+  ipam::AuditCut cut_;
+  std::vector<KeyPart> last_key_;  // Empty before the first row of a table.
+  std::uint64_t rows_ = 0;
+  std::uint64_t reported_rows_ = 0;
+  std::uint64_t audit_entries_ = 0;
+  base::Sha256 audit_head_{};
+  std::uint64_t newest_allocation_ = 0;
+};
+
+}  // namespace state

@@ -1,0 +1,99 @@
+#include "state/checks/schema.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <limits>
+#include <span>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "state/checks/row_scan.hpp"
+#include "state/tables/rows.hpp"
+
+namespace state {
+namespace {
+
+std::string_view argument_bytes(sqlite3_value* value) {
+  const auto* const bytes = static_cast<const char*>(sqlite3_value_blob(value));
+  return {bytes, static_cast<std::size_t>(sqlite3_value_bytes(value))};
+}
+
+// The SQL function row_checksum('table', value, ...), which computes what put_row() computes.
+void row_checksum_function(sqlite3_context* context, int count, sqlite3_value** values) {
+  const std::span arguments(values, static_cast<std::size_t>(count));
+  ASSERT(!arguments.empty());
+  RowChecksum checksum(argument_bytes(arguments.front()));
+  for (sqlite3_value* const value : arguments.subspan(1)) {
+    switch (sqlite3_value_type(value)) {
+      case SQLITE_INTEGER: checksum.add(std::int64_t{sqlite3_value_int64(value)}); break;
+      case SQLITE_TEXT: checksum.add(argument_bytes(value)); break;
+      case SQLITE_BLOB: checksum.add(sqlite::Blob{argument_bytes(value)}); break;
+      default: checksum.add(nullptr); break;
+    }
+  }
+  sqlite3_result_int64(context, static_cast<sqlite3_int64>(checksum.value()));
+}
+
+void execute_migration(sqlite::Connection& connection, const Migration& migration) {
+  connection.reset_statements();  // An active statement would prevent DROP TABLE.
+  const int code = sqlite3_create_function(connection.handle(), "row_checksum", -1,
+                                           SQLITE_UTF8 | SQLITE_DIRECTONLY, nullptr,
+                                           row_checksum_function, nullptr, nullptr);
+  if (code != SQLITE_OK) sqlite::throw_error(connection.handle(), code);
+  connection.execute(std::string(migration.sql));
+}
+
+std::vector<Table> list_tables(sqlite::Connection& connection) {
+  std::vector<Table> tables;
+  // History comes first, because a start has not verified it.
+  sqlite::Statement names = connection.prepare(
+      "SELECT name, sql FROM sqlite_schema WHERE type = 'table' AND name <> 'meta' "
+      "ORDER BY name = 'audit', name NOT GLOB 'old_*', rowid");
+  sqlite::Statement key =
+      connection.prepare("SELECT cid, name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk");
+  while (names.step()) {
+    Table table{std::string(names.text(0)), std::string(names.text(1)), {}, {}};
+    for (key.start(names.text(0)); key.step();) {
+      table.key += fmt::format("{}{}", table.key.empty() ? "" : ", ", key.text(1));
+      table.key_columns.push_back(static_cast<int>(key.integer(0)));
+    }
+    key.reset();
+    ASSERT_MSG(!table.key.empty(), "every table of state.db needs a primary key");
+    tables.push_back(std::move(table));
+  }
+  return tables;
+}
+
+}  // namespace
+
+std::string schema_text(sqlite::Connection& connection) {
+  std::string text;
+  sqlite::Statement rows = connection.prepare(
+      "SELECT type, name, tbl_name, coalesce(sql, '') FROM sqlite_schema ORDER BY name");
+  while (rows.step())
+    for (int column = 0; column < 4; ++column) text += fmt::format("{}\n", rows.text(column));
+  return text;
+}
+
+Schema expected_schema(Migrations applied) {
+  sqlite::Connection empty(":memory:", sqlite::OpenMode::create);
+  empty.execute(schema());
+  for (const Migration& migration : applied) execute_migration(empty, migration);
+  return {schema_text(empty), list_tables(empty)};
+}
+
+void run_last_migration(sqlite::Connection& connection, Migrations migrations) {
+  // A rewritten row gets a new checksum, which would hide earlier damage. Therefore every table
+  // that the migration changes or drops is verified first.
+  const std::vector<Table> after = expected_schema(migrations).tables;
+  std::vector<Table> changed = expected_schema(migrations.first(migrations.size() - 1)).tables;
+  std::erase_if(changed, [&](const Table& table) { return std::ranges::count(after, table) > 0; });
+  RowScan(std::move(changed)).step(connection, std::numeric_limits<std::size_t>::max());
+
+  execute_migration(connection, migrations.back());
+  connection.execute(fmt::format("PRAGMA user_version={}", format_first + std::ssize(migrations)));
+}
+
+}  // namespace state

@@ -1,0 +1,39 @@
+// The schema that each format of state.db must have, and the step from one format to the next. The
+// expected schema is read from an empty in-memory database that has run the same SQL, so no format
+// needs a second description. Used on the thread that owns the connection.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sqlite/sqlite.hpp"
+#include "state/tables/migrations.hpp"
+
+namespace state {
+
+// A table whose rows carry checksums, which is every table except `meta`.
+struct Table {
+  std::string name;
+  std::string sql;
+  std::string key;               // The columns of the primary key, separated by commas.
+  std::vector<int> key_columns;  // Their positions in a row.
+
+  bool operator==(const Table&) const = default;
+};
+
+struct Schema {
+  std::string text;           // As returned by schema_text().
+  std::vector<Table> tables;  // In the order in which they are verified. The audit log is last.
+};
+
+// Returns the definitions of all tables and indexes of a database.
+std::string schema_text(sqlite::Connection& connection);
+
+// Returns the schema of a file that has gone through these migrations.
+Schema expected_schema(Migrations applied);
+
+// Runs the last of `migrations` and raises the format of the file. Throws Damage or sqlite::Error.
+// REQUIRES: a transaction is open, and the file has gone through the other migrations.
+void run_last_migration(sqlite::Connection& connection, Migrations migrations);
+
+}  // namespace state

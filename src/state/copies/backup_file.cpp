@@ -1,0 +1,146 @@
+#include "state/copies/backup_file.hpp"
+
+#include <fmt/format.h>
+
+#include "base/assert.hpp"
+#include "sqlite/files.hpp"
+#include "state/database/database.hpp"
+#include "state/tables/rows.hpp"
+
+namespace state {
+namespace {
+
+void append_gap(Database& database, Position& last, const ipam::Gap& gap) {
+  last.index = gap.revision.value();
+  database.append(gap.counters, last, gap.changes);
+}
+
+void skip_numbers(Database& database, Position& last, std::uint64_t size, std::string_view cause) {
+  ipam::Gap gap = ipam::make_gap(database.counters(), ipam::Revision(last.index), size, cause);
+  if (database.format() < format_with_catalog) {  // The file cannot hold these counters yet.
+    gap.counters.next_vlan = database.counters().next_vlan;
+    gap.counters.next_label = database.counters().next_label;
+  }
+  append_gap(database, last, gap);
+}
+
+// Returns the number of leases that were extended.
+std::uint64_t extend_leases(Database& database, Position& last, const ipam::GracePeriod& grace) {
+  sqlite::Statement rows = database.connection().prepare(
+      "SELECT * FROM allocations WHERE id > ? AND status = 1 AND expires_at < ? ORDER BY id "
+      "LIMIT ?");
+  std::uint64_t count = 0;
+  for (ipam::AllocationId after;;) {
+    std::vector<ipam::Allocation> batch;
+    rows.start(after.value(), grace.ends_at, std::uint64_t{grace_batch_rows});
+    while (rows.step()) batch.push_back(read_allocation(rows));
+    rows.reset();
+    if (batch.empty()) return count;
+    after = batch.back().id;
+    count += batch.size();
+    append_gap(database, last,
+               ipam::grant_grace(database.counters(), ipam::Revision(last.index), grace,
+                                 std::move(batch), {}));
+  }
+}
+
+// Returns the number of quarantines that were extended.
+std::uint64_t extend_quarantines(Database& database, Position& last,
+                                 const ipam::GracePeriod& grace) {
+  sqlite::Statement rows = database.connection().prepare(
+      "SELECT * FROM quarantines WHERE (network_id, ip) > (?, ?) AND ends_at < ? "
+      "ORDER BY network_id, ip LIMIT ?");
+  std::uint64_t count = 0;
+  std::string after_ip;
+  for (ipam::NetworkId after_network;;) {
+    std::vector<ipam::Quarantine> batch;
+    rows.start(after_network.value(), after_ip, grace.ends_at, std::uint64_t{grace_batch_rows});
+    while (rows.step()) batch.push_back(read_quarantine(rows));
+    rows.reset();
+    if (batch.empty()) return count;
+    after_network = batch.back().network_id;
+    after_ip = ipam::to_string(batch.back().first);
+    count += batch.size();
+    append_gap(database, last,
+               ipam::grant_grace(database.counters(), ipam::Revision(last.index), grace, {},
+                                 std::move(batch)));
+  }
+}
+
+}  // namespace
+
+base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
+                                                      const std::filesystem::path& file,
+                                                      Migrations migrations) {
+  try {
+    if (!files.exists(file))
+      return base::fail(fmt::format("{}: there is no such file", file.string()));
+    if (files.kind(file) == sqlite::FileKind::regular) {
+      const std::string head = files.open(file, sqlite::FileMode::read)->read_at(0, 6);
+      if (head != "SQLite")
+        return base::fail(fmt::format(
+            "{}: {}", file.string(),
+            head.empty() ? "is empty. Check the command that produced the backup, or use another "
+                           "backup."
+                         : "is not a SQLite database. If the backup is compressed or encrypted, "
+                           "pipe it through gunzip or gpg. Pass - as the file name to read "
+                           "standard input."));
+    }
+    auto database = Database::open_copy(files, file, migrations);
+    if (!database) return base::fail(database.error());
+    auto verification =
+        std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+    if (!verification.intact)
+      return base::fail(fmt::format("{}: is damaged ({}). Use another backup.", file.string(),
+                                    verification.problem));
+    auto loaded = database.value()->load();
+    if (!loaded) return base::fail(loaded.error());
+    return CheckedBackup{std::move(loaded).value(), std::move(verification),
+                         files.file_size(file)};
+  } catch (const std::exception& error) {  // such as a disk that cannot be read
+    return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+  }
+}
+
+base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& files,
+                                                         const std::filesystem::path& file) {
+  try {
+    sqlite::Connection connection(file, sqlite::OpenMode::existing, files.vfs());
+    connection.execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; "
+                       "PRAGMA trusted_schema=OFF");
+    connection.text("PRAGMA journal_mode=DELETE");
+  } catch (const sqlite::Error& error) {
+    // Without a write-ahead log nothing is missing, and check_backup() describes the file better.
+    if (files.exists(sqlite::with_suffix(file, "-wal")))
+      return base::fail(fmt::format("{}: cannot be read together with its write-ahead log ({}). "
+                                    "Restore a backup instead.",
+                                    file.string(), error.what()));
+  }
+  return base::Ok();
+}
+
+base::Result<WrittenGap, std::string> write_gap(sqlite::FileSystem& files,
+                                                const std::filesystem::path& file, Position last,
+                                                const GapOptions& options, std::string_view cause,
+                                                Migrations migrations) {
+  try {
+    auto opened = Database::open(files, file, sqlite::Check::later, migrations);
+    if (!opened) return base::fail(opened.error());
+    Database& database = **opened;
+    ASSERT(database.position().index == last.index);
+    if (options.size > 0) skip_numbers(database, last, options.size, cause);
+    const ipam::GracePeriod grace =
+        ipam::grace_period(database.counters(), options.wall_now, options.grace_seconds);
+    const bool has_grace = options.grace_seconds > 0;
+    const std::uint64_t leases = has_grace ? extend_leases(database, last, grace) : 0;
+    const std::uint64_t quarantines = has_grace ? extend_quarantines(database, last, grace) : 0;
+    WrittenGap written{database.counters(), ipam::Revision(last.index), grace, leases, quarantines};
+    database.commit();
+    database.seal();
+    return written;
+  } catch (const std::exception& error) {
+    return base::fail(Database::describe(file, error));
+  }
+}
+
+}  // namespace state

@@ -1,0 +1,141 @@
+#include "state/history/audit_places.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "base/assert.hpp"
+#include "state/tables/row_checksum.hpp"
+
+namespace state {
+namespace {
+
+constexpr std::uint64_t entries_per_block = 64;
+constexpr std::int64_t kind_of_vrf = 1;
+constexpr std::int64_t kind_of_cover = 2;
+// The kind of a network is one of these plus its prefix length, of which only 64 bits count.
+constexpr std::int64_t kind_of_ipv4 = 100;
+constexpr std::int64_t kind_of_ipv6 = 200;
+constexpr int prefix_bits_max = 64;
+// Each one costs a search. With more of them, most entries of the log are likely to match.
+constexpr std::size_t networks_around_max = 2000;
+constexpr int place_checksum_column = 5;
+
+// The leading bits of an address, shifted so that SQLite's signed order is that of the addresses.
+std::int64_t leading_bits(const ipam::Address& address) {
+  if (address.family == ipam::Family::ipv4) return static_cast<std::int64_t>(address.value);
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(address.value >> 64) ^ (1ULL << 63));
+}
+
+}  // namespace
+
+Place Place::of_vrf(ipam::VrfId vrf) {
+  return {kind_of_vrf, static_cast<std::int64_t>(vrf.value()), 0};
+}
+
+Place Place::of_cover(std::uint64_t cover_key) {
+  return {kind_of_cover, static_cast<std::int64_t>(cover_key), 0};
+}
+
+Place Place::of_network(ipam::NetworkId id, const ipam::Prefix& prefix) {
+  const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
+  return {(is_ipv4 ? kind_of_ipv4 : kind_of_ipv6) + std::min(prefix.length, prefix_bits_max),
+          leading_bits(prefix.base), static_cast<std::int64_t>(id.value())};
+}
+
+void NewestIds::add(std::uint64_t id) {
+  if (id < begin_ || id >= end_) return;
+  ids_.insert(id);
+  if (ids_.size() > limit_) ids_.erase(ids_.begin());
+  if (ids_.size() == limit_ && !ids_.empty()) begin_ = *ids_.begin();
+}
+
+AuditPlaces::AuditPlaces(sqlite::Connection& connection)
+    : put_(connection.prepare("INSERT OR REPLACE INTO audit_places VALUES(?,?,?,?,?,?)")),
+      select_(connection.prepare("SELECT * FROM audit_places WHERE kind=? AND value=? AND "
+                                 "network_id=? AND block BETWEEN ? AND ? ORDER BY block DESC")),
+      select_next_(connection.prepare(
+          "SELECT value, network_id FROM audit_places WHERE (kind, value, network_id) >= "
+          "(?1, ?2, ?3) AND kind=?1 AND value BETWEEN ?2 AND ?4 "
+          "ORDER BY kind, value, network_id LIMIT 1")),
+      delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")),
+      last_stored_block_(std::numeric_limits<std::uint64_t>::max()) {}
+
+void AuditPlaces::set_next_entry(std::uint64_t entry) {
+  last_stored_block_ = entry / entries_per_block;
+}
+
+void AuditPlaces::add(ipam::AuditId entry, const Place& place) {
+  if (const std::uint64_t block = entry.value() / entries_per_block; block != block_) {
+    flush();
+    block_ = block;
+  }
+  const auto known = std::find_if(waiting_.rbegin(), waiting_.rend(),
+                                  [&place](const auto& one) { return one.first == place; });
+  std::uint64_t& bits =
+      known != waiting_.rend() ? known->second : waiting_.emplace_back(place, 0).second;
+  bits |= std::uint64_t{1} << (entry.value() % entries_per_block);
+}
+
+// A damaged row is replaced by one that names every entry, which a search tolerates.
+std::uint64_t AuditPlaces::stored_bits(const Place& place) {
+  std::uint64_t bits = 0;
+  select_.start(place.kind, place.value, place.network_id, block_, block_);
+  try {
+    if (select_.step()) {
+      check_row("audit_places", select_, place_checksum_column);
+      bits = select_.number(4);
+    }
+  } catch (const Damage&) {
+    bits = std::numeric_limits<std::uint64_t>::max();
+  }
+  select_.reset();
+  return bits;
+}
+
+void AuditPlaces::flush() {
+  if (waiting_.empty()) return;
+  for (const auto& [place, bits] : waiting_)
+    put_row(put_, "audit_places", place.kind, place.value, place.network_id, block_,
+            block_ <= last_stored_block_ ? bits | stored_bits(place) : bits);
+  waiting_.clear();
+  last_stored_block_ = std::max(last_stored_block_, block_);
+}
+
+void AuditPlaces::forget_before(std::uint64_t entry) { delete_.run(entry / entries_per_block); }
+
+void AuditPlaces::find(const Place& place, NewestIds& found) {
+  ASSERT(waiting_.empty());
+  select_.start(place.kind, place.value, place.network_id, found.begin() / entries_per_block,
+                found.end() / entries_per_block);
+  while (select_.step()) {
+    check_row("audit_places", select_, place_checksum_column);
+    const std::uint64_t first = select_.number(3) * entries_per_block;
+    const std::uint64_t bits = select_.number(4);
+    if (first + entries_per_block <= found.begin()) break;
+    for (std::uint64_t bit = 0; bit < entries_per_block; ++bit)
+      if ((bits >> bit & 1U) != 0) found.add(first + bit);
+  }
+  select_.reset();
+}
+
+std::optional<std::vector<Place>> AuditPlaces::networks_around(const ipam::Prefix& prefix) {
+  std::vector<Place> places;
+  const int length_max = std::min(ipam::bits_of(prefix.base.family), prefix_bits_max);
+  for (int length = 0; length <= length_max; ++length) {
+    ipam::Prefix lowest{prefix.base, length};
+    lowest.base.value &= lowest.mask();
+    const std::int64_t highest = leading_bits(prefix.last());
+    for (Place from = Place::of_network({}, lowest);; ++from.network_id) {
+      select_next_.start(from.kind, from.value, from.network_id, highest);
+      const bool is_found = select_next_.step();
+      if (is_found) from = {from.kind, select_next_.integer(0), select_next_.integer(1)};
+      select_next_.reset();
+      if (!is_found) break;
+      if (places.size() == networks_around_max) return std::nullopt;
+      places.push_back(from);
+    }
+  }
+  return places;
+}
+
+}  // namespace state

@@ -1,0 +1,176 @@
+#include "state/history/audit_query.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "ipam/gap.hpp"
+#include "state/tables/rows.hpp"
+
+namespace state {
+namespace {
+
+constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
+
+struct IdRange {
+  std::int64_t first = 1, end = 1;  // `end` is not part of the range
+};
+
+// The details begin with a verb and the address, or with two addresses and a hyphen.
+constexpr std::string_view has_address_text =
+    "(resource NOT GLOB 'alloc-*' OR instr(details, ?6) OR "
+    "instr(substr(details, 1, instr(details || ' in ', ' in ')), '-'))";
+
+// The entry at the cut is still there, and tells the revision and the time at which the log begins.
+IdRange all_entries(sqlite::Connection& connection, ipam::AuditId cut) {
+  return {static_cast<std::int64_t>(std::max<std::uint64_t>(cut.value(), 1)),
+          connection.integer("SELECT coalesce(max(id), 0) FROM audit") + 1};
+}
+
+// The id of the first entry of which `is_before`, a statement that takes the id and `value`, is not
+// true. REQUIRES: nor is it of any later one.
+template <class Value>
+std::int64_t first_entry_not(sqlite::Connection& connection, std::string_view is_before,
+                             Value value, IdRange range) {
+  auto [low, high] = range;
+  sqlite::Statement statement = connection.prepare(is_before);
+  while (low < high) {
+    const std::int64_t middle = low + (high - low) / 2;
+    statement.start(middle, value);
+    if (statement.step()) low = middle + 1;
+    else high = middle;
+    statement.reset();
+  }
+  return low;
+}
+
+// Timestamps rise with the ids, except where the clock was corrected. The corrections divide the
+// log into periods. This returns the latest period that contains `time`, because a correction makes
+// the dates more accurate. If none contains it, the period that ended last before it is returned.
+IdRange period_of(sqlite::Connection& connection, ipam::TimeMs time, IdRange all) {
+  sqlite::Statement corrections = connection.prepare(
+      "SELECT id, timestamp, (SELECT timestamp FROM audit AS earlier WHERE earlier.id=audit.id-1) "
+      "FROM audit WHERE resource='cluster' AND action <> 'ip_allocated' AND action IN "
+      "('clock_advanced', 'clock_set_back') AND id > ? ORDER BY id DESC");
+  corrections.start(all.first);
+  IdRange period = all, nearest{all.first, all.first};
+  ipam::TimeMs period_end = most, nearest_end = -1;
+  while (corrections.step()) {
+    period.first = corrections.integer(0);
+    if (corrections.integer(1) <= time && time <= period_end) return period;
+    if (period_end < time && period_end > nearest_end)
+      std::tie(nearest, nearest_end) = std::pair(period, period_end);
+    period = {all.first, period.first};
+    period_end = corrections.integer(2);
+  }
+  return time <= period_end || period_end > nearest_end ? period : nearest;
+}
+
+// The id of the first entry that is not before `time`. A binary search needs no index.
+std::int64_t first_entry_since(sqlite::Connection& connection, ipam::TimeMs time, IdRange all) {
+  return first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND timestamp < ?", time,
+                         period_of(connection, time, all));
+}
+
+}  // namespace
+
+// The entry that made the allocation: the first one that has it as the newest.
+std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
+                                                ipam::AllocationId allocation, ipam::AuditId cut) {
+  sqlite::Statement row = connection.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
+  row.start(first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND newest_allocation < ?",
+                            std::min<std::uint64_t>(allocation.value(), most),
+                            all_entries(connection, cut)));
+  if (!row.step()) return std::nullopt;
+  ipam::AuditEntry entry = read_audit(row);
+  if (entry.action != making_action || entry.resource != ipam::to_string(allocation))
+    return std::nullopt;
+  return entry;
+}
+
+std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection,
+                                           const std::set<std::uint64_t>& ids,
+                                           const ipam::AuditQuery& query) {
+  sqlite::Statement row = connection.prepare(
+      fmt::format("{} WHERE id=?1 AND (?6 = '' OR {})", select_audit_sql, has_address_text));
+  std::vector<ipam::AuditEntry> entries;
+  for (auto id = ids.rbegin(); id != ids.rend() && entries.size() < query.limit; ++id) {
+    const std::string_view text = *id == *ids.begin() ? "" : std::string_view(query.address_text);
+    row.start(*id, nullptr, nullptr, nullptr, nullptr, text);
+    if (row.step()) entries.push_back(read_audit(row));
+  }
+  return entries;
+}
+
+std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
+                                          const ipam::AuditQuery& query, ipam::AuditId cut) {
+  std::string sql(select_audit_sql);
+  sql += " WHERE id >= ?1 AND id < ?2";
+  // Only the filters that are there, so that SQLite sees that it can use the index on resource.
+  if (query.resource) sql += " AND resource = ?3 AND action <> 'ip_allocated'";
+  if (query.actor) sql += " AND user = ?4";
+  if (query.action) sql += " AND action = ?5";
+  if (!query.address_text.empty()) sql += fmt::format(" AND {}", has_address_text);
+  sql += " ORDER BY id DESC LIMIT ?7";
+  std::int64_t end = most;
+  if (query.before)
+    end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));
+  const auto first_since = [&](ipam::TimeMs time) {
+    return first_entry_since(connection, time, all_entries(connection, cut));
+  };
+  if (query.until) end = std::min(end, first_since(*query.until));
+  auto begin = static_cast<std::int64_t>(
+      std::min<std::uint64_t>(std::max(query.from, cut + 1).value(), most));
+  if (query.since) begin = std::max(begin, first_since(*query.since));
+  if (query.revision) {
+    const auto first_entry = [&](std::string_view is_before) {
+      return first_entry_not(connection, is_before, query.revision->value(),
+                             all_entries(connection, cut));
+    };
+    begin = std::max(begin, first_entry("SELECT 1 FROM audit WHERE id=? AND revision < ?"));
+    end = std::min(end, first_entry("SELECT 1 FROM audit WHERE id=? AND revision <= ?"));
+  }
+  sqlite::Statement rows = connection.prepare(sql);
+  rows.start(begin, end, query.resource, query.actor, query.action, query.address_text,
+             std::min<std::uint64_t>(query.limit, most));
+  std::vector<ipam::AuditEntry> entries;
+  while (rows.step()) entries.push_back(read_audit(rows));
+  // The oldest of its resource.
+  const auto allocation = query.resource ? ipam::parse_allocation_id(*query.resource)
+                                         : std::nullopt;
+  if (!allocation || entries.size() >= query.limit) return entries;
+  if (auto made = entry_that_made(connection, *allocation, cut)) {
+    const auto id = static_cast<std::int64_t>(made->id.value());
+    if (id >= begin && id < end && query.actor.value_or(made->user) == made->user &&
+        query.action.value_or(made->action) == made->action)
+      entries.push_back(*std::move(made));
+  }
+  return entries;
+}
+
+ipam::KnownRevision query_revision(sqlite::Connection& connection, const ipam::RevisionQuery& query,
+                                   ipam::AuditId cut) {
+  const IdRange all = all_entries(connection, cut);
+  const auto* const time = std::get_if<ipam::TimeMs>(&query.at);
+  const std::int64_t next =
+      time ? first_entry_since(connection, *time + 1, all)
+           : first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND revision <= ?",
+                             std::get<ipam::Revision>(query.at).value(), all);
+  ipam::KnownRevision known;
+  sqlite::Statement row =
+      connection.prepare("SELECT revision, timestamp, action FROM audit WHERE id=?");
+  row.start(next - 1);
+  if (next > all.first && row.step()) {
+    known.revision = ipam::Revision(row.number(0));
+    known.time = row.integer(1);
+    known.is_in_gap = row.text(2) == ipam::gap_begin_action;
+  }
+  if (!time) known.revision = std::get<ipam::Revision>(query.at);
+  return known;
+}
+
+}  // namespace state

@@ -1,0 +1,226 @@
+#include "state/history/audit_tables.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+#include "state/tables/rows.hpp"
+
+namespace state {
+namespace {
+
+constexpr std::size_t cached_networks_max = 65'536;
+
+// VRFs, VLANs and labels lie nowhere.
+std::optional<ipam::ObjectId> placed_object_of(const ipam::AuditEntry& entry) {
+  const auto id = ipam::parse_object_id(entry.resource);
+  const bool has_place =
+      id && (id->kind == ipam::ObjectKind::network || id->kind == ipam::ObjectKind::allocation ||
+             id->kind == ipam::ObjectKind::reservation);
+  return has_place ? id : std::nullopt;
+}
+
+bool changes_network(const ipam::Change& change) {
+  return std::holds_alternative<ipam::NetworkPut>(change) ||
+         std::holds_alternative<ipam::NetworkDeleted>(change);
+}
+
+}  // namespace
+
+// The final versions of the objects that a write has created. They have no earlier version.
+struct AuditTables::NewObjects {
+  std::unordered_map<std::uint64_t, const ipam::Network*> networks;
+  std::unordered_map<std::uint64_t, const ipam::Allocation*> allocations;
+
+  void note(const ipam::Change& change, const ipam::Counters& before) {
+    if (const auto* const put = std::get_if<ipam::NetworkPut>(&change))
+      if (const std::uint64_t id = put->network.id.value(); id >= before.next_network)
+        networks[id] = &put->network;
+    if (const auto* const put = std::get_if<ipam::AllocationPut>(&change))
+      if (const std::uint64_t id = put->allocation.id.value(); id >= before.next_allocation)
+        allocations[id] = &put->allocation;
+  }
+};
+
+AuditTables::AuditTables(sqlite::Connection& connection)
+    : connection_(connection), places_(connection) {}
+
+void AuditTables::begin(std::uint64_t next_entry) {
+  indexed_from_ = next_entry;
+  has_new_meta_ = true;
+  places_.set_next_entry(next_entry);
+}
+
+void AuditTables::read_meta(ipam::Counters& counters) {
+  sqlite::Statement row = connection_.prepare("SELECT * FROM audit_meta WHERE id=1");
+  if (!row.step()) throw Damage("the record that holds the checkpoint of the audit log is missing");
+  check_row("audit_meta", row, 8);
+  cut_ = {ipam::AuditId(row.number(1)), ipam::Revision(row.number(2)), row.integer(3),
+          read_hash(row, 4)};
+  first_hash_ = read_hash(row, 5);
+  first_time_ = row.integer(6);
+  indexed_from_ = row.number(7);
+  counters.audit_cut = cut_;
+  places_.set_next_entry(counters.next_audit);
+}
+
+void AuditTables::flush() {
+  places_.flush();
+  if (!std::exchange(has_new_meta_, false)) return;
+  sqlite::Statement put =
+      connection_.prepare("INSERT OR REPLACE INTO audit_meta VALUES(?,?,?,?,?,?,?,?,?)");
+  put_row(put, "audit_meta", std::uint64_t{1}, cut_.id.value(), cut_.revision.value(), cut_.time,
+          as_blob(cut_.hash), as_blob(first_hash_), first_time_, indexed_from_);
+}
+
+// ---- the cut ----
+
+void AuditTables::cut(const ipam::AuditCut& cut) {
+  ASSERT(cut.id > cut_.id);
+  if (!cut_.id) {
+    // The start of the node has verified this row.
+    sqlite::Statement row = connection_.prepare(fmt::format("{} WHERE id=1", select_audit_sql));
+    if (!row.step()) throw Damage("audit-1 is missing from the audit log");
+    const ipam::AuditEntry first = read_audit(row);
+    first_hash_ = first.hash;
+    first_time_ = first.timestamp;
+  }
+  cut_ = cut;
+  has_new_meta_ = true;
+}
+
+std::optional<ipam::AuditEntry> AuditTables::cut_first_entry() const {
+  if (!cut_.id) return std::nullopt;
+  ipam::AuditEntry first;
+  first.id = ipam::AuditId(1);
+  first.timestamp = first_time_;
+  first.hash = first_hash_;
+  return first;
+}
+
+bool AuditTables::delete_cut_entries(std::size_t rows_max) {
+  const auto lowest =
+      static_cast<std::uint64_t>(connection_.integer("SELECT coalesce(min(id), 0) FROM audit"));
+  const std::uint64_t end = std::min(cut_.id.value(), lowest + rows_max);
+  if (end <= lowest) return false;
+  connection_.prepare("DELETE FROM audit WHERE id < ?").run(end);
+  places_.flush();
+  places_.forget_before(end);
+  return end < cut_.id.value();
+}
+
+// ---- the index ----
+
+void AuditTables::add(ipam::AuditId entry, const ipam::Network& network) {
+  places_.add(entry, Place::of_network(network.id, network.prefix));
+  places_.add(entry, Place::of_vrf(network.vrf));
+  if (network.prefix.base == network.prefix.last())
+    places_.add(entry, Place::of_cover(cover_key(network.prefix)));
+}
+
+// Returns false if the allocation's network has ended in the same write.
+bool AuditTables::add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,
+                      ObjectVersions& versions, const std::function<void()>& flush_rows) {
+  const std::uint64_t network_id = allocation.network_id.value();
+  auto cached = networks_.find(network_id);
+  if (cached == networks_.end()) {
+    flush_rows();
+    const auto network = versions.networks.find(network_id, ipam::revision_max - 1);
+    if (!network) return false;
+    if (networks_.size() == cached_networks_max) networks_.clear();
+    const NetworkPlaces places{Place::of_network(network->id, network->prefix),
+                               Place::of_vrf(network->vrf)};
+    cached = networks_.emplace(network_id, places).first;
+  }
+  places_.add(entry.id, cached->second.network);
+  places_.add(entry.id, cached->second.vrf);
+  if (entry.action != making_action)
+    places_.add(entry.id, Place::of_cover(cover_key(cover_of(allocation.first, allocation.last))));
+  return true;
+}
+
+void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObject& object,
+                              ipam::Revision at, ObjectVersions& versions) {
+  const auto add_object = [&]<class Object>(const Object& one) {
+    if constexpr (std::is_same_v<Object, ipam::Network>) {
+      add(entry.id, one);
+    } else if constexpr (requires { one.network_id; }) {
+      const ipam::Prefix cover = cover_of(one.first, one.last);
+      if (entry.action != making_action) places_.add(entry.id, Place::of_cover(cover_key(cover)));
+      const auto network = versions.networks.find(one.network_id.value(), at);
+      if (network) places_.add(entry.id, Place::of_vrf(network->vrf));
+      if (network) places_.add(entry.id, Place::of_network(network->id, network->prefix));
+      // An allocation that has ended can outlive its network, or lie outside a smaller one.
+      if (!network || !network->prefix.contains(cover))
+        places_.add(entry.id, Place::of_network(one.network_id, cover));
+    }
+  };
+  std::visit(add_object, object);
+}
+
+// This reads the same versions as GET /history, which decides by them whether the entry matches.
+void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions) {
+  const auto id = placed_object_of(entry);
+  if (!id) return;
+  for (const ipam::Revision at : {entry.revision - 1, entry.revision})
+    if (const auto object = versions.find(*id, at)) add_version(entry, *object, at, versions);
+}
+
+void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
+                        ObjectVersions& versions, const std::function<void()>& flush_rows) {
+  // An allocation moves only in a write that changes a network. In any other write, the version
+  // before an entry says where the allocation is, so nothing has to be read.
+  const bool may_move = std::ranges::any_of(changes, changes_network);
+  NewObjects created;
+  for (std::size_t i = 0; may_move && i < changes.size(); ++i) {
+    created.note(changes[i], before);
+    if (const auto* const put = std::get_if<ipam::NetworkPut>(&changes[i]))
+      networks_.erase(put->network.id.value());
+    if (const auto* const deleted = std::get_if<ipam::NetworkDeleted>(&changes[i]))
+      networks_.erase(deleted->id.value());
+  }
+  const ipam::Allocation* latest = nullptr;
+  const auto add_from_changes = [&](const ipam::AuditEntry& entry, const ipam::ObjectId& id) {
+    if (id.kind == ipam::ObjectKind::network && created.networks.contains(id.number)) {
+      add(entry.id, *created.networks.at(id.number));
+      return true;
+    }
+    if (id.kind != ipam::ObjectKind::allocation) return false;
+    if (may_move) {
+      const auto found = created.allocations.find(id.number);
+      latest = found != created.allocations.end() ? found->second : nullptr;
+    }
+    return latest != nullptr && latest->id.value() == id.number &&
+           add(entry, *latest, versions, flush_rows);
+  };
+  for (const ipam::Change& change : changes) {
+    if (const auto* const put = std::get_if<ipam::AllocationPut>(&change))
+      latest = &put->allocation;
+    const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
+    const auto id = appended != nullptr ? placed_object_of(appended->entry) : std::nullopt;
+    if (!id) continue;
+    try {
+      if (add_from_changes(appended->entry, *id)) continue;
+      flush_rows();
+      add_by_versions(appended->entry, versions);
+    } catch (const Damage&) {  // A query that needs the damaged row reports it.
+      connection_.reset_statements();
+      places_.add(appended->entry.id, Place());
+    }
+  }
+}
+
+void AuditTables::index_older_entries(ObjectVersions& versions, std::size_t count) {
+  const std::uint64_t lowest = cut_.id.value() + 1;
+  const std::uint64_t from = indexed_from_ > lowest + count ? indexed_from_ - count : lowest;
+  std::vector<ipam::AuditEntry> entries;
+  sqlite::Statement rows =
+      connection_.prepare(fmt::format("{} WHERE id >= ? AND id < ?", select_audit_sql));
+  for (rows.start(from, indexed_from_); rows.step();) entries.push_back(read_audit(rows));
+  for (const ipam::AuditEntry& entry : entries) add_by_versions(entry, versions);
+  indexed_from_ = std::min(indexed_from_, from);
+  has_new_meta_ = true;
+}
+
+}  // namespace state

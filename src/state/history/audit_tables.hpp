@@ -1,0 +1,75 @@
+// The tables of format 12, which keep the audit log bounded and searchable.
+//
+// `audit_meta` has the checkpoint of the latest cut. The entry at the cut stays in `audit` until
+// the next cut, so that its successor has a previous hash, but no query returns it. The row also
+// has the hash and time of the very first entry, which identify the cluster.
+//
+// `audit_places` is the index of audit_places.hpp. A migration must not take long, so the entries
+// from before it are indexed later in small steps, newest first. Used by Database alone.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "ipam/model/change.hpp"
+#include "ipam/model/history.hpp"
+#include "state/history/audit_places.hpp"
+#include "state/history/object_versions.hpp"
+
+namespace state {
+
+class AuditTables {
+ public:
+  explicit AuditTables(sqlite::Connection& connection);
+
+  // Must be called once, in the transaction of the migration.
+  void begin(std::uint64_t next_entry);
+  void read_meta(ipam::Counters& counters);
+  // Writes what waits in memory. It must precede a commit.
+  void flush();
+
+  // ---- the cut ----
+  void cut(const ipam::AuditCut& cut);
+  // Returns the id, time and hash of the first entry once that has been cut.
+  std::optional<ipam::AuditEntry> cut_first_entry() const;
+  // Deletes at most this many entries before the cut, and returns true if more are left.
+  bool delete_cut_entries(std::size_t rows_max);
+
+  // ---- the index ----
+  // Indexes the entries among the changes of one write, which the tables must already hold.
+  // `before` are the counters before it, and `flush_rows` makes buffered rows readable.
+  void index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
+             ObjectVersions& versions, const std::function<void()>& flush_rows);
+  // The entries from this one on are indexed.
+  std::uint64_t indexed_from() const { return indexed_from_; }
+  bool has_unindexed_entries() const { return indexed_from_ > cut_.id.value() + 1; }
+  void index_older_entries(ObjectVersions& versions, std::size_t count);
+  AuditPlaces& places() { return places_; }
+
+ private:
+  struct NetworkPlaces {
+    Place network;
+    Place vrf;
+  };
+  struct NewObjects;
+
+  void add(ipam::AuditId entry, const ipam::Network& network);
+  bool add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,
+           ObjectVersions& versions, const std::function<void()>& flush_rows);
+  void add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions);
+  void add_version(const ipam::AuditEntry& entry, const ipam::PlanObject& object, ipam::Revision at,
+                   ObjectVersions& versions);
+
+  sqlite::Connection& connection_;
+  AuditPlaces places_;
+  ipam::AuditCut cut_;
+  base::Sha256 first_hash_{};
+  ipam::TimeMs first_time_ = 0;
+  std::uint64_t indexed_from_ = 1;
+  bool has_new_meta_ = false;
+  std::unordered_map<std::uint64_t, NetworkPlaces> networks_;  // a cache, by id
+};
+
+}  // namespace state

@@ -1,0 +1,98 @@
+#include "state/history/object_versions.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+
+namespace state {
+namespace {
+
+// Follows the audit entries with which undo records the new ids. Such an entry is always the last
+// one about the former id.
+ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
+  while (true) {
+    const std::string resource = ipam::to_string(id);
+    last_entry.start(resource);
+    std::optional<ipam::ObjectId> next;
+    if (last_entry.step()) {
+      const ipam::AuditEntry entry = read_audit(last_entry);
+      if (entry.action == ipam::restored_action)
+        next = ipam::parse_object_id(entry.details.substr(entry.details.rfind(' ') + 1));
+    }
+    last_entry.reset();
+    if (!next || next->kind != id.kind || next->number <= id.number) return id;
+    id = *next;
+  }
+}
+
+}  // namespace
+
+std::optional<ipam::PlanObject> ObjectVersions::find(const ipam::ObjectId& id, ipam::Revision at) {
+  const auto in = [&](auto& versions) -> std::optional<ipam::PlanObject> {
+    if (auto object = versions.find(id.number, at)) return *std::move(object);
+    return std::nullopt;
+  };
+  switch (id.kind) {
+    case ipam::ObjectKind::vrf: return in(vrfs);
+    case ipam::ObjectKind::network: return in(networks);
+    case ipam::ObjectKind::allocation: return in(allocations);
+    case ipam::ObjectKind::reservation: return catalog ? in(catalog->reservations) : std::nullopt;
+    case ipam::ObjectKind::vlan: return catalog ? in(catalog->vlans) : std::nullopt;
+    case ipam::ObjectKind::label: return catalog ? in(catalog->labels) : std::nullopt;
+  }
+  return std::nullopt;
+}
+
+ipam::VrfId ObjectVersions::vrf_of(const std::optional<ipam::PlanObject>& object,
+                                   ipam::Revision at) {
+  const auto container = object ? ipam::container_of(*object) : std::nullopt;
+  if (!container) return {};
+  if (container->kind == ipam::ObjectKind::vrf) return ipam::VrfId(container->number);
+  const auto network = networks.find(container->number, at);
+  return network ? network->vrf : ipam::VrfId();
+}
+
+ipam::ObjectChanges ObjectVersions::query(const ipam::ChangesQuery& query) {
+  ipam::ObjectChanges answer;
+  answer.oldest = oldest;
+  answer.oldest_of_reservations =
+      catalog ? std::max(oldest, catalog->history_begins()) : ipam::revision_max;
+  sqlite::Statement last_entry = connection.prepare(
+      fmt::format("{} WHERE resource = ? AND action <> 'ip_allocated' ORDER BY id DESC LIMIT 1",
+                  select_audit_sql));
+  const auto follow = [&](const std::optional<ipam::ObjectId>& id) {
+    if (id && query.with_latest_ids && !answer.latest_ids.contains(*id))
+      answer.latest_ids.emplace(*id, latest_id(last_entry, *id));
+  };
+  for (const auto& [id, revision] : query.objects) {
+    ipam::ObjectChange& change = answer.changes.emplace_back();
+    change.before = find(id, revision - 1);
+    change.after = find(id, revision);
+    change.vrf_before = vrf_of(change.before, revision - 1);
+    change.vrf_after = vrf_of(change.after, revision);
+    follow(id);
+    if (change.before) follow(ipam::container_of(*change.before));
+    if (change.after) follow(ipam::container_of(*change.after));
+  }
+  return answer;
+}
+
+std::vector<ipam::ObjectId> ObjectVersions::query(const ipam::SupersededQuery& query) {
+  constexpr std::array<std::string_view, std::variant_size_v<ipam::PlanObject>> tables = {
+      "vrfs", "networks", "allocations", "reservations", "vlans", "labels"};
+  const auto last_kind = catalog ? ipam::ObjectKind::label : ipam::ObjectKind::allocation;
+  std::vector<ipam::ObjectId> ids;
+  for (ipam::ObjectId after = query.after; after.kind <= last_kind && ids.size() < query.limit;) {
+    const auto number = static_cast<std::size_t>(after.kind);
+    sqlite::Statement rows = connection.prepare(
+        fmt::format("SELECT id FROM old_{0} INDEXED BY old_{0}_by_until WHERE until = ? AND id > ? "
+                    "ORDER BY id LIMIT ?",
+                    tables.at(number - 1)));
+    rows.start(query.revision.value(), after.number, std::uint64_t{query.limit - ids.size()});
+    while (rows.step()) ids.push_back({after.kind, rows.number(0)});
+    after = {static_cast<ipam::ObjectKind>(number + 1), 0};
+  }
+  return ids;
+}
+
+}  // namespace state

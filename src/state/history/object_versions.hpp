@@ -1,0 +1,30 @@
+// Answers the queries about what a revision changed. Each answer takes a few index lookups per
+// object, and nothing is stored for it. Used by Database alone, for the length of one query.
+#pragma once
+
+#include <optional>
+
+#include "ipam/model/history.hpp"
+#include "sqlite/sqlite.hpp"
+#include "state/history/catalog_tables.hpp"
+#include "state/history/versions.hpp"
+
+namespace state {
+
+struct ObjectVersions {
+  sqlite::Connection& connection;
+  Versions<ipam::Vrf>& vrfs;
+  Versions<ipam::Network>& networks;
+  Versions<ipam::Allocation>& allocations;
+  CatalogTables* catalog;  // nullptr before format 9
+  ipam::Revision oldest;
+
+  ipam::ObjectChanges query(const ipam::ChangesQuery& query);
+  std::vector<ipam::ObjectId> query(const ipam::SupersededQuery& query);
+  std::optional<ipam::PlanObject> find(const ipam::ObjectId& id, ipam::Revision at);
+
+ private:
+  ipam::VrfId vrf_of(const std::optional<ipam::PlanObject>& object, ipam::Revision at);
+};
+
+}  // namespace state

@@ -1,0 +1,83 @@
+#include "state/tables/migrations.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace state {
+namespace {
+
+// Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
+// white space, because verification compares the schema of a file with the text of this SQL.
+constexpr std::array<Migration, 4> migration_table = {{
+    // Format 9 adds the tables of catalog_tables.hpp.
+    {3, R"(
+  CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
+                     name TEXT NOT NULL, status INTEGER NOT NULL, description TEXT NOT NULL,
+                     tags TEXT NOT NULL, metadata TEXT NOT NULL, revision INTEGER NOT NULL,
+                     implicit INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE old_vlans(id INTEGER NOT NULL, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
+                         name TEXT NOT NULL, status INTEGER NOT NULL, description TEXT NOT NULL,
+                         tags TEXT NOT NULL, metadata TEXT NOT NULL, revision INTEGER NOT NULL,
+                         implicit INTEGER NOT NULL, crc INTEGER NOT NULL, until INTEGER NOT NULL,
+                         version_crc INTEGER NOT NULL, PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_vlans_by_until ON old_vlans(until);
+  CREATE TABLE labels(id INTEGER PRIMARY KEY, kind INTEGER NOT NULL, name TEXT NOT NULL,
+                      slug TEXT NOT NULL, description TEXT NOT NULL, metadata TEXT NOT NULL,
+                      revision INTEGER NOT NULL, implicit INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE old_labels(id INTEGER NOT NULL, kind INTEGER NOT NULL, name TEXT NOT NULL,
+                          slug TEXT NOT NULL, description TEXT NOT NULL, metadata TEXT NOT NULL,
+                          revision INTEGER NOT NULL, implicit INTEGER NOT NULL,
+                          crc INTEGER NOT NULL, until INTEGER NOT NULL,
+                          version_crc INTEGER NOT NULL, PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_labels_by_until ON old_labels(until);
+  CREATE TABLE old_reservations(id INTEGER NOT NULL, network_id INTEGER NOT NULL, ip TEXT NOT NULL,
+                                end_ip TEXT, reason TEXT NOT NULL, tags TEXT NOT NULL,
+                                metadata TEXT, created_at INTEGER NOT NULL,
+                                revision INTEGER NOT NULL, crc INTEGER NOT NULL,
+                                until INTEGER NOT NULL, version_crc INTEGER NOT NULL,
+                                PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_reservations_by_until ON old_reservations(until);
+  CREATE TABLE catalog_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_vlan INTEGER NOT NULL,
+                            next_label INTEGER NOT NULL, history_begins INTEGER NOT NULL,
+                            crc INTEGER NOT NULL);)"},
+    // Format 10 adds the table of observation_rows.hpp.
+    {3, R"(
+  CREATE TABLE observations(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL, ip TEXT NOT NULL,
+                            first_seen INTEGER NOT NULL, last_seen INTEGER NOT NULL,
+                            hostname TEXT NOT NULL, mac TEXT, mac_seen INTEGER NOT NULL,
+                            other_mac TEXT, other_mac_seen INTEGER NOT NULL, crc INTEGER NOT NULL,
+                            PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
+    // Format 11 adds the tables of key_rows.hpp. The rows of `idempotency` stay until they expire.
+    {3, R"(
+  CREATE TABLE outcomes(last_revision INTEGER PRIMARY KEY, records BLOB NOT NULL,
+                        crc INTEGER NOT NULL);
+  CREATE TABLE clock_offsets(after_revision INTEGER PRIMARY KEY, offset_ms INTEGER NOT NULL,
+                             crc INTEGER NOT NULL);)"},
+    // Format 12 adds the tables of audit_tables.hpp.
+    {4, R"(
+  CREATE TABLE audit_meta(id INTEGER PRIMARY KEY CHECK(id = 1), cut_id INTEGER NOT NULL,
+                          cut_revision INTEGER NOT NULL, cut_time INTEGER NOT NULL,
+                          cut_hash BLOB NOT NULL, first_hash BLOB NOT NULL,
+                          first_time INTEGER NOT NULL, indexed_from INTEGER NOT NULL,
+                          crc INTEGER NOT NULL);
+  CREATE TABLE audit_places(kind INTEGER NOT NULL, value INTEGER NOT NULL,
+                            network_id INTEGER NOT NULL, block INTEGER NOT NULL,
+                            entries INTEGER NOT NULL, crc INTEGER NOT NULL,
+                            PRIMARY KEY(kind, value, network_id, block)) WITHOUT ROWID;
+  CREATE INDEX audit_places_by_block ON audit_places(block);)"},
+}};
+
+// The released binaries that know this command version open only format_first.
+constexpr ipam::CommandVersion last_version_of_first_format = 2;
+
+static_assert(std::ranges::is_sorted(migration_table, {}, &Migration::command_version));
+static_assert(std::ranges::all_of(migration_table, [](const Migration& migration) {
+  return migration.command_version > last_version_of_first_format &&
+         migration.command_version <= ipam::command_version_latest;
+}));
+
+}  // namespace
+
+Migrations known_migrations() { return migration_table; }
+
+}  // namespace state

@@ -1,0 +1,73 @@
+#include "state/tables/observation_rows.hpp"
+
+#include <fmt/format.h>
+
+#include "state/tables/row_checksum.hpp"
+
+namespace state {
+namespace {
+
+std::string sort_key_of(const ipam::Address& address) {
+  std::string key(1, static_cast<char>(address.family));
+  for (int shift = ipam::bits_of(address.family) - 8; shift >= 0; shift -= 8)
+    key += static_cast<char>(address.value >> shift);
+  return key;
+}
+
+std::optional<std::string> mac_column(ipam::MacNumber mac) {
+  if (mac == 0) return std::nullopt;
+  return ipam::mac_text(mac);
+}
+
+[[noreturn]] void damaged_observation(const Row& row, std::string_view column) {
+  throw Damage(fmt::format("row {:?} of table observations: its {} column cannot be read",
+                           row.text(2), column));
+}
+
+ipam::MacNumber read_mac_column(const Row& row, int column, std::string_view name) {
+  if (row.is_null(column)) return 0;
+  const auto mac = ipam::parse_mac(row.text(column));
+  if (!mac) damaged_observation(row, name);
+  return ipam::to_number(*mac);
+}
+
+}  // namespace
+
+ObservationRows::ObservationRows(sqlite::Connection& connection)
+    : put_(connection.prepare("INSERT OR REPLACE INTO observations VALUES(?,?,?,?,?,?,?,?,?,?,?)")),
+      delete_range_(connection.prepare(
+          "DELETE FROM observations WHERE vrf_id=? AND sort_key BETWEEN ? AND ?")),
+      delete_vrf_(connection.prepare("DELETE FROM observations WHERE vrf_id=?")) {}
+
+void ObservationRows::write(const ipam::Observation& observation) {
+  const ipam::Observation& one = observation;
+  const std::string key = sort_key_of(one.address);
+  put_row(put_, "observations", one.vrf.value(), sqlite::Blob{key}, ipam::to_string(one.address),
+          std::uint64_t{one.first_seen}, std::uint64_t{one.last_seen}, one.hostname,
+          mac_column(one.mac), std::uint64_t{one.mac_seen}, mac_column(one.other_mac),
+          std::uint64_t{one.other_mac_seen});
+}
+
+void ObservationRows::erase(const ipam::ObservationsDeleted& range) {
+  const std::string first = sort_key_of(range.first);
+  const std::string last = sort_key_of(range.last);
+  delete_range_.run(range.vrf.value(), sqlite::Blob{first}, sqlite::Blob{last});
+}
+
+ipam::Observation read_observation(const Row& row) {
+  check_row("observations", row, 10);
+  const auto address = ipam::parse_address(row.text(2));
+  if (!address || sort_key_of(*address) != row.blob(1)) damaged_observation(row, "ip");
+  const auto day = [&row](int column) { return static_cast<ipam::Day>(row.number(column)); };
+  return {.vrf = ipam::VrfId(row.number(0)),
+          .address = *address,
+          .first_seen = day(3),
+          .last_seen = day(4),
+          .hostname = std::string(row.text(5)),
+          .mac = read_mac_column(row, 6, "mac"),
+          .mac_seen = day(7),
+          .other_mac = read_mac_column(row, 8, "other_mac"),
+          .other_mac_seen = day(9)};
+}
+
+}  // namespace state

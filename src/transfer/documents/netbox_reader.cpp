@@ -1,0 +1,560 @@
+#include "transfer/documents/netbox_reader.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "transfer/documents/netbox_records.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/values.hpp"
+
+namespace transfer {
+
+namespace json = boost::json;
+
+namespace {
+
+// What NetBox and Nautobot make by themselves, or what has fields of its own here.
+bool is_passed_over(std::string_view field) {
+  return field.starts_with('_') ||
+         is_one_of(field, {"id", "url", "display", "display_url", "family", "created",
+                           "last_updated", "children", "size", "utilization", "vrf", "tags",
+                           "description", "comments", "prefix", "address", "start_address",
+                           "end_address", "dns_name", "name", "rd", "prefix_count",
+                           "ipaddress_count", "custom_fields", "custom_field_data",
+                           "assigned_object", "assigned_object_type", "assigned_object_id",
+                           "scope", "scope_type", "scope_id", "vlan", "is_pool", "object_type",
+                           "natural_slug", "notes_url", "namespace", "network", "broadcast",
+                           "prefix_length", "ip_version", "host", "mask_length"});
+}
+
+// The fields of VLANs and labels that are read separately or that NetBox computes.
+bool is_catalog_field(std::string_view field) {
+  return field.ends_with("_count") ||
+         is_one_of(field, {"vid", "slug", "group", "vlan_group", "vid_ranges", "min_vid", "max_vid",
+                           "total_vlan_ids", "tagged_items"});
+}
+
+std::optional<ipam::LabelKind> label_kind_of(std::string_view model) {
+  if (model == "dcim.site") return ipam::LabelKind::site;
+  if (model == "tenancy.tenant") return ipam::LabelKind::tenant;
+  if (model == "ipam.role") return ipam::LabelKind::role;
+  if (model == "ipam.vlangroup") return ipam::LabelKind::vlan_group;
+  if (model == "extras.tag") return ipam::LabelKind::tag;
+  return std::nullopt;
+}
+
+// Fixtures write nested values as JSON inside a string.
+json::value unquoted(const json::value& value) {
+  if (!value.is_string()) return value;
+  auto parsed = parse_document(text_of(value));
+  return parsed ? *std::move(parsed) : json::value();
+}
+
+// Reads [100, 199] of the REST API, or {"lower": "100", "upper": "200", "bounds": "[)"}.
+std::string vid_range_of(const json::value& range) {
+  if (const json::array* ends = range.if_array(); ends && ends->size() == 2)
+    return fmt::format("{}-{}", text_of(ends->at(0)), text_of(ends->at(1)));
+  const auto member = [&range](std::string_view name) {
+    const json::value* value = range.is_object() ? find(range.get_object(), name) : nullptr;
+    return value != nullptr ? text_of(*value) : "";
+  };
+  const auto upper = ipam::parse_vid(member("upper"));
+  const std::uint32_t last = upper ? *upper - !member("bounds").ends_with(']') : ipam::vid_max;
+  return fmt::format("{}-{}", ipam::parse_vid(member("lower")).value_or(ipam::vid_min), last);
+}
+
+// Returns text such as "100-199,300-399", or an empty string if the group states no ranges.
+std::string vid_ranges_of(const json::object& group) {
+  const json::value* const first = find(group, "min_vid");
+  const json::value* const last = find(group, "max_vid");
+  if (first != nullptr && last != nullptr) return text_of(*first) + "-" + text_of(*last);
+  const json::value* const field = find(group, "vid_ranges");
+  const json::value ranges = field != nullptr ? unquoted(*field) : json::value();
+  std::vector<std::string> texts;
+  if (ranges.is_array())
+    for (const json::value& range : ranges.get_array())
+      texts.push_back(vid_range_of(unquoted(range)));
+  return fmt::format("{}", fmt::join(texts, ","));
+}
+
+// The models that fixtures refer to by number.
+std::string_view model_of(std::string_view field) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> references = {{
+      {"region", "dcim.region"},
+      {"tenant", "tenancy.tenant"},
+      {"role", "ipam.role"},
+      {"site", "dcim.site"},
+      {"rir", "ipam.rir"},
+      {"owner", "users.owner"},
+      {"nat_inside", "ipam.ipaddress"},
+      {"import_targets", "ipam.routetarget"},
+      {"export_targets", "ipam.routetarget"},
+  }};
+  for (const auto& [name, model] : references)
+    if (name == field) return model;
+  return {};
+}
+
+bool says_something(const json::value& value) {
+  if (const json::array* array = value.if_array()) return !array->empty();
+  if (const json::object* object = value.if_object()) return !object->empty();
+  return !value.is_null() && value != json::value("");
+}
+
+// What nobody changed says nothing, unlike in a field of their own.
+bool is_set(const json::value& value) {
+  return says_something(value) && value != json::value(false);
+}
+
+// The fields that an installation has beyond NetBox's.
+const json::object& own_fields(const json::object& fields) {
+  static const json::object none;
+  for (const std::string_view name : {"custom_fields", "custom_field_data"})
+    if (const json::value* own = find(fields, name); own && own->is_object())
+      return own->get_object();
+  return none;
+}
+
+using Prefixes = std::set<std::pair<std::string, ipam::Prefix>>;  // with the names of their VRFs
+
+class Converter {
+ public:
+  Converter(const NetboxRecords& records, const NetboxRecord& record, const Prefixes& prefixes,
+            Findings& findings)
+      : records_(records),
+        record_(record),
+        fields_(*record.fields),
+        prefixes_(prefixes),
+        findings_(findings) {}
+
+  Object vrf() {
+    VrfRow row{records_.vrf_name(fields_, record_.number), description_and_comments()};
+    const auto add = [&row](std::string_view name, const std::string& value) {
+      if (value.empty()) return;
+      row.description += fmt::format("{}{} {}", row.description.empty() ? "" : "; ", name, value);
+    };
+    add("rd", text("rd"));
+    if (const json::value* tenant = find(fields_, "tenant"))
+      add("tenant", records_.name_of(*tenant, "tenancy.tenant"));
+    const auto ignore = [this](std::string_view name) {
+      findings_.ignore(fmt::format("ipam.vrf.{}", name));
+    };
+    for (const auto& field : fields_)
+      if (!is_passed_over(field.key()) && field.key() != "tenant" && is_set(field.value()))
+        ignore(field.key());
+    for (const auto& field : own_fields(fields_))
+      if (says_something(field.value())) ignore(field.key());
+    if (!records_.tags_of(record_).empty()) ignore("tags");
+    return row;
+  }
+
+  Object network() {
+    NetworkRow row;
+    row.vrf = records_.vrf_of(fields_);
+    row.prefix = checked(read_network(text("prefix")));
+    row.description = description();
+    row.comments = comments();
+    row.tags = records_.tags_of(record_);
+    row.metadata = metadata();
+    link_to_group(row.metadata);
+    const json::value* is_pool = find(fields_, "is_pool");
+    row.is_pool = is_pool && *is_pool == json::value(true);
+    // One that an installation made for itself is kept as a text. Nautobot has containers by type.
+    for (const std::string_view name : {"status", "type"}) {
+      const auto status = row.metadata.find(std::string(name));
+      if (status == row.metadata.end()) continue;
+      const std::string word = word_of(status->second);
+      const bool is_known = ipam::parse_network_status(word).has_value();
+      if (is_known) row.status = word;
+      if (is_known || word == "network") row.metadata.erase(status);
+    }
+    // The block of addresses that a registry gave: what holds prefixes.
+    if (record_.model == "ipam.aggregate") row.status = "container";
+    return row;
+  }
+
+  Object allocation() {
+    AllocationRow row;
+    row.vrf = records_.vrf_of(fields_);
+    // The length is that of an interface: addresses belong to no prefix there.
+    const std::string address = text("address");
+    const Interface interface = checked(read_interface(address));
+    row.first = row.last = interface.address;
+    row.metadata = metadata();
+    if (address.find('/') != std::string::npos) add_length(row, interface);
+    const std::string name = text("dns_name");
+    if (auto hostname = read_hostname(name))
+      row.hostname = *std::move(hostname);
+    else
+      row.name = name;
+    row.description = description();
+    row.comments = comments();
+    row.tags = records_.tags_of(record_);
+    drop_active(row.metadata);
+    if (const auto owner = row.metadata.find("owner"); owner != row.metadata.end()) {
+      row.owner = owner->second;
+      row.metadata.erase(owner);
+    }
+    return row;
+  }
+
+  Object reservation() {
+    ReservationRow row;
+    row.vrf = records_.vrf_of(fields_);
+    const Range range = checked(read_range(text("start_address"), text("end_address")));
+    row.first = range.first;
+    row.last = range.last;
+    row.reason = description_and_comments();
+    row.tags = records_.tags_of(record_);
+    row.metadata = metadata();
+    drop_active(row.metadata);
+    return row;
+  }
+
+  std::optional<VlanRow> vlan() {
+    const auto vid = ipam::parse_vid(text("vid"));
+    if (!vid) return std::nullopt;
+    VlanRow row{.group = cleaned(records_.group_of(fields_)), .vid = *vid};
+    row.name = cleaned(text("name"));
+    row.description = description_and_comments();
+    row.tags = records_.tags_of(record_);
+    row.metadata = metadata();
+    // A status that an installation has defined for itself stays in the metadata.
+    row.status = ipam::parse_vlan_status(word_of(text("status")));
+    if (row.status) row.metadata.erase("status");
+    return row;
+  }
+
+  std::optional<LabelRow> label(ipam::LabelKind kind) {
+    LabelRow row{.kind = kind, .name = cleaned(text("name")), .is_implied = true};
+    if (kind == ipam::LabelKind::vlan_group)
+      row.name = cleaned(records_.group_name(fields_, record_.number));
+    const bool is_tag = kind == ipam::LabelKind::tag;
+    if (row.name.empty() || (is_tag && row.name.size() > ipam::tag_bytes_max)) return std::nullopt;
+    if (ipam::is_slug(text("slug"))) row.slug = text("slug");
+    row.description = description();
+    row.metadata = metadata();
+    keep("comments", comments(), row.metadata);
+    keep("vid_ranges", vid_ranges_of(fields_), row.metadata);
+    keep("tags", join_tags(records_.tags_of(record_)), row.metadata);
+    const bool is_site = kind == ipam::LabelKind::site;
+    if (const json::value* group = find(fields_, "group"))
+      keep("group", records_.name_of(*group, is_site ? "dcim.sitegroup" : "tenancy.tenantgroup"),
+           row.metadata);
+    const ipam::Metadata netbox_defaults = {
+        {"color", "9e9e9e"}, {"status", "active"}, {"vid_ranges", "1-4094"}, {"weight", "1000"}};
+    for (const auto& [key, value] : netbox_defaults)
+      if (const auto it = row.metadata.find(key); it != row.metadata.end() && it->second == value)
+        row.metadata.erase(it);
+    return row;
+  }
+
+  bool is_refused() const { return is_refused_; }
+
+ private:
+  // "" where it is missing; the value of {"value": …, "label": …} that the REST API gives.
+  std::string text(std::string_view name) const {
+    const json::value* value = find(fields_, name);
+    return value ? records_.name_of(*value) : "";
+  }
+
+  template <class T>
+  T checked(const base::Result<T, std::string>& result) {
+    if (result) return *result;
+    findings_.refuse(record_.position, fmt::format("{}: {}", record_.model, result.error()));
+    is_refused_ = true;
+    return {};
+  }
+
+  void keep(std::string_view key, std::string_view value, ipam::Metadata& metadata) {
+    std::vector<std::string> ignored;
+    transfer::keep(metadata, key, cleaned(value), ignored);
+    for (std::string& kind : ignored) findings_.ignore(std::move(kind));
+  }
+
+  static void drop_active(ipam::Metadata& metadata) {
+    if (const auto status = metadata.find("status");
+        status != metadata.end() && word_of(status->second) == "active")
+      metadata.erase(status);
+  }
+
+  std::string description() {
+    return cut(std::string(trimmed(cleaned(text("description")))), "description",
+               ipam::description_bytes_max);
+  }
+  std::string comments() {
+    std::string comments = cleaned(text("comments"));
+    std::erase(comments, '\r');
+    return cut(std::move(comments), "comments", ipam::comments_bytes_max);
+  }
+  // In one text, where an object has but one.
+  std::string description_and_comments() {
+    std::string both = description();
+    const std::string more = comments();
+    if (!both.empty() && !more.empty()) both += "; ";
+    return cut(both + more, "comments", ipam::description_bytes_max);
+  }
+  // What has no room is counted.
+  std::string cut(std::string text, std::string_view field, std::size_t bytes_max) {
+    if (text.size() <= bytes_max) return text;
+    std::size_t size = bytes_max;
+    while ((text[size] & 0xc0) == 0x80) --size;
+    text.resize(size);
+    findings_.ignore(fmt::format("{}.{} beyond {} bytes", record_.model, field, bytes_max));
+    return text;
+  }
+
+  ipam::Metadata metadata() {
+    ipam::Metadata metadata;
+    const bool is_catalog = record_.model == "ipam.vlan" || label_kind_of(record_.model);
+    for (const auto& field : fields_)
+      if (!is_passed_over(field.key()) && is_set(field.value()) &&
+          !(is_catalog && is_catalog_field(field.key())))
+        keep(field.key(), records_.name_of(field.value(), model_of(field.key())), metadata);
+    add_vlan(metadata);
+    add_scope(metadata);
+    add_interface(metadata);
+    for (const auto& field : own_fields(fields_))
+      if (says_something(field.value()))
+        keep(field.key(), records_.name_of(field.value()), metadata);
+    return metadata;
+  }
+
+  // Where it is not that of the address's prefix. Of one that the file does not have, all that is
+  // taken for granted is that it is wider than one address.
+  void add_length(AllocationRow& row, const Interface& interface) {
+    const int bits = ipam::bits_of(row.first.family);
+    const int length = interface.has_network ? interface.network.length : bits;
+    ipam::Prefix around{row.first, bits};
+    for (; around.length >= 0; --around.length) {
+      around.base.value &= around.mask();
+      if (prefixes_.contains({row.vrf, around})) break;
+    }
+    if (around.length >= 0 ? around.length != length : length == bits)
+      keep("prefix_length", std::to_string(length), row.metadata);
+  }
+
+  void add_vlan(ipam::Metadata& metadata) {
+    const json::value* value = find(fields_, "vlan");
+    if (value == nullptr) return;
+    const json::object* vlan = value->if_object();
+    if (vlan == nullptr) vlan = records_.find_record("ipam.vlan", *value);
+    if (vlan == nullptr) return keep("vlan", records_.name_of(*value, "ipam.vlan"), metadata);
+    if (const json::value* number = find(*vlan, "vid")) keep("vlan", text_of(*number), metadata);
+    if (const json::value* name = find(*vlan, "name")) keep("vlan_name", text_of(*name), metadata);
+  }
+
+  // Sets `vlan_group` if the site of the prefix does not lead to its VLAN. This needs the VLAN's
+  // own record.
+  void link_to_group(ipam::Metadata& metadata) const {
+    const json::value* reference = find(fields_, "vlan");
+    if (reference != nullptr && reference->is_object())
+      reference = find(reference->get_object(), "id");
+    const json::object* vlan = reference ? records_.find_record("ipam.vlan", *reference) : nullptr;
+    const auto place = ipam::vlan_place_of(metadata);
+    if (vlan == nullptr || !place) return;
+    std::string group = cleaned(records_.group_of(*vlan));
+    if (group != place->group) metadata[std::string(ipam::vlan_group_key)] = std::move(group);
+  }
+
+  // {"scope_type": "dcim.site", "scope": {"name": "Berlin"}}, or by numbers.
+  void add_scope(ipam::Metadata& metadata) {
+    const json::value* type = find(fields_, "scope_type");
+    const json::value* scope = find(fields_, "scope");
+    if (scope == nullptr) scope = find(fields_, "scope_id");
+    if (scope == nullptr) return;
+    std::string model = type == nullptr ? "" : records_.model_named_by(*type);
+    // A record says also in which site and region its scope is: the smallest is the scope itself.
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> scopes = {{
+        {"_location", "dcim.location"},
+        {"_site", "dcim.site"},
+        {"_site_group", "dcim.sitegroup"},
+        {"_region", "dcim.region"},
+    }};
+    for (const auto& [name, known] : scopes)
+      if (model.empty() && find(fields_, name)) model = known;
+    if (model.empty()) model = "scope";
+    keep(model.substr(model.rfind('.') + 1), records_.name_of(*scope, model), metadata);
+  }
+
+  // Whose address it is: often nothing else says so. An interface, or a group of routers; devices
+  // and virtual machines have interfaces of the same numbers, so that the type must be known.
+  void add_interface(ipam::Metadata& metadata) {
+    const json::value* value = find(fields_, "assigned_object");
+    if (value == nullptr) value = find(fields_, "assigned_object_id");
+    if (value == nullptr) return;
+    const json::value* type = find(fields_, "assigned_object_type");
+    std::string model = type ? records_.model_named_by(*type) : "";
+    if (model.empty()) model = "interface";
+    const bool is_interface = model.ends_with("interface");
+    keep(is_interface ? "interface" : model.substr(model.rfind('.') + 1),
+         records_.name_of(*value, model), metadata);
+    const json::object* interface =
+        value->is_object() ? &value->get_object() : records_.find_record(model, *value);
+    if (interface == nullptr) return;
+    if (const json::value* device = find(*interface, "device"))
+      keep("device", records_.name_of(*device, "dcim.device"), metadata);
+    if (const json::value* machine = find(*interface, "virtual_machine"))
+      keep("virtual_machine", records_.name_of(*machine, "virtualization.virtualmachine"),
+           metadata);
+  }
+
+  const NetboxRecords& records_;
+  const NetboxRecord& record_;
+  const json::object& fields_;
+  const Prefixes& prefixes_;
+  Findings& findings_;
+  bool is_refused_ = false;
+};
+
+using Convert = Object (Converter::*)();
+
+constexpr std::array<std::pair<std::string_view, Convert>, 5> conversions = {{
+    {"ipam.vrf", &Converter::vrf},
+    {"ipam.prefix", &Converter::network},
+    {"ipam.aggregate", &Converter::network},
+    {"ipam.iprange", &Converter::reservation},
+    {"ipam.ipaddress", &Converter::allocation},
+}};
+
+using LabelNames = std::set<std::pair<ipam::LabelKind, std::string>>;
+
+// Returns the labels that the rows create implicitly.
+LabelNames labels_used_by(const std::vector<Row>& rows) {
+  LabelNames names;
+  const auto add = [&names]<class Any>(const Any& row) {
+    if constexpr (requires { row.tags; }) {
+      for (const std::string& tag : row.tags) names.emplace(ipam::LabelKind::tag, tag);
+      for (const auto& [key, value] : row.metadata) {
+        const auto kind = ipam::parse_label_kind(key);
+        const bool is_address_role = std::is_same_v<Any, AllocationRow> && key == ipam::role_key;
+        if (kind && *kind != ipam::LabelKind::tag && !is_address_role) names.emplace(*kind, value);
+      }
+    }
+  };
+  for (const Row& row : rows) std::visit(add, row.object);
+  return names;
+}
+
+// Appends the labels that occur only nested in other records and have a slug of their own, because
+// NetBox clients find labels by their slugs.
+void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
+  LabelNames missing = labels_used_by(rows);
+  for (const Row& row : rows)
+    if (const auto* label = std::get_if<LabelRow>(&row.object))
+      missing.erase({label->kind, label->name});
+  const auto add = [&](const NetboxRecord& record, ipam::LabelKind kind, const json::value* value) {
+    if (value == nullptr || !value->is_object()) return;
+    const json::value* const slug = find(value->get_object(), "slug");
+    if (slug == nullptr || !ipam::is_slug(text_of(*slug))) return;
+    const std::string name = records.name_of(*value);
+    if (missing.erase({kind, name}) == 0 || text_of(*slug) == ipam::slug_of(name)) return;
+    rows.push_back({record.position, LabelRow{.kind = kind,
+                                              .name = name,
+                                              .slug = text_of(*slug),
+                                              .is_implied = true}});
+  };
+  for (const NetboxRecord& record : records.all()) {
+    const json::object& fields = *record.fields;
+    if (const json::value* tags = find(fields, "tags"); tags != nullptr && tags->is_array())
+      for (const json::value& tag : tags->get_array()) add(record, ipam::LabelKind::tag, &tag);
+    for (const auto kind : {ipam::LabelKind::site, ipam::LabelKind::tenant, ipam::LabelKind::role})
+      add(record, kind, find(fields, ipam::to_string(kind)));
+    if (const json::value* type = find(fields, "scope_type"); type && text_of(*type) == "dcim.site")
+      add(record, ipam::LabelKind::site, find(fields, "scope"));
+  }
+}
+
+// Appends the VLANs, and the labels that differ from those which the other rows imply.
+void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Findings& findings) {
+  const Prefixes none;
+  const bool has_other_rows = !rows.empty();
+  for (const NetboxRecord& record : records.all()) {
+    if (record.model != "ipam.vlan") continue;
+    auto vlan = Converter(records, record, none, findings).vlan();
+    if (!vlan) {
+      findings.ignore(record.model);
+      continue;
+    }
+    vlan->is_implied = has_other_rows;
+    rows.push_back({record.position, *std::move(vlan)});
+  }
+  std::optional<LabelNames> used;
+  for (const NetboxRecord& record : records.all()) {
+    const auto kind = label_kind_of(record.model);
+    if (!kind) continue;
+    auto label = Converter(records, record, none, findings).label(*kind);
+    if (!label) {
+      findings.ignore(record.model);
+      continue;
+    }
+    if (!used) used = labels_used_by(rows);
+    const bool is_plain = (label->slug.empty() || label->slug == ipam::slug_of(label->name)) &&
+                          label->description.empty() && label->metadata.empty();
+    if (!is_plain || !used->contains({*kind, label->name}))
+      rows.push_back({record.position, *std::move(label)});
+  }
+}
+
+// NetboxRecords::name_of() calls a site "#2" if the document has only its number.
+void warn_of_unnamed_sites(const std::vector<Row>& rows, Findings& findings) {
+  const auto has_unnamed_site = [](const auto& object) {
+    if constexpr (requires { object.metadata; }) {
+      const auto site = object.metadata.find("site");
+      return site != object.metadata.end() && site->second.size() > 1 && site->second[0] == '#' &&
+             site->second.find_first_not_of("0123456789", 1) == std::string::npos;
+    } else {
+      return false;
+    }
+  };
+  const auto first = std::ranges::find_if(
+      rows, [&](const Row& row) { return std::visit(has_unnamed_site, row.object); });
+  if (first != rows.end())
+    findings.warn(first->position,
+                  "the file does not contain the names of its sites, so they are imported as "
+                  "numbers such as \"#2\". For the names, add dcim.site to the dumpdata command");
+}
+
+}  // namespace
+
+void NetboxReader::document(const json::value& document, Findings& findings) {
+  const NetboxRecords records(document, findings);
+  std::vector<Row> rows;
+  std::map<std::string, std::size_t> row_of_prefix;
+  Prefixes prefixes;
+  for (const auto& [model, convert] : conversions)
+    for (const NetboxRecord& record : records.all()) {
+      if (record.model != model) continue;
+      Converter converter(records, record, prefixes, findings);
+      Object object = (converter.*convert)();
+      if (converter.is_refused()) continue;
+      if (const auto* network = std::get_if<NetworkRow>(&object))
+        prefixes.emplace(network->vrf, network->prefix);
+      // An aggregate that is a prefix, too, is one network: the prefix says what it is.
+      if (const auto* network = std::get_if<NetworkRow>(&object);
+          network && network->vrf.empty()) {
+        const auto [known, is_new] =
+            row_of_prefix.emplace(ipam::to_string(network->prefix), rows.size());
+        if (!is_new && model == "ipam.aggregate") {
+          std::get<NetworkRow>(rows[known->second].object)
+              .metadata.insert(network->metadata.begin(), network->metadata.end());
+          continue;
+        }
+      }
+      rows.push_back({record.position, std::move(object)});
+    }
+  add_catalog_rows(records, rows, findings);
+  add_nested_labels(records, rows);
+  warn_of_unnamed_sites(rows, findings);
+  for (Row& row : rows) findings.add(row.position, std::move(row.object));
+  for (const NetboxRecord& record : records.all())
+    if (record.model != "ipam.vlan" && !label_kind_of(record.model) &&
+        std::none_of(conversions.begin(), conversions.end(),
+                     [&](const auto& known) { return known.first == record.model; }))
+      findings.ignore(record.model);
+}
+
+}  // namespace transfer

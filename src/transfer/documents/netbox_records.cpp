@@ -1,0 +1,227 @@
+#include "transfer/documents/netbox_records.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/fields.hpp"
+
+namespace transfer {
+
+namespace json = boost::json;
+
+namespace {
+
+std::optional<std::uint64_t> number_of(const json::value* value) {
+  if (value == nullptr) return std::nullopt;
+  boost::system::error_code ec;
+  const auto number = value->to_number<std::uint64_t>(ec);
+  return ec ? std::nullopt : std::optional(number);
+}
+
+// The model of an answer of the REST API, by what only records of that kind have; Nautobot says it.
+std::string model_of(const json::object& fields) {
+  if (const json::value* type = find(fields, "object_type"); type && type->is_string())
+    return text_of(*type);
+  if (find(fields, "start_address")) return "ipam.iprange";
+  if (find(fields, "address")) return "ipam.ipaddress";
+  if (find(fields, "prefix")) return find(fields, "rir") ? "ipam.aggregate" : "ipam.prefix";
+  if (find(fields, "vid")) return "ipam.vlan";
+  if (fields.contains("rd")) return "ipam.vrf";
+  const json::value* const url = find(fields, "url");
+  for (const auto& [path, model] : {std::pair{"/dcim/sites/", "dcim.site"},
+                                    {"/tenancy/tenants/", "tenancy.tenant"},
+                                    {"/ipam/roles/", "ipam.role"},
+                                    {"/ipam/vlan-groups/", "ipam.vlangroup"},
+                                    {"/extras/tags/", "extras.tag"}})
+    if (url != nullptr && text_of(*url).find(path) != std::string::npos) return model;
+  return "other";
+}
+
+}  // namespace
+
+const json::value* find(const json::object& object, std::string_view name) {
+  const auto it = object.find(name);
+  return it == object.end() || it->value().is_null() ? nullptr : &it->value();
+}
+
+std::string own_vrf_name(std::string name) {
+  if (ipam::parse_vrf_id(name)) name[name.find('-')] = '_';
+  return name;
+}
+
+NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
+  add(document);
+  const auto is_missing = [](const auto& pages) { return pages.second < pages.first; };
+  if (std::any_of(pages_.begin(), pages_.end(), is_missing))
+    findings.ignore("further pages of the response (request all results with limit=0)");
+  for (const NetboxRecord& record : records_) {
+    if (record.model == "ipam.vrf") note_vrf(*record.fields, record.number);
+    if (record.model == "extras.taggeditem") note_tag(*record.fields);
+    if (record.model == "ipam.vlangroup") note_group(*record.fields, record.number);
+    const json::value* group = find(*record.fields, "group");
+    if (record.model == "ipam.vlan" && group != nullptr && group->is_object())
+      note_group(group->get_object(), number_of(find(group->get_object(), "id")));
+    const json::value* vrf = find(*record.fields, "vrf");
+    if (vrf != nullptr && vrf->is_object())
+      note_vrf(vrf->get_object(), number_of(find(vrf->get_object(), "id")));
+  }
+}
+
+void NetboxRecords::add(const json::value& value) {
+  if (const json::array* array = value.if_array()) {
+    for (const json::value& element : *array) add(element);
+    return;
+  }
+  const json::object* object = value.if_object();
+  if (object == nullptr) return;
+  if (const json::value* results = find(*object, "results"); results && results->is_array()) {
+    add(*results);
+    if (const auto count = number_of(find(*object, "count")))
+      pages_[*count] += results->get_array().size();
+    return;
+  }
+  NetboxRecord record;
+  record.position = records_.size() + 1;
+  const json::value* model = find(*object, "model");
+  const json::value* fields = find(*object, "fields");
+  if (model && fields && model->is_string() && fields->is_object()) {
+    record.model = text_of(*model);
+    record.fields = &fields->get_object();
+    record.number = number_of(find(*object, "pk"));
+    if (record.number) by_number_.emplace(std::pair(record.model, *record.number), record.fields);
+  } else {
+    record.model = model_of(*object);
+    record.fields = object;
+    record.number = number_of(find(*object, "id"));
+    // The VLAN that is nested in a prefix lacks its group and site, so it is looked up.
+    if (record.number && record.model == "ipam.vlan")
+      by_number_.emplace(std::pair(record.model, *record.number), record.fields);
+  }
+  records_.push_back(std::move(record));
+}
+
+void NetboxRecords::note_vrf(const json::object& vrf, std::optional<std::uint64_t> number) {
+  if (const json::value* name = find(vrf, "name"); name && number)
+    vrfs_[text_of(*name)].insert(*number);
+}
+
+void NetboxRecords::note_group(const json::object& group, std::optional<std::uint64_t> number) {
+  if (const json::value* name = find(group, "name"); name && number)
+    groups_[text_of(*name)].insert(*number);
+}
+
+// {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}
+void NetboxRecords::note_tag(const json::object& tagged) {
+  const json::value* type = find(tagged, "content_type");
+  const json::value* tag = find(tagged, "tag");
+  const auto object = number_of(find(tagged, "object_id"));
+  if (type == nullptr || tag == nullptr || !object) return;
+  const json::value* const name = tag->is_array() && !tag->get_array().empty()
+                                      ? &tag->get_array().front()  // by its slug
+                                      : tag;
+  tags_[{model_named_by(*type), *object}].push_back(name_of(*name, "extras.tag"));
+}
+
+std::string NetboxRecords::model_named_by(const json::value& type) const {
+  if (type.is_string()) return text_of(type);
+  const auto joined = [](const json::value* app, const json::value* model) {
+    return app && model ? text_of(*app) + "." + text_of(*model) : "";
+  };
+  if (const json::array* parts = type.if_array(); parts && parts->size() == 2)
+    return joined(&parts->at(0), &parts->at(1));
+  const json::object* known = find_record("contenttypes.contenttype", type);
+  return known ? joined(find(*known, "app_label"), find(*known, "model")) : "";
+}
+
+const json::object* NetboxRecords::find_record(std::string_view model,
+                                               const json::value& value) const {
+  const auto number = number_of(&value);
+  if (!number) return nullptr;
+  const auto it = by_number_.find({std::string(model), *number});
+  return it == by_number_.end() ? nullptr : it->second;
+}
+
+std::string NetboxRecords::name_of(const json::value& value, std::string_view model) const {
+  if (const json::array* array = value.if_array()) {
+    std::vector<std::string> names;
+    for (const json::value& element : *array) names.push_back(name_of(element, model));
+    return join_tags(names);
+  }
+  const json::object* object = value.if_object();
+  const bool is_reference = object == nullptr && !model.empty() && !value.is_string();
+  if (is_reference) object = find_record(model, value);
+  if (object == nullptr) return is_reference ? "#" + text_of(value) : text_of(value);
+  for (const std::string_view key : {"name", "value", "address", "display", "slug", "label"})
+    if (const json::value* name = find(*object, key); name && !text_of(*name).empty())
+      return text_of(*name);
+  return object->empty() ? "" : json::serialize(*object);
+}
+
+std::string NetboxRecords::vrf_name(const json::object& vrf,
+                                    std::optional<std::uint64_t> number) const {
+  const json::value* name = find(vrf, "name");
+  if (name == nullptr) return {};
+  std::string text = text_of(*name);
+  const auto same = vrfs_.find(text);
+  if (same == vrfs_.end() || same->second.size() < 2) return own_vrf_name(std::move(text));
+  const json::value* rd = find(vrf, "rd");
+  return rd ? fmt::format("{} ({})", text, text_of(*rd))
+            : fmt::format("{} (#{})", text, number.value_or(0));
+}
+
+std::string NetboxRecords::vrf_of(const json::object& fields) const {
+  const json::value* vrf = find(fields, "vrf");
+  // Nautobot's namespaces may hold the same prefixes; this one is there from the beginning.
+  constexpr std::string_view first_namespace = "Global";
+  if (vrf == nullptr) {
+    const json::value* space = find(fields, "namespace");
+    const std::string name = space ? name_of(*space) : "";
+    return name == first_namespace ? "" : own_vrf_name(name);
+  }
+  if (const json::object* object = vrf->if_object())
+    return vrf_name(*object, number_of(find(*object, "id")));
+  if (const json::object* record = find_record("ipam.vrf", *vrf))
+    return vrf_name(*record, number_of(vrf));
+  return vrf->is_string() ? text_of(*vrf) : "#" + text_of(*vrf);
+}
+
+std::string NetboxRecords::group_name(const json::object& group,
+                                      std::optional<std::uint64_t> number) const {
+  const json::value* name = find(group, "name");
+  std::string text = name != nullptr ? text_of(*name) : "";
+  const auto same = groups_.find(text);
+  if (same == groups_.end() || same->second.size() < 2) return text;
+  return fmt::format("{} (#{})", text, number.value_or(0));
+}
+
+std::string NetboxRecords::group_of(const json::object& vlan) const {
+  const json::value* group = find(vlan, "group");
+  if (group == nullptr) group = find(vlan, "vlan_group");  // Nautobot
+  if (group == nullptr) {
+    const json::value* site = find(vlan, "site");
+    return site != nullptr ? name_of(*site, "dcim.site") : "";
+  }
+  if (const json::object* object = group->if_object())
+    return group_name(*object, number_of(find(*object, "id")));
+  if (const json::object* record = find_record("ipam.vlangroup", *group))
+    return group_name(*record, number_of(group));
+  // A site that is missing from the file is called "#2". The group 2 must not share its VIDs.
+  return group->is_number() ? "VLAN group #" + text_of(*group) : name_of(*group);
+}
+
+std::vector<std::string> NetboxRecords::tags_of(const NetboxRecord& record) const {
+  std::vector<std::string> tags;
+  if (const json::value* own = find(*record.fields, "tags"); own && own->is_array())
+    for (const json::value& element : own->get_array())
+      if (!add_tag(tags, name_of(element, "extras.tag"))) break;
+  const auto more = tags_.find({record.model, record.number.value_or(0)});
+  if (more != tags_.end())
+    for (const std::string& tag : more->second)
+      if (!add_tag(tags, tag)) break;
+  return tags;
+}
+
+}  // namespace transfer

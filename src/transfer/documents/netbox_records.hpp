@@ -1,0 +1,71 @@
+// Finds the records in a NetBox document of any supported layout, and resolves the references
+// between them. The result points into the document. Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+
+namespace transfer {
+
+struct NetboxRecord {
+  std::string model;           // "ipam.prefix"
+  std::uint64_t position = 0;  // in the document, from 1
+  const boost::json::object* fields = nullptr;
+  std::optional<std::uint64_t> number;  // that others call it by
+};
+
+// nullptr where it is missing or null.
+const boost::json::value* find(const boost::json::object& object, std::string_view name);
+
+// "vrf-100" would be an id here: "vrf_100". Other names stay.
+std::string own_vrf_name(std::string name);
+
+class NetboxRecords {
+ public:
+  // Counts in `findings` what the document says that it leaves out.
+  NetboxRecords(const boost::json::value& document, Findings& findings);
+
+  const std::vector<NetboxRecord>& all() const { return records_; }
+
+  // What a person calls the value of a field: the name of what it refers to, by number or as an
+  // object; the texts of a list; "" where it says nothing.
+  std::string name_of(const boost::json::value& value, std::string_view model = {}) const;
+  // "dcim.interface", as a type that an object refers to is called: by its name, by its two parts,
+  // or by a number; "" where the document does not say what the number stands for.
+  std::string model_named_by(const boost::json::value& type) const;
+  // Of the object that a number refers to; nullptr where the document does not have it.
+  const boost::json::object* find_record(std::string_view model,
+                                         const boost::json::value& number) const;
+  // Names of VRFs need not be unique in NetBox: those that are not have their RD behind them.
+  std::string vrf_name(const boost::json::object& vrf, std::optional<std::uint64_t> number) const;
+  std::string vrf_of(const boost::json::object& fields) const;
+  // VLAN groups in different scopes can have the same name. Their numbers tell them apart.
+  std::string group_name(const boost::json::object& group,
+                         std::optional<std::uint64_t> number) const;
+  // Returns the name of the VLAN's group, or else of its site, or else an empty string.
+  std::string group_of(const boost::json::object& vlan) const;
+  std::vector<std::string> tags_of(const NetboxRecord& record) const;
+
+ private:
+  void add(const boost::json::value& value);
+  void note_vrf(const boost::json::object& vrf, std::optional<std::uint64_t> number);
+  void note_group(const boost::json::object& group, std::optional<std::uint64_t> number);
+  void note_tag(const boost::json::object& tagged);
+
+  std::vector<NetboxRecord> records_;
+  std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
+  std::map<std::string, std::set<std::uint64_t>> vrfs_;  // numbers by name
+  std::map<std::string, std::set<std::uint64_t>> groups_;  // VLAN group numbers by name
+  std::map<std::uint64_t, std::uint64_t> pages_;  // records that are here, by how many there are
+  std::map<std::pair<std::string, std::uint64_t>, std::vector<std::string>> tags_;
+};
+
+}  // namespace transfer

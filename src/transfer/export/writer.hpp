@@ -1,0 +1,65 @@
+// Rows as texts for other tools. Each row is written on its own, so that a list of any length can
+// be streamed. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+#include "transfer/rows/row.hpp"
+
+namespace transfer {
+
+enum class ExportFormat : std::uint8_t {
+  csv,    // what Format::csv reads
+  json,   // what Format::json reads: one object a line
+  hosts,  // hosts(5)
+  zone,   // a master file of RFC 1035 §5, of a forward or a reverse zone
+  xlsx,   // an Excel workbook with the columns of csv
+  kea,    // the value of subnet4 in Kea's configuration
+  dnsmasq,  // a file for dhcp-hostsfile
+  dhcpd,    // host declarations for ISC dhcpd
+};
+inline constexpr std::string_view export_format_names =
+    "csv, json, xlsx, hosts, zone, kea, dnsmasq or dhcpd";
+// export/dhcp_writer.hpp writes these formats.
+inline bool is_dhcp_format(ExportFormat format) {
+  return format == ExportFormat::kea || format == ExportFormat::dnsmasq ||
+         format == ExportFormat::dhcpd;
+}
+std::optional<ExportFormat> parse_export_format(std::string_view text);
+std::string_view media_type(ExportFormat format);
+
+// The header and the cells of an exported table. See Writer::add_catalog_columns().
+std::vector<std::string> table_header(bool has_catalog_columns);
+std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns);
+
+// Of a CSV: people open it in a spreadsheet, which would calculate some texts (spreadsheet.hpp).
+enum class ForWhom : std::uint8_t { people, programs };
+
+class Writer {
+ public:
+  // REQUIRES: the format is csv, json or hosts. The others have their own writers.
+  explicit Writer(ExportFormat format, ForWhom readers = ForWhom::people)
+      : format_(format), readers_(readers) {}
+
+  // Adds the CSV columns of VLAN and label rows. A file without such rows does not have them.
+  // REQUIRES: nothing has been written yet.
+  void add_catalog_columns() { has_catalog_columns_ = true; }
+  // What stands before all rows.
+  void begin(std::string& out) const;
+  // Nothing where the format has no place for it. Only json has `resets` and `derived` (Row).
+  void write(std::string& out, const Object& object,
+             const std::vector<std::string>& resets = {},
+             const std::vector<std::string>& derived = {}) const;
+
+ private:
+  ExportFormat format_;
+  ForWhom readers_;
+  bool has_catalog_columns_ = false;
+};
+
+}  // namespace transfer

@@ -1,0 +1,236 @@
+#include "transfer/export/zone.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <vector>
+
+#include "base/ascii.hpp"
+#include "transfer/export/zone_record.hpp"
+
+namespace transfer {
+
+namespace {
+
+constexpr std::string_view reverse_ipv4 = "in-addr.arpa";
+constexpr std::string_view reverse_ipv6 = "ip6.arpa";
+constexpr std::size_t name_bytes_max = 253;
+constexpr std::size_t label_bytes_max = 63;
+// Who knows none: it exists everywhere, so that the zone can be loaded.
+constexpr std::string_view no_name_server = "localhost";
+
+// In lower case, without the dot at its end.
+std::string canonical_name(std::string_view text) {
+  std::string name = base::lower_case(text);
+  if (name.ends_with('.')) name.pop_back();
+  return name;
+}
+
+// The labels of "a.b.c"; the name is not empty.
+std::vector<std::string_view> labels_of(std::string_view name) {
+  std::vector<std::string_view> labels;
+  while (true) {
+    const std::size_t dot = name.find('.');
+    labels.push_back(name.substr(0, dot));
+    if (dot == std::string_view::npos) return labels;
+    name.remove_prefix(dot + 1);
+  }
+}
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_letter_or_digit(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_digit(c);
+}
+
+// A name of RFC 1123 §2.1, without a dot at its end. One name of another kind, and a name server
+// refuses the whole zone.
+bool is_host_name(std::string_view text) {
+  if (!is_domain_name(text) || text.find('_') != std::string_view::npos) return false;
+  const auto labels = labels_of(text);
+  return !std::all_of(labels.back().begin(), labels.back().end(), is_digit) &&
+         std::all_of(labels.begin(), labels.end(), [](std::string_view label) {
+           return label.front() != '-' && label.back() != '-';
+         });
+}
+
+// The name without ".SUFFIX" or the whole "SUFFIX"; nullopt where it has another end.
+std::optional<std::string_view> without_suffix(std::string_view name, std::string_view suffix) {
+  if (name == suffix) return std::string_view();
+  if (name.size() > suffix.size() + 1 && name.ends_with(suffix) &&
+      name[name.size() - suffix.size() - 1] == '.')
+    return name.substr(0, name.size() - suffix.size() - 1);
+  return std::nullopt;
+}
+
+// Each label, the last one first, is one digit group of the address: `bits` of it.
+std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family family, int bits,
+                                             int base) {
+  ipam::Prefix prefix{{family, 0}, 0};
+  if (name.empty()) return prefix;
+  auto labels = labels_of(name);
+  std::reverse(labels.begin(), labels.end());
+  const int width = ipam::bits_of(family);
+  for (const std::string_view label : labels) {
+    unsigned value = 0;
+    const auto [end, ec] =
+        std::from_chars(label.data(), label.data() + label.size(), value, base);
+    const bool is_group = ec == std::errc() && end == label.data() + label.size() &&
+                          value < (1u << bits) && (label.size() == 1 || label[0] != '0') &&
+                          prefix.length + bits <= width;
+    if (!is_group) return std::nullopt;
+    prefix.length += bits;
+    prefix.base.value |= static_cast<ipam::U128>(value) << (width - prefix.length);
+  }
+  return prefix;
+}
+
+std::optional<unsigned> number_of(std::string_view text) {
+  unsigned number = 0;
+  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (ec != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+// Of the first label of such a zone, "64/26", "64-26" or "64-127": its part of the /24.
+std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view label) {
+  const std::size_t mark = label.find_first_of("/-");
+  if (whole.length != 24 || mark == std::string_view::npos) return std::nullopt;
+  const auto first = number_of(label.substr(0, mark));
+  const auto second = number_of(label.substr(mark + 1));
+  if (!first || !second || *first > 255 || *second > 255) return std::nullopt;
+  for (int length = 25; length <= 32; ++length) {
+    const unsigned size = 1u << (32 - length);
+    const bool is_last = label[mark] == '-' && *second == *first + size - 1;
+    // "0-31" are 32 addresses: nobody delegates a /31 under that name.
+    const bool is_length = *second == static_cast<unsigned>(length) &&
+                           (label[mark] == '/' || length < 31);
+    if (*first % size == 0 && (is_last || is_length))
+      return ipam::Prefix{{whole.base.family, whole.base.value | *first}, length};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool is_domain_name(std::string_view text) {
+  if (text.ends_with('.')) text.remove_suffix(1);
+  if (text.size() > name_bytes_max) return false;
+  const auto labels = labels_of(text);
+  return std::all_of(labels.begin(), labels.end(), [](std::string_view label) {
+    return !label.empty() && label.size() <= label_bytes_max &&
+           std::all_of(label.begin(), label.end(), [](char c) {
+             return is_letter_or_digit(c) || c == '-' || c == '_';
+           });
+  });
+}
+
+base::Result<std::string, std::string> parse_zone_name(std::string_view text) {
+  std::string name = canonical_name(text);
+  const bool is_reverse = without_suffix(name, reverse_ipv4) || without_suffix(name, reverse_ipv6);
+  if (is_reverse && !reverse_prefix(name))
+    return base::fail(std::string("the name of the reverse zone is not valid. Use complete octets "
+                                  "for IPv4 (2.0.192.in-addr.arpa) or hex digits for IPv6 "
+                                  "(8.b.d.0.1.0.0.2.ip6.arpa). For a part of a /24, use the form "
+                                  "64/26.2.0.192.in-addr.arpa"));
+  if (!is_reverse && !is_domain_name(name))
+    return base::fail(fmt::format("the zone name must be a domain name of 1 to {} bytes, and each "
+                                  "label must have 1 to {} bytes",
+                                  name_bytes_max, label_bytes_max));
+  return name;
+}
+
+base::Result<std::string, std::string> parse_host_name(std::string_view text) {
+  std::string name = canonical_name(text);
+  if (is_host_name(name)) return name;
+  return base::fail(std::string("letters, digits and hyphens with dots between them, such as "
+                                "ns1.example.com"));
+}
+
+std::string reverse_name(const ipam::Address& address) {
+  std::string name;
+  if (address.family == ipam::Family::ipv4) {
+    for (int shift = 0; shift < 32; shift += 8)
+      name += fmt::format("{}.", static_cast<unsigned>(address.value >> shift) & 0xff);
+    return name + std::string(reverse_ipv4);
+  }
+  for (int shift = 0; shift < 128; shift += 4)
+    name += fmt::format("{:x}.", static_cast<unsigned>(address.value >> shift) & 0xf);
+  return name + std::string(reverse_ipv6);
+}
+
+std::optional<ipam::Prefix> reverse_prefix(std::string_view name) {
+  if (const auto groups = without_suffix(name, reverse_ipv4)) {
+    const std::size_t dot = std::min(groups->find('.'), groups->size());
+    if (groups->substr(0, dot).find_first_of("/-") == std::string_view::npos)
+      return prefix_of_labels(*groups, ipam::Family::ipv4, 8, 10);
+    const auto whole = prefix_of_labels(groups->substr(std::min(dot + 1, groups->size())),
+                                        ipam::Family::ipv4, 8, 10);
+    return whole ? part_of(*whole, groups->substr(0, dot)) : std::nullopt;
+  }
+  if (const auto groups = without_suffix(name, reverse_ipv6))
+    return prefix_of_labels(*groups, ipam::Family::ipv6, 4, 16);
+  return std::nullopt;
+}
+
+ZoneWriter::ZoneWriter(ZoneOptions options)
+    : options_(std::move(options)),
+      reverse_(reverse_prefix(options_.name)),
+      is_server_named_(!options_.name_server.empty()) {
+  if (!reverse_ && options_.domain.empty()) options_.domain = options_.name;
+  if (is_server_named_) return;
+  const std::string usual = "ns." + options_.name;
+  options_.name_server = !reverse_ && is_host_name(usual) ? usual : no_name_server;
+}
+
+void ZoneWriter::begin(std::string& out) const {
+  const std::string& server = options_.name_server;
+  // Mail goes to a domain with hosts, which a reverse zone is not.
+  std::string mail_domain = server.substr(server.find('.') + 1);
+  if (!options_.domain.empty()) mail_domain = options_.domain;
+  if (!is_host_name(mail_domain)) mail_domain = no_name_server;
+  out += fmt::format(
+      "; by ipam\n$ORIGIN {}.\n$TTL 3600\n@ IN SOA {}. hostmaster.{}. {} 7200 900 1209600 300\n",
+      options_.name, server, mail_domain, options_.serial);
+  if (is_server_named_) out += fmt::format("@ IN NS {}.\n", server);
+}
+
+// Of a block, its first address has the name.
+void ZoneWriter::write(std::string& out, const Object& object) {
+  const AllocationRow* row = std::get_if<AllocationRow>(&object);
+  if (row == nullptr || row->hostname.empty()) return;
+  const std::string host = qualified_name(row->hostname, options_.domain);
+  const auto record = zone_record(options_.name, reverse_, row->first, host);
+  if (!record) return;
+  if (!record->defect.empty()) return leave_out(out, *row, record->defect);
+  if (reverse_) {
+    out += fmt::format("{}. IN PTR {}.\n", record->name, host);
+    return;
+  }
+  const auto relative = without_suffix(host, options_.name);
+  has_server_address_ = has_server_address_ || host == options_.name_server;
+  out += fmt::format("{} IN {} {}\n", relative->empty() ? "@" : *relative,
+                     row->first.family == ipam::Family::ipv4 ? "A" : "AAAA", record->value);
+}
+
+void ZoneWriter::end(std::string& out) const {
+  const std::string& server = options_.name_server;
+  if (!is_server_named_)
+    out += fmt::format("@ IN NS {}.\n", has_server_address_ ? server : no_name_server);
+  if (left_out_ > 0)
+    out += fmt::format("; {} left out: see the \"left out\" comments in the zone file\n",
+                       left_out_);
+  if (!is_server_named_ && !has_server_address_)
+    out += "; no name server was specified: replace localhost with your name server\n";
+  const bool is_inside = !reverse_ && without_suffix(server, options_.name);
+  if (is_server_named_ && is_inside && !has_server_address_)
+    out += fmt::format("; BIND refuses this zone until a host has the name {}\n", server);
+}
+
+// What could end the line, and so the comment, is escaped.
+void ZoneWriter::leave_out(std::string& out, const AllocationRow& row, std::string_view why) {
+  ++left_out_;
+  out += fmt::format("; left out: {}, as {:?} {}\n", ipam::to_string(row.first), row.hostname, why);
+}
+
+}  // namespace transfer

@@ -1,0 +1,127 @@
+#include "transfer/rows/columns.hpp"
+
+#include <algorithm>
+#include <array>
+#include <unordered_map>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "ipam/model/attributes.hpp"
+#include "transfer/rows/values.hpp"
+
+namespace transfer {
+
+namespace {
+
+// Field, and its names without case, blanks and signs. NetBox, phpIPAM and Infoblox are among them;
+// what they have beyond these is kept as metadata.
+constexpr std::pair<std::string_view, std::string_view> column_names[] = {
+    {"type", "type objecttype rowtype"},
+    {"vrf", "vrf vrfname networkview"},
+    {"cidr", "cidr network subnet prefix networkcidr subnetcidr networkaddress subnetaddress "
+             "networkprefix ipnetwork ipsubnet ipprefix netblock aggregate prefixflat"},
+    {"mask", "mask netmask subnetmask networkmask masklength prefixlength prefixlen cidrmask"},
+    {"ip", "ip ipaddress ipaddr address ipv4 ipv6 ipv4address ipv6address hostip hostaddress "
+           "ipv4addr ipv6addr"},
+    // The same in German, French, Spanish, Italian, Portuguese and Dutch, where it means nothing
+    // else: an "Adresse" is often a street.
+    {"cidr", "subnetz präfix sousréseau préfixe subred prefijo sottorete prefisso subrede prefixo"},
+    {"mask", "netzmaske subnetzmaske masquederéseau máscaradered máscaraderede netmasker"},
+    {"ip", "ipadresse adresseip direcciónip indirizzoip endereçoip ipadres"},
+    {"description", "beschreibung descripción descrizione descrição omschrijving"},
+    {"end_ip", "endip"},
+    {"range", "range iprange addressrange dhcprange dhcppool dhcpscope"},
+    {"start", "start startip startaddress startipaddress firstip rangestart fromip"},
+    {"end", "end endaddress endipaddress lastip rangeend toip"},
+    {"hostname", "hostname host dnsname fqdn computername servername hostnamefqdn rechnername "
+                 "nomdns nombredns nomedns"},
+    {"description", "description desc comment remark remarks"},
+    {"tags", "tags tag taglist labels"},
+    {"status", "status state ipstate"},
+    {"reason", "reason"},
+    {"strategy", "strategy"},
+    {"gateway", "gateway defaultgateway gw defaultgw router defaultrouter gatewayip"},
+    {"quarantine_seconds", "quarantineseconds"},
+    {"threshold_percent", "thresholdpercent"},
+    {"implied", "implied"},
+    {"metadata", "metadata"},
+    {"mac", "mac macaddress macaddr hwaddress hwaddr hardwareaddress ethernetaddress"},
+    {"vlan", "vlan vlanid vlannumber"},
+    {"vid", "vid"},
+    {"rd", "rd routedistinguisher"},
+    {"pool", "pool ispool"},
+    {"setting", "requests hostcheck discover vlandomain markutilized"},
+    {"expires_at", "expiresat expires"},
+    {shown_field, "id networkid vrfid parentid createdat updatedat allocatedat releasedat created "
+                  "updated allocated released lastupdated fence revision childrencount networks "
+                  "children utilization url display displayurl mastersubnet available total"},
+    {"setting", "markedutilized markedpopulated"},
+    {shown_field, "depth"},
+};
+
+std::unordered_map<std::string, std::string_view> by_name() {
+  std::unordered_map<std::string, std::string_view> fields;
+  for (const ipam::Attribute& one : ipam::attributes) fields.emplace(squeezed(one.name), one.name);
+  for (const auto& [field, all] : column_names) {
+    std::string_view rest = all;
+    while (!rest.empty()) {
+      const std::size_t end = rest.find(' ');
+      fields.emplace(rest.substr(0, end), field);
+      rest.remove_prefix(end == std::string_view::npos ? rest.size() : end + 1);
+    }
+  }
+  return fields;
+}
+
+}  // namespace
+
+std::string squeezed(std::string_view column) {
+  std::string name;
+  for (const char c : word_of(column)) {
+    const bool is_sign = c == ' ' || c == '_' || c == '-' || c == '*' || c == '.' || c == '(' ||
+                         c == ')' || c == '/' || c == '\t' || c == '\n' || c == ':';
+    if (!is_sign) name += c;
+  }
+  return name;
+}
+
+std::string_view field_of(std::string_view column) {
+  static const auto fields = by_name();
+  auto it = fields.find(std::string(column));  // as `export` writes them
+  if (it == fields.end()) it = fields.find(squeezed(column));
+  return it == fields.end() ? std::string_view() : it->second;
+}
+
+std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
+  std::vector<std::string> fields;
+  fields.reserve(columns.size());
+  for (const std::string& column : columns) {
+    // The keys of metadata are the user's: their case stays.
+    const bool is_metadata = column.starts_with("metadata.");
+    fields.emplace_back(is_metadata ? std::string_view(column) : field_of(column));
+  }
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const bool may_repeat = is_one_of(fields[i], {"", shown_field, "setting"}) ||
+                            (is_place(fields[i]) && fields[i] != "name");
+    if (may_repeat) continue;
+    for (std::size_t other = 0; other < fields.size(); ++other) {
+      // The one that has just our name, or else the first.
+      const bool is_better = columns[i] == fields[i] || (columns[other] != fields[i] && i < other);
+      if (other != i && fields[other] == fields[i] && is_better) fields[other].clear();
+    }
+  }
+  return fields;
+}
+
+bool is_place(std::string_view field) {
+  constexpr std::array<std::string_view, 5> places = {"cidr", "ip", "start", "range", "name"};
+  return std::find(places.begin(), places.end(), field) != places.end();
+}
+
+std::string metadata_key(std::string_view column) {
+  constexpr std::string_view prefix = "metadata.";
+  if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));
+  return base::lower_case(trimmed(cleaned(column)));
+}
+
+}  // namespace transfer

@@ -1,0 +1,65 @@
+// The fields of one record as texts by name, whatever the format, into a row. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+
+namespace transfer {
+
+struct Field {
+  std::string name;   // as field_of() gives it; "" for one that is only kept; metadata.KEY
+  std::string value;
+  std::string label;  // what the file calls it, for errors and for metadata; "": the name
+  bool clears = false;  // empty, and empties what is there
+};
+
+// Returns the field that marks these fields of its record as made up or taken from a lease.
+Field derived_field(const std::vector<std::string>& names);
+
+// What a record gives. Every value of it is in the object, in `errors` or in `ignored`.
+struct Reading {
+  std::optional<Object> object;      // none: see errors, or it is all ignored
+  std::vector<std::string> resets;   // of Row
+  std::vector<std::string> derived;  // of Row
+  std::vector<std::string> errors;   // all that is wrong with it, each with the name of its column
+  std::vector<std::string> ignored;  // kinds of Ignored, one for each value
+};
+
+// `type` is vrf, network, allocation, reservation, vlan or label, and it is inferred if it is
+// missing. `ip` and `start` may be ranges, and `mask` gives the length of `cidr` or `ip`. A value
+// without a field becomes metadata. Empty values are ignored unless they are in metadata or clear.
+Reading object_of(std::vector<Field> fields);
+
+// Parses a VID, also in the form "120.0" that spreadsheets write.
+std::optional<std::uint32_t> read_vid(std::string_view text);
+
+// Where Findings say so, each field that is empty empties what is there.
+void clear_empty(std::vector<Field>& fields, const Findings& findings);
+
+// The same as findings of a file.
+void add_object(std::vector<Field> fields, std::uint64_t position, Findings& findings);
+void add_reading(Reading reading, std::uint64_t position, Findings& findings);
+
+// Returns vrf, network, allocation or reservation for a word in the field `type`, or "".
+std::string_view row_type_named(std::string_view text);
+
+// "10.0.0.1, 10.0.0.2": the first is the gateway of a network, where it is an address.
+void add_routers(std::string_view routers, std::vector<Field>& fields);
+
+// Tags as one text: by semicolons, or as a JSON array where one of them could be misread then.
+std::string join_tags(const std::vector<std::string>& tags);
+// Where it is new and not empty. False: there are more than an object may have, which is refused,
+// and more of them would only take time.
+bool add_tag(std::vector<std::string>& tags, std::string_view tag);
+// Also by commas.
+std::vector<std::string> split_tags(std::string_view text);
+
+// Adds a value to metadata as far as it may be there; counts in `ignored` what had to be left out.
+void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value,
+          std::vector<std::string>& ignored);
+
+}  // namespace transfer

@@ -1,0 +1,130 @@
+#include "transfer/rows/findings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/rows/values.hpp"
+#include "transfer/text/limits.hpp"
+
+namespace transfer {
+namespace {
+
+std::size_t string_bytes(const std::vector<std::string>& strings) {
+  std::size_t bytes = 0;
+  for (const std::string& one : strings) bytes += one.size();
+  return bytes;
+}
+
+template <class AnyRow>
+std::size_t string_bytes(const AnyRow& row) {
+  std::size_t bytes = 0;
+  if constexpr (requires { row.description; }) bytes += row.description.size();
+  if constexpr (requires { row.reason; }) bytes += row.reason.size();
+  if constexpr (requires { row.hostname; }) {
+    bytes += row.hostname.size();
+    for (const ipam::Attribute& one : ipam::attributes) bytes += (row.*one.member).size();
+  } else {
+    if constexpr (requires { row.name; }) bytes += row.name.size();
+    if constexpr (requires { row.comments; }) bytes += row.comments.size();
+  }
+  if constexpr (requires { row.vrf; }) bytes += row.vrf.size();
+  if constexpr (requires { row.group; }) bytes += row.group.size();
+  if constexpr (requires { row.slug; }) bytes += row.slug.size();
+  if constexpr (requires { row.tags; }) bytes += string_bytes(row.tags);
+  if constexpr (requires { row.metadata; })
+    for (const auto& [key, value] : row.metadata) bytes += key.size() + value.size();
+  return bytes;
+}
+
+}  // namespace
+
+base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
+  const std::size_t equals = text.rfind('=');
+  if (equals != std::string_view::npos) {
+    ColumnUse use{std::string(trimmed(text.substr(0, equals))),
+                  std::string(trimmed(text.substr(equals + 1)))};
+    if (!use.header.empty() && !use.field.empty()) return use;
+  }
+  return base::fail(fmt::format("must be a column name and a field, such as Notes=description, "
+                                "not {:?}", text));
+}
+
+void Findings::add(std::uint64_t position, Object object, std::vector<std::string> resets,
+                   std::vector<std::string> derived) {
+  if (is_over_) return;
+  if (rows_.size() >= rows_max_)
+    return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
+  bytes_ += string_bytes(resets) + string_bytes(derived);
+  bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
+  if (has_too_many_bytes())
+    return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
+                                      "the file", bytes_max_));
+  rows_.push_back({position, std::move(object), std::move(resets), source_, std::move(derived)});
+  ++row_count_;
+}
+
+void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
+  column_name_bytes_ += bytes;
+  if (has_too_many_bytes()) stop(position, "the import is too large, because column names count "
+                                           "toward its size in every row: shorten the column "
+                                           "names, or split the file");
+}
+
+void Findings::refuse(std::uint64_t position, std::string text) {
+  if (is_over_) return;
+  errors_.push_back({position, std::move(text), source_});
+  is_over_ = ++error_count_ == errors_max;
+}
+
+void Findings::stop(std::uint64_t position, std::string text) {
+  refuse(position, std::move(text));
+  is_over_ = true;
+}
+
+void Findings::ignore(std::string kind, std::uint64_t count) {
+  const bool is_known = ignored_.contains(kind);
+  if (!is_known && ignored_.size() >= ignored_kinds_max) kind = "other things";
+  ignored_[std::move(kind)] += count;
+}
+
+void Findings::warn(std::uint64_t position, std::string text) {
+  if (warnings_.size() < errors_max && std::ranges::count(warnings_, text, &ReadError::text) == 0)
+    warnings_.push_back({position, std::move(text), source_});
+}
+
+void Findings::set_source(std::string source) {
+  // Every row has a copy, so the name is cut at the start of a character.
+  constexpr std::size_t source_bytes_max = 256;
+  std::size_t end = std::min(source.size(), source_bytes_max);
+  while (end > 0 && end < source.size() && (source[end] & 0xc0) == 0x80) --end;
+  source.resize(end);
+  source_ = std::move(source);
+  source_order_.note(source_);
+}
+
+std::vector<ColumnUse> Findings::unused_corrections() const {
+  std::vector<ColumnUse> unused;
+  for (std::size_t i = 0; i < options_.columns.size(); ++i)
+    if (!used_corrections_.contains(i)) unused.push_back(options_.columns[i]);
+  return unused;
+}
+
+void Findings::note_column(ColumnUse use) {
+  for (std::size_t i = 0; i < options_.columns.size(); ++i)
+    if (word_of(options_.columns[i].header) == word_of(use.header)) used_corrections_.insert(i);
+  if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
+    columns_.push_back(std::move(use));
+}
+
+std::vector<Row> Findings::take_rows() { return std::exchange(rows_, {}); }
+
+std::vector<Ignored> Findings::ignored() const {
+  std::vector<Ignored> ignored;
+  ignored.reserve(ignored_.size());
+  for (const auto& [kind, count] : ignored_) ignored.push_back({kind, count});
+  return ignored;
+}
+
+}  // namespace transfer

@@ -1,0 +1,146 @@
+// The result of reading a file: its rows, its errors and the values that were ignored. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "transfer/rows/row.hpp"
+#include "transfer/rows/workbook_options.hpp"
+
+namespace transfer {
+
+// What stands in the way of the file, and where.
+struct ReadError {
+  std::uint64_t position = 0;  // as in Row; 0: the file as a whole
+  std::string text;            // a sentence without capital and full stop
+  std::string source = {};     // as in Row
+
+  friend bool operator==(const ReadError&, const ReadError&) = default;
+};
+
+// What a file holds that has no place here, by kind: "8 records of ipam.rir".
+struct Ignored {
+  std::string kind;
+  std::uint64_t count = 0;
+
+  friend bool operator==(const Ignored&, const Ignored&) = default;
+};
+
+// How one column of a table was read.
+struct ColumnUse {
+  std::string header;
+  std::string field;  // a name that --column accepts, such as "ip", "metadata.rack" or "ignore"
+
+  friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
+};
+
+// Parses a correction such as "Notes=description". The error says what the text must look like.
+base::Result<ColumnUse, std::string> parse_column_use(std::string_view text);
+
+// Compares things that have a source and a position by their order in the file.
+class SourceOrder {
+ public:
+  void note(const std::string& source) { numbers_.try_emplace(source, numbers_.size()); }
+  bool operator()(const auto& a, const auto& b) const {
+    if (a.source == b.source) return a.position < b.position;
+    return numbers_.at(a.source) < numbers_.at(b.source);
+  }
+
+ private:
+  std::map<std::string, std::size_t> numbers_ = {{"", 0}};
+};
+
+// What the caller knows beyond the file.
+struct ReadOptions {
+  std::vector<ColumnUse> columns = {};  // the user's corrections
+  std::optional<ipam::TimeMs> now = {};  // for leases that have ended
+  transfer::workbook::Options workbook = {};
+  // Returns the decoded text of a file that the input includes, or the reason why it cannot be
+  // read. The server leaves this empty, because it never opens a file that an upload names.
+  std::function<base::Result<std::string, std::string>(std::string_view path)> read_include = {};
+  // Returns the sorted paths of the files in an included directory. The server leaves it empty.
+  std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
+      list_include = {};
+  // The server reads the file on its io thread, so it accepts less than the CLI does.
+  bool is_upload = false;
+};
+
+class Findings {
+ public:
+  static constexpr std::size_t errors_max = 100;        // Reading stops at this many errors.
+  static constexpr std::size_t ignored_kinds_max = 200;  // those beyond are one kind
+
+  // There are never more than `rows_max` rows at a time: short rows take many times their bytes.
+  // `clears_empty`: what a record has, and leaves empty, empties what is there.
+  explicit Findings(std::size_t rows_max, bool clears_empty = false)
+      : rows_max_(rows_max), clears_empty_(clears_empty) {}
+
+  void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
+  void add(std::uint64_t position, Object object, std::vector<std::string> resets = {},
+           std::vector<std::string> derived = {});
+  // Counts a column name that is copied into a field. This takes time even if no row keeps it.
+  void count_column_name(std::uint64_t position, std::size_t bytes);
+  void refuse(std::uint64_t position, std::string text);
+  // Refuses, and nothing more of the file can be read.
+  void stop(std::uint64_t position, std::string text);
+  void ignore(std::string kind, std::uint64_t count = 1);
+  // Reports something that was imported, but possibly not as the user meant it. Equal texts are
+  // reported once.
+  void warn(std::uint64_t position, std::string text);
+  // Reports how a column was read. Equal uses in several tables are reported once.
+  void note_column(ColumnUse use);
+  // The following positions are in this sheet or included file. Empty means the file itself.
+  void set_source(std::string source);
+  const std::string& source() const { return source_; }
+
+  ReadOptions& options() { return options_; }
+  const ReadOptions& options() const { return options_; }
+  const std::vector<ReadError>& warnings() const { return warnings_; }
+  const std::vector<ColumnUse>& columns() const { return columns_; }
+  // The corrections of options() whose header no note_column() has named.
+  std::vector<ColumnUse> unused_corrections() const;
+  const SourceOrder& source_order() const { return source_order_; }
+
+  bool is_over() const { return is_over_; }
+  bool has_too_many_bytes() const {
+    return bytes_ > bytes_max_ || column_name_bytes_ / column_names_factor > bytes_max_;
+  }
+  bool clears_empty() const { return clears_empty_; }
+  const std::vector<Row>& rows() const { return rows_; }
+  std::vector<Row> take_rows();
+  std::uint64_t row_count() const { return row_count_; }  // including the rows that were taken
+  const std::vector<ReadError>& errors() const { return errors_; }
+  std::uint64_t error_count() const { return error_count_; }
+  std::vector<Ignored> ignored() const;
+
+ private:
+  // The column names that are read may be this many times larger than the rows that are kept.
+  static constexpr std::size_t column_names_factor = 4;
+
+  const std::size_t rows_max_;
+  const bool clears_empty_;
+  std::size_t bytes_max_ = SIZE_MAX;
+  std::size_t bytes_ = 0;  // of the strings in all rows so far
+  std::size_t column_name_bytes_ = 0;
+  std::vector<Row> rows_;
+  std::vector<ReadError> errors_, warnings_;
+  std::vector<ColumnUse> columns_;
+  std::set<std::size_t> used_corrections_;  // indexes of options_.columns
+  std::string source_;
+  SourceOrder source_order_;
+  std::uint64_t row_count_ = 0;
+  ReadOptions options_;
+  std::uint64_t error_count_ = 0;
+  std::map<std::string, std::uint64_t> ignored_;
+  bool is_over_ = false;
+};
+
+}  // namespace transfer

@@ -1,0 +1,100 @@
+#include "transfer/sighting_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <utility>
+
+#include "transfer/detection.hpp"
+#include "transfer/sightings/parsers.hpp"
+#include "transfer/syntax/text_reader.hpp"
+#include "transfer/text/invisible.hpp"
+
+namespace transfer::sightings {
+namespace {
+
+struct SeenFormat {
+  std::string_view name;
+  std::string_view description;
+  bool (*matches)(std::string_view text);
+  void (*parse)(std::string_view text, Findings& findings, const TakeHost& take);
+};
+
+void parse_neighbors_with_mac(std::string_view text, Findings& findings, const TakeHost& take) {
+  parse_neighbors(text, findings, [&take](std::uint64_t line, SeenHost host) {
+    if (!host.mac.empty()) take(line, std::move(host));
+  });
+}
+
+// The first match wins. Neighbor tables come last, because an expired lease of dnsmasq is also a
+// line with an IP address and a MAC address.
+constexpr auto seen_format_table = std::to_array<SeenFormat>({
+    {"nmap", "the XML output of nmap (-oX)", is_nmap_xml, parse_nmap},
+    {"kea", "a CSV lease file of Kea", is_kea_lease_file, parse_kea_leases},
+    {"dnsmasq", "a lease file of dnsmasq", is_dnsmasq_lease_file, parse_dnsmasq_leases},
+    {"dhcpd", "a lease file of ISC DHCP", is_dhcpd_lease_file, parse_dhcpd_leases},
+    {"neighbors", "an ARP or neighbor table", is_neighbor_table, parse_neighbors_with_mac},
+});
+
+std::string decode_seen_file(std::string_view bytes, const Encoding* encoding, Findings& findings) {
+  std::string text;
+  if (bytes.size() > input_bytes_max) {
+    findings.stop(0, fmt::format("the file is larger than {} MiB: split it",
+                                 input_bytes_max >> 20));
+  } else if (std::string why = unsupported_file(bytes); !why.empty()) {
+    findings.stop(0, std::move(why));
+  } else if (encoding == nullptr && looks_binary(bytes)) {
+    findings.stop(0, "this is a binary file, but a scan, a neighbor table or a lease file is text");
+  } else {
+    TextReader reader(encoding);
+    reader.feed(bytes, text, findings);
+    if (!findings.is_over()) reader.finish(text, findings);
+  }
+  return findings.error_count() > 0 ? std::string() : InvisibleFilter().clean(text);
+}
+
+const SeenFormat* choose_seen_format(std::string_view text, std::string_view name,
+                                     Findings& findings) {
+  for (const SeenFormat& format : seen_format_table) {
+    if (name != "auto" && name != format.name) continue;
+    if (format.matches(text)) return &format;
+    if (name == "auto") continue;
+    findings.stop(0, fmt::format("the file is not {}: check the file and its format",
+                                 format.description));
+    return nullptr;
+  }
+  findings.stop(0, "the format of the file was not recognized. It must be an ARP or neighbor table "
+                   "with numeric addresses, the XML output of nmap (-oX), or a lease file of Kea, "
+                   "dnsmasq or ISC DHCP");
+  return nullptr;
+}
+
+}  // namespace
+
+std::vector<std::string> seen_formats() {
+  std::vector<std::string> names = {"auto"};
+  for (const SeenFormat& format : seen_format_table) names.emplace_back(format.name);
+  return names;
+}
+
+SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::TimeMs now,
+                        const Encoding* encoding) {
+  Findings findings(0);
+  findings.options().now = now;
+  SeenFile file;
+  const std::string text = decode_seen_file(bytes, encoding, findings);
+  if (const SeenFormat* const chosen =
+          has_content(text) ? choose_seen_format(text, format, findings) : nullptr) {
+    file.format = chosen->name;
+    chosen->parse(text, findings, [&file](std::uint64_t /*line*/, SeenHost host) {
+      file.hosts.push_back(std::move(host));
+    });
+  }
+  file.errors = findings.errors();
+  file.warnings = findings.warnings();
+  file.ignored = findings.ignored();
+  if (!file.errors.empty()) file.hosts.clear();
+  return file;
+}
+
+}  // namespace transfer::sightings

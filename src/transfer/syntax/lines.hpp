@@ -1,0 +1,46 @@
+// Splits a text into lines and words. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+
+namespace transfer::devices {
+
+// A router's export can have a whole script or certificate in one statement.
+inline constexpr std::size_t statement_bytes_max = 1 << 20;
+
+class Lines {
+ public:
+  explicit Lines(std::string_view text) : rest_(text) {}
+
+  // Moves to the next line. Returns false at the end of the text.
+  bool next();
+  // Also returns false if reading has stopped, and stops it at a line over statement_bytes_max.
+  bool next(Findings& findings);
+
+  std::string_view text() const { return text_; }
+  std::uint64_t number() const { return number_; }
+
+ private:
+  std::string_view rest_, text_;
+  std::uint64_t number_ = 0;
+};
+
+// Returns false, and stops reading, if a statement has more than statement_bytes_max.
+bool check_statement_size(std::size_t bytes, std::uint64_t line, Findings& findings);
+
+// Returns the parts between the separators, except empty ones.
+std::vector<std::string_view> words_in(std::string_view text, std::string_view separators = " \t");
+
+inline bool has_text(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+// Parses a decimal number without a sign.
+std::optional<std::uint32_t> decimal_of(std::string_view text);
+
+}  // namespace transfer::devices

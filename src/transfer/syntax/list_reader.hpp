@@ -1,0 +1,39 @@
+// Reads formats with one item per line, such as network lists. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "ipam/model/address.hpp"
+#include "transfer/rows/format_reader.hpp"
+
+namespace transfer {
+
+class ListReader : public FormatReader {
+ public:
+  void feed(std::string_view text, Findings& findings) final;
+  void finish(Findings& findings) final;
+
+ protected:
+  virtual void end(Findings&) {}
+  // `comment` is what follows a "#", or stands alone after a ";" or "//"; `text` is not empty.
+  virtual void line(std::string_view text, std::string_view comment, std::uint64_t number,
+                    Findings& findings) = 0;
+
+ private:
+  void take(std::string_view line, Findings& findings);
+
+  std::string unfinished_;
+  std::uint64_t number_ = 0;
+};
+
+// A network a line; what follows it is its description.
+class PrefixReader final : public ListReader {
+ protected:
+  void line(std::string_view text, std::string_view comment, std::uint64_t number,
+            Findings& findings) override;
+};
+
+}  // namespace transfer

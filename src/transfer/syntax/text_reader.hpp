@@ -1,0 +1,61 @@
+// The first step of reading a file converts its bytes to UTF-8 with "\n" line endings. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "transfer/rows/findings.hpp"
+#include "transfer/text/encoding.hpp"
+
+namespace transfer {
+
+// Detects UTF-8 and UTF-16, with or without a byte order mark, and accepts "\r\n", "\r" and "\n".
+// Other bytes are read as a Latin code page of Windows, with a warning, if that gives exactly one
+// plausible text. Otherwise the line is refused. The fence around a text that was copied from a web
+// page (```csv) becomes two empty lines.
+class TextReader {
+ public:
+  // `encoding` is nullptr unless the user named one. A byte order mark takes precedence over it.
+  explicit TextReader(const Encoding* encoding = nullptr) {
+    if (encoding != nullptr) encoding_ = *encoding;
+  }
+
+  // Appends what is complete to `text`: whole lines, but of very long ones.
+  void feed(std::string_view bytes, std::string& text, Findings& findings);
+  void finish(std::string& text, Findings& findings);
+
+ private:
+  enum class Width : std::uint8_t { unknown, bytes, utf16_le, utf16_be };
+
+  void begin(std::string& text, Findings& findings);
+  void take_encoded(std::string_view bytes, std::string& text, Findings& findings);
+  void stop_at_invalid_byte(Findings& findings) const;
+  void take_utf16(std::string_view bytes, std::string& text, Findings& findings);
+  void take(std::string_view bytes, std::string& text, Findings& findings);
+  void end_line(std::string_view line, std::string& text, Findings& findings);
+  void append(std::string_view piece, std::string& text, Findings& findings);
+
+  Encoding encoding_;  // The name is empty if the encoding is detected.
+  std::optional<Decoder> decoder_;
+  Width width_ = Width::unknown;
+  std::string start_;              // the first bytes, before they tell the width
+  std::string odd_;                // the first byte of a unit of UTF-16
+  char16_t high_surrogate_ = 0;
+  std::string unfinished_;         // a line without its end so far
+  bool after_return_ = false;      // a "\n" belongs to the "\r" before it
+  bool is_empty_ = true;           // no line but empty ones so far
+  bool is_fenced_ = false;
+  bool is_configuration_ = false;  // Errors do not quote such a file.
+  std::uint64_t line_ = 1;
+  std::uint64_t utf8_line_ = 0;  // the last one with a letter beyond ASCII in UTF-8; 0: none
+  std::uint64_t page_line_ = 0;  // the last one that was of a code page
+  std::uint8_t pages_ = UINT8_MAX;  // the code pages that fit all lines so far, as in PageReading
+};
+
+// Decodes a whole file, such as an included one. The error names the line.
+base::Result<std::string, std::string> decode_file(std::string_view bytes,
+                                                   const Encoding* encoding);
+
+}  // namespace transfer

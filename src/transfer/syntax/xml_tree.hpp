@@ -1,0 +1,37 @@
+// Reads the wanted elements of an XML document into a tree. All other elements are skipped with
+// their content, so that it cannot reach a row or a message. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+
+namespace transfer::devices {
+
+inline constexpr std::size_t xml_elements_max = 2'000'000;  // that are wanted
+
+struct XmlElement {
+  std::string name = {};
+  std::string text = {};  // trimmed, and empty if the element has children
+  std::uint64_t line = 0;
+  std::vector<XmlElement> children = {};
+
+  // Returns the first child with this name, or an empty element.
+  const XmlElement& operator[](std::string_view child) const;
+  std::vector<const XmlElement*> all(std::string_view child) const;
+};
+
+using WantsElement = bool (*)(std::string_view parent, std::string_view name);
+
+// Returns the root element, or nullopt after it has reported an error.
+std::optional<XmlElement> read_xml_tree(std::string_view text, WantsElement wants,
+                                        Findings& findings);
+
+// Returns the name of the root element, or an empty string if the text does not begin like XML.
+std::string_view xml_root_name(std::string_view head);
+
+}  // namespace transfer::devices

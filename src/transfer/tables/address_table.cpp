@@ -1,0 +1,277 @@
+#include "transfer/tables/address_table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_words.hpp"
+#include "transfer/text/limits.hpp"
+#include "transfer/text/spreadsheet.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::size_t sample_rows_max = 300;  // This covers a sheet that lists a whole /24.
+constexpr std::string_view placeless_row_kind = "row without a network or an address";
+
+TableSetting with_dialect(TableSetting setting, const CsvRecord& header) {
+  if (setting.dialect == TableDialect::general) setting.dialect = dialect_of_header(header.cells);
+  return setting;
+}
+
+std::size_t held_bytes_of(const CsvRecord& row) {
+  std::size_t bytes = sizeof row + row.cells.capacity() * sizeof(std::string);
+  for (const std::string& cell : row.cells) bytes += cell.size();
+  return bytes;
+}
+
+bool has_vid_field(const std::vector<Field>& fields) {
+  return std::ranges::any_of(fields, [](const Field& field) {
+    return is_one_of(field.name, {"vlan", "vid"}) && read_vid(field.value).has_value();
+  });
+}
+
+bool has_address_value(const std::vector<Field>& fields) {
+  return std::ranges::any_of(fields, [](const Field& field) {
+    if (field.name.starts_with("dhcp_")) return mentions_address(field.value);
+    return is_address_field(field.name) &&
+           (ipam::parse_address(field.value) || !says_no_address(field.value));
+  });
+}
+
+}  // namespace
+
+AddressTable::AddressTable(CsvRecord header, TableSetting setting)
+    : header_(std::move(header)),
+      setting_(with_dialect(std::move(setting), header_)),
+      dialect_rows_(setting_.dialect),
+      interpreter_(setting_.ranges) {}
+
+void AddressTable::add(CsvRecord row, Findings& findings) {
+  if (is_started_) return read(row, findings);
+  sample_.push_back(std::move(row));
+  if (sample_.size() >= sample_rows_max) start(findings);
+}
+
+bool AddressTable::finish(Findings& findings) {
+  if (!is_started_) start(findings);
+  for (const auto& [address, row] : leases_)
+    if (!findings.is_over()) read_fields(row, findings);
+  return !is_skipped_;
+}
+
+void AddressTable::start(Findings& findings) {
+  is_started_ = true;
+  if (setting_.is_embedded)
+    for (const CsvRecord& row : sample_)
+      header_.cells.resize(std::max(header_.cells.size(), row.cells.size()));
+  const std::string name = title_of_sheet_name(setting_.sheet_name);
+  if (names_network(name) && std::ranges::none_of(setting_.title, [](const TitleLine& title) {
+        return names_network(title.text);
+      }))
+    setting_.title.insert(setting_.title.begin(), {header_.line, name});
+  const TableSample sample{header_.cells, sample_, setting_.dialect, has_titled_network()};
+  columns_ = judge_columns(sample, header_.line, findings);
+  has_addresses_ = has_column_for(columns_, {"cidr", "ip", "start", "range", "dhcp_range"});
+  has_hosts_ = has_addresses_ && !has_column_for(columns_, {"cidr"});
+  const auto has_own_name = [](const TableColumn& column) {
+    return column.header == column.field || column.header.empty();
+  };
+  may_list_vrfs_ =
+      has_column_for(columns_, {"rd"}) ||
+      (!setting_.is_embedded &&
+       (!has_addresses_ || (!has_hosts_ && std::ranges::all_of(columns_, has_own_name))));
+  is_skipped_ = setting_.is_embedded && has_other_subject();
+  if (!is_skipped_) report_columns(columns_, sample, findings);
+  read_title(findings);
+  free_rows_ = FreeRows(columns_, sample_);
+  for (const CsvRecord& row : std::exchange(sample_, {}))
+    if (!findings.is_over()) read(row, findings);
+}
+
+bool AddressTable::has_titled_network() const {
+  const auto has_address = [](const TitleLine& title) { return mentions_address(title.text); };
+  const auto is_heading = [](const CsvRecord& row) {
+    const auto empty = static_cast<std::size_t>(std::ranges::count(row.cells, ""));
+    return empty + 1 == row.cells.size() && names_network(title_line_of(row).text);
+  };
+  return !setting_.networks.empty() || std::ranges::any_of(setting_.title, has_address) ||
+         std::ranges::any_of(sample_, is_heading);
+}
+
+bool AddressTable::has_other_subject() const {
+  const bool has_network = has_titled_network();
+  const bool lists_ports = std::ranges::any_of(columns_, [](const TableColumn& column) {
+    return is_one_of(squeezed(column.header), {"port", "switchport", "interface", "ssid"});
+  });
+  if (sample_.empty() || (has_column_for(columns_, {"vlan", "vid", "rd"}) && !lists_ports))
+    return false;
+  for (std::size_t i = 0; i < columns_.size(); ++i)
+    for (const CsvRecord& row : sample_) {
+      if (i >= row.cells.size()) continue;
+      const std::string& field = columns_[i].field;
+      if (field == "type" && is_one_of(row.cells[i], {"vrf", "label"})) return false;
+      if (!is_address_field(field) && !field.starts_with("dhcp_")) continue;
+      const CellKind kind = kind_of_cell(row.cells[i]);
+      if (is_address_kind(kind) || kind == CellKind::malformed) return false;
+      if (has_network && (kind == CellKind::partial || (kind == CellKind::number && field == "ip")))
+        return false;
+    }
+  return true;
+}
+
+void AddressTable::read_title(Findings& findings) {
+  TitleContext context{.sheet_name = setting_.sheet_name,
+                       .ranges = setting_.ranges,
+                       .creates_networks = has_hosts_ && !is_skipped_,
+                       .reads_vlan_lines = setting_.dialect != TableDialect::phpipam};
+  for (const CsvRecord& row : sample_)
+    for (std::size_t i = 0; i < std::min(row.cells.size(), columns_.size()); ++i) {
+      const std::string& field = columns_[i].field;
+      const auto address = is_one_of(field, {"ip", "gateway"}) ? ipam::parse_address(row.cells[i])
+                                                               : std::nullopt;
+      if (address && field == "ip") context.hosts.push_back(*address);
+      if (address && field == "gateway" && !context.gateway) context.gateway = address;
+    }
+  has_plain_hosts_ = !context.hosts.empty();
+  std::vector<ipam::Prefix> networks = add_title(setting_.title, context, findings);
+  interpreter_.set_networks(networks.empty() ? setting_.networks : std::move(networks));
+}
+
+void AddressTable::read(const CsvRecord& row, Findings& findings) {
+  if (!row.error.empty()) return findings.refuse(row.line, row.error);
+  if (is_skipped_) {
+    if (std::ranges::any_of(row.cells, mentions_address))
+      findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
+                                          "because no column was recognized as complete addresses: "
+                                          "map its columns to fields", header_.line));
+    return findings.ignore("row of a table without addresses");
+  }
+  if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
+  if (!skips_heading(row, findings) && !skips_unused(row, findings)) read_fields(row, findings);
+}
+
+// Handles the headings, remarks and totals among the rows.
+bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
+  const auto is_filled = [](const std::string& cell) { return !cell.empty(); };
+  const auto first = std::ranges::find_if(row.cells, is_filled);
+  if (first == row.cells.end()) return true;
+  if (!has_addresses_ || columns_.size() < 2 || ipam::parse_address(*first)) return false;
+  const auto index = static_cast<std::size_t>(first - row.cells.begin());
+  const bool is_alone = std::none_of(first + 1, row.cells.end(), is_filled);
+  if (is_alone && has_hosts_ && names_network(*first) &&
+      (!has_column_for(columns_, {"range"}) || !read_network(*first))) {
+    interpreter_.set_networks(
+        add_title({title_line_of(row)}, {.ranges = setting_.ranges}, findings));
+    return true;
+  }
+  const bool is_remark =
+      is_alone && index < columns_.size() && is_address_field(columns_[index].field) &&
+      kind_of_cell(*first) == CellKind::text && (first->front() < '0' || first->front() > '9') &&
+      !mentions_address(*first) && first->find("::") == std::string::npos;
+  if (!is_remark && (!says_total(*first) || std::ranges::any_of(row.cells, mentions_address)))
+    return false;
+  findings.ignore(std::string(placeless_row_kind));
+  return true;
+}
+
+bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const {
+  // These tools export only what exists, and an update may empty all fields of an allocation.
+  if (setting_.dialect != TableDialect::general && setting_.dialect != TableDialect::phpipam)
+    return false;
+  const RowUse use = free_rows_.use_of(row, interpreter_.networks());
+  if (use == RowUse::used || (findings.clears_empty() && use <= RowUse::empty)) return false;
+  if (use == RowUse::unclear) {
+    findings.warn(row.line, "rows that have only an address were imported as allocations: if such "
+                            "addresses are free, remove their rows");
+    return false;
+  }
+  if (use == RowUse::empty)
+    findings.warn(row.line, "the table lists consecutive addresses, so rows that have only an "
+                            "address were left free: if such an address is in use, enter a "
+                            "hostname or a description");
+  findings.ignore(use == RowUse::boundary ? "network or broadcast address" : "free address");
+  return true;
+}
+
+std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& row,
+                                                              Findings& findings) const {
+  std::vector<Field> fields;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const std::string& value = row.cells[i];
+    if (value.empty() && (!findings.clears_empty() || i >= columns_.size())) continue;
+    if (i >= columns_.size() && setting_.is_embedded) {
+      fields.push_back({"", value, fmt::format("column {}", i + 1)});
+    } else if (i >= columns_.size()) {
+      findings.refuse(row.line, fmt::format("the row has {} values, but the header has only {}: a "
+                                            "value that contains the separator must be in quotes",
+                                            row.cells.size(), columns_.size()));
+      return std::nullopt;
+    } else if (columns_[i].field == "metadata" && !value.empty()) {
+      const auto metadata = parse_document(value);
+      if (!metadata || !metadata->is_object()) {
+        findings.refuse(row.line, "metadata must be a JSON object");
+        return std::nullopt;
+      }
+      add_field(fields, "metadata", *metadata);
+    } else {
+      findings.count_column_name(row.line, header_.cells[i].size());
+      fields.push_back(
+          {columns_[i].field, std::string(without_text_mark(value)), columns_[i].label});
+    }
+  }
+  return fields;
+}
+
+void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
+  auto read_cells = fields_of_row(row, findings);
+  if (!read_cells) return;
+  std::vector<Field>& fields = *read_cells;
+  const Field* const type = filled_field(fields, "type");
+  const bool is_stated = type != nullptr && (is_one_of(word_of(type->value), {"vrf", "label"}) ||
+                                             type->value == "vlan");
+  if (!is_stated && !has_address_value(fields)) {
+    const bool is_vlan = has_vid_field(fields) && !(has_hosts_ && has_column_for(columns_, {"ip"}));
+    const bool is_vrf = !is_vlan && may_list_vrfs_ && filled_field(fields, "name") != nullptr;
+    if (!is_vlan && !is_vrf) {
+      if (std::ranges::any_of(row.cells, mentions_address))
+        findings.warn(row.line, "a row was not imported, because it has an address only in a "
+                                "column with another meaning: check the column mapping");
+      return findings.ignore(std::string(placeless_row_kind));
+    }
+    if (is_vlan && (has_addresses_ || setting_.is_embedded))
+      fields.push_back({"implied", "true", {}});
+    if (is_vrf && !has_addresses_ && has_column_for(columns_, {"rd"}))
+      fields.push_back({"type", "vrf", {}});
+  }
+  clear_empty(fields, findings);
+  if (!dialect_rows_.translate(fields, row.line, findings)) return;
+  // A list of hosts may have a row for each network in the same column.
+  if (Field* const ip = filled_field(fields, "ip");
+      ip != nullptr && has_hosts_ && has_plain_hosts_ && ip->value.find('/') != std::string::npos &&
+      names_network(ip->value))
+    ip->name = "cidr";
+  interpreter_.add(std::move(fields), row.line, findings);
+}
+
+void AddressTable::hold_lease(const CsvRecord& row, Findings& findings) {
+  const auto index = static_cast<std::size_t>(
+      std::ranges::find(columns_, "ip", &TableColumn::field) - columns_.begin());
+  if (index >= row.cells.size()) return read_fields(row, findings);
+  const auto [held, is_new] = leases_.try_emplace(row.cells[index]);
+  if (!is_new) {
+    lease_bytes_ -= held_bytes_of(held->second);
+    findings.ignore("earlier entry of a lease");
+  }
+  held->second = row;
+  lease_bytes_ += held_bytes_of(held->second);
+  if (lease_bytes_ > document_bytes_max)
+    findings.stop(row.line, "the lease file has too many addresses: split the file by subnet");
+}
+
+}  // namespace transfer

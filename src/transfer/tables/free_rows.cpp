@@ -1,0 +1,166 @@
+#include "transfer/tables/free_rows.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+// Fewer consecutive addresses than this also occur in a list of the used ones.
+constexpr std::size_t listed_addresses_min = 4;
+
+// A last octet is returned as an address in 0.0.0.0/24.
+std::optional<ipam::Address> listed_address(std::string_view cell) {
+  if (const auto address = ipam::parse_address(cell)) return address;
+  if (const auto interface = read_interface(cell)) return interface->address;
+  return ipam::parse_address((cell.starts_with('.') ? "0.0.0" : "0.0.0.") + std::string(cell));
+}
+
+bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t column) {
+  std::size_t addresses = 0;
+  std::size_t consecutive = 1;
+  ipam::U128 previous = 0;
+  for (const CsvRecord& row : sample) {
+    const auto address =
+        column < row.cells.size() ? listed_address(row.cells[column]) : std::nullopt;
+    if (!address) continue;
+    if (addresses++ > 0 && address->value == previous + 1) ++consecutive;
+    previous = address->value;
+  }
+  // One address in five may begin another network or follow a pool.
+  return consecutive >= listed_addresses_min && 5 * consecutive >= 4 * addresses;
+}
+
+}  // namespace
+
+struct FreeRows::Evidence {
+  std::string_view address;
+  std::string_view network;
+  bool is_stated = false;  // The row has the type or the reason of an object.
+  bool has_free_status = false;
+  bool has_free_word = false;
+  bool has_network_word = false;
+  bool has_broadcast_word = false;
+  bool has_name = false;
+  bool has_detail = false;
+};
+
+FreeRows::FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sample)
+    : has_networks_(has_column_for(columns, {"cidr"})) {
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    const Judged& judged = columns_.emplace_back(judge(columns[i], i, sample));
+    const bool is_unnamed = columns[i].header.starts_with("column ") && judged.role == Role::detail;
+    const auto is_filled = [i](const CsvRecord& row) {
+      return i < row.cells.size() && !row.cells[i].empty();
+    };
+    if (judged.role > Role::context && judged.constant.empty() &&
+        (!is_unnamed || std::ranges::any_of(sample, is_filled)))
+      lists_hosts_ = true;
+    if (columns[i].field == "ip" && has_consecutive_addresses(sample, i))
+      lists_every_address_ = true;
+  }
+  lists_hosts_ = lists_hosts_ && has_column_for(columns, {"ip"});
+}
+
+FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
+                                 const std::vector<CsvRecord>& sample) {
+  const std::string& field = column.field;
+  const std::string name = squeezed(column.header);
+  if (is_one_of(field, {"ip", "range", "start"})) return {Role::address, {}};
+  if (field == "cidr") return {Role::network, {}};
+  if (field == "type") return {Role::type, {}};
+  if (field == "reason") return {Role::reason, {}};
+  if (field == "status") return {Role::status, {}};
+  if (is_one_of(field, {"hostname", "name", "mac"})) return {Role::name, {}};
+  if (is_one_of(field, {"mask", "gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
+      is_one_of(name, {"#", "no", "nr", "n°", "№", "序号", "stt", "index"}))
+    return {Role::context, {}};
+  if (is_one_of(name, {"used", "inuse", "assigned", "allocated", "belegt", "vergeben"}))
+    return {Role::used_flag, {}};
+  if (says_free(name)) return {Role::free_flag, {}};
+  if (!field.empty() || sample.size() < listed_addresses_min) return {Role::detail, {}};
+  const auto cell_of = [index](const CsvRecord& row) {
+    return index < row.cells.size() ? std::string_view(row.cells[index]) : std::string_view();
+  };
+  const std::string_view first = cell_of(sample.front());
+  const auto is_same = [&](const CsvRecord& row) { return cell_of(row) == first; };
+  const bool is_constant = std::ranges::all_of(sample, is_same) && !says_free(first);
+  return {Role::detail, std::string(is_constant ? first : std::string_view())};
+}
+
+FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
+  Evidence evidence;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const std::string& cell = row.cells[i];
+    const Role role = i < columns_.size() ? columns_[i].role : Role::detail;
+    if (role == Role::context || (i < columns_.size() && cell == columns_[i].constant)) continue;
+    const bool may_be_device = role != Role::status && !lists_every_address_;
+    if (role == Role::address) {
+      if (evidence.address.empty() && (ipam::parse_address(cell) || !says_nothing(cell)))
+        evidence.address = cell;
+    } else if (role == Role::network) {
+      evidence.network = cell;
+    } else if (cell.find_first_of("0123456789") != std::string::npos) {
+      // None of the words below has a digit, so most cells need no further work.
+      (role == Role::name ? evidence.has_name : evidence.has_detail) = true;
+    } else if (says_nothing(cell)) {
+      continue;
+    } else if (role == Role::reason ||
+               (role == Role::type && is_one_of(cell, {"allocation", "reservation", "network"}))) {
+      evidence.is_stated = true;
+    } else if ((role == Role::used_flag && says_no(cell)) ||
+               (role == Role::free_flag && says_yes(cell))) {
+      evidence.has_free_word = true;
+    } else if (says_free(cell) && !(may_be_device && word_of(cell) == "spare")) {
+      (role == Role::status ? evidence.has_free_status : evidence.has_free_word) = true;
+    } else if (says_network_address(cell)) {
+      evidence.has_network_word = true;
+    } else if (says_broadcast(cell)) {
+      evidence.has_broadcast_word = true;
+    } else {
+      const bool is_name = role == Role::name && word_of(cell) != "reserved";
+      (is_name ? evidence.has_name : evidence.has_detail) = true;
+    }
+  }
+  return evidence;
+}
+
+RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const {
+  const Evidence evidence = evidence_of(row);
+  if (evidence.is_stated || evidence.address.empty()) return RowUse::used;
+  if (evidence.has_name)
+    return evidence.has_free_status && lists_hosts_ ? RowUse::free : RowUse::used;
+  if (const auto address = listed_address(evidence.address)) {
+    // The first and the last address of a network are aligned to at least four addresses.
+    const auto offset = static_cast<unsigned>(address->value % 4);
+    const auto is_boundary = [&address](const ipam::Prefix& network) {
+      if (network.length >= ipam::bits_of(network.base.family) - 1) return false;
+      return *address == network.base ||
+             (*address == network.last() && address->family == ipam::Family::ipv4);
+    };
+    const bool is_named = (evidence.has_network_word && offset == 0 &&
+                           (lists_every_address_ || !evidence.has_detail)) ||
+                          (evidence.has_broadcast_word && offset == 3);
+    if (is_named) return RowUse::boundary;
+    if (lists_every_address_) {
+      const auto own = ipam::parse_prefix(evidence.network);
+      if (own ? is_boundary(*own) : std::ranges::any_of(networks, is_boundary))
+        return RowUse::boundary;
+    }
+  }
+  // A range next to a network describes that network, and the words are about the network too.
+  if (has_networks_ && !lists_hosts_) return RowUse::used;
+  if (evidence.has_free_status) return RowUse::free;
+  if (evidence.has_detail || evidence.has_network_word || evidence.has_broadcast_word)
+    return RowUse::used;
+  if (evidence.has_free_word) return RowUse::free;
+  if (!lists_hosts_) return RowUse::used;
+  if (lists_every_address_) return RowUse::empty;
+  return has_networks_ ? RowUse::used : RowUse::unclear;
+}
+
+}  // namespace transfer

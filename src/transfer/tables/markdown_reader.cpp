@@ -1,0 +1,230 @@
+#include "transfer/tables/markdown_reader.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_stack.hpp"
+#include "transfer/tables/table_words.hpp"
+#include "transfer/text/limits.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::size_t heading_level_max = 6;
+
+// "|---|:--:|"
+bool is_delimiter_row(std::string_view line) {
+  return line.find_first_not_of("|-: \t") == std::string_view::npos &&
+         line.find('|') != std::string_view::npos && line.find('-') != std::string_view::npos;
+}
+
+// Removes code marks, emphasis, escapes and the targets of links.
+std::string without_markup(std::string_view text) {
+  std::string plain;
+  std::size_t link = std::string::npos;  // the position in `plain` of the last opening bracket
+  while (!text.empty()) {
+    std::size_t size = 1;
+    if (text.size() > 1 && text[0] == '\\' &&
+        std::string_view("|*_`[]#<>.-").find(text[1]) != std::string_view::npos) {
+      plain += text[size++];
+    } else if (text.starts_with("<br>") || text.starts_with("<br/>") ||
+               text.starts_with("<br />")) {
+      plain += '\n';
+      size = text.find('>') + 1;
+    } else if (text.starts_with("](") && link != std::string::npos) {
+      plain.erase(std::exchange(link, std::string::npos), 1);
+      size = std::min(text.find(')'), text.size() - 1) + 1;
+    } else if (text.starts_with("**")) {
+      size = 2;
+    } else if (text[0] != '`') {
+      if (text[0] == '[') link = plain.size();
+      plain += text[0];
+    }
+    text.remove_prefix(size);
+  }
+  std::string_view inner = trimmed(plain);
+  if (inner.size() > 2 && inner.front() == inner.back() && (inner[0] == '*' || inner[0] == '_'))
+    inner = inner.substr(1, inner.size() - 2);
+  return std::string(inner);
+}
+
+CsvRecord markdown_row_of(std::uint64_t line, std::string_view text) {
+  CsvRecord row{line, {}, {}};
+  std::size_t begin = text.starts_with('|') ? 1 : 0;
+  for (std::size_t at = begin; begin < text.size(); ++at) {
+    if (at < text.size() && (text[at] != '|' || (at > 0 && text[at - 1] == '\\'))) continue;
+    if (row.cells.size() == columns_max) return {line, {}, "the row has more than 256 columns"};
+    row.cells.push_back(without_markup(text.substr(begin, at - begin)));
+    begin = at + 1;
+  }
+  return row;
+}
+
+// "- Gateway: 10.0.0.1"
+bool is_labelled_line(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  return colon != std::string_view::npos &&
+         is_one_of(table_field_of(text.substr(0, colon)),
+                   {"cidr", "mask", "gateway", "vlan", "dhcp_range"});
+}
+
+void warn_of_running_text(std::uint64_t line, std::string_view text, Findings& findings) {
+  if (mentions_address(text))
+    findings.warn(line, "the document has addresses outside its tables, which were not imported: "
+                        "if they are in use, add them to a table");
+}
+
+}  // namespace
+
+Match MarkdownReader::match(std::string_view head) {
+  std::string_view previous;
+  while (!head.empty()) {
+    const std::string_view line = head.substr(0, head.find('\n'));
+    head.remove_prefix(std::min(line.size() + 1, head.size()));
+    if (is_delimiter_row(line) && previous.find('|') != std::string_view::npos)
+      return Match::certain;
+    previous = line;
+  }
+  return Match::none;
+}
+
+void MarkdownReader::feed(std::string_view text, Findings& findings) {
+  while (!text.empty() && !findings.is_over()) {
+    const std::size_t end = text.find('\n');
+    const std::string_view part = text.substr(0, end);
+    if (partial_line_.size() + part.size() > record_bytes_max)
+      return findings.stop(line_ + 1, "the line is longer than 64 KiB");
+    partial_line_ += part;
+    if (end == std::string_view::npos) return;
+    text.remove_prefix(end + 1);
+    read_line(std::exchange(partial_line_, {}), findings);
+  }
+}
+
+void MarkdownReader::finish(Findings& findings) {
+  read_line(std::exchange(partial_line_, {}), findings);
+  read_line({}, findings);
+  end_table(findings);
+  end_title(findings);
+  if (!has_table_)
+    findings.stop(0, "the document has no table of networks or addresses: add a table with a "
+                     "column such as Subnet or IP address");
+}
+
+// Code blocks and comments are not part of the plan, even if they contain tables.
+bool MarkdownReader::skips_line(std::string_view line) {
+  if (!hidden_until_.empty()) {
+    if (line.find(hidden_until_) != std::string_view::npos) hidden_until_.clear();
+    return true;
+  }
+  const bool is_fence = line.starts_with("```") || line.starts_with("~~~");
+  if (is_fence && line.find(line[0], line.find_first_not_of(line[0])) == std::string_view::npos)
+    hidden_until_ = line.substr(0, 3);
+  if (line.starts_with("<!--") && line.find("-->") == std::string_view::npos) hidden_until_ = "-->";
+  return is_fence || line.starts_with("<!--");
+}
+
+void MarkdownReader::read_line(std::string_view line, Findings& findings) {
+  if (++line_ == 1) check_column_corrections(findings);
+  line = trimmed(line.substr(std::min(line.find_first_not_of("> \t"), line.size())));
+  if (skips_line(line)) {
+    read_previous(findings);
+    return warn_of_running_text(line_, line, findings);
+  }
+  const std::size_t level = std::min(line.find_first_not_of('#'), line.size());
+  const bool is_heading =
+      level > 0 && level <= heading_level_max && line.substr(level).starts_with(' ') &&
+      !line.substr(level).starts_with(" |");
+  if (header_ && !is_heading && line.find('|') != std::string_view::npos) {
+    if (!is_delimiter_row(line)) read_row(markdown_row_of(line_, line), findings);
+    return;
+  }
+  end_table(findings);
+  if (previous_ && is_delimiter_row(line)) {
+    header_ = markdown_row_of(previous_->line, previous_->text);
+    if (!header_->error.empty()) findings.stop(header_->line, header_->error);
+    return previous_.reset();
+  }
+  if (previous_ && line.size() > 2 && line.find_first_not_of(line[0]) == std::string_view::npos &&
+      (line[0] == '=' || line[0] == '-')) {
+    begin_section(line[0] == '=' ? 1 : 2, *previous_, findings);
+    return previous_.reset();
+  }
+  read_previous(findings);
+  if (is_heading)
+    begin_section(level, {line_, std::string(line.substr(level))}, findings);
+  else if (!line.empty())
+    previous_ = TitleLine{line_, std::string(line)};
+}
+
+void MarkdownReader::read_previous(Findings& findings) {
+  if (!previous_) return;
+  const TitleLine line{previous_->line, without_markup(previous_->text)};
+  const bool is_bold = previous_->text.starts_with("**") && previous_->text.ends_with("**");
+  previous_.reset();
+  if (is_labelled_line(line.text) || (is_bold && names_network(line.text))) {
+    if (title_.size() >= title_rows_max) end_title(findings);
+    title_.push_back(line);
+  } else {
+    warn_of_running_text(line.line, line.text, findings);
+  }
+}
+
+void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
+  if (!header_) return;
+  const auto is_struck = [](const std::string& cell) {
+    return cell.starts_with("~~") && cell.ends_with("~~") && mentions_address(cell);
+  };
+  if (std::ranges::any_of(row.cells, is_struck)) return findings.ignore("row that is struck out");
+  if (!table_ && row.error.empty() && !match_header(header_->cells, findings.options()).is_clear) {
+    // A table of properties continues the title. One with several columns of addresses and unknown
+    // names is more likely to list routes or firewall rules than the plan.
+    const bool is_property = has_labelled_values(row) || (row.cells.size() == 2 && has_properties_);
+    if (is_property && title_.size() < title_rows_max) {
+      has_properties_ = true;
+      return title_.push_back(title_line_of(row));
+    }
+    if (std::ranges::count_if(row.cells, mentions_address) != 1) {
+      if (std::ranges::any_of(row.cells, mentions_address))
+        findings.warn(row.line, "a table with addresses was not imported, because its column names "
+                                "are unknown: map its columns to fields");
+      return findings.ignore("row of a table without addresses");
+    }
+  }
+  if (!table_) {
+    end_title(findings);
+    table_.emplace(*header_, TableSetting{.is_embedded = true,
+                                          .networks = sections_.back().networks,
+                                          .ranges = &ranges_});
+  }
+  table_->add(std::move(row), findings);
+}
+
+void MarkdownReader::begin_section(std::size_t level, TitleLine heading, Findings& findings) {
+  end_title(findings);
+  while (sections_.back().level >= level) sections_.pop_back();
+  sections_.push_back({level, sections_.back().networks});
+  heading.text = without_markup(heading.text);
+  title_.push_back(std::move(heading));
+}
+
+void MarkdownReader::end_title(Findings& findings) {
+  const std::vector<TitleLine> title = std::exchange(title_, {});
+  const auto has_address = [](const TitleLine& line) { return mentions_address(line.text); };
+  if (std::ranges::none_of(title, has_address)) return;
+  std::vector<ipam::Prefix> networks = add_title(title, {.ranges = &ranges_}, findings);
+  if (networks.empty()) return;
+  sections_.back().networks = std::move(networks);
+  has_table_ = true;
+}
+
+void MarkdownReader::end_table(Findings& findings) {
+  if (table_ && table_->finish(findings)) has_table_ = true;
+  table_.reset();
+  header_.reset();
+  has_properties_ = false;
+}
+
+}  // namespace transfer

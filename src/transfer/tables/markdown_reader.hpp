@@ -1,0 +1,49 @@
+// Reads the tables of a Markdown document (GitHub Flavored Markdown §4.10). A heading or a line
+// such as "Subnet: 10.0.0.0/24" names the network for the tables of its section. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/format_reader.hpp"
+#include "transfer/tables/address_table.hpp"
+
+namespace transfer {
+
+class MarkdownReader final : public FormatReader {
+ public:
+  void feed(std::string_view text, Findings& findings) override;
+  void finish(Findings& findings) override;
+
+  static Match match(std::string_view head);
+
+ private:
+  struct Section {
+    std::size_t level = 0;
+    std::vector<ipam::Prefix> networks = {};
+  };
+
+  void read_line(std::string_view line, Findings& findings);
+  bool skips_line(std::string_view line);
+  void read_row(CsvRecord row, Findings& findings);
+  void read_previous(Findings& findings);
+  void begin_section(std::size_t level, TitleLine heading, Findings& findings);
+  void end_title(Findings& findings);
+  void end_table(Findings& findings);
+
+  KnownRanges ranges_;
+  std::string partial_line_;
+  std::uint64_t line_ = 0;
+  std::optional<TitleLine> previous_;  // The next line shows whether this one is a header.
+  std::string hidden_until_;           // the end of the code block or comment that is open
+  std::vector<Section> sections_ = {Section()};  // from the document to the innermost section
+  std::vector<TitleLine> title_;
+  std::optional<CsvRecord> header_;  // of the table that is open
+  std::optional<AddressTable> table_;
+  bool has_properties_ = false;  // The rows of the open table are labels with their values.
+  bool has_table_ = false;
+};
+
+}  // namespace transfer

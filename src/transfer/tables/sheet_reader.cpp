@@ -1,0 +1,170 @@
+#include "transfer/tables/sheet_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+#include <utility>
+
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/infoblox_table.hpp"
+#include "transfer/tables/table_stack.hpp"
+
+namespace transfer {
+namespace {
+
+// This many rows wait for a header that may divide them among tables that are side by side.
+constexpr std::size_t undivided_rows_max = 8;
+
+std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begin,
+                                       std::size_t end) {
+  const auto at = [&record](std::size_t index) {
+    return record.cells.begin() + static_cast<std::ptrdiff_t>(std::min(index, record.cells.size()));
+  };
+  return {at(begin), at(end)};
+}
+
+// Returns the first column of each table whose header is in the row. Tables are separated by an
+// empty column, or they begin with the same name.
+std::vector<std::size_t> table_starts_in(const CsvRecord& record, const ReadOptions& options) {
+  std::vector<std::size_t> starts;
+  const std::vector<std::string>& cells = record.cells;
+  if (!match_header(cells, options).is_clear) return starts;
+  for (std::size_t begin = 0, end = 1; begin < cells.size(); begin = end++) {
+    if (cells[begin].empty()) continue;
+    while (end < cells.size() && !cells[end].empty() && cells[end] != cells[begin]) ++end;
+    if (end - begin > 1 && match_header(cells_between(record, begin, end), options).is_clear)
+      starts.push_back(begin);
+  }
+  return starts;
+}
+
+// The row may be a title of `count` tables.
+bool may_be_title_row(const CsvRecord& record, std::size_t count) {
+  std::size_t filled = 0;
+  for (const std::string& cell : record.cells) {
+    const CellKind kind = kind_of_cell(cell);
+    if (is_address_kind(kind) && kind != CellKind::prefix) return has_labelled_values(record);
+    if (!cell.empty()) ++filled;
+  }
+  return filled <= count || has_labelled_values(record);
+}
+
+}  // namespace
+
+// Divides the columns of the sheet among stacks of tables.
+class SheetReader::Grid {
+ public:
+  explicit Grid(TableSetting setting) : setting_(std::move(setting)) {
+    setting_.ranges = &ranges_;
+    stacks_.emplace_back(setting_);
+  }
+
+  void add(CsvRecord record, Findings& findings) {
+    if (!std::exchange(is_checked_, true)) check_column_corrections(findings);
+    if (findings.is_over()) return;
+    if (infoblox_ || InfobloxTable::is_header(record)) return add_infoblox(record, findings);
+    // A workbook need not store its empty rows.
+    if (setting_.is_embedded && record.line > line_ + 1) waiting_.push_back({line_ + 1, {}, {}});
+    line_ = record.line;
+    has_content_ = has_content_ || !record.is_empty();
+    divide(record, findings);
+    waiting_.push_back(std::move(record));
+    while (waiting_.size() > undivided_rows_max) pass_on(findings);
+  }
+
+  void finish(Findings& findings) {
+    while (!waiting_.empty()) pass_on(findings);
+    finish_stacks(findings);
+    if (infoblox_) infoblox_->finish(findings);
+    if (has_table || !has_content_) return;
+    if (setting_.is_embedded)
+      return findings.warn(0, fmt::format("the sheet {:?} was not imported, because it has no "
+                                          "table of networks or addresses", setting_.sheet_name));
+    findings.stop(1, "no header line was found: add a line of column names above the values, "
+                     "including cidr, ip, start or name");
+  }
+
+  bool has_table = false;
+
+ private:
+  void add_infoblox(const CsvRecord& record, Findings& findings) {
+    if (!infoblox_) infoblox_.emplace();
+    has_table = true;
+    if (!record.error.empty()) return findings.refuse(record.line, record.error);
+    if (!record.is_empty()) infoblox_->take(record, findings);
+  }
+
+  // Starts new stacks if the row is a header that does not fit the current ones.
+  void divide(const CsvRecord& header, Findings& findings) {
+    std::vector<std::size_t> starts = table_starts_in(header, findings.options());
+    if (starts.empty()) return;
+    const bool follows_table = std::exchange(has_header_, true);
+    if (starts.size() == 1) {
+      const auto next = std::ranges::upper_bound(starts_, starts.front());
+      if (next == starts_.end() || *next >= header.cells.size() || header.cells[*next].empty())
+        return;
+    }
+    starts.front() = 0;
+    if (starts == starts_) return;
+    const auto is_title = [&starts](const CsvRecord& row) {
+      return may_be_title_row(row, starts.size());
+    };
+    // Before the first table, every row is a title.
+    while (follows_table && !std::ranges::all_of(waiting_, is_title)) pass_on(findings);
+    finish_stacks(findings);
+    starts_ = std::move(starts);
+    for (std::size_t i = 0; i < starts_.size(); ++i) stacks_.emplace_back(setting_);
+  }
+
+  void pass_on(Findings& findings) {
+    CsvRecord record = std::move(waiting_.front());
+    waiting_.pop_front();
+    if (findings.is_over()) return;
+    if (stacks_.size() == 1 || !record.error.empty())
+      return stacks_.front().add(std::move(record), findings);
+    for (std::size_t i = 0; i < stacks_.size(); ++i) {
+      const std::size_t end = i + 1 < starts_.size() ? starts_[i + 1] : SIZE_MAX;
+      stacks_[i].add({record.line, cells_between(record, starts_[i], end), {}}, findings);
+    }
+  }
+
+  void finish_stacks(Findings& findings) {
+    for (TableStack& stack : stacks_)
+      if (stack.finish(findings)) has_table = true;
+    stacks_.clear();
+  }
+
+  KnownRanges ranges_;
+  TableSetting setting_;
+  std::deque<CsvRecord> waiting_;
+  std::vector<std::size_t> starts_ = {0};  // the first column of each stack
+  std::deque<TableStack> stacks_;
+  std::optional<InfobloxTable> infoblox_;
+  std::uint64_t line_ = 0;
+  bool is_checked_ = false;
+  bool has_content_ = false;
+  bool has_header_ = false;
+};
+
+SheetReader::SheetReader(std::string name) {
+  const bool is_embedded = !name.empty();
+  grid_ = std::make_unique<Grid>(
+      TableSetting{.sheet_name = std::move(name), .is_embedded = is_embedded});
+}
+
+SheetReader::SheetReader(TableDialect dialect)
+    : grid_(std::make_unique<Grid>(TableSetting{.dialect = dialect})) {}
+
+SheetReader::~SheetReader() = default;
+
+void SheetReader::add(CsvRecord record, Findings& findings) {
+  grid_->add(std::move(record), findings);
+}
+
+void SheetReader::finish(Findings& findings) { grid_->finish(findings); }
+
+bool SheetReader::has_table() const { return grid_->has_table; }
+
+}  // namespace transfer

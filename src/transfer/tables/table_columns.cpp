@@ -1,0 +1,373 @@
+#include "transfer/tables/table_columns.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "ipam/model/model.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_dialects.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::string_view metadata_column_prefix = "metadata.";
+constexpr auto correctable_fields = std::to_array<std::string_view>(
+    {"cidr", "mask", "gateway", "dhcp_range", "dhcp_start", "dhcp_end", "ip", "end_ip", "range",
+     "start", "end", "hostname", "name", "mac", "description", "comments", "owner", "reason",
+     "tags", "status", "expires_at", "vrf", "rd", "vlan", "vid", "type", "strategy", "pool",
+     "quarantine_seconds", "threshold_percent", "implied", "metadata", "ignore"});
+
+const ColumnUse* correction_for(std::string_view header, const ReadOptions& options) {
+  for (const ColumnUse& use : options.columns)
+    if (folded_word(use.header) == folded_word(header)) return &use;
+  return nullptr;
+}
+
+std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
+  return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
+}
+
+// What the sample has in one column.
+class ColumnContent {
+ public:
+  ColumnContent(const std::vector<CsvRecord>& rows, std::size_t column) {
+    for (const CsvRecord& row : rows) {
+      const std::string_view cell = sampled_cell(row, column);
+      const CellKind kind = kind_of_cell(cell);
+      if (kind == CellKind::empty || says_no_address(cell) || says_total(cell)) continue;
+      ++counts_.at(static_cast<std::size_t>(kind));
+      ++filled;
+      if (is_address_kind(kind) && cell.find(':') != std::string_view::npos) is_ipv6 = true;
+      if (is_one_of(cell, {"48", "56", "64", "/48", "/56", "/64"})) is_ipv6 = true;
+      if (ipam::parse_network_id(cell)) has_network_ids = true;
+      if (!read_hostname(cell)) has_only_hostnames = false;
+      if (!network_status_named(cell).empty() || says_free(cell)) has_statuses = true;
+    }
+  }
+
+  std::size_t count(std::initializer_list<CellKind> kinds) const {
+    std::size_t sum = 0;
+    for (const CellKind kind : kinds) sum += counts_.at(static_cast<std::size_t>(kind));
+    return sum;
+  }
+  bool is_mostly(std::initializer_list<CellKind> kinds) const { return 2 * count(kinds) > filled; }
+  bool is_only(std::initializer_list<CellKind> kinds) const {
+    return filled > 0 && count(kinds) == filled;
+  }
+  std::size_t addresses() const {
+    return count({CellKind::address, CellKind::interface, CellKind::prefix, CellKind::range});
+  }
+  // The column has values, and none of them is an attempt at an address.
+  bool is_something_else() const {
+    return filled > 0 && addresses() + count({CellKind::partial, CellKind::malformed}) == 0;
+  }
+
+  std::size_t filled = 0;
+  bool is_ipv6 = false;
+  bool has_network_ids = false;
+  bool has_only_hostnames = true;
+  bool has_statuses = false;
+
+ private:
+  std::array<std::size_t, cell_kind_count> counts_{};
+};
+
+class ColumnJudge {
+ public:
+  ColumnJudge(const TableSample& sample, std::uint64_t line, Findings& findings)
+      : sample_(sample), line_(line), findings_(findings) {}
+
+  TableColumns judge() {
+    read_names();
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+      if (!columns_[i].is_fixed) compare_with_content(i);
+    if (!has_addresses()) guess_addresses();
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+      if (is_open(i) && has_other_meaning(i)) columns_[i].field.clear();
+    find_networks_with_masks();
+    keep_one_of_each();
+    // Notes are the description of a table that has no other.
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+      if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
+        columns_[i].field = "description";
+    return std::move(columns_);
+  }
+
+ private:
+  bool has(std::initializer_list<std::string_view> fields) const {
+    return has_column_for(columns_, fields);
+  }
+  // A column with exactly the name of its field keeps it, so that wrong values are errors.
+  bool is_open(std::size_t i) const {
+    return !columns_[i].is_fixed && columns_[i].header != columns_[i].field;
+  }
+  bool is_loose(std::size_t i) const {
+    return !columns_[i].is_fixed && field_of(columns_[i].header).empty();
+  }
+  bool has_addresses_in(std::string_view field) const {
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+      if (columns_[i].field == field && contents_[i].addresses() > 0) return true;
+    return false;
+  }
+  bool has_addresses() const {
+    return std::ranges::any_of(columns_, [this](const TableColumn& column) {
+      return is_address_field(column.field) && (column.is_fixed || has_addresses_in(column.field));
+    });
+  }
+
+  void read_names() {
+    for (std::size_t i = 0; i < sample_.header.size(); ++i) {
+      const std::string& name = sample_.header[i];
+      const std::string header = name.empty() ? fmt::format("column {}", i + 1) : name;
+      const std::string_view field = table_field_of(name);
+      const bool is_metadata = name.starts_with(metadata_column_prefix);
+      columns_.push_back({header, header, is_metadata ? name : std::string(field), is_metadata});
+      contents_.emplace_back(sample_.rows, i);
+    }
+    name_dialect_columns(sample_.dialect, columns_);
+    for (TableColumn& column : columns_) {
+      const ColumnUse* const use = correction_for(column.header, findings_.options());
+      if (use == nullptr) continue;
+      const bool is_json = column.field == "metadata";
+      column.field = use->field == "ignore" ? std::string(shown_field) : use->field;
+      if (use->field == "metadata" && !is_json) column.field += "." + metadata_key(column.header);
+      column.is_fixed = true;
+    }
+  }
+
+  // Changes the field of a column whose values clearly belong to a related field.
+  void compare_with_content(std::size_t i) {
+    using enum CellKind;
+    const ColumnContent& content = contents_[i];
+    std::string& field = columns_[i].field;
+    const std::string name = squeezed(columns_[i].header);
+    const bool may_be_length = name.starts_with("cidr") || name.starts_with("pr");
+    if (field == "cidr" && (content.is_mostly({mask, length}) ||
+                            (may_be_length && content.is_mostly({number, length})))) {
+      field = "mask";
+    } else if (field == "mask" && content.is_only({prefix})) {
+      field = "cidr";
+    } else if (field == "pool" && content.is_mostly({range, partial})) {
+      field = "dhcp_range";
+    } else if (field == "hostname" && is_open(i) && content.is_only({address, interface})) {
+      field.clear();
+    } else if (name == "networkid" && content.is_mostly({address, prefix}) && !has({"cidr"})) {
+      field = "cidr";
+    } else if (field.empty() && name.find("gateway") != std::string::npos &&
+               content.is_mostly({address, interface, partial})) {
+      field = "gateway";
+    }
+  }
+
+  bool has_other_meaning(std::size_t i) const {
+    using enum CellKind;
+    const ColumnContent& content = contents_[i];
+    const std::string& field = columns_[i].field;
+    if (field == "status")
+      return !has({"ip"}) && squeezed(columns_[i].header) == "state" && content.filled > 0 &&
+             !content.has_statuses && sample_.dialect == TableDialect::general;
+    if (field == "mask") return is_loose(i) && content.is_only({text});
+    if (field == "gateway") return !has({"ip"}) && content.is_only({text});
+    if (!is_one_of(field, {"ip", "cidr", "range", "start", "end"})) return false;
+    if (field == "cidr" && content.has_network_ids) return false;
+    // Without a mask, such a column cannot name the networks of the hosts.
+    if (field == "cidr" && content.is_only({address}) && !has({"mask"}) && has_addresses_in("ip"))
+      return true;
+    const bool has_last_octets =
+        field == "ip" && content.is_mostly({number}) && !has_addresses_in("ip") &&
+        (sample_.has_network || (has({"cidr"}) && has({"hostname", "name", "description"})));
+    return content.is_something_else() && !has_last_octets &&
+           (has_addresses() || has({"vlan", "vid"}));
+  }
+
+  // No column that is named like an address has one, so the content decides.
+  void guess_addresses() {
+    using enum CellKind;
+    if (has({"rd"}) || (has({"ip"}) && sample_.has_network)) return;
+    const std::size_t networks = first_unknown({prefix});
+    std::size_t place = networks != SIZE_MAX ? networks : first_unknown({address, interface});
+    if (place == SIZE_MAX) place = first_unknown({range});
+    if (place == SIZE_MAX) return;
+    guess(place, networks != SIZE_MAX                  ? "cidr"
+                 : contents_[place].is_mostly({range}) ? "range"
+                                                       : "ip");
+    if (networks == SIZE_MAX) guess(first_unknown({mask, length}), "mask");
+    guess(first_unknown({mac}), "mac");
+    const std::size_t other = first_unknown({address});
+    if (networks != SIZE_MAX && other != SIZE_MAX && has_gateways(networks, other))
+      guess(other, "gateway");
+    if (!std::ranges::all_of(sample_.header, &std::string::empty)) return;
+    const std::size_t names = first_unknown({text});
+    if (names != SIZE_MAX && has({"ip"}) && contents_[names].has_only_hostnames)
+      guess(names, "hostname");
+    guess(first_unknown({text}), "description");
+  }
+
+  std::size_t first_unknown(std::initializer_list<CellKind> kinds) const {
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      const std::string name = squeezed(columns_[i].header);
+      const auto is_in_name = [&name](std::string_view word) {
+        return name.find(word) != name.npos;
+      };
+      constexpr auto services = std::to_array<std::string_view>(
+          {"dns", "ntp", "broadcast", "hop", "version", "firmware"});
+      if (columns_[i].field.empty() && !columns_[i].is_fixed && contents_[i].is_mostly(kinds) &&
+          std::ranges::none_of(services, is_in_name))
+        return i;
+    }
+    return SIZE_MAX;
+  }
+
+  void guess(std::size_t i, std::string_view field) {
+    if (i == SIZE_MAX || (!is_address_field(field) && has({field}))) return;
+    columns_[i].field = field;
+    findings_.warn(line_, fmt::format("the column {:?} was read as {} because of its values: if "
+                                      "that is wrong, map the column to another field",
+                                      columns_[i].header, field));
+  }
+
+  // Each address is the first or the last usable one of the network in its row.
+  bool has_gateways(std::size_t networks, std::size_t addresses) const {
+    return std::ranges::all_of(sample_.rows, [=](const CsvRecord& row) {
+      const auto network = read_network(sampled_cell(row, networks));
+      const auto address = read_address(sampled_cell(row, addresses));
+      return !network || !address || address->value == network->base.value + 1 ||
+             address->value == network->last().value - 1;
+    });
+  }
+
+  // A column of addresses lists networks if each value is the first address of its network.
+  void find_networks_with_masks() {
+    if (has({"cidr"}) || sample_.dialect != TableDialect::general) return;
+    const auto masks = static_cast<std::size_t>(
+        std::ranges::find(columns_, "mask", &TableColumn::field) - columns_.begin());
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (columns_[i].field != "ip" || !is_open(i)) continue;
+      const auto is_network = [=](const CsvRecord& row) {
+        const auto network = read_network(sampled_cell(row, i), sampled_cell(row, masks));
+        return network && network->length < ipam::bits_of(network->base.family) - 1;
+      };
+      const auto count = static_cast<std::size_t>(std::ranges::count_if(sample_.rows, is_network));
+      if (count > 0 && count == contents_[i].addresses()) columns_[i].field = "cidr";
+    }
+  }
+
+  // Of several columns for one field, the one with the strongest name wins, and then the first.
+  void keep_one_of_each() {
+    std::vector<int> ranks;
+    ranks.reserve(columns_.size());
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+      ranks.push_back(columns_[i].is_fixed ? 3 : !is_open(i) ? 2 : is_loose(i) ? 0 : 1);
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      std::string& field = columns_[i].field;
+      if (is_one_of(field, {"", shown_field, "setting", "dhcp_range"})) continue;
+      const bool is_per_family = is_address_field(field) || is_one_of(field, {"gateway", "mask"});
+      for (std::size_t other = 0; other < columns_.size(); ++other) {
+        if (other == i || columns_[other].field != field) continue;
+        if (is_per_family && contents_[other].is_ipv6 != contents_[i].is_ipv6) continue;
+        // Each address of a row is allocated, and its networks must agree.
+        const bool is_overruled = field != "ip" && columns_[other].is_fixed && ranks[i] < 3;
+        if (is_address_field(field) && !is_overruled && (ranks[i] > 0 || contents_[i].filled == 0))
+          continue;
+        if (ranks[other] < ranks[i] || (ranks[other] == ranks[i] && other > i)) continue;
+        field.clear();
+        break;
+      }
+    }
+  }
+
+  const TableSample& sample_;
+  const std::uint64_t line_;
+  Findings& findings_;
+  TableColumns columns_;
+  std::vector<ColumnContent> contents_;
+};
+
+}  // namespace
+
+TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings) {
+  return ColumnJudge(sample, line, findings).judge();
+}
+
+void report_columns(const TableColumns& columns, const TableSample& sample, Findings& findings) {
+  const bool has_types = has_column_for(columns, {"type"});
+  const bool has_hosts = has_column_for(columns, {"ip"});
+  const bool has_networks = has_column_for(columns, {"cidr", "range"});
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    const auto is_empty = [i](const CsvRecord& row) { return sampled_cell(row, i).empty(); };
+    if (sample.header[i].empty() && std::ranges::all_of(sample.rows, is_empty)) continue;
+    std::string field = columns[i].field == shown_field ? "ignore" : columns[i].field;
+    const bool fits_no_row =
+        (has_hosts && !has_networks && field == "gateway") ||
+        (!has_hosts && has_column_for(columns, {"cidr"}) &&
+         is_one_of(field, {"name", "hostname", "owner"}));
+    if (is_one_of(field, {"", "setting"}) || (fits_no_row && !has_types))
+      field = std::string(metadata_column_prefix) + metadata_key(columns[i].label);
+    findings.note_column({columns[i].header, std::move(field)});
+  }
+}
+
+bool has_column_for(const TableColumns& columns, std::initializer_list<std::string_view> fields) {
+  return std::ranges::any_of(
+      columns, [fields](const TableColumn& column) { return is_one_of(column.field, fields); });
+}
+
+bool is_address_field(std::string_view field) {
+  return is_one_of(field, {"cidr", "ip", "start", "range"});
+}
+
+HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOptions& options) {
+  const auto is_value = [](const std::string& cell) {
+    return is_address_kind(kind_of_cell(cell)) || kind_of_cell(cell) == CellKind::partial;
+  };
+  HeaderMatch match;
+  if (std::ranges::any_of(cells, is_value)) return match;
+  std::size_t vids = SIZE_MAX;
+  bool has_vlan_detail = false;
+  bool has_name_detail = false;
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    if (cells[i].empty()) continue;
+    const ColumnUse* const use = correction_for(cells[i], options);
+    const std::string name = squeezed(cells[i]);
+    std::string_view field = use != nullptr ? use->field : table_field_of(cells[i]);
+    if (field.empty() && name == "scopeid") field = "cidr";
+    if (is_address_field(field) || field == "dhcp_start" ||
+        (field == "dhcp_range" && name != "dhcp"))
+      match.key = std::min(match.key, i);
+    if (is_one_of(field, {"vlan", "vid"})) vids = std::min(vids, i);
+    match.has_name = match.has_name || field == "name";
+    has_vlan_detail = has_vlan_detail || is_one_of(field, {"description", "name"}) ||
+                      is_one_of(name, {"vlanname", "vlangroup", "group", "site", "type"});
+    has_name_detail = has_name_detail || field == "rd" || name == "domain";
+    if (!field.empty() || cells[i].starts_with(metadata_column_prefix)) ++match.known;
+  }
+  // One word that is a column name in some language, such as "red", is not enough.
+  const bool has_key = match.key != SIZE_MAX &&
+                       (match.known > 1 || !field_of(cells[match.key]).empty() ||
+                        correction_for(cells[match.key], options) != nullptr ||
+                        squeezed(cells[match.key]).starts_with("dhcp"));
+  match.is_clear = has_key || (vids != SIZE_MAX && has_vlan_detail) ||
+                   (match.has_name && has_name_detail);
+  if (match.key == SIZE_MAX) match.key = vids;
+  return match;
+}
+
+void check_column_corrections(Findings& findings) {
+  for (const ColumnUse& use : findings.options().columns) {
+    const bool is_key = use.field.starts_with(metadata_column_prefix) &&
+                        use.field.size() > metadata_column_prefix.size();
+    if (is_key || std::ranges::count(correctable_fields, use.field) > 0) continue;
+    return findings.stop(0,
+                         fmt::format("the column {:?} cannot be mapped to the unknown field "
+                                     "{:?}: use one of {} or metadata.KEY",
+                                     use.header, use.field, fmt::join(correctable_fields, ", ")));
+  }
+}
+
+}  // namespace transfer

@@ -1,0 +1,53 @@
+// Decides which field each column of a table fills, from its name, a sample of its values and the
+// user's corrections. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+#include "transfer/syntax/csv_records.hpp"
+
+namespace transfer {
+
+// The tool that wrote a table, if its columns or values need special treatment.
+enum class TableDialect : std::uint8_t { general, phpipam, netbox, nautobot, windows_dhcp, kea };
+
+struct TableColumn {
+  std::string header;     // as in the file, or "column 3"
+  std::string label;      // Field::label
+  std::string field;      // Field::name, or dhcp_range, dhcp_start or dhcp_end
+  bool is_fixed = false;  // The user or the dialect has chosen the field.
+};
+using TableColumns = std::vector<TableColumn>;
+
+struct TableSample {
+  const std::vector<std::string>& header;
+  const std::vector<CsvRecord>& rows;
+  TableDialect dialect;
+  bool has_network;  // A title names the network, so the rows may have only last octets.
+};
+
+// Warns if it has to guess which column has the addresses.
+TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings);
+void report_columns(const TableColumns& columns, const TableSample& sample, Findings& findings);
+bool has_column_for(const TableColumns& columns, std::initializer_list<std::string_view> fields);
+
+// The field says where a network, an address or a range is.
+bool is_address_field(std::string_view field);
+
+// How well the cells of a row fit the header of a table.
+struct HeaderMatch {
+  std::size_t known = 0;  // the number of known column names
+  bool is_clear = false;  // The names describe addresses, VLANs or VRFs.
+  bool has_name = false;  // Without other evidence, a column of names lists VRFs.
+  std::size_t key = SIZE_MAX;  // the first column for addresses, or else for VIDs
+};
+HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOptions& options);
+
+// Stops the findings if one of the user's corrections names an unknown field.
+void check_column_corrections(Findings& findings);
+
+}  // namespace transfer

@@ -1,0 +1,270 @@
+#include "transfer/tables/table_dialects.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "transfer/dhcp/lease_records.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/table_row.hpp"
+
+namespace transfer {
+namespace {
+
+// phpIPAM groups VLANs by their L2 domain and never by their location.
+void add_l2_domain(std::vector<Field>& fields) {
+  std::string domain = "default";
+  for (const Field& field : fields)
+    if (word_of(field.label) == "domain" && !field.value.empty()) domain = field.value;
+  fields.push_back({std::string(shown_field), std::move(domain), "l2 domain"});
+}
+
+// "blue (65000:3)" as "blue" and "65000:3".
+struct VrfLabel {
+  std::string name;
+  std::string distinguisher;
+};
+VrfLabel vrf_label_of(const std::string& text) {
+  const std::size_t open = text.rfind(" (");
+  if (open == std::string::npos || !text.ends_with(')') || text.find(':', open) == text.npos)
+    return {text, {}};
+  return {text.substr(0, open), text.substr(open + 2, text.size() - open - 3)};
+}
+
+// NetBox's way to write values: "10.0.0.5/24" with the length of an interface, which names no
+// network, "office (120)" for a VLAN, and a dot on a line of its own for each prefix that contains
+// one. Aggregates hold prefixes.
+void take_netbox_notation(std::vector<Field>& fields) {
+  std::vector<Field> more;
+  for (Field& field : fields) {
+    if (field.name == "ip") field.value = field.value.substr(0, field.value.find('/'));
+    if (field.name == "cidr" && field.value.starts_with("•"))
+      field.value.erase(0, field.value.find_last_of(" \n") + 1);
+    if (field.name == "cidr" && word_of(field.label) == "aggregate")
+      more.push_back({"status", "container", {}});
+    const std::size_t open = field.value.rfind(" (");
+    if (field.name != "vlan" || open == std::string::npos || !field.value.ends_with(')')) continue;
+    more.push_back({"", field.value.substr(0, open), "vlan_name"});
+    field.value = field.value.substr(open + 2, field.value.size() - open - 3);
+  }
+  fields.insert(fields.end(), more.begin(), more.end());
+}
+
+std::string labelled_value(const std::vector<Field>& fields, std::string_view label) {
+  for (const Field& field : fields)
+    if (word_of(field.label) == label) return field.value;
+  return {};
+}
+
+void fix_field(TableColumn& column, std::string_view field) {
+  column.field = field;
+  column.is_fixed = true;
+}
+
+// Nautobot names a related object by its natural key, as in "status__name".
+void name_nautobot_column(TableColumn& column, bool has_place) {
+  constexpr std::string_view key_suffix = "__name";
+  std::string name = word_of(column.header);
+  if (name.ends_with(key_suffix)) name.resize(name.size() - key_suffix.size());
+  column.label = name;
+  if (is_one_of(name, {"namespace", "parent__namespace"})) return fix_field(column, "vrf");
+  if (name == "status") return fix_field(column, "status");
+  if (name == "vlan__vid") return fix_field(column, "vlan");
+  if (name == "vlan") column.label = "vlan_name";
+  if (name == "vlan__vlan_group") column.label = "vlan_group";
+  if (is_one_of(name, {"type", "vlan", "vrf"})) return fix_field(column, "");
+  const bool repeats_place =
+      is_one_of(name, {"host", "mask_length", "network", "prefix_length", "broadcast"});
+  if ((repeats_place && has_place) || name.starts_with("parent__") ||
+      is_one_of(name, {"ip_version", "natural_slug", "object_type"}))
+    fix_field(column, shown_field);
+}
+
+void translate_nautobot(std::vector<Field>& fields) {
+  std::erase_if(fields,
+                [](const Field& field) { return is_one_of(field.value, {"NoObject", "NULL"}); });
+  const std::string type = word_of(labelled_value(fields, "type"));
+  const bool is_prefix = filled_field(fields, "cidr") != nullptr;
+  if (is_one_of(type, {"host", "network", "container", "pool"}))
+    std::erase_if(fields, [](const Field& field) { return field.label == "type"; });
+  for (Field& field : fields) {
+    if (field.name == "vrf" && field.value == "Global") field.value.clear();
+    if (field.name == "ip") field.value = field.value.substr(0, field.value.find('/'));
+    if (field.name == "status" && type == "container" && word_of(field.value) != "active")
+      field.name.clear();
+  }
+  if (is_prefix && type == "pool") fields.push_back({"pool", "true", {}});
+  if (!is_prefix || type != "container") return;
+  std::erase_if(fields, [](const Field& field) { return field.name == "status"; });
+  fields.push_back({"status", "container", {}});
+}
+
+void name_windows_column(TableColumn& column, bool has_scopes) {
+  const std::string name = word_of(column.header);
+  if (name == "scopeid") fix_field(column, has_scopes ? "cidr" : "metadata.scopeid");
+  if (name == "startrange") fix_field(column, has_scopes ? "dhcp_start" : "start");
+  if (name == "endrange") fix_field(column, has_scopes ? "dhcp_end" : "end");
+  if (name == "serverip") fix_field(column, "metadata.serverip");
+}
+
+void translate_windows(std::vector<Field>& fields) {
+  const bool is_reservation =
+      word_of(labelled_value(fields, "addressstate")).ends_with("reservation");
+  const bool is_scope = filled_field(fields, "ip") == nullptr;
+  const bool has_description = filled_field(fields, "description") != nullptr;
+  const bool has_mac = filled_field(fields, "mac") != nullptr;
+  for (Field& field : fields) {
+    const bool is_client = field.name.empty() && word_of(field.label) == "clientid";
+    if (is_client && !has_mac && read_mac(field.value)) field.name = "mac";
+    if (field.name == "expires_at" && is_reservation) field.name.clear();
+    if (field.name == "name" && is_scope && !has_description) field.name = "description";
+    // The state of a scope says only whether this server gives out leases from it.
+    if (field.name == "status" && is_scope && word_of(field.value) != "active") field.name.clear();
+  }
+  const bool has_end = filled_field(fields, "expires_at") != nullptr;
+  if (!is_scope && has_end) fields.push_back(derived_field(lease_fields()));
+}
+
+void name_kea_column(TableColumn& column) {
+  if (column.header == "expire") fix_field(column, "expires_at");
+  if (is_one_of(column.header, {"state", "valid_lifetime", "pref_lifetime", "lease_type",
+                                "prefix_len", "fqdn_fwd", "fqdn_rev", "hwtype", "hwaddr_source"}))
+    fix_field(column, shown_field);
+}
+
+// The lease file has numbers for states and types, and a dump of the database has their names.
+bool translate_kea(std::vector<Field>& fields, Findings& findings) {
+  const std::string state = labelled_value(fields, "state");
+  const std::string lifetime = labelled_value(fields, "valid_lifetime");
+  if (dhcp::is_ended_kea_lease(state, lifetime)) {
+    findings.ignore(std::string(ended_lease_kind));
+    return false;
+  }
+  if (dhcp::is_declined_kea_lease(state)) fields.push_back({"", "declined", "state"});
+  fields.push_back(derived_field(lease_fields()));
+  if (lifetime == dhcp::kea_infinite_lifetime)
+    std::erase_if(fields, [](const Field& field) { return field.name == "expires_at"; });
+  if (Field* const end = filled_field(fields, "expires_at")) {
+    ipam::TimeMs seconds = 0;
+    const char* const last = end->value.data() + end->value.size();
+    if (std::from_chars(end->value.data(), last, seconds).ptr == last && seconds > 0)
+      end->value = ipam::to_rfc3339(std::min(seconds, ipam::time_ms_max / 1000) * 1000);
+  }
+  Field* const address = filled_field(fields, "ip");
+  if (address == nullptr || !is_one_of(labelled_value(fields, "lease_type"), {"2", "IA_PD"}))
+    return true;
+  // A delegated prefix is a network.
+  address->name = "cidr";
+  address->value += "/" + labelled_value(fields, "prefix_len");
+  return true;
+}
+
+}  // namespace
+
+TableDialect dialect_of_header(const std::vector<std::string>& header) {
+  const auto has = [&header](std::string_view name) {
+    return std::ranges::any_of(header,
+                               [name](const std::string& cell) { return word_of(cell) == name; });
+  };
+  if (has("valid_lifetime") && has("expire") && has("address")) return TableDialect::kea;
+  if (has("scopeid") || has("addressstate")) return TableDialect::windows_dhcp;
+  for (const std::string_view name : {"status__name", "namespace__name", "parent__namespace__name"})
+    if (has(name)) return TableDialect::nautobot;
+  for (const std::string_view name : {"section", "ip state", "master subnet", "vlan domain"})
+    if (has(name)) return TableDialect::phpipam;
+  if ((has("tenant") && (has("role") || has("rir"))) || (has("mandant") && has("rolle")))
+    return TableDialect::netbox;
+  const bool lists_vlans = has("name") && has("number") && has("domain") &&
+                           std::ranges::none_of(fields_of(header), is_address_field);
+  return lists_vlans ? TableDialect::phpipam : TableDialect::general;
+}
+
+void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
+  const bool has_addresses = has_column_for(columns, {"cidr", "ip", "start", "range"});
+  const bool has_scopes = has_column_for(columns, {"mask"}) && !has_column_for(columns, {"ip"});
+  const bool has_place = std::ranges::any_of(columns, [](const TableColumn& column) {
+    return is_one_of(column.header, {"address", "prefix"});
+  });
+  for (TableColumn& column : columns) {
+    const std::string name = word_of(column.header);
+    switch (dialect) {
+      case TableDialect::general: break;
+      case TableDialect::phpipam:
+        if (name == "tag") column.field = "status";
+        if (name == "number" && !has_addresses) column.field = "vid";
+        // phpIPAM's notes accompany a description, and they are stored as metadata.
+        if (name == "note") fix_field(column, "");
+        break;
+      case TableDialect::netbox:
+        // These columns repeat what other rows or columns say.
+        if (is_one_of(name, {"prefixes", "size", "assigned"})) column.field = shown_field;
+        break;
+      case TableDialect::nautobot: name_nautobot_column(column, has_place); break;
+      case TableDialect::windows_dhcp: name_windows_column(column, has_scopes); break;
+      case TableDialect::kea: name_kea_column(column); break;
+    }
+  }
+}
+
+bool DialectRows::translate(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  switch (dialect_) {
+    case TableDialect::general: break;
+    case TableDialect::phpipam: return translate_phpipam(fields, line, findings);
+    case TableDialect::netbox: translate_netbox(fields, line, findings); break;
+    case TableDialect::nautobot: translate_nautobot(fields); break;
+    case TableDialect::windows_dhcp: translate_windows(fields); break;
+    case TableDialect::kea: return translate_kea(fields, findings);
+  }
+  return true;
+}
+
+bool DialectRows::translate_phpipam(std::vector<Field>& fields, std::uint64_t line,
+                                    Findings& findings) {
+  constexpr std::string_view folder_mark = " [folder]";  // marks the parent of a subnet
+  add_l2_domain(fields);
+  for (Field& field : fields) {
+    if (field.name == "cidr" && field.value.ends_with("(folder)")) {
+      findings.ignore("folder");
+      return false;
+    }
+    if (field.value.ends_with(folder_mark))
+      field = {"", field.value.substr(0, field.value.size() - folder_mark.size()), "folder"};
+  }
+  const auto network = network_of_row(fields);
+  const std::string section = labelled_value(fields, "section");
+  if (!network || section.empty() || filled_field(fields, "ip") != nullptr) return true;
+  const Field* const vrf = filled_field(fields, "vrf");
+  const std::string& first =
+      sections_.try_emplace({vrf != nullptr ? vrf->value : "", *network}, section).first->second;
+  if (first == section) return true;
+  findings.refuse(line, fmt::format("{} is in the sections {:?} and {:?}, but it can exist only "
+                                    "once in a VRF: enter different names in a column VRF, or map "
+                                    "the column Section to the field vrf",
+                                    ipam::to_string(*network), first, section));
+  return false;
+}
+
+void DialectRows::translate_netbox(std::vector<Field>& fields, std::uint64_t line,
+                                   Findings& findings) {
+  take_netbox_notation(fields);
+  for (Field& field : fields) {
+    if (field.name == "status" && !ipam::parse_network_status(word_of(field.value)))
+      field.name.clear();
+    if (field.name != "vrf") continue;
+    if (field.value == "Global") field.value.clear();
+    VrfLabel label = vrf_label_of(field.value);
+    if (label.distinguisher.empty()) continue;
+    const auto [known, is_new] = distinguishers_.emplace(label.name, label.distinguisher);
+    if (is_new) findings.ignore("rd of a vrf");
+    if (!is_new && known->second != label.distinguisher)
+      findings.refuse(line, fmt::format("{}: there are two VRFs called {:?}, with the route "
+                                        "distinguishers {} and {}: rename one of the VRFs",
+                                        field.label, label.name, known->second,
+                                        label.distinguisher));
+    field.value = std::move(label.name);
+  }
+}
+
+}  // namespace transfer

@@ -1,0 +1,36 @@
+// The column names and notations in the tables that other tools export. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "transfer/rows/fields.hpp"
+#include "transfer/tables/table_columns.hpp"
+
+namespace transfer {
+
+TableDialect dialect_of_header(const std::vector<std::string>& header);
+// Sets the fields of the columns that have a special meaning in the dialect.
+void name_dialect_columns(TableDialect dialect, TableColumns& columns);
+
+// Translates the rows of one table into the notation of object_of().
+class DialectRows {
+ public:
+  explicit DialectRows(TableDialect dialect) : dialect_(dialect) {}
+
+  // Returns false if the row describes no object.
+  bool translate(std::vector<Field>& fields, std::uint64_t line, Findings& findings);
+
+ private:
+  bool translate_phpipam(std::vector<Field>& fields, std::uint64_t line, Findings& findings);
+  void translate_netbox(std::vector<Field>& fields, std::uint64_t line, Findings& findings);
+
+  TableDialect dialect_;
+  std::map<std::string, std::string> distinguishers_;  // NetBox's RD for each VRF name
+  // phpIPAM's section for each VRF name and network.
+  std::map<std::pair<std::string, ipam::Prefix>, std::string> sections_;
+};
+
+}  // namespace transfer

@@ -1,0 +1,107 @@
+#include "transfer/tables/table_reader.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/infoblox_table.hpp"
+#include "transfer/tables/table_stack.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::string_view separator_mark = "sep=";  // Excel reads the separator from this line.
+
+// The evidence that a file is a table with one particular separator.
+struct CsvLayout {
+  char separator = ',';
+  std::size_t known = 0;         // the known names in the best header
+  bool has_text_header = false;  // A row of texts is above the first row with an address.
+  std::size_t data_rows = 0;     // rows with several cells, of which one is just an address
+  std::size_t rows = 0;
+  bool is_infoblox = false;
+
+  auto rank() const {
+    return std::tuple(known > 0 || has_text_header, data_rows > 0, known, data_rows);
+  }
+};
+
+bool names_separator(std::string_view text) {
+  return base::equal_ignoring_case(text.substr(0, separator_mark.size()), separator_mark);
+}
+
+bool is_address_cell(const std::string& cell) {
+  return is_address_kind(kind_of_cell(cell)) && mentions_in(cell).size() == 1 &&
+         mentions_in(cell).front().end == cell.size();
+}
+
+CsvLayout csv_layout_with(char separator, std::string_view text, const ReadOptions& options) {
+  CsvLayout layout{.separator = separator};
+  CsvRecords records(separator);
+  CsvRecord record;
+  std::size_t texts_above = 0;
+  for (std::size_t i = 0; i < title_rows_max; ++i) {
+    if (!records.next(text, record) && !records.finish(record)) break;
+    const HeaderMatch header = match_header(record.cells, options);
+    if (header.is_clear || header.has_name) layout.known = std::max(layout.known, header.known);
+    if (record.is_empty() || record.cells.front().starts_with('#')) continue;
+    if (InfobloxTable::is_header(record) && record.cells.size() > 1) layout.is_infoblox = true;
+    ++layout.rows;
+    if (record.cells.size() > 1 && std::ranges::any_of(record.cells, is_address_cell)) {
+      if (layout.data_rows++ == 0) layout.has_text_header = texts_above == record.cells.size();
+    } else {
+      const auto is_value = [](const std::string& cell) {
+        return mentions_address(cell) || cell.find('=') != std::string::npos;
+      };
+      texts_above = std::ranges::any_of(record.cells, is_value) ? 0 : record.cells.size();
+    }
+  }
+  return layout;
+}
+
+CsvLayout csv_layout_of(std::string_view head, const ReadOptions& options) {
+  std::string_view separators = ",;\t|";
+  if (names_separator(head) && head.size() > separator_mark.size())
+    separators = head.substr(separator_mark.size(), 1);
+  CsvLayout best{.separator = separators.front()};
+  for (const char separator : separators) {
+    const CsvLayout layout = csv_layout_with(separator, head, options);
+    if (layout.rank() > best.rank()) best = layout;
+  }
+  return best;
+}
+
+}  // namespace
+
+Match TableReader::match(std::string_view head) {
+  const CsvLayout layout = csv_layout_of(head, {});
+  if (layout.is_infoblox) return Match::certain;
+  const bool is_mostly_data = 2 * layout.data_rows >= layout.rows && layout.data_rows > 0;
+  if (layout.known > 0 || (layout.has_text_header && is_mostly_data)) return Match::likely;
+  return is_mostly_data ? Match::possible : Match::none;
+}
+
+bool TableReader::is_table(std::string_view head) { return match(head) >= Match::likely; }
+
+void TableReader::feed(std::string_view text, Findings& findings) {
+  if (!records_) records_.emplace(csv_layout_of(text, findings.options()).separator);
+  CsvRecord record;
+  while (!findings.is_over() && records_->next(text, record))
+    take(std::exchange(record, {}), findings);
+}
+
+void TableReader::finish(Findings& findings) {
+  CsvRecord record;
+  if (records_ && !findings.is_over() && records_->finish(record))
+    take(std::move(record), findings);
+  sheet_.finish(findings);
+}
+
+void TableReader::take(CsvRecord record, Findings& findings) {
+  if (record.line == 1 && !record.cells.empty() && names_separator(record.cells.front())) return;
+  sheet_.add(std::move(record), findings);
+}
+
+}  // namespace transfer

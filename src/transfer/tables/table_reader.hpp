@@ -1,0 +1,33 @@
+// Reads CSV files. It finds the separator and passes the records to a SheetReader. Pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "transfer/rows/format_reader.hpp"
+#include "transfer/syntax/csv_records.hpp"
+#include "transfer/tables/sheet_reader.hpp"
+
+namespace transfer {
+
+class TableReader final : public FormatReader {
+ public:
+  using Dialect = TableDialect;
+
+  explicit TableReader(Dialect dialect = Dialect::general) : sheet_(dialect) {}
+
+  void feed(std::string_view text, Findings& findings) override;
+  void finish(Findings& findings) override;
+
+  static Match match(std::string_view head);
+  // Whether a text with this beginning has a header line.
+  static bool is_table(std::string_view head);
+
+ private:
+  void take(CsvRecord record, Findings& findings);
+
+  std::optional<CsvRecords> records_;  // It is created when the first text arrives.
+  SheetReader sheet_;
+};
+
+}  // namespace transfer

@@ -1,0 +1,389 @@
+#include "transfer/tables/table_row.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/ascii.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_columns.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+// Each address copies the other fields of its row, so this bounds the work for one row.
+constexpr std::size_t row_addresses_max = 16;
+
+bool is_whole_number(std::string_view text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+// Writes "5" and "100-200" as ".5" and ".100-200".
+std::string with_leading_dot(const std::string& text) {
+  const std::string_view first = std::string_view(text).substr(0, text.find_first_of(" -\xe2"));
+  return is_whole_number(first) ? "." + text : text;
+}
+
+// Splits "10.0.0.1 (core)" into the value and a remark, and "10.0.0.5, 10.0.0.6" into addresses.
+void split_cell(Field& field, std::vector<Field>& more) {
+  const std::size_t open = field.value.find('(');
+  if (open != std::string::npos && open > 0 && field.value.ends_with(')')) {
+    std::string value(trimmed(std::string_view(field.value).substr(0, open)));
+    if (kind_of_cell(value) != CellKind::text || says_no_address(value)) {
+      more.push_back({"", field.value.substr(open + 1, field.value.size() - open - 2),
+                      field.label + " note"});
+      field.value = std::move(value);
+    }
+  }
+  if (!is_one_of(field.name, {"ip", "cidr", "gateway"}) || ipam::parse_address(field.value)) return;
+  const std::vector<Mention> mentions = mentions_in(field.value);
+  if (mentions.size() < 2 || std::ranges::any_of(mentions, &Mention::is_mask)) return;
+  std::vector<Field> parts;
+  std::size_t end = 0;
+  for (const Mention& mention : mentions) {
+    if (field.value.find_first_not_of(" ,;/\n", end) != mention.begin) return;
+    end = mention.end;
+    Field part{field.name, field.value.substr(mention.begin, end - mention.begin), field.label};
+    // A network has one gateway.
+    if (field.name == "gateway" && !parts.empty() && mention.family() == mentions[0].family())
+      part.name.clear();
+    parts.push_back(std::move(part));
+  }
+  if (end != field.value.size() || parts.size() > row_addresses_max) return;
+  field = parts.front();
+  more.insert(more.end(), parts.begin() + 1, parts.end());
+}
+
+// Reads "VLAN 10", "10 (Office)" and "Office (10)".
+void split_vlan_cell(Field& field, std::vector<Field>& more) {
+  std::string_view number = field.value;
+  std::string_view name;
+  if (const std::size_t open = number.rfind('('); open != number.npos && number.ends_with(')')) {
+    name = trimmed(number.substr(open + 1, number.size() - open - 2));
+    number = trimmed(number.substr(0, open));
+    if (is_whole_number(name)) std::swap(name, number);
+  }
+  if (base::equal_ignoring_case(number.substr(0, 4), "vlan")) number = trimmed(number.substr(4));
+  if (number.size() == field.value.size() || !read_vid(number) || is_whole_number(name)) return;
+  if (!name.empty()) more.push_back({"", std::string(name), "vlan_name"});
+  field.value = std::string(number);
+}
+
+void split_cells(std::vector<Field>& fields) {
+  std::vector<Field> more;
+  for (Field& field : fields) {
+    if (field.value.empty()) continue;
+    if (field.name == "vlan") split_vlan_cell(field, more);
+    if (!is_address_field(field.name) && !is_one_of(field.name, {"gateway", "mask", "end"}))
+      continue;
+    split_cell(field, more);
+    if (!ipam::parse_address(field.value) && !says_nothing(field.value) &&
+        says_no_address(field.value))
+      field.name.clear();
+  }
+  fields.insert(fields.end(), more.begin(), more.end());
+}
+
+// Returns nothing for a field that applies to both families.
+std::optional<ipam::Family> family_of_field(const Field& field) {
+  constexpr std::uint32_t ipv4_bits = 32;
+  if (says_nothing(field.value)) return std::nullopt;
+  if (field.name == "mask") {
+    const auto length = read_vid(field.value.substr(field.value.starts_with('/') ? 1 : 0));
+    return length.value_or(0) > ipv4_bits ? ipam::Family::ipv6 : ipam::Family::ipv4;
+  }
+  if (!is_address_field(field.name) && !field.name.starts_with("dhcp_") &&
+      !is_one_of(field.name, {"gateway", "end", "end_ip"}))
+    return std::nullopt;
+  return field.value.find(':') == std::string::npos ? ipam::Family::ipv4 : ipam::Family::ipv6;
+}
+
+bool has_both_families(const std::vector<Field>& fields) {
+  bool has_ipv4 = false;
+  bool has_ipv6 = false;
+  for (const Field& field : fields) {
+    if (!is_one_of(field.name, {"ip", "cidr"})) continue;
+    if (field.value.find(':') != std::string::npos)
+      has_ipv6 = true;
+    else if (field.value.find('.') != std::string::npos)
+      has_ipv4 = true;
+  }
+  return has_ipv4 && has_ipv6;
+}
+
+// Removes the addresses that differ from the first one, and returns them.
+std::vector<Field> take_further_addresses(std::vector<Field>& fields) {
+  std::vector<Field> further;
+  std::set<std::string> seen;
+  std::erase_if(fields, [&](const Field& field) {
+    if (field.name != "ip" || says_nothing(field.value)) return false;
+    const std::string address = word_of(field.value.substr(0, field.value.find('/')));
+    if (!seen.insert(address).second || seen.size() == 1) return false;
+    further.push_back(field);
+    return true;
+  });
+  return further;
+}
+
+// A column called Type often has the kind of a device or of a network.
+void check_stated_type(std::vector<Field>& fields) {
+  Field* const type = filled_field(fields, "type");
+  if (type == nullptr) return;
+  const std::string_view named = row_type_named(type->value);
+  const Field* const ip = filled_field(fields, "ip");
+  const Field* const mask = filled_field(fields, "mask");
+  const bool has_addresses = ip != nullptr || filled_field(fields, "start") != nullptr ||
+                             filled_field(fields, "range") != nullptr;
+  if (named == "network" && ip != nullptr && !read_network(ip->value, mask ? mask->value : "")) {
+    if (type->label != "type" || filled_field(fields, "cidr") == nullptr) type->name.clear();
+  } else if (is_one_of(named, {"allocation", "reservation"}) && !has_addresses &&
+             filled_field(fields, "cidr") != nullptr) {
+    if (type->label != "type" || word_of(type->value) == "pool") type->name.clear();
+  }
+}
+
+// In a list of hosts, a range that is described as DHCP is a pool and not one host.
+void mark_dhcp_block(std::vector<Field>& fields) {
+  const Field* const ip = filled_field(fields, "ip");
+  if (ip == nullptr || kind_of_cell(ip->value) != CellKind::range) return;
+  Field* const type = filled_field(fields, "type");
+  const auto says_dhcp = [](const Field& field) {
+    return word_of(field.value).find("dhcp") != std::string::npos;
+  };
+  if ((type != nullptr && !row_type_named(type->value).empty()) ||
+      std::ranges::none_of(fields, says_dhcp))
+    return;
+  if (type != nullptr) type->name.clear();
+  fields.push_back({"type", "reservation", {}});
+}
+
+void translate_network_status(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  Field* const status = filled_field(fields, "status");
+  if (status == nullptr) return;
+  if (const std::string_view named = network_status_named(status->value); !named.empty()) {
+    status->value = named;
+  } else if (status->label != "status" || says_free(status->value)) {
+    findings.warn(line, fmt::format("the column {:?} has a value that is not a network status, so "
+                                    "the network is active and keeps the value as metadata",
+                                    status->label));
+    status->name.clear();
+  }
+}
+
+// People also write the name of the router, or "Reserved", in place of its address.
+void check_gateway_word(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  Field* const gateway = filled_field(fields, "gateway");
+  if (gateway == nullptr || gateway->label == "gateway" ||
+      gateway->value.find_first_of(".:") != std::string::npos ||
+      kind_of_cell(gateway->value) != CellKind::text)
+    return;
+  findings.warn(line, fmt::format("the column {:?} has a value that is not an address, so the "
+                                  "network has no gateway", gateway->label));
+  gateway->name.clear();
+}
+
+// Also converts the end of a lease to RFC 3339. Rows of our own exports are imported as they are.
+bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  const Field* const type = filled_field(fields, "type");
+  if (type != nullptr && type->value == "allocation") return false;
+  const Field* const status = filled_field(fields, "status");
+  if (status != nullptr && filled_field(fields, "ip") != nullptr &&
+      is_one_of(word_of(status->value), {"expired", "released", "abgelaufen"}))
+    return true;
+  Field* const end = filled_field(fields, "expires_at");
+  if (end == nullptr) return false;
+  auto time = ipam::parse_rfc3339(trimmed(end->value));
+  const bool is_local = !time;
+  // Another column about an expiry may be about a warranty or a certificate.
+  if (is_local && !squeezed(end->label).starts_with("lease") && end->label != "expire") {
+    if (is_one_of(word_of(end->value), {"never", "infinite"})) end->name.clear();
+    return false;
+  }
+  if (is_local) time = latest_time_of(end->value);
+  if (!time) {
+    if (end->value.find_first_of("0123456789") != std::string::npos)
+      findings.warn(line, fmt::format("the column {:?} has a time that could not be read, so the "
+                                      "lease was imported without an end", end->label));
+    end->name.clear();
+    return false;
+  }
+  if (const auto now = findings.options().now; now && *time <= *now) return true;
+  if (is_local)
+    findings.warn(line, fmt::format("the times in the column {:?} have no time zone, so each lease "
+                                    "ends at the latest time that its value can mean", end->label));
+  end->value = ipam::to_rfc3339(*time);
+  return false;
+}
+
+bool has_metadata_key(const Object& object, const std::string& key) {
+  const auto has_key = [&key](const auto& row) {
+    if constexpr (requires { row.metadata; })
+      return row.metadata.contains(key);
+    else
+      return false;
+  };
+  return std::visit(has_key, object);
+}
+
+}  // namespace
+
+Field* filled_field(std::vector<Field>& fields, std::string_view name) {
+  for (Field& field : fields)
+    if (field.name == name && !says_nothing(field.value)) return &field;
+  return nullptr;
+}
+
+std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields) {
+  const Field* const mask = filled_field(fields, "mask");
+  for (const Field& field : fields)
+    if (field.name == "cidr")
+      if (const auto network = read_network(field.value, mask != nullptr ? mask->value : ""))
+        return *network;
+  return std::nullopt;
+}
+
+void RowInterpreter::add(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
+  split_cells(fields);
+  if (!has_both_families(fields)) return add_part(std::move(fields), line, findings);
+  for (const ipam::Family family : {ipam::Family::ipv4, ipam::Family::ipv6}) {
+    std::vector<Field> part;
+    for (const Field& field : fields)
+      if (family_of_field(field).value_or(family) == family) part.push_back(field);
+    add_part(std::move(part), line, findings);
+  }
+}
+
+void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
+  if (has_lease_ended(fields, line, findings))
+    return findings.ignore(std::string(ended_lease_kind));
+  const std::vector<ReservationRow> pools = take_pools(fields, line, findings);
+  if (!complete_addresses(fields, line, findings)) return;
+  check_stated_type(fields);
+  mark_dhcp_block(fields);
+  if (filled_field(fields, "ip") == nullptr && network_of_row(fields)) {
+    translate_network_status(fields, line, findings);
+    check_gateway_word(fields, line, findings);
+  }
+  const std::vector<Field> further = take_further_addresses(fields);
+  if (further.size() >= row_addresses_max)
+    return findings.refuse(line, fmt::format("the row has more than {} addresses: split the row",
+                                             row_addresses_max));
+  std::vector<Field> shared;
+  if (!further.empty())
+    for (const Field& field : fields)
+      if (!is_one_of(field.name, {"ip", "end_ip", "cidr", "mask"})) shared.push_back(field);
+  add_plain(std::move(fields), line, findings);
+  for (const Field& address : further) {
+    std::vector<Field> copy = shared;
+    copy.push_back(address);
+    add_plain(std::move(copy), line, findings);
+  }
+  for (const ReservationRow& pool : pools)
+    if (ranges_ == nullptr || ranges_->add(pool)) findings.add(line, pool, {}, {"reason"});
+}
+
+bool RowInterpreter::complete_addresses(std::vector<Field>& fields, std::uint64_t line,
+                                        Findings& findings) const {
+  const bool is_host = filled_field(fields, "ip") != nullptr;
+  const bool is_network = !is_host && filled_field(fields, "cidr") != nullptr;
+  for (Field& field : fields) {
+    const bool is_used = is_network ? field.name == "gateway"
+                         : is_host  ? is_one_of(field.name, {"ip", "end_ip"})
+                                    : is_one_of(field.name, {"range", "start", "end"});
+    if (!is_used || (field.name == "gateway" && field.value == "0")) continue;
+    const std::string text = with_leading_dot(field.value);
+    if (!text.starts_with('.') && !text.starts_with("::")) continue;
+    const std::vector<Mention> mentions = mentions_in(text);
+    if (mentions.size() != 1 || mentions[0].end != text.size() || !mentions[0].mask.empty())
+      continue;
+    std::optional<ipam::Prefix> network = network_of_row(fields);
+    if (!network)
+      for (const ipam::Prefix& titled : networks_)
+        if (titled.base.family == mentions[0].family()) network = titled;
+    if (!network) continue;
+    const auto span = span_in(*network, mentions[0]);
+    if (!span) {
+      findings.refuse(line, fmt::format("{}: {:?} does not identify an address in {}: write the "
+                                        "complete address",
+                                        field.label, field.value, ipam::to_string(*network)));
+      return false;
+    }
+    field.value = ipam::to_string(span->first);
+    if (span->last != span->first) field.value += "-" + ipam::to_string(span->last);
+  }
+  return true;
+}
+
+std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& fields,
+                                                       std::uint64_t line, Findings& findings) {
+  std::vector<ReservationRow> pools;
+  const auto is_pool = [](const Field& field) { return field.name.starts_with("dhcp_"); };
+  if (std::ranges::none_of(fields, is_pool)) return pools;
+  const auto network = network_of_row(fields);
+  const bool is_alone = std::ranges::none_of(fields, [](const Field& field) {
+    return is_address_field(field.name) && !says_nothing(field.value);
+  });
+  Field* const start = filled_field(fields, "dhcp_start");
+  Field* const end = filled_field(fields, "dhcp_end");
+  if (network && start != nullptr && end != nullptr) {
+    *start = {"dhcp_range", start->value + "-" + end->value, start->label};
+    end->name = shown_field;
+  }
+  const Field* const vrf = filled_field(fields, "vrf");
+  const std::string vrf_name =
+      vrf == nullptr || vrf->value == ipam::vrf_default_name ? "" : cleaned(vrf->value);
+  for (Field& field : fields) {
+    if (!is_pool(field)) continue;
+    const std::string name = std::exchange(field.name, {});
+    const std::string text = with_leading_dot(cleaned(field.value));
+    // Without a network, the range is the object of the row.
+    if (is_alone && mentions_address(text)) field.name = name.substr(name.find('_') + 1);
+    if (!network || name != "dhcp_range") continue;
+    for (const Mention& mention : mentions_in(text)) {
+      std::optional<AddressSpan> span = span_in(*network, mention);
+      if (const auto block = read_network(mention.first, mention.mask); block && span)
+        span = block->length > network->length ? AddressSpan{block->base, block->last()} : *span;
+      if (!span && !mention.last.empty() && warned_.insert(field.label).second)
+        findings.warn(line, fmt::format("the range {:?} in the column {:?} is not clearly inside "
+                                        "{}, so it was not reserved: write both addresses in full",
+                                        field.value, field.label, ipam::to_string(*network)));
+      if (!span || (mention.last.empty() && span->first == span->last)) continue;
+      const bool is_dhcp = squeezed(field.label).find("reserved") == std::string::npos &&
+                           !squeezed(field.label).starts_with("exclu");
+      pools.push_back({vrf_name, span->first, span->last, is_dhcp ? "DHCP range" : field.label});
+      // A cell that says more than the range is also kept as metadata.
+      const bool is_all = mention.end - mention.begin == text.size();
+      field.name = is_all ? std::string(shown_field) : "metadata." + metadata_key(field.label);
+    }
+  }
+  return pools;
+}
+
+void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
+  std::vector<Field> suspects;
+  for (const Field& field : fields)
+    if (is_one_of(field.name, {"", "gateway", "range", "start", "end", "end_ip", "hostname"}) &&
+        !warned_.contains(field.label) && mentions_address(field.value))
+      suspects.push_back(field);
+  const Field* const type = filled_field(fields, "type");
+  const bool is_stated = type != nullptr && type->label == "type";
+  Reading reading = object_of(std::move(fields));
+  const auto* range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
+  if (range != nullptr && ranges_ != nullptr && !is_stated && !ranges_->add(*range))
+    return findings.ignore("repeated range");
+  for (const Field& field : suspects) {
+    if (!reading.object) break;
+    if (!field.name.empty() && !has_metadata_key(*reading.object, metadata_key(field.label)))
+      continue;
+    warned_.insert(field.label);
+    findings.warn(line, fmt::format("the addresses in the column {:?} are stored only as text, so "
+                                    "they can still be allocated: if they are in use, map the "
+                                    "column to ip, gateway or dhcp_range", field.label));
+  }
+  add_reading(std::move(reading), line, findings);
+}
+
+}  // namespace transfer

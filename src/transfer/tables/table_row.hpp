@@ -1,0 +1,48 @@
+// Turns the fields of one table row into objects. People write more into a row than object_of()
+// accepts: remarks after addresses, last octets, both address families and DHCP ranges. Pure.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/known_ranges.hpp"
+
+namespace transfer {
+
+inline constexpr std::string_view ended_lease_kind = "lease that has ended";  // Ignored::kind
+
+// Returns the first field of this name that has a value, or nullptr.
+Field* filled_field(std::vector<Field>& fields, std::string_view name);
+// Returns the network that the fields `cidr` and `mask` name.
+std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields);
+
+// Adds the rows of one table to the findings.
+class RowInterpreter {
+ public:
+  // Without `ranges`, a range is added as often as it occurs.
+  explicit RowInterpreter(KnownRanges* ranges = nullptr) : ranges_(ranges) {}
+
+  // The networks that a title names. They complete addresses such as ".5".
+  void set_networks(std::vector<ipam::Prefix> networks) { networks_ = std::move(networks); }
+  const std::vector<ipam::Prefix>& networks() const { return networks_; }
+
+  void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);
+  // Works like add_object(), and warns about addresses that become metadata.
+  void add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings);
+
+ private:
+  void add_part(std::vector<Field> fields, std::uint64_t line, Findings& findings);
+  bool complete_addresses(std::vector<Field>& fields, std::uint64_t line, Findings& findings) const;
+  std::vector<ReservationRow> take_pools(std::vector<Field>& fields, std::uint64_t line,
+                                         Findings& findings);
+
+  std::vector<ipam::Prefix> networks_;
+  std::set<std::string> warned_;  // the labels of the columns that have a warning about addresses
+  KnownRanges* ranges_;
+};
+
+}  // namespace transfer

@@ -1,0 +1,71 @@
+// Finds the tables that are below each other in some columns of a sheet. It decides for each row
+// whether it is a title, a header or a row of the current table, and looks ahead for that. Pure.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "transfer/tables/address_table.hpp"
+
+namespace transfer {
+
+// A header is found only if it follows its title within this many rows.
+inline constexpr std::size_t title_rows_max = 50;
+
+class TableStack {
+ public:
+  explicit TableStack(TableSetting setting) : setting_(std::move(setting)) {}
+
+  void add(CsvRecord record, Findings& findings);
+  // Returns whether there was a table.
+  bool finish(Findings& findings);
+
+ private:
+  enum class Shape : std::uint8_t {
+    blank,
+    comment,
+    header,
+    title,  // one text, or labels with their values
+    data,   // a row with an address
+    text,
+  };
+  struct GridRow {
+    CsvRecord record;
+    Shape shape = Shape::blank;
+    HeaderMatch header = {};
+    std::size_t filled = 0;
+    std::size_t address = SIZE_MAX;  // the first column that has one
+    bool is_prefix = false;          // That address is a network.
+  };
+
+  static GridRow classify(CsvRecord record, const ReadOptions& options);
+  void take_first(Findings& findings);
+  // These functions examine the first of the waiting rows, unless they take an index.
+  bool is_new_header(std::size_t index) const;
+  bool has_keys_below(std::size_t index) const;
+  bool has_second_header_row() const;
+  bool is_header_ahead() const;
+  bool is_unknown_header() const;
+  bool starts_headerless_table() const;
+  bool continues_table(const GridRow& row, bool follows_gap) const;
+  std::size_t data_rows_from(std::size_t index) const;
+  void open(CsvRecord header, Findings& findings);
+  void close(Findings& findings);
+  void add_to_title(Findings& findings);
+  void add_to_table(Findings& findings);
+
+  TableSetting setting_;
+  std::deque<GridRow> waiting_;
+  std::vector<TitleLine> title_;
+  std::optional<AddressTable> table_;
+  std::vector<std::string> header_;
+  std::size_t key_ = SIZE_MAX;   // the column of the table that has its addresses or VIDs
+  bool is_export_ = false;  // ipam wrote the table, so none of its rows is a title or a header.
+  bool lists_networks_ = false;
+  bool has_rows_ = false;
+  bool follows_gap_ = true;      // An empty row or a title precedes the first waiting row.
+  bool has_table_ = false;
+};
+
+}  // namespace transfer

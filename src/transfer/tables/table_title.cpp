@@ -1,0 +1,256 @@
+#include "transfer/tables/table_title.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/ascii.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::size_t title_bytes_max = 1024;  // A longer line is running text.
+
+std::optional<ipam::Prefix> subnet_of_title(std::string_view address, std::string_view mask) {
+  const auto network = read_network(address, mask);
+  if (!network || network->length == 0 ||
+      network->length >= ipam::bits_of(network->base.family) - 1)
+    return std::nullopt;
+  return *network;
+}
+
+// phpIPAM writes "10.0.0.0/24 - Office (vlan: 120 - office)".
+std::optional<NetworkRow> phpipam_heading_of(std::string_view text) {
+  const std::size_t end = text.find(" -");
+  const auto prefix = read_network(text.substr(0, end));
+  if (!prefix || text.find('/') == text.npos) return std::nullopt;
+  NetworkRow row{.prefix = *prefix, .is_implied = true};
+  if (end == text.npos) return row;
+  text = trimmed(text.substr(end + 2));
+  constexpr std::string_view vlan_mark = " (vlan: ";
+  if (const std::size_t vlan = text.rfind(vlan_mark); vlan != text.npos && text.ends_with(')')) {
+    std::string_view number = text.substr(vlan + vlan_mark.size());
+    number.remove_suffix(1);
+    if (const std::size_t name = number.find(" - "); name != number.npos) {
+      row.metadata.emplace("vlan_name", number.substr(name + 3));
+      number = number.substr(0, name);
+    }
+    row.metadata.emplace("vlan", number);
+    text = text.substr(0, vlan);
+  }
+  row.description = trimmed(text);
+  return row;
+}
+
+std::optional<std::uint32_t> vid_of_title(std::string_view text) {
+  const std::string lower = base::lower_case(text);
+  const std::size_t word = lower.find("vlan");
+  if (word == std::string::npos) return std::nullopt;
+  const std::size_t begin = lower.find_first_not_of(" :=#_-id", word + 4);
+  if (begin == std::string::npos) return std::nullopt;
+  const std::size_t end = lower.find_first_not_of("0123456789.", begin);
+  return read_vid(std::string_view(lower).substr(begin, end - begin));
+}
+
+// Removes the punctuation that separated a text from the values around it.
+std::string_view without_separators(std::string_view text) {
+  for (std::size_t size = 0; size != text.size();) {
+    size = text.size();
+    for (const std::string_view sign : {" ", "-", ":", ",", ";", "|", "=", "–", "—", "："}) {
+      if (text.starts_with(sign)) text.remove_prefix(sign.size());
+      if (text.ends_with(sign)) text.remove_suffix(sign.size());
+    }
+    if (text.starts_with(')')) text.remove_prefix(1);
+    if (text.ends_with('(')) text.remove_suffix(1);
+  }
+  return text;
+}
+
+// Returns the field that the last words before a value name.
+std::string_view field_of_label(std::string_view text) {
+  constexpr int label_words_max = 3;
+  text = without_separators(text);
+  std::string_view field;
+  std::size_t begin = text.size();
+  for (int words = 0; words < label_words_max && begin > 0 && begin != text.npos; ++words) {
+    begin = text.find_last_of(" (", begin - 1);
+    const std::string_view longer = table_field_of(text.substr(begin + 1));
+    if (!longer.empty()) field = longer;
+  }
+  return field;
+}
+
+class TitleParser {
+ public:
+  TitleParser(const TitleContext& context, Findings& findings)
+      : context_(context), findings_(findings) {}
+
+  // Returns whether the line contributes something. `next` may have the mask for this line.
+  bool read(const TitleLine& title, std::string_view next) {
+    const std::string text = cleaned(title.text);
+    if (text.size() > title_bytes_max) return false;
+    const std::vector<Mention> mentions = mentions_in(text);
+    const std::size_t known = networks_.size();
+    auto heading = mentions.size() == 1 ? phpipam_heading_of(text) : std::nullopt;
+    if (heading && context_.creates_networks) {
+      networks_.push_back({title.line, *std::move(heading)});
+    } else {
+      read_mentions(title.line, text, mentions, next);
+    }
+    const bool has_network = networks_.size() > known;
+    if (has_network) innermost_ = known;
+    const auto vid = has_network || context_.reads_vlan_lines ? vid_of_title(text) : std::nullopt;
+    if (vid) vid_ = vid;
+    return has_network || (!networks_.empty() && (vid || !mentions.empty()));
+  }
+
+  std::vector<ipam::Prefix> finish() {
+    if (!vid_) vid_ = vid_of_title(context_.sheet_name);
+    std::vector<Row> pools;
+    for (const Detail& detail : details_)
+      if (!place(detail, pools))
+        findings_.warn(detail.line,
+                       fmt::format("the address {} is outside a table and was not imported: if it "
+                                   "is in use, add a row for it", detail.mention.first));
+    std::vector<ipam::Prefix> prefixes;
+    for (std::size_t i = 0; i < networks_.size(); ++i) {
+      NetworkRow& row = networks_[i].row;
+      if (vid_ && i >= innermost_) row.metadata.emplace("vlan", std::to_string(*vid_));
+      if (!row.gateway && context_.gateway && row.prefix.contains(*context_.gateway))
+        row.gateway = context_.gateway;
+      prefixes.push_back(row.prefix);
+      findings_.add(networks_[i].line, std::move(row));
+    }
+    for (Row& pool : pools) findings_.add(pool.position, std::move(pool.object), {}, {"reason"});
+    return prefixes;
+  }
+
+ private:
+  struct Named {
+    std::uint64_t line;
+    NetworkRow row;
+  };
+  struct Detail {
+    std::uint64_t line;
+    std::string_view field;
+    Mention mention;
+  };
+
+  void read_mentions(std::uint64_t line, std::string_view text,
+                     const std::vector<Mention>& mentions, std::string_view next) {
+    std::size_t end = 0;
+    for (std::size_t i = 0; i < mentions.size(); ++i) {
+      const Mention& mention = mentions[i];
+      const std::string_view before = text.substr(end, mention.begin - end);
+      end = mention.end;
+      if (mention.is_mask()) continue;
+      const std::string_view field = field_of_label(before);
+      std::string mask = mention.mask;
+      if (mask.empty() && i + 1 < mentions.size() && mentions[i + 1].is_mask())
+        mask = mentions[i + 1].first;
+      if (mask.empty() && field == "cidr") mask = next.substr(next.rfind(' ') + 1);
+      const auto network = subnet_of_title(mention.first, mask);
+      if (!network || field == "dhcp_range" || !is_wanted(*network)) {
+        details_.push_back({line, field, mention});
+        continue;
+      }
+      std::string_view name = without_separators(before);
+      if (table_field_of(name) == "cidr") name = {};
+      if (name.empty() && i + 1 == mentions.size()) name = without_separators(text.substr(end));
+      if (name.starts_with('(') && name.ends_with(')')) name = name.substr(1, name.size() - 2);
+      networks_.push_back(
+          {line, {.prefix = *network, .description = std::string(name), .is_implied = true}});
+    }
+  }
+
+  bool is_wanted(const ipam::Prefix& network) const {
+    const auto is_inside = [&network](const ipam::Address& host) { return network.contains(host); };
+    return context_.creates_networks &&
+           (context_.hosts.empty() || std::ranges::any_of(context_.hosts, is_inside));
+  }
+
+  // Gives a gateway or a DHCP range to the last network that contains it.
+  bool place(const Detail& detail, std::vector<Row>& pools) {
+    if (!is_one_of(detail.field, {"gateway", "dhcp_range"})) return false;
+    for (auto named = networks_.rbegin(); named != networks_.rend(); ++named) {
+      const auto span = span_in(named->row.prefix, detail.mention);
+      if (!span) continue;
+      const bool is_range = span->first != span->last;
+      if (detail.field == "dhcp_range" && is_range) {
+        const ReservationRow pool{"", span->first, span->last, "DHCP range"};
+        if (context_.ranges == nullptr || context_.ranges->add(pool))
+          pools.push_back({detail.line, pool});
+        return true;
+      }
+      if (detail.field != "gateway" || is_range || named->row.gateway) return false;
+      named->row.gateway = span->first;
+      return true;
+    }
+    return false;
+  }
+
+  const TitleContext& context_;
+  Findings& findings_;
+  std::vector<Named> networks_;
+  std::size_t innermost_ = 0;  // the first network of the last line that has any
+  std::vector<Detail> details_;
+  std::optional<std::uint32_t> vid_;
+};
+
+}  // namespace
+
+TitleLine title_line_of(const CsvRecord& record) {
+  TitleLine title{record.line, {}};
+  for (const std::string& cell : record.cells)
+    if (!cell.empty()) title.text += (title.text.empty() ? "" : " ") + cell;
+  std::ranges::replace(title.text, '\n', ' ');
+  return title;
+}
+
+std::string title_of_sheet_name(std::string name) {
+  for (const Mention& mention : mentions_in(name)) {
+    const std::size_t sign = mention.begin + mention.first.size();
+    if (sign + 1 >= name.size() || std::string_view("_- |").find(name[sign]) == name.npos) continue;
+    const std::size_t end = name.find_first_not_of("0123456789", sign + 1);
+    if (subnet_of_title(mention.first, name.substr(sign + 1, end - sign - 1))) name[sign] = '/';
+  }
+  return name;
+}
+
+bool has_labelled_values(const CsvRecord& record) {
+  std::size_t filled = 0;
+  for (const std::string& cell : record.cells) {
+    if (cell.empty()) continue;
+    const bool is_label = filled++ % 2 == 0;
+    if (filled == 1 && !cell.ends_with(':') &&
+        !is_one_of(table_field_of(cell), {"cidr", "mask", "gateway", "vlan", "dhcp_range"}))
+      return false;
+    if (filled == 2 && kind_of_cell(cell) == CellKind::text) return false;
+    if (is_label && kind_of_cell(cell) != CellKind::text) return false;
+  }
+  return filled > 0 && filled % 2 == 0;
+}
+
+bool names_network(std::string_view text) {
+  return std::ranges::any_of(mentions_in(text), [](const Mention& mention) {
+    return subnet_of_title(mention.first, mention.mask).has_value();
+  });
+}
+
+std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
+                                    const TitleContext& context, Findings& findings) {
+  TitleParser parser(context, findings);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string_view next = i + 1 < lines.size() ? lines[i + 1].text : std::string_view();
+    const bool has_mask = field_of_label(next.substr(0, next.rfind(' '))) == "mask";
+    if (!parser.read(lines[i], has_mask ? next : std::string_view()))
+      findings.ignore("line above the header");
+  }
+  return parser.finish();
+}
+
+}  // namespace transfer

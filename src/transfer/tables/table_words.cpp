@@ -1,0 +1,187 @@
+#include "transfer/tables/table_words.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::size_t fixed_word_bytes_max = 48;  // Longer texts are in none of the lists.
+
+// The words of a list are separated by spaces.
+bool is_in_word_list(std::string_view word, std::string_view list) {
+  if (word.empty()) return false;
+  for (std::size_t at = 0; (at = list.find(word, at)) != std::string_view::npos; ++at) {
+    const std::size_t end = at + word.size();
+    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
+  }
+  return false;
+}
+
+// Returns the text without case, spaces and punctuation, so that "<Not used>" is "notused".
+std::string bare_word(std::string_view text) {
+  if (text.size() > fixed_word_bytes_max) return {};
+  std::string word = squeezed(folded_word(text));
+  std::erase_if(word,
+                [](char c) { return std::string_view("<>[]!'").find(c) != std::string::npos; });
+  return word;
+}
+
+constexpr std::pair<std::string_view, std::string_view> loose_column_names[] = {
+    {"ip", "ip地址 ip位址 ipアドレス ip주소 ipадрес ipадреса адресip adresip ipadresa ipadresi "
+           "ipadress ipcím iposoite alamatip địachỉip ipaddresses ips clientipaddress "
+           "lastoctet hostoctet"},
+    {"cidr", "netz netzwerk netzadresse réseau red rede rete netwerk podsieć sieć podsíť подсеть "
+             "сеть 网段 子网 网络 網段 子網路 サブネット ネットワーク 서브넷 대역 subnets cidrblock "
+             "networkid subnetid netid ipblock addressspace"},
+    {"mask", "maske masque máscara maschera maska маска маскаподсети 掩码 子网掩码 子網路遮罩 "
+             "サブネットマスク 서브넷마스크 maskbits masquedesousréseau máscaradesubred"},
+    {"gateway", "standardgateway passerelle passerellepardéfaut puertadeenlace gatewaypadrão brama "
+                "brána шлюз 网关 默认网关 閘道 ゲートウェイ 게이트웨이 routers routerip gwip "
+                "gatewayaddress gatewayipaddress defaultgatewayip"},
+    {"hostname", "nomdhôte nombredehost nomehost nomedohost hostnaam nazwahosta имяхоста хост "
+                 "主机名 主机名称 主機名稱 ホスト名 호스트명"},
+    {"description", "opis popis описание 描述 说明 說明 説明 설명"},
+    {"comments", "notes note notiz notizen bemerkung bemerkungen kommentar remarque remarques "
+                 "commentaire notas observaciones observações opmerkingen uwagi примечание "
+                 "комментарий 备注 備註 備考 비고"},
+    {"status", "zustand statut état estado stato stan статус состояние 状态 狀態 状態 상태 "
+               "addressstate ipstatus"},
+    {"mac", "macadresse adressemac direcciónmac endereçomac macадрес mac地址 macアドレス"},
+    {"range", "ipbereich adressbereich plageip plagedadresses rangoip диапазон"},
+    {"start", "startrange"},
+    {"end", "endrange"},
+    {"expires_at", "leaseexpirytime leaseexpiry leaseexpires leaseexpiration leaseend leaseends"},
+    {"dhcp_range", "dynamicrange dynamicpool plagedhcp rangodhcp pooldhcp faixadhcp диапазонdhcp "
+                   "reservedrange excludedrange exclusionrange exclusions"},
+    {"dhcp_start", "poolstart scopestart"},
+    {"dhcp_end", "poolend scopeend"},
+};
+
+std::string_view listed_loose_field(std::string_view name) {
+  for (const auto& [field, names] : loose_column_names)
+    if (is_in_word_list(name, names)) return field;
+  return {};
+}
+
+// "DHCP", "DHCP pool", "DHCP range start" and the like.
+std::string_view dhcp_field_of(std::string_view name) {
+  if (!name.starts_with("dhcp")) return {};
+  name.remove_prefix(4);
+  for (const std::string_view word : {"address", "ip", "pool", "scope", "range", "bereich", "范围",
+                                      "地址池", "範囲"})
+    if (name.starts_with(word)) name.remove_prefix(word.size());
+  if (is_one_of(name, {"", "s"})) return "dhcp_range";
+  for (const std::string_view word : {"address", "ip"})
+    if (name.ends_with(word)) name.remove_suffix(word.size());
+  if (is_in_word_list(name, "start from first begin von anfang début inicio")) return "dhcp_start";
+  return is_in_word_list(name, "end to last stop bis ende fin") ? "dhcp_end" : "";
+}
+
+}  // namespace
+
+std::string folded_word(std::string_view text) {
+  std::string word = word_of(text);
+  for (std::size_t i = 0; i + 1 < word.size(); ++i) {
+    const auto next = static_cast<unsigned char>(word[i + 1]);
+    const bool is_latin = word[i] == '\xc3' && next >= 0x80 && next <= 0x9e && next != 0x97;
+    if (is_latin || (word[i] == '\xd0' && next >= 0x90 && next <= 0x9f)) {
+      word[i + 1] = static_cast<char>(next + 0x20);
+    } else if (word[i] == '\xd0' && next >= 0xa0 && next <= 0xaf) {
+      word[i] = '\xd1';
+      word[i + 1] = static_cast<char>(next - 0x20);
+    }
+  }
+  return word;
+}
+
+bool is_placeholder(std::string_view text) {
+  if (text.size() > fixed_word_bytes_max) return false;
+  return says_nothing(text) ||
+         is_one_of(word_of(text), {"tbd", "tba", "?", "??", "???", "---", "..", "…", "n.a"});
+}
+
+bool says_no_address(std::string_view text) {
+  return is_placeholder(text) ||
+         is_in_word_list(bare_word(text), "dhcp dynamic dynamisch auto slaac unknown unassigned");
+}
+
+bool says_free(std::string_view text) {
+  return is_in_word_list(
+      bare_word(text),
+      "free available unused unassigned unallocated vacant spare empty notused notinuse "
+      "notassigned frei verfügbar unbenutzt ungenutzt unbelegt nichtbelegt nichtvergeben libre "
+      "disponible inutilisé nonutilisé libero libera disponibile livre disponível vrij beschikbaar "
+      "ledig vapaa wolny wolne volná volné szabad boş свободен свободно свободный вільна 空闲 空閒 "
+      "未使用 未分配 可用 空き 미사용 trống kosong");
+}
+
+bool says_yes(std::string_view text) {
+  return is_in_word_list(bare_word(text), "yes y true x ja oui sí si sim да 是");
+}
+
+bool says_no(std::string_view text) {
+  return is_in_word_list(bare_word(text), "no n false nein non não nee нет 否");
+}
+
+bool says_total(std::string_view text) {
+  return is_in_word_list(bare_word(text.substr(0, text.find(' '))),
+                         "total totals subtotal grand sum summe gesamt totale totaal razem итого "
+                         "всего 合计 总计 合計 합계");
+}
+
+bool says_network_address(std::string_view text) {
+  return is_in_word_list(bare_word(text),
+                         "network networkaddress networkid netid subnet subnetaddress subnetid "
+                         "netz netzwerk netzadresse netzwerkadresse réseau adresseréseau red "
+                         "direccióndered rede сеть адрессети 网络地址 ネットワークアドレス");
+}
+
+bool says_broadcast(std::string_view text) {
+  return is_in_word_list(bare_word(text),
+                         "broadcast broadcastaddress broadcastip bcast broadcastadresse diffusion "
+                         "difusión широковещательный 广播 广播地址 ブロードキャスト");
+}
+
+std::string_view network_status_named(std::string_view text) {
+  constexpr std::pair<std::string_view, std::string_view> statuses[] = {
+      {"active", "active allocated assigned inuse used live online up enabled production deployed "
+                 "aktiv belegt vergeben actif activo activa attivo ativo actief активна 使用中 已分配"},
+      {"container", "container supernet aggregate"},
+      {"reserved", "reserved planned future proposed reserviert geplant réservé planifié reservado "
+                   "reservada riservato gereserveerd резерв 预留 保留 予約"},
+      {"deprecated", "deprecated retired decommissioned obsolete veraltet obsolète obsoleto"},
+  };
+  const std::string word = bare_word(text);
+  for (const auto& [status, words] : statuses)
+    if (is_in_word_list(word, words)) return status;
+  return {};
+}
+
+std::string_view loose_field_of(std::string_view column) {
+  std::string name = bare_word(column);
+  bool has_family = false;
+  for (const std::string_view family : {"ipv4", "ipv6", "v4", "v6"})
+    if (const std::size_t at = name.find(family); at != std::string::npos) {
+      name.erase(at, family.size());
+      has_family = true;
+    }
+  if (const std::string_view field = dhcp_field_of(name); !field.empty()) return field;
+  if (const std::string_view field = listed_loose_field(name); !field.empty()) return field;
+  if (!has_family) return {};
+  const std::string_view field = field_of(name);
+  if (is_one_of(field, {"ip", "cidr", "mask", "gateway", "range"})) return field;
+  return field_of("ip" + name) == "ip" || listed_loose_field("ip" + name) == "ip" ? "ip" : "";
+}
+
+std::string_view table_field_of(std::string_view column) {
+  const std::string_view field = field_of(column);
+  if (!is_one_of(field, {"", "range"})) return field;
+  const std::string_view loose = loose_field_of(column);
+  return loose.empty() ? field : loose;
+}
+
+}  // namespace transfer
