@@ -60,8 +60,6 @@ struct ProblemListeners {
 
 class StateStore {
  public:
-  static constexpr std::string_view remedy = lost_database_remedy;
-
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.
   // `files` and `migrations` outlive the store. Opening never migrates the file.

@@ -58,7 +58,7 @@ std::string with_advice(const NodeSpec& spec, std::string error, const Remains& 
     if (error.ends_with(remedy)) error.replace(error.size() - remedy.size(), remedy.size(), advice);
   };
   replace(raft::LogStore::remedy, advice_for_lost_log(spec));
-  replace(state::StateStore::remedy, advice_for_lost_state(spec, remains));
+  replace(state::lost_database_remedy, advice_for_lost_state(spec, remains));
   return error;
 }
 

@@ -9,7 +9,8 @@
 #include "ipam/gap.hpp"
 #include "ipam/model/history.hpp"
 #include "sqlite/file_system.hpp"
-#include "state/state_store.hpp"
+#include "state/database/loaded.hpp"
+#include "state/tables/migrations.hpp"
 
 namespace state {
 

@@ -23,7 +23,7 @@ constexpr sqlite::Format node_format{
     .kind = "state database",
     .application_id = 0x69707374,  // "ipst"
     .version = format_first,
-    .remedy = StateStore::remedy};
+    .remedy = lost_database_remedy};
 
 constexpr sqlite::Format copy_format{.kind = "backup",
                                      .application_id = node_format.application_id,

@@ -17,6 +17,7 @@
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/checks/schema.hpp"
+#include "state/database/loaded.hpp"
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
 #include "state/history/versions.hpp"
