@@ -46,8 +46,13 @@ LAYERS = {
 # The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
 SUBFOLDERS = {
     'ipam': ('model', 'index', 'keys', 'rules', 'undo'),
-    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'history', 'watch', 'export', 'routes'),
-    'cli': ('common', 'client', 'support', 'commands'),
+    'state': ('tables', 'history', 'checks', 'database', 'copies'),
+    'transfer': ('text', 'rows', 'syntax', 'export', 'documents', 'dhcp', 'tables', 'workbook',
+                 'sightings', 'devices'),
+    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'discovery', 'history', 'watch', 'export',
+            'import', 'routes'),
+    'netbox': ('core', 'addresses', 'catalog'),
+    'cli': ('common', 'client', 'lists', 'support', 'commands'),
     'syncer': ('follow', 'dns', 'dhcp'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
