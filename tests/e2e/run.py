@@ -17,26 +17,34 @@ import traceback
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import harness  # noqa: E402
-import jobs  # noqa: E402
+from harness import jobs  # noqa: E402
 
-MODULES = ('guide', 'guide_hosts', 'cluster', 'membership', 'standalone', 'bad_input',
-           'terminal', 'failover',
-           'cluster_script', 'balancers', 'openapi', 'watch', 'contest', 'leases', 'clocks',
-           'restarts', 'drills', 'rolling', 'disks', 'histories', 'shells', 'packaging',
-           'installing', 'reference', 'documents', 'importing', 'exporting', 'monitoring', 'security',
-           'teams', 'import_reports', 'large_writes', 'tutorial', 'vlans', 'workbooks', 'dhcp',
-           'slow_disks',
-           'tls', 'peers', 'garbage', 'scale', 'throughput', 'performance', 'web', 'torture.run',
-           'runner', 'compat.rules', 'compat.promises', 'compat.rolling_update', 'coming_back',
-           'own_revisions',
-           'dns_sync', 'dns_faults', 'dns_guide', 'observations', 'observation_commands',
-           'scanning', 'grace_period', 'retention',
-           'addresses', 'sign_in', 'pictures', 'netbox', 'netbox_clients', 'libraries',
-           'netbox_objects', 'conditions',
-           'netbox_catalog', 'netbox_lists', 'netbox_replays',
-           'read_commands', 'scheduled_backups',
-           'deployment', 'boot_clock', 'diagnosis', 'damage', 'backups', 'idempotency', 'cni',
-           'cni_gc', 'cni_podman')
+MODULES = (
+    'api.bad_input', 'api.garbage', 'api.idempotency', 'api.libraries', 'api.openapi',
+    'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch', 'api.web',
+    'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
+    'cli.standalone', 'cli.terminal',
+    'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',
+    'cluster.conditions', 'cluster.contest', 'cluster.diagnosis', 'cluster.disks',
+    'cluster.grace_period', 'cluster.histories', 'cluster.large_writes', 'cluster.leases',
+    'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
+    'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
+    'compat.promises', 'compat.rolling_update', 'compat.rules',
+    'harness.runner',
+    'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
+    'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
+    'netbox.netbox_objects', 'netbox.netbox_replays',
+    'network_services.cni', 'network_services.cni_gc', 'network_services.cni_podman',
+    'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
+    'network_services.dns_sync', 'network_services.scanning',
+    'operations.addresses', 'operations.backups', 'operations.balancers',
+    'operations.cluster_script', 'operations.damage', 'operations.deployment',
+    'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
+    'operations.installing', 'operations.monitoring', 'operations.packaging',
+    'operations.retention', 'operations.scheduled_backups', 'operations.tutorial',
+    'performance.performance', 'performance.scale', 'performance.throughput',
+    'reference',
+    'torture.run')
 
 # What no change may break for anybody: scripts/test.sh runs these.
 SELECTIONS = {'short': (

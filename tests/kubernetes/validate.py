@@ -86,7 +86,7 @@ def main():
         with open(os.path.join(folder, 'check.js'), 'w', encoding='utf-8') as file:
             file.write(SCRIPT)
         paths = sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml')))
-        # Kubernetes does not know the kind of Multus. tests/e2e/cni.py runs that configuration.
+        # Kubernetes does not know the kind of Multus. tests/e2e/network_services/cni.py runs that configuration.
         paths.remove(os.path.join(ROOT, 'examples/kubernetes/multus-network.yaml'))
         texts = []
         for path in paths:

@@ -12,7 +12,7 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
-from standalone import start_server  # noqa: E402
+from cli.standalone import start_server  # noqa: E402
 
 VALIDATOR = '@seriousme/openapi-schema-validator@2.11.0'
 INSTALL_SECONDS_MAX = 60

@@ -15,7 +15,8 @@ LIST = 'tests/style/coverage.txt'
 TESTS_MAX = 3  # that --write names for each
 # Where tests are looked for, the plainest first.
 TEST_FOLDERS = ('tests/unit/api', 'tests/unit/http', 'tests/unit/server', 'tests/unit/cli',
-                'tests/e2e')
+                'tests/e2e/api', 'tests/e2e/cli', 'tests/e2e/cluster', 'tests/e2e/netbox',
+                'tests/e2e/operations')
 
 
 def read(path):

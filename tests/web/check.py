@@ -20,10 +20,10 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
-import leases  # noqa: E402
-import sign_in  # noqa: E402
-import standalone  # noqa: E402
-import workbook_files  # noqa: E402
+from api import sign_in  # noqa: E402
+from cli import standalone  # noqa: E402
+from cluster import leases  # noqa: E402
+from imports import workbook_files  # noqa: E402
 
 # Versions that run on Node.js 18, which Debian 12 has.
 PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',

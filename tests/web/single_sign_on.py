@@ -16,8 +16,8 @@ import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from balancers import adapted, need  # noqa: E402
 from harness import Environment, Skip, check, free_port, wait_until  # noqa: E402
+from operations.balancers import adapted, need  # noqa: E402
 
 # Version 9 of oidc-provider does not run on Node.js 18, which Debian 12 has.
 NPM_PACKAGES = ('oidc-provider@8.8.1', 'playwright-core@1.61.0')

@@ -11,8 +11,8 @@ import sys
 
 import check
 import harness
-import scale
-from standalone import start_server
+from cli.standalone import start_server
+from performance import scale
 
 RECORDS = 10_000_000
 NETWORKS = 1_000_000

@@ -16,8 +16,8 @@ import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from cni_runtime import REFERENCE_PLUGINS, Runtime  # noqa: E402
 from harness import Cluster, Environment, Node  # noqa: E402
+from network_services.cni_runtime import REFERENCE_PLUGINS, Runtime  # noqa: E402
 
 NETWORK = '10.88.0.0/16'
 RATIO_MAX = 2.0

@@ -16,8 +16,8 @@ from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-harness, jobs, dhcp_lab, standalone = map(importlib.import_module,
-                                          ('harness', 'jobs', 'dhcp_lab', 'standalone'))
+harness, jobs, dhcp_lab, standalone = map(importlib.import_module, (
+    'harness', 'harness.jobs', 'network_services.dhcp_lab', 'cli.standalone'))
 HOSTS_PER_SUBNET = 200
 SECONDS_MAX = 10
 

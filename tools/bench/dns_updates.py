@@ -14,8 +14,9 @@ import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from dns_servers import FORWARD, Bind, Sync, check_records, records_of  # noqa: E402
 from harness import Client, Environment, Process, Skip, free_port, wait_until  # noqa: E402
+from network_services.dns_servers import (FORWARD, Bind, Sync, check_records,  # noqa: E402
+                                          records_of)
 
 RECORDS_PER_MESSAGE = 200
 LATENCY_SECONDS_MAX = 1.0

@@ -37,7 +37,7 @@ def start_server(env: Environment, observations: int) -> int:
 
 def allocations_per_second(env: Environment, port: int, seconds: int) -> float:
     output = env.run(['wrk', '-t1', '-c64', f'-d{seconds}s', '-s',
-                      os.path.join(ROOT, 'tests', 'e2e', 'allocate.lua'),
+                      os.path.join(ROOT, 'tests', 'e2e', 'performance', 'allocate.lua'),
                       f'http://127.0.0.1:{port}', '--', 'net-1']).stdout
     rate = re.search(r'Requests/sec:\s+([\d.]+)', output)
     assert rate and 'other than 201: 0' in output, output

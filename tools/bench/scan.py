@@ -19,8 +19,8 @@ from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-harness, jobs, scan_lab, standalone = map(importlib.import_module,
-                                          ('harness', 'jobs', 'scan_lab', 'standalone'))
+harness, jobs, scan_lab, standalone = map(importlib.import_module, (
+    'harness', 'harness.jobs', 'network_services.scan_lab', 'cli.standalone'))
 HOSTS_BY_LENGTH = {24: 50, 20: 400}
 # The bridge copies each request to every port, so hosts share interfaces to keep that cost low.
 ADDRESSES_PER_INTERFACE = 8

@@ -13,7 +13,7 @@ import tempfile
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-BUILDERS = runpy.run_path(os.path.join(ROOT, 'tests', 'e2e', 'workbook_files.py'))
+BUILDERS = runpy.run_path(os.path.join(ROOT, 'tests', 'e2e', 'imports', 'workbook_files.py'))
 RATIO_MAX = 2.0
 GROWTH_MAX = 1.5
 

@@ -9,10 +9,10 @@ import random
 import shutil
 from typing import Any, Dict, List
 
-from cluster import make_networks
+from cli.standalone import start_server
+from cluster.cluster import make_networks
 from harness import Cluster, Node, Skip, check, check_equal, same_on_all, wait_until
-from retrying import RetryingLoad
-from standalone import start_server
+from harness.retrying import RetryingLoad
 from torture import check as checker
 from torture import final_checks
 from torture.workload import Workload

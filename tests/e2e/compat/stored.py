@@ -10,9 +10,9 @@ import shutil
 import socket
 from typing import Any, Dict, Iterator, List
 
+from cluster.leases import FAKETIME
+from cluster.restarts import Made, paths_of_data
 from harness import Client, Cluster, Skip, check, check_equal, free_port, wait_until
-from leases import FAKETIME
-from restarts import Made, paths_of_data
 
 from compat.differences import Difference, differences, text_differences, value_of
 from compat.replay import PROBLEM_TEXTS, Conversation

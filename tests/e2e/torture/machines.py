@@ -11,8 +11,8 @@ import socket
 import sys
 import threading
 
-from guide_hosts import address, make_machines
 from harness import Client, Cluster, Node, Skip, check, wait_until
+from operations.guide_hosts import address, make_machines
 from torture import wire
 
 HTTP_PORT, RAFT_PORT = 8080, 5000

@@ -1,4 +1,4 @@
-// Completions and man pages as texts. That the shells and groff take them: tests/e2e/shells.py.
+// Completions and man pages as texts. That the shells and groff take them: tests/e2e/cli/shells.py.
 #include <doctest/doctest.h>
 
 #include <boost/json.hpp>

@@ -1,4 +1,5 @@
-// Tests the input and the output of the CNI plugin. tests/e2e/cni.py tests its requests.
+// Tests the input and the output of the CNI plugin.
+// tests/e2e/network_services/cni.py tests its requests.
 #include <doctest/doctest.h>
 
 #include <map>

@@ -1,0 +1,1 @@
+"""Tests the HTTP API: its conventions, authentication, TLS, limits and invalid input."""

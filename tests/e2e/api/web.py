@@ -1,0 +1,76 @@
+"""Tests how the web UI is served. tests/web tests its behavior in a browser."""
+import gzip
+import http.client
+import re
+
+from cli.standalone import start_server
+from harness import check, check_equal, test
+
+BROWSER = {'Accept': 'text/html,application/xhtml+xml,*/*;q=0.8', 'Accept-Encoding': 'gzip, br'}
+
+
+def ask(client, path, headers):
+    """-> status, headers and body, not below /api/v1."""
+    connection = http.client.HTTPConnection(client.host, client.port, timeout=client.seconds_max)
+    connection.request('GET', path, headers=headers)
+    answer = connection.getresponse()
+    result = answer.status, {name.lower(): value for name, value in answer.getheaders()}, \
+        answer.read()
+    connection.close()
+    return result
+
+
+@test()
+def page_is_served_to_browsers(env):
+    """Without a token, too: it holds no data."""
+    _, client = start_server(env, '--auth', 'required')
+    status, headers, body = ask(client, '/', BROWSER)
+    check_equal((status, headers['content-type'], headers['cache-control']),
+                (200, 'text/html; charset=utf-8', 'no-cache'), 'the page')
+    check("default-src 'none'" in headers['content-security-policy'], headers)
+    page = gzip.decompress(body).decode()
+    files = re.findall(r'(?:src|href)="(ui/[^"]+)"', page)
+    check_equal(len(files), 2, f'files of {page}')
+    check_equal(ask(client, '/', {**BROWSER, 'If-None-Match': headers['etag']})[::2], (304, b''),
+                'the same page again')
+
+    asked, size = set(), len(body)
+    while files:
+        path = files.pop()
+        if path in asked:
+            continue
+        asked.add(path)
+        status, headers, body = ask(client, f'/{path}', BROWSER)
+        check_equal((status, 'immutable' in headers['cache-control']), (200, True), path)
+        size += len(body)
+        text = gzip.decompress(body).decode()
+        check_equal(ask(client, f'/{path}', {})[2].decode(), text, f'{path} as it is')
+        files += [f'{path.rpartition("/")[0]}/{name}'
+                  for name in re.findall(r" from '\./([^']+)'", text)]
+    check(len(asked) < 12 and size < 60_000, f'{len(asked) + 1} files, {size} bytes')
+    env.notes.append(f'{len(asked) + 1} files, {size} bytes')
+
+    # Programs get what they always got.
+    check_equal(ask(client, '/', {'Accept': 'application/json'})[0], 401, 'the list of routes')
+    check_equal(ask(client, '/ui/0123456789ab/main.js', BROWSER)[0], 401, 'another version')
+
+
+@test()
+def page_can_be_left_out(env):
+    _, client = start_server(env, '--web', 'off')
+    status, headers, _ = ask(client, '/', BROWSER)
+    check_equal((status, headers['content-type']), (200, 'application/json'), 'in its place')
+
+
+@test()
+def page_may_change_things_behind_a_proxy(env):
+    """That gives the Host another name: the browser itself says whose page it is."""
+    _, client = start_server(env)
+
+    def made(site):
+        headers = {'Origin': 'http://ipam.example.com:8080', 'Host': 'ipam.example.com',
+                   'Sec-Fetch-Site': site}
+        return client.request('POST', '/networks', {'cidr': '10.0.0.0/8'}, headers).status
+
+    check_equal([made('cross-site'), made('same-site'), made('same-origin')], [403, 403, 201],
+                'pages of others, and ours')

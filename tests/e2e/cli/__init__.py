@@ -1,0 +1,1 @@
+"""Tests the command line, with and without a server."""

@@ -1,0 +1,111 @@
+"""Tests `ipam observation` and `ipam adopt` against a real server."""
+import json
+
+from cli.standalone import start_server
+from harness import check, check_equal, test
+
+NETWORK = '10.7.0.0/24'
+
+
+def mac(number):
+    return f'02:00:00:00:{number >> 8:02x}:{number & 255:02x}'
+
+
+def report(env, lines, *options, expect=0):
+    with open(env.path('seen.txt'), 'w', encoding='utf-8') as file:
+        file.write(''.join(line + '\n' for line in lines))
+    return env.ipam('observation', 'import', 'seen.txt', *options, expect=expect)
+
+
+def arp(*numbers):
+    return [f'host{n} (10.7.{n >> 8}.{n & 255}) at {mac(n)} on eth0' for n in numbers]
+
+
+def statuses(env, *options, network=NETWORK):
+    rows = json.loads(env.ipam('observation', 'list', network, '--output', 'json', *options).stdout)
+    return {int(row['ip'].rsplit('.', 1)[1]): row['status'] for row in rows}
+
+
+@test()
+def observed_hosts_are_imported_listed_and_forgotten(env):
+    start_server(env)
+    env.ipam('vrf', 'add', 'lab')
+    env.ipam('network', 'add', NETWORK)
+    env.ipam('network', 'add', NETWORK, '--vrf', 'lab')
+    check('2 would be recorded' in report(env, arp(1, 2), '--dry-run').stdout, 'the dry run')
+    check_equal(statuses(env), {}, 'after the dry run')
+    check_equal(json.loads(report(env, arp(1, 2, 300), '--output', 'json').stdout),
+                {'recorded': 2, 'unchanged': 0, 'outside': 1, 'suspect': []}, 'the counts')
+    check('0 recorded, 2 unchanged' in report(env, arp(1, 2)).stdout, 'the second import')
+    report(env, arp(9), '--vrf', 'lab')
+    check_equal(statuses(env), {1: 'unknown', 2: 'unknown'}, 'the default VRF')
+    check_equal(statuses(env, '--vrf', 'lab'), {9: 'unknown'}, 'the other VRF')
+    check_equal(statuses(env, '--status', 'ok,stale'), {}, 'the filter')
+    env.ipam('observation', 'list', NETWORK, '--status', 'new', expect=2)
+    check('not recognized' in report(env, ['some words'], expect=1).stderr, 'an unknown format')
+    check_equal(env.ipam('observation', 'forget', '10.7.0.1').stdout, 'Forgot 1 observation\n',
+                'forgetting one address')
+    check_equal(statuses(env), {2: 'unknown'}, 'after forgetting one address')
+    env.ipam('observation', 'forget', NETWORK)
+    check_equal((statuses(env), statuses(env, '--vrf', 'lab')), ({}, {9: 'unknown'}), 'the rest')
+
+
+@test()
+def false_responses_are_recorded_only_with_trust(env):
+    start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    proxy = [f'10.7.0.{n} dev eth0 lladdr {mac(254)} STALE' for n in range(10, 40)]
+    check(mac(254) in report(env, proxy + arp(2)).stderr, 'the warning names the proxy')
+    hosts = [f'<host><status state="up" reason="echo-reply"/><address addr="10.7.0.{n}"/></host>'
+             for n in range(1, 255)]
+    scan = ['<nmaprun>', *hosts, '</nmaprun>']
+    check('--trust' in report(env, scan, expect=1).stderr, 'the error names --trust')
+    check_equal(statuses(env), {2: 'unknown'}, 'without --trust')
+    report(env, scan, '--trust')
+    check_equal(len(statuses(env)), 254, 'with --trust')
+
+
+@test()
+def adoption_forces_an_allocation_only_in_a_dhcp_pool(env):
+    _, client = start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    env.ipam('reservation', 'add', NETWORK, '10.7.0.50', '10.7.0.59', '-t', 'dhcp')
+    env.ipam('reservation', 'add', NETWORK, '10.7.0.60')
+    report(env, arp(2, 50, 60))
+    env.ipam('adopt', '10.7.0.2', '--dry-run')
+    env.ipam('adopt', '10.7.0.2', '-H', 'printer')
+    env.ipam('adopt', '10.7.0.50')
+    for ip, text in (('10.7.0.60', 'ipam allocate'), ('10.7.0.3', 'has not been seen'),
+                     ('10.7.0.2', 'already allocated'), ('10.8.0.1', 'no network')):
+        error = env.ipam('adopt', ip, expect=1).stderr
+        check(text in error, error)
+    env.ipam('adopt', NETWORK, expect=2)
+    check_equal(sorted((one['ip'], one['hostname'], one['mac'])
+                       for one in client.get('/allocations').json()),
+                [('10.7.0.2', 'printer', mac(2)), ('10.7.0.50', 'host50', mac(50))], 'the hosts')
+
+
+@test()
+def adopting_all_hosts_skips_conflicts_and_refused_addresses(env):
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': NETWORK, 'quarantine_seconds': 3600}, 201)
+    env.ipam('allocate', NETWORK, '--ip', '10.7.0.3')
+    env.ipam('release', '10.7.0.3')
+    report(env, arp(1, 2, 3, 4, 5) + [f'? (10.7.0.5) at {mac(99)}'])
+    dry_run = env.ipam('adopt', NETWORK, '--all', '--dry-run', expect=1).stdout
+    check('Would adopt 3 hosts' in dry_run, dry_run)
+    check_equal(client.get('/allocations').json(), [], 'after the dry run')
+    errors = env.ipam('adopt', NETWORK, '--all', expect=1).stderr
+    check('10.7.0.3 was not adopted' in errors and '10.7.0.5 was skipped' in errors, errors)
+    check_equal(statuses(env), {1: 'ok', 2: 'ok', 3: 'unknown', 4: 'ok', 5: 'conflict'}, 'statuses')
+    check_equal(len({one['revision'] for one in client.get('/allocations').json()}), 1, 'revisions')
+
+
+@test()
+def adopting_all_hosts_covers_several_pages_and_transactions(env):
+    start_server(env)
+    env.ipam('network', 'add', '10.7.0.0/20')
+    report(env, arp(*range(1, 2102)))
+    adopted = json.loads(env.ipam('adopt', '10.7.0.0/20', '--all', '--output', 'json').stdout)
+    check_equal([one['mac'] for one in adopted], [mac(n) for n in range(1, 2102)], 'the hosts')
+    check_equal(env.ipam('adopt', '10.7.0.0/20', '--all').stdout, 'Adopted 0 hosts\n', 'the rest')

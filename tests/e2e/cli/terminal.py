@@ -1,0 +1,101 @@
+"""What the command line prints on a terminal and in a pipe, and how it takes networks and times."""
+import datetime
+import fcntl
+import json
+import os
+import pty
+import struct
+import subprocess
+import termios
+
+from cli.standalone import start_server
+from harness import check, check_equal, test
+
+
+def on_terminal(env, *arguments):
+    """Runs ipam with a terminal as its output, and returns the words of each line."""
+    reader, writer = pty.openpty()
+    fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, 120, 0, 0))
+    output = b''
+    with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=env.variables,
+                          stdin=subprocess.DEVNULL, stdout=writer) as process:
+        os.close(writer)
+        try:
+            while chunk := os.read(reader, 4096):
+                output += chunk
+        except OSError:  # Linux reports the end of the output as EIO.
+            pass
+        os.close(reader)
+    check_equal(process.returncode, 0, f'exit code of {arguments}')
+    return [line.split() for line in output.decode().splitlines()]
+
+
+def in_pipe(env, *arguments):
+    return [line.split() for line in env.ipam(*arguments).stdout.splitlines()]
+
+
+def add_networks(env):
+    start_server(env, '--idle-timeout-ms', '2m', '--history-retention', '30d')
+    env.ipam('network', 'add', '10.0.10.0/28', '--metadata', 'site=London,vlan=120')
+    env.ipam('network', 'add', '10.0.9.0/24')
+    env.ipam('reservation', 'add', '10.0.10.0/28', '10.0.10.5', '10.0.10.14')
+    env.ipam('allocate', '10.0.10.0/28', '-k', '4', '-H', 'web', '--metadata', 'rack=7')
+
+
+@test()
+def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
+    add_networks(env)
+    check_equal(on_terminal(env, 'network', 'list'),
+                [['ID', 'CIDR', 'VRF', 'VLAN', 'Site', 'Utilization', 'Description'],
+                 ['net-2', '10.0.9.0/24', 'default', '0.0%'],
+                 ['net-1', '10.0.10.0/28', 'default', '120', 'London', '100.0%']], 'networks')
+    piped = in_pipe(env, 'network', 'list')
+    check_equal(piped[0], ['ID', 'CIDR', 'Description', 'Tags', 'Created'], 'columns')
+    check_equal([row[0] for row in piped[1:]], ['net-1', 'net-2'], 'order')
+    check_equal(on_terminal(env, 'stats', '10.0.10.0/28')[1][-1], '100.0%', 'stats')
+    check_equal([row[-1] for row in in_pipe(env, 'stats', '10.0.10.0/28')[1:]],
+                ['28.6%', '100.0%'], 'piped stats')
+    shown = on_terminal(env, 'network', 'show', '10.0.10.0/28')
+    for line in (['site:', 'London'], ['Children', 'count:', '0'], ['Utilization:', '100.0%']):
+        check(line in shown, f'{line} is not in {shown}')
+    check(['rack:', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
+    check('1970' not in str(on_terminal(env, 'vrf', 'list')), 'the default VRF has a date')
+    check_equal(in_pipe(env, 'network', 'fullest')[1],
+                ['net-1', '10.0.10.0/28', 'default', '100.0%', '0', 'now'], 'fullest')
+    env.ipam('release', '10.0.10.1')
+    ended = json.loads(env.ipam('allocation', 'show', 'alloc-1', '--output=json').stdout)
+    check_equal(on_terminal(env, 'address', 'show', '10.0.10.1')[-2:],
+                [['ID', 'Hostname', 'Status', 'From', 'Until'],
+                 ['alloc-1', 'web', 'released', ended['allocated_at'], ended['released_at']]],
+                'holders')
+
+
+@test()
+def terminal_commands_take_cidrs_columns_durations_and_dates(env):
+    add_networks(env)
+    check_equal(in_pipe(env, 'network', 'list', '--sort', 'cidr', '--limit', '1', '--columns',
+                        'id,total_ips'), [['ID', 'total_ips'], ['net-2', '254']], 'limit')
+    check_equal(json.loads(env.ipam('network', 'list', '--sort', '-utilization', '--columns',
+                                    'site', '--output=json').stdout),
+                [{'site': 'London'}, {'site': None}], 'JSON')
+    check_equal(in_pipe(env, 'network', 'list', '--sort', '-tags,-id')[1][0], 'net-2', 'order')
+    check("'stie'" in env.ipam('network', 'list', '--columns', 'stie').stderr, 'no note')
+    today = datetime.datetime.now(datetime.timezone.utc).date().isoformat()
+    for network in (['10.0.10.0/28'], ['-c', '10.0.10.0/28'], ['net-1', '--at', today]):
+        check_equal(in_pipe(env, 'list', *network, '--columns', 'ip,rack'),
+                    [['IP', 'rack'], ['10.0.10.1', '7']], f'list {network}')
+    env.ipam('vrf', 'add', 'blue')
+    env.ipam('network', 'add', '10.0.9.0/24', '--vrf', 'blue')
+    check('--vrf' in env.ipam('allocate', '10.0.9.0/24', expect=1).stderr, 'no advice')
+    lease = json.loads(env.ipam('allocate', '10.0.9.0/24', '--vrf', 'blue', '--ttl', '2h',
+                                '--output=json').stdout)
+    check_equal(lease['network_id'], 'net-3', 'network')
+    start, end = (datetime.datetime.fromisoformat(lease[name][:19])
+                  for name in ('allocated_at', 'expires_at'))
+    check_equal(end - start, datetime.timedelta(hours=2), 'lease')
+    env.ipam('release', '10.0.9.1', '--vrf', 'default', expect=2)
+    env.ipam('network', 'edit', '10.0.9.0/24', '--from-vrf', 'blue', '-d', 'Lab')
+    check(['Description:', 'Lab'] in in_pipe(env, 'network', 'show', '10.0.9.0/24', '--vrf',
+                                             'blue'), 'edit')
+    response = env.ipam('network', 'delete', '10.0.9.0/24', '--vrf', 'default')
+    check('deleted' in response.stdout, response.stdout)

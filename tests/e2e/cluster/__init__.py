@@ -1,0 +1,1 @@
+"""Tests replication, membership, clocks and disks on nodes that fail and restart."""

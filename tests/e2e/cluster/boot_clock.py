@@ -1,0 +1,111 @@
+"""A standalone server follows its machine's clock, and a wrong clock at boot expires nothing."""
+import datetime
+import os
+import subprocess
+import time
+
+from cluster.clocks import HOUR, seconds_off
+from cluster.leases import preload_of_faketime
+from harness import Client, Skip, check, check_equal, free_port, test, wait_until
+
+GUARD_SECONDS = 600
+
+
+class Machine:
+    """A standalone server with a wall clock and an uptime that the test chooses."""
+
+    def __init__(self, env):
+        self.env, self.port, self.process, self.client = env, free_port(), None, None
+        env.variables.update({
+            'LD_PRELOAD': preload_of_faketime(), 'FAKETIME_TIMESTAMP_FILE': env.path('clock'),
+            'FAKETIME_NO_CACHE': '1', 'FAKETIME_DONT_FAKE_MONOTONIC': '1'})
+
+    def set_clock(self, seconds):
+        with open(self.env.path('clock.new'), 'w', encoding='ascii') as file:
+            file.write(f'{seconds:+d}\n')
+        os.replace(self.env.path('clock.new'), self.env.path('clock'))
+
+    def boot(self, uptime, clock):
+        if self.process:
+            self.process.kill()
+        self.set_clock(clock)
+        offset = uptime - int(time.clock_gettime(time.CLOCK_BOOTTIME))
+        unshare = ['unshare', '--map-root-user', '--time', f'--boottime={offset}']
+        if subprocess.run([*unshare, 'true'], capture_output=True, check=False).returncode != 0:
+            raise Skip('time namespaces are not available')
+        self.process = self.env.start('server', [
+            *unshare, './ipam', 'server', '--host', '127.0.0.1', '--port', str(self.port)])
+        self.client = Client(self.port)
+        wait_until('the server is healthy',
+                   lambda: self.client.request('GET', '/health').status == 200)
+
+    def lease(self, ttl):
+        return self.client.post('/allocations', {'cidr': '10.0.0.0/24', 'ttl': ttl}).json()
+
+    def current(self, lease):
+        return self.client.get(f'/allocations/{lease["id"]}').json()
+
+    def wait_for_end(self, lease):
+        wait_until(f'{lease["id"]} expires', lambda: self.current(lease)['status'] == 'expired')
+
+    def check_left(self, lease, seconds):
+        """The lease is active and has about this many seconds left by the real time."""
+        now = self.current(lease)
+        check_equal(now['status'], 'allocated', f'status of {lease["id"]}')
+        left = seconds_off({'allocated_at': now['expires_at']})
+        check(seconds - 90 < left <= seconds + 2, f'{lease["id"]} has {left:.0f} s left')
+
+
+def with_network(env, clock=0):
+    machine = Machine(env)
+    machine.boot(uptime=10 * HOUR, clock=clock)
+    machine.client.post('/networks', {'cidr': '10.0.0.0/24'})
+    return machine
+
+
+@test()
+def lease_granted_soon_after_a_boot_has_the_current_date_and_lasts(env):
+    machine = with_network(env, clock=-2 * HOUR)
+    overdue = machine.lease(60)
+    machine.boot(uptime=GUARD_SECONDS - 3, clock=0)
+    lease = machine.lease(HOUR)
+    check(abs(seconds_off(lease)) < 5, f'it is dated {seconds_off(lease):.0f} s from now')
+    machine.wait_for_end(overdue)  # the guard is over, and the downtime has counted
+    machine.check_left(lease, HOUR)
+
+
+@test()
+def clock_that_is_wrong_at_boot_and_corrected_keeps_every_remaining_time(env):
+    machine = with_network(env)
+    old = machine.lease(HOUR)
+    for wrong in 2 * HOUR, -2 * HOUR:
+        machine.boot(uptime=30, clock=wrong)
+        new = machine.lease(HOUR)
+        check(abs(seconds_off(new) - wrong) < 5, 'it is not dated by the clock of the machine')
+        machine.wait_for_end(machine.lease(1))
+        machine.check_left(old, HOUR)
+        machine.set_clock(0)
+        check(abs(seconds_off(machine.lease(HOUR))) < 5, 'the date does not follow the correction')
+        machine.check_left(old, HOUR)
+        machine.check_left(new, HOUR)
+
+
+@test()
+def history_is_found_by_time_after_the_clock_was_set_back(env):
+    machine = with_network(env)
+    lease = machine.lease(HOUR)
+    # A correction leaves the time slightly behind the clock, which must not reach the first lease.
+    granted = time.time()
+    wait_until('the clock has moved on', lambda: time.time() > granted + 0.3)
+    machine.set_clock(24 * HOUR)
+    for _ in range(20):
+        machine.lease(HOUR)
+    machine.set_clock(0)
+    last = machine.lease(HOUR)
+    machine.check_left(lease, HOUR)
+    later = datetime.datetime.fromisoformat(last['allocated_at'].replace('Z', '+00:00'))
+    wait_until('the clock has moved on', lambda: time.time() > later.timestamp() + 0.1)
+    machine.lease(HOUR)
+    for allocation, count in (lease, 1), (last, 22):
+        then = machine.client.get(f'/allocations?at={allocation["allocated_at"]}').json()
+        check_equal(len(then), count, f'allocations at {allocation["allocated_at"]}')

@@ -1,0 +1,123 @@
+"""A wrong clock affects no data and is reported as docs/troubleshooting.md describes."""
+import datetime
+import os
+
+from cluster.leases import preload_of_faketime
+from harness import Cluster, check, check_equal, test, wait_until
+from operations.monitoring import scrape, value
+
+HOUR = 3600
+
+
+def set_clock(node, seconds):
+    """Also while it runs; its monotonic clock goes on."""
+    path = node.env.path(f'clock-{node.id}')
+    with open(path + '.new', 'w', encoding='ascii') as file:
+        file.write(f'{seconds:+d}\n')
+    os.replace(path + '.new', path)
+    node.variables = {**node.env.variables, 'LD_PRELOAD': preload_of_faketime(),
+                      'FAKETIME_TIMESTAMP_FILE': path, 'FAKETIME_NO_CACHE': '1',
+                      'FAKETIME_DONT_FAKE_MONOTONIC': '1'}
+
+
+def form_with_clocks(env, size=3, seconds=0):
+    cluster = Cluster(env, size).form()
+    for node in cluster.nodes:
+        set_clock(node, seconds)
+        node.start()
+    cluster.wait_healthy()
+    network = cluster.nodes[0].post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
+    return cluster, network
+
+
+def allocate(node, network, **fields):
+    def made():
+        with node.connected() as client:
+            answer = client.request('POST', '/allocations', {'network_id': network, **fields})
+        return answer.json() if answer.status == 201 else None
+    return wait_until('an allocation is made', made)
+
+
+def seconds_off(record):
+    """Of its date, from the real time."""
+    made = datetime.datetime.fromisoformat(record['allocated_at'].replace('Z', '+00:00'))
+    return (made - datetime.datetime.now(datetime.timezone.utc)).total_seconds()
+
+
+def check_held(node, lease):
+    held = {one['id'] for one in node.get('/allocations?limit=1000').json()}
+    check(lease['id'] in held, f'{lease["id"]} has ended')
+
+
+@test()
+def a_clock_that_jumps_ends_no_lease_and_is_told(env):
+    cluster, network = form_with_clocks(env)
+    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    leader = cluster.leader()
+    other = cluster.follower()
+    for hours, word in (2, 'ahead of'), (-24, 'behind'):
+        set_clock(leader, hours * HOUR)
+        line = f'the clock of this machine is {abs(hours) * HOUR}.0 s {word} the time'
+        wait_until('its log says so', lambda line=line: line in leader.process.log())
+        told = f'the clock of node {leader.id} is {abs(hours) * HOUR}.0 s {word} the time'
+        wait_until("another node's log says so", lambda told=told: told in other.process.log())
+        sample = f'ipam_clock_offset_seconds{{member="{leader.id}"}}'
+        for node in cluster.nodes:
+            wait_until(f'{sample} on node {node.id}', lambda node=node, hours=hours: abs(
+                value(scrape(node), sample) - hours * HOUR) < 1)
+        status = env.ipam('cluster', 'status', '--server', f'http://127.0.0.1:{other.http_port}')
+        told = f'Node {leader.id}: its clock is {abs(hours) * HOUR}.0 s {word} the cluster time'
+        check(told in status.stdout, f'cluster status does not say so: {status.stdout}')
+        late = allocate(other, network)
+        check(abs(seconds_off(late)) < 5, f'a record is dated {seconds_off(late):.0f} s from now')
+        check_held(other, lease)
+        set_clock(leader, 0)
+        wait_until('it is well again', lambda hours=hours: leader.process.log().count(
+            'the clock of this machine is correct again') == (1 if hours > 0 else 2))
+    short = allocate(other, network, ttl=1)
+    wait_until('a lease of a second ends', lambda: short['id'] not in {
+        one['id'] for one in other.get('/allocations?limit=1000').json()})
+
+
+def hand_over(cluster, node):
+    """Makes it the leader."""
+    def leads():
+        leader = cluster.leader()
+        if leader is node:
+            return True
+        with leader.connected() as client:
+            client.request('POST', '/cluster/transfer-leader', {'node_id': node.id})
+        return False
+    wait_until(f'node {node.id} leads', leads)
+
+
+@test()
+def clocks_of_a_minority_that_are_wrong_after_a_power_cut_end_no_lease(env):
+    cluster, network = form_with_clocks(env, 5)
+    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    for node in cluster.nodes:
+        node.kill()
+    wrong = cluster.nodes[:2]
+    for node in wrong:
+        set_clock(node, HOUR)
+    cluster.start()
+    for node in wrong:
+        hand_over(cluster, node)
+        late = allocate(node, network)
+        check(abs(seconds_off(late)) < 5, f'a record is dated {seconds_off(late):.0f} s from now')
+        check_held(node, lease)
+
+
+@test()
+def time_that_is_behind_is_moved_on_with_the_ends_of_leases(env):
+    """All clocks were an hour behind, and are set right while the cluster runs."""
+    cluster, network = form_with_clocks(env, seconds=-HOUR)
+    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    check(abs(seconds_off(lease) + HOUR) < 5, 'it is not dated by the clocks')
+    for node in cluster.nodes:
+        set_clock(node, 0)
+    wait_until('records have the right date',
+               lambda: abs(seconds_off(allocate(cluster.nodes[1], network))) < 5)
+    check_held(cluster.nodes[2], lease)
+    audit = cluster.nodes[2].get('/audit?action=clock_advanced').json()
+    check_equal([entry['resource'] for entry in audit], ['cluster'], 'the audit log')

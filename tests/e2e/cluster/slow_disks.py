@@ -1,0 +1,95 @@
+"""Disks that hang or are slow: leadership moves only if that helps, and elections still end."""
+import os
+
+from cluster.disks import build_preload
+from harness import Cluster, check, check_equal, test, wait_until
+
+HANGS_MS = 3_600_000
+
+
+def start_with_slow_syncs(env):
+    """Returns a cluster whose nodes obey slow_down() and speed_up()."""
+    cluster = Cluster(env)
+    library = build_preload(env, 'slow_sync')
+    for node in cluster.nodes:
+        node.trigger = env.path(f'slow{node.id}')
+        node.variables = {**env.variables, 'LD_PRELOAD': library, 'IPAM_SLOW_SYNC': node.trigger}
+    return cluster.form().start()
+
+
+def slow_down(node, name, milliseconds):
+    with open(node.trigger + '.new', 'w', encoding='utf-8') as file:
+        file.write(f'{milliseconds} {name}')
+    os.rename(node.trigger + '.new', node.trigger)
+
+
+def speed_up(node):
+    os.remove(node.trigger)
+
+
+def add_network(node, cidr):
+    """Retries until the network exists, because a write on slow disks can time out."""
+    def exists():
+        with node.connected() as client:
+            return client.request('POST', '/networks', {'cidr': cidr}).status in (201, 409)
+    wait_until(f'{cidr} is added', exists, 60)
+
+
+@test(90)
+def leader_with_a_hung_state_database_transfers_leadership(env):
+    cluster = start_with_slow_syncs(env)
+    stalled, sound = cluster.leader(), cluster.follower()
+    slow_down(stalled, 'state.db', HANGS_MS)
+    add_network(sound, '10.1.0.0/24')
+    wait_until('another node leads', lambda: cluster.leader() is not stalled, 30)
+    add_network(sound, '10.2.0.0/24')
+    check('cannot save its state' in stalled.process.log(), 'the log does not give the reason')
+    speed_up(stalled)
+    check_equal(len(stalled.get('/networks').json()), 2, 'networks on the old leader')
+
+
+@test(150)
+def cluster_on_slow_disks_keeps_its_leader_and_elects_another(env):
+    cluster = start_with_slow_syncs(env)
+    leader, follower = cluster.leader(), cluster.follower()
+    term = leader.status()['term']
+    for node in cluster.nodes:
+        slow_down(node, '/', 1300)
+    add_network(follower, '10.1.0.0/24')
+    add_network(follower, '10.2.0.0/24')
+    check_equal(leader.status()['term'], term, 'the term after two slow writes')
+
+    for node in cluster.nodes:
+        slow_down(node, '/', 2000)
+    leader.kill()
+    add_network(follower, '10.3.0.0/24')
+    for node in cluster.nodes:
+        speed_up(node)
+
+
+@test(90)
+def requests_that_wait_for_a_hung_state_database_get_an_error(env):
+    cluster = start_with_slow_syncs(env)
+    stalled = cluster.follower()
+    keyed = ('POST', '/networks', {'cidr': '10.1.0.0/24'}, {'Idempotency-Key': 'first'})
+    with stalled.connected() as client:
+        check_equal(client.request(*keyed).status, 201, 'the first attempt')
+    slow_down(stalled, 'state.db', HANGS_MS)
+    add_network(cluster.leader(), '10.2.0.0/24')
+
+    def is_reported():
+        with stalled.connected() as client:
+            return client.request('GET', '/health').status == 503
+    wait_until('the node reports its disk', is_reported, 40)
+    with stalled.connected() as client:
+        client.seconds_max = 30
+        # The node cannot read the first response, so it does not know the outcome.
+        check_equal(client.request(*keyed).status, 504, 'the retry')
+        error = client.get('/audit', expect=503).json()
+        check('state.db' in error['detail'], f'the error is {error}')
+    speed_up(stalled)
+
+    def is_replayed():
+        with stalled.connected() as client:
+            return client.request(*keyed).status == 201
+    wait_until('the retry gets the first response', is_replayed, 30)

@@ -1,0 +1,123 @@
+"""Runs the installed NetBox clients, pynetbox and Ansible, against the NetBox-compatible API."""
+import collections
+import json
+import os
+import re
+import shutil
+
+from cli.standalone import start_server
+from harness import Cluster, Skip, check_equal, test
+from imports.importing import NETBOX
+from netbox.netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
+
+CLIENTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'clients')
+SYSTEM_PYTHON = '/usr/bin/python3'
+
+
+def need_pynetbox(env):
+    if env.run([SYSTEM_PYTHON, '-c', 'import pynetbox'], expect=None).returncode != 0:
+        raise Skip('pynetbox is not installed')
+    env.variables['no_proxy'] = '127.0.0.1'
+
+
+def need_ansible(env):
+    need_pynetbox(env)
+    if not shutil.which('ansible-playbook'):
+        raise Skip('ansible is not installed')
+    env.variables.update(ANSIBLE_HOME=env.path('ansible'), ANSIBLE_REMOTE_TEMP=env.path('remote'),
+                         ANSIBLE_PIPELINING='1', LC_ALL='C.UTF-8')
+
+
+def run_playbook(env, name, port):
+    """Returns the number of tasks that changed something."""
+    done = env.run(['ansible-playbook', '-i', 'localhost,', '-e',
+                    f'url=http://127.0.0.1:{port} ansible_python_interpreter={SYSTEM_PYTHON}',
+                    os.path.join(CLIENTS, name)], seconds_max=140)
+    return int(re.search(r'changed=(\d+)', done.stdout).group(1))
+
+
+@test()
+def netbox_serves_pynetbox(env):
+    need_pynetbox(env)
+    _, own = start_server(env, '--auth', 'required')
+    env.ipam('vrf', 'add', 'blue')
+    token = env.ipam('token', 'create', 'script', '--role', 'editor', '--output', 'json')
+    done = env.run([SYSTEM_PYTHON, os.path.join(CLIENTS, 'with_pynetbox.py'),
+                    f'http://127.0.0.1:{own.port}', json.loads(token.stdout)['secret']])
+    env.notes.append(done.stdout.strip())
+
+
+@test(300)
+def netbox_playbook_changes_nothing_the_second_time(env):
+    need_ansible(env)
+    one, two, _ = Cluster(env).form().start().nodes
+    one.post('/vrfs', {'name': 'blue'})
+    box = Netbox(one.http_port)
+    box.post(PREFIXES, {'prefix': '192.0.2.0/24', 'tags': [{'name': 'Web Tier'}]})
+    box.post(ADDRESSES, [{'address': '192.0.2.1/24'}, {'address': '192.0.2.2/24'}])
+    check_equal(run_playbook(env, 'playbook.yml', one.http_port), 6, 'tasks that changed something')
+    prefixes, addresses = box.all(PREFIXES), box.all(ADDRESSES)
+    check_equal(column(prefixes), ['192.0.2.0/24', '10.0.0.0/16', '10.0.0.0/24'], 'prefixes')
+    check_equal([(it['address'], it['dns_name'], column(it['tags'])) for it in addresses],
+                [('192.0.2.1/24', 'gw', []), ('10.0.0.1/24', 'next', ['not-used-before']),
+                 ('10.0.0.9/32', 'vip', ['Web Tier'])], 'addresses')
+    check_equal(run_playbook(env, 'playbook.yml', two.http_port), 0,
+                'tasks that changed something the second time')
+    check_equal((box.all(PREFIXES), box.all(ADDRESSES)), (prefixes, addresses), 'the plan')
+
+
+@test()
+def netbox_pynetbox_creates_a_site_once(env):
+    need_pynetbox(env)
+    own, _ = start(env)
+    script = [SYSTEM_PYTHON, os.path.join(CLIENTS, 'sites_with_pynetbox.py'),
+              f'http://127.0.0.1:{own.port}']
+    created = ('tenants', 'sites', 'roles', 'vlan-groups', 'vlans', 'prefixes', 'ip-addresses',
+               'VLAN 2')
+    # A lookup always finds a tag, so the script creates its tag by updating it.
+    check_equal(env.run(script).stdout.splitlines(),
+                ['updated tags'] + [f'created {name}' for name in created], 'the first run')
+    check_equal(env.run(script).stdout, '', 'the changes of the second run')
+
+
+@test(300)
+def netbox_playbook_creates_a_site_once(env):
+    need_ansible(env)
+    own, box = start(env)
+    check_equal(run_playbook(env, 'sites.yml', own.port), 9, 'tasks that changed something')
+    (prefix,), (address,) = box.all(PREFIXES), box.all(ADDRESSES)
+    check_equal([prefix[field]['name'] for field in ('site', 'tenant', 'role', 'vlan', 'vrf')],
+                ['London', 'Acme Ltd', 'Servers', 'web', 'red'], 'the references of the prefix')
+    has(address, tenant=prefix['tenant'], dns_name='web.example.com.')
+    check_equal(run_playbook(env, 'sites.yml', own.port), 0,
+                'tasks that changed something the second time')
+    group, = box.all('/ipam/vlan-groups/')
+    path = f'/ipam/vlan-groups/{group["id"]}/'
+    has(box(200, 'PATCH', path, {'max_vid': 150}), vid_ranges=[[100, 150]], min_vid=100)
+    box.refuses('min_vid', 'PATCH', path, {'min_vid': 151})
+
+
+@test()
+def netbox_demo_vlans_keep_their_references(env):
+    of = collections.defaultdict(dict)
+    with open(NETBOX, encoding='utf-8') as file:
+        for record in json.load(file):
+            of[record['model']][record['pk']] = record['fields']
+    _, box = start(env)
+    env.ipam('import', '--format', 'netbox', NETBOX)
+    models = {'site': 'dcim.site', 'tenant': 'tenancy.tenant', 'role': 'ipam.role'}
+
+    def in_file(vlan):
+        """The file has no sites, so the import names a site after its ID."""
+        return (vlan['vid'], vlan['name'], vlan['status'], *(
+            vlan[key] and of[model].get(vlan[key], {'name': f'#{vlan[key]}'})['name']
+            for key, model in models.items()))
+    returned = {vlan['id']: (vlan['vid'], vlan['name'], vlan['status']['value'],
+                             *(vlan[key] and vlan[key]['name'] for key in models))
+                for vlan in box.all('/ipam/vlans/')}
+    check_equal(collections.Counter(returned.values()),
+                collections.Counter(map(in_file, of['ipam.vlan'].values())), 'the VLANs')
+    check_equal({it['prefix']: returned[it['vlan']['id']]
+                 for it in box.all(PREFIXES) if it['vlan']},
+                {it['prefix']: in_file(of['ipam.vlan'][it['vlan']])
+                 for it in of['ipam.prefix'].values() if it['vlan']}, 'the VLAN of each prefix')

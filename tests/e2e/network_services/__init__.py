@@ -1,0 +1,1 @@
+"""Tests the DNS and DHCP synchronization, the CNI plugin and the scanner."""

@@ -1,0 +1,304 @@
+"""Tests `ipam dhcp sync` with Kea, dnsmasq, ISC dhcpd and a real DHCP client."""
+import contextlib
+import json
+import os
+import signal
+import time
+
+from cli.standalone import complains, start_server
+from harness import check, check_equal, free_port, test, wait_until
+from netbox.netbox import Netbox
+from network_services.dhcp_lab import Lab, kea_command, need_programs
+from operations.guide import need_ports
+from operations.tutorial import follow
+
+NETWORK = '10.77.0.0/24'
+
+
+def mac(number):
+    return f'02:00:00:00:00:{number:02}'
+
+
+def start_plan(env):
+    """Starts a server with a network whose pool has one free address, 10.77.0.101."""
+    server, client = start_server(env)
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    env.ipam('network', 'add', NETWORK, '--gateway', '10.77.0.1', '-t', 'dhcp')
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.101', '-t', 'dhcp')
+    env.ipam('allocate', '-c', NETWORK, '--ip', '10.77.0.100', '--force')
+    return server, client
+
+
+def add_host(client, number, **fields):
+    return client.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{number}',
+                                        'mac': mac(number), **fields}).json()['id']
+
+
+def kea_subnets():
+    return kea_command('config-get')['arguments']['Dhcp4']['subnet4']
+
+
+def kea_hosts():
+    return sorted(host['ip-address'] for one in kea_subnets() for host in one['reservations'])
+
+
+def gauges(lab):
+    return {line.split()[0].removeprefix('ipam_dhcp_'): int(line.split()[1])
+            for line in lab.read('metrics').splitlines() if not line.startswith('#')}
+
+
+@test()
+def dhcp_kea_follows_the_plan_through_a_restart_of_ipam(env):
+    lab = Lab(env, 'kea-dhcp4')
+    server, client = start_plan(env)
+    add_host(client, 11, hostname='web')
+    sync = [*lab.configure_kea(), '--metrics-file', 'metrics']
+    warnings = env.ipam(*sync, '--once').stderr
+    check('pending' in warnings, 'no warning that Kea is not running')
+    check('"persist": false' in warnings, 'no warning that Kea forgets its leases')
+    check_equal(gauges(lab)['in_sync'], 0, 'in_sync while the reload is pending')
+    kea = lab.start_kea()
+    check_equal(lab.lease(mac(11)), '10.77.0.11 10.77.0.1', 'the reserved host')
+    check_equal(lab.address(mac(99)), '10.77.0.101', 'a dynamic client')
+
+    follower = env.start('sync', ['./ipam', *sync])
+    wait_until('the pending reload is done', lambda: gauges(lab)['in_sync'])
+    second = add_host(client, 12)
+    wait_until('Kea has the new host', lambda: '10.77.0.12' in kea_hosts())
+    check_equal(lab.address(mac(12)), '10.77.0.12', 'the new host')
+
+    wait_until('the round has ended', lambda: gauges(lab)['hosts'] == 2)
+    reloads, success = kea.log().count('DHCP4_CONFIG_COMPLETE'), gauges(lab)
+    client.expect(200, 'PATCH', f'/allocations/{second}', {'description': 'not for DHCP'})
+    wait_until('another round has ended', lambda: gauges(lab) != success)
+    check_equal(kea.log().count('DHCP4_CONFIG_COMPLETE'), reloads, 'reloads without a reason')
+
+    server.kill()
+    wait_until('the outage is reported', lambda: not gauges(lab)['in_sync'])
+    check(gauges(lab)['last_success_timestamp_seconds'] > 0, 'the last success was forgotten')
+    check_equal(lab.address(mac(11)), '10.77.0.11', 'the host while ipam is down')
+    client.close()
+    env.start('server', server.popen.args)
+    wait_until('ipam is back', lambda: client.request('GET', '/health').status == 200)
+    env.ipam('release', '10.77.0.12')
+    add_host(client, 13)
+    wait_until('the follower resumes', lambda: kea_hosts() == ['10.77.0.11', '10.77.0.13'])
+    check_equal(follower.stop(), 0, 'exit code after SIGTERM')
+
+
+@test()
+def dhcp_kea_keeps_serving_after_every_failure(env):
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_plan(env)
+    add_host(client, 11)
+    many = [add_host(client, number) for number in range(20, 40)]
+    base = json.dumps([{'id': 7, 'subnet': NETWORK, 'valid-lifetime': 600},
+                       {'id': 8, 'subnet': '10.88.0.0/24'}])
+    lab.write('base.json', base)
+    lab.write(lab.file, base)
+    sync = [*lab.configure_kea(), '--base', 'base.json', '--once']
+    lab.start_kea()
+    add_host(client, 5, mac=mac(11), description='"}]} <?include "/nonexistent"?>')
+    check('10.77.0.5:' in env.ipam(*sync).stderr, 'no warning names the duplicate')
+    check_equal(sorted((one['id'], one['valid-lifetime']) for one in kea_subnets()),
+                [(7, 600), (8, 7200)], 'settings of the base file')
+    good = lab.read(lab.file)
+
+    def refused(code, text, *options):
+        complains(env.ipam(*sync, *options, expect=None), code, text)
+        check_equal(lab.read(lab.file), good, f'the file after "{text}"')
+        check_equal(lab.address(mac(11)), '10.77.0.11', f'the older host after "{text}"')
+
+    add_host(client, 12)
+    lab.configure_kea('missing0')
+    refused(1, 'missing0')
+    lab.write('kea.conf', '{"Dhcp4": {}}')
+    refused(1, 'does not include')
+    lab.configure_kea()
+    refused(1, 'has the tag', '--tag', 'mistyped')
+    refused(3, 'was not changed', '--server', f'http://127.0.0.1:{free_port()}')
+    for allocation in many:
+        client.post(f'/allocations/{allocation}/release', None, 204)
+    refused(1, 'remove 20 of 21 hosts')
+    env.ipam(*sync, '--force')
+    check_equal(kea_hosts(), ['10.77.0.11', '10.77.0.12'], 'hosts after --force')
+    check_equal([name for name in os.listdir(env.directory) if name.endswith(('.part', '.reload'))],
+                [], 'temporary files')
+
+
+@test()
+def dhcp_dnsmasq_takes_no_hostname_for_an_instruction(env):
+    lab = Lab(env, 'dnsmasq')
+    _, client = start_plan(env)
+    lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
+    os.chmod(lab.file, 0o644)
+    sync = [*lab.start_dnsmasq('10.77.0.100,10.77.0.101'), '--once']
+    names = dict(enumerate(('web.example.com', 'ignore', 'infinite', '12h', '10.77.0.99'), 11))
+    for number, name in names.items():
+        add_host(client, number, hostname=name, description='a,ignore')
+    env.ipam(*sync, umask=0o077)
+    for number, name in names.items():
+        wait_until(f'{name} is served', lambda: lab.address(mac(number)) == f'10.77.0.{number}')
+    leases = [line.split() for line in lab.read('leases').splitlines()]
+    check_equal(sorted(lease[3] for lease in leases), [*'****', 'web'], 'hostnames')
+    check(all(3000 < int(lease[0]) - time.time() <= 3600 for lease in leases), f'times: {leases}')
+
+    env.ipam('release', '10.77.0.11')
+    env.ipam(*sync)
+    wait_until('the released host uses the pool', lambda: lab.address(mac(11)) == '10.77.0.101')
+    check_equal(lab.lease(mac(77), 2), '', 'a lease when only an allocated address is left')
+    good = lab.read(lab.file)
+    add_host(client, 30)
+    complains(env.ipam(*sync[:5], '--reload', 'false', '--once', expect=None), 1, 'was restored')
+    check_equal(lab.read(lab.file), good, 'the file after a failed reload')
+
+
+@test()
+def dhcp_dhcpd_serves_hosts_outside_its_ranges(env):
+    lab = Lab(env, 'dhcpd')
+    _, client = start_plan(env)
+    add_host(client, 11, hostname='twin')
+    add_host(client, 12, hostname='twin')
+    configuration = f'subnet 10.77.0.0 netmask 255.255.255.0 {{ }}\ninclude "{lab.file}";\n'
+    lab.write('leases', '')
+    restart = ('[ ! -e pid ] || kill $(cat pid); '
+               'dhcpd -d --no-pid -cf dhcpd.conf -lf leases lan > dhcpd.log 2>&1 & echo $! > pid')
+
+    def stop_dhcpd():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            os.kill(int(lab.read('pid')), signal.SIGKILL)
+    env.closers.append(stop_dhcpd)
+    sync = ['dhcp', 'sync', 'dhcpd', '--file', lab.file, '--dhcp-config', 'dhcpd.conf',
+            '--reload', restart, '--once']
+    lab.write('dhcpd.conf', configuration + 'nonsense 5;\n')
+    complains(env.ipam(*sync, expect=None), 1, 'nonsense')
+    check(not os.path.exists(lab.file), 'a file was installed although the check failed')
+    lab.write('dhcpd.conf', configuration)
+    complains(env.ipam(*sync), 0, '10.77.0.100: it is in use inside a pool')
+    for number in (11, 12):
+        check_equal(lab.address(mac(number), 10), f'10.77.0.{number}', 'the reserved host')
+
+
+def exported_pools(env):
+    subnets = json.loads(env.ipam('export', '--format', 'kea').stdout)
+    return [one['pool'] for one in subnets[0]['pools']]
+
+
+@test()
+def dhcp_pools_leave_out_an_address_until_its_quarantine_ends(env):
+    _, client = start_plan(env)
+    env.ipam('network', 'edit', NETWORK, '--quarantine', '3600')
+    env.ipam('release', '10.77.0.100')
+    check_equal(exported_pools(env), ['10.77.0.101 - 10.77.0.101'], "Kea's pools")
+    check('10.77.0.100: it is in quarantine' in env.ipam('export', '--format', 'dhcpd').stdout,
+          'the file for dhcpd does not name the address')
+
+    # So many addresses would stop the synchronization if it took them for hosts.
+    env.ipam('network', 'edit', NETWORK, '--quarantine', '1')
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.110', '10.77.0.139', '-t', 'dhcp')
+    block = client.post('/allocations', {'cidr': NETWORK, 'ip': '10.77.0.110', 'count': 30,
+                                         'force': True}).json()['id']
+    env.start('sync', ['./ipam', 'dhcp', 'sync', 'dnsmasq', '--file', 'hosts', '--reload', 'true'])
+
+    def withheld():
+        with contextlib.suppress(FileNotFoundError), open(env.path('hosts'), 'rb') as file:
+            return [line.split(b',')[1].decode() for line in file.read().splitlines()[1:]]
+        return []
+    wait_until('the block is withheld', lambda: len(withheld()) == 31)
+    client.post(f'/allocations/{block}/release', None, 204)
+    wait_until('the block returns to the pool', lambda: withheld() == ['10.77.0.100'])
+
+
+@test()
+def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
+    server, client = start_plan(env)
+    env.ipam('network', 'edit', NETWORK, '--quarantine', '3600')
+    edit = ['reservation', 'edit', NETWORK, 'res-1']
+
+    def status(number):
+        return client.get(f'/addresses/10.77.0.{number}').json()['status']
+    before = client.get('/networks').headers['x-ipam-revision']
+    env.ipam(*edit, '--start', '10.77.0.2', '--end', '10.77.0.9')
+    check_equal(env.ipam(*edit, '--start', '10.77.0.5').stderr, '', 'warnings')
+    check_equal(exported_pools(env), ['10.77.0.5 - 10.77.0.9'], 'the smaller pool')
+    check_equal(client.post('/allocations', {'cidr': NETWORK}).json()['ip'], '10.77.0.10',
+                'the first address that no DHCP client can have')
+    check_equal(client.get('/history?ip=10.77.0.3').json()[0]['changes'],
+                [{'field': 'start', 'old': '10.77.0.2', 'new': '10.77.0.5'}], 'the history')
+    check('10.77.0.101' in client.get(f'/export?at={before}').body.decode(), 'the former range')
+    for wrong in ({'start': None}, {'start': '10.77.0.20'}, {'end': '10.78.0.1'}, {'end': '::1'}):
+        response = client.request('PATCH', '/networks/net-1/reservations/res-1', wrong)
+        check(response.status in (400, 409), f'{wrong}: {response!r}')
+
+    client.close()
+    server.stop()
+    _, client = start_server(env)
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    check_equal([status(4), status(5)], ['quarantined', 'reserved'], 'statuses after a restart')
+    check(client.get('/audit/verify').json()['intact'], 'the stored data is not intact')
+    client.post('/transactions', {'operations': [
+        {'op': 'reservation.update', 'id': 'res-1', 'start': '10.77.0.4'}]}, 200)
+    check_equal([status(3), status(4)], ['quarantined', 'reserved'], 'statuses after growing')
+    Netbox(client.port)(200, 'PATCH', '/ipam/ip-ranges/1/', {'end_address': '10.77.0.7/24'})
+    check_equal((exported_pools(env), status(8)), (['10.77.0.4 - 10.77.0.7'], 'quarantined'),
+                "the result of NetBox's API")
+
+
+@test()
+def dhcp_pools_warn_if_addresses_leave_without_a_quarantine(env):
+    _, client = start_plan(env)
+    with open(env.path('untagged.json'), 'w', encoding='ascii') as file:
+        json.dump([{'type': 'reservation', 'ip': '10.77.0.100', 'end_ip': '10.77.0.101',
+                    'tags': ['static']}], file)
+    edit = ['reservation', 'edit', NETWORK, 'res-1']
+
+    def latest():
+        return client.get('/networks').headers['x-ipam-revision']
+    for arguments in ([*edit, '--end', '10.77.0.100'], [*edit, '--remove-tag', 'dhcp'],
+                      [*edit, '--tags', ''], ['import', 'untagged.json', '--on-conflict', 'update'],
+                      ['reservation', 'delete', '--where', 'tag=dhcp', '--yes']):
+        complains(env.ipam(*arguments), 0, 'pool 10.77.0.100-10.77.0.101 without a quarantine')
+        check_equal(env.ipam('undo', latest()).stderr, '', f'warnings of the undo of {arguments}')
+    check_equal(env.ipam('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.120').stderr,
+                '', 'warnings of a larger pool')
+    complains(env.ipam('undo', latest()), 0, 'without a quarantine')
+    complains(env.ipam('reservation', 'delete', NETWORK, 'res-2'), 0, f'give {NETWORK} a')
+
+
+@test()
+def dhcp_sync_explains_wrong_usage(env):
+    for text, arguments in (('must be kea', 'bind --file f'), ('--file is', 'kea'),
+                            ('--dhcp-config is', 'kea --file f'),
+                            ('--reload is', 'dnsmasq --file f'),
+                            ('only with kea', 'dnsmasq --file f --reload true --base b'),
+                            ('different files', 'kea --file f --dhcp-config c --base ./f')):
+        complains(env.ipam('dhcp', 'sync', *arguments.split(), expect=None), 2, text)
+    env.ipam('network', 'add', NETWORK, '-t', 'dhcp')
+    sync = ['dhcp', 'sync', 'dnsmasq', '--file', 'f', '--reload', 'true']
+    check('server' in env.ipam(*sync, expect=None).stderr, 'it follows without a server')
+    check_equal(json.loads(env.ipam(*sync, '--once', '--output', 'json').stdout)['result'],
+                'reloaded', '--once on the database')
+
+
+@test()
+def dhcp_networks_of_an_imported_router_are_tagged(env):
+    with open(env.path('router'), 'w', encoding='ascii') as file:
+        file.writelines(f"config interface '{name}'\n\toption proto 'static'\n"
+                        f"\toption ipaddr '10.0.{number}.1'\n\toption netmask '255.255.255.0'\n"
+                        for number, name in enumerate(('lan', 'wan')))
+        file.write("config dhcp 'lan'\n\toption interface 'lan'\n\toption start '100'\n"
+                   "\toption limit '50'\n")
+    env.ipam('import', '--format', 'openwrt', 'router')
+    subnets = json.loads(env.ipam('export', '--format', 'kea').stdout)
+    check_equal([(one['subnet'], one['pools']) for one in subnets],
+                [('10.0.0.0/24', [{'pool': '10.0.0.100 - 10.0.0.149'}])], 'exported subnets')
+
+
+@test()
+def dhcp_guide_serves_a_reservation(env):
+    need_programs(env, 'kea-dhcp4')
+    need_ports(8080)
+    for folder in ('/etc/kea', '/var/lib'):
+        env.run(['mount', '-t', 'tmpfs', 'tmpfs', folder])
+    env.closers.append(lambda: env.run(['umount', '--lazy', '/var/lib']))
+    check_equal(follow(env, 'docs/dhcp.md'), 3, 'outputs that were compared')

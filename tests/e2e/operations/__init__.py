@@ -1,0 +1,1 @@
+"""Tests what operators do: the guides, installation, backups, proxies and monitoring."""

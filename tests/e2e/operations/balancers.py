@@ -1,0 +1,293 @@
+"""nginx and HAProxy in front of three nodes, with the files of examples/ of which only the
+addresses are changed."""
+import glob
+import os
+import re
+import shutil
+import socket
+import struct
+import threading
+
+from cluster.cluster import make_networks
+from harness import (ROOT, Client, Cluster, Load, Skip, check, check_equal, free_port, test,
+                     verify_nothing_lost, wait_until, yaml_shape)
+from harness.retrying import RetryingLoad, verify_exactly_once
+from netbox.netbox import ADDRESSES, PREFIXES, Netbox
+
+
+class Balanced:
+    """Looks like a node to Load: a port to send requests to."""
+
+    def __init__(self, port):
+        self.port = port
+
+    def client(self, **options):
+        return Client(self.port, **options)
+
+
+def need(program):
+    path = shutil.which(program, path=os.environ.get('PATH', '') + ':/usr/sbin:/sbin')
+    if not path:
+        raise Skip(f'{program} is not installed')
+    return path
+
+
+def adapted(env, source, replacements):
+    with open(os.path.join(ROOT, 'examples', source), encoding='utf-8') as file:
+        text = file.read()
+    for old, new in replacements:
+        check(old in text, f'{old!r} is not in examples/{source}')
+        text = text.replace(old, new)
+    path = env.path(os.path.basename(source))
+    with open(path, 'w', encoding='utf-8') as file:
+        file.write(text)
+    return path
+
+
+class Names:
+    """A name server such as Docker's, until the test's process ends. Its answers may be kept for
+    ten minutes, so that who goes by that is late."""
+
+    def __init__(self):
+        self.table = {}
+        self.socket = socket.socket(type=socket.SOCK_DGRAM)
+        self.socket.bind(('127.0.0.1', 0))
+        self.address = f'127.0.0.1:{self.socket.getsockname()[1]}'
+        threading.Thread(target=self._serve, daemon=True).start()
+
+    def know(self, nodes):
+        """From now on these alone: each by its own name, and all of them as `nodes`."""
+        self.table = {'nodes': [node.host for node in nodes],
+                      **{f'node{node.id}.example.com': [node.host] for node in nodes}}
+
+    def _serve(self):
+        while True:
+            query, sender = self.socket.recvfrom(4096)
+            self.socket.sendto(self._answer(query), sender)
+
+    def _answer(self, query):  # RFC 1035 §4.1
+        labels, at = [], 12
+        while query[at]:
+            labels.append(query[at + 1:at + 1 + query[at]].decode())
+            at += 1 + query[at]
+        found = self.table.get('.'.join(labels).lower())
+        is_ipv4 = query[at + 1:at + 3] == b'\0\1'
+        records = [b'\xc0\x0c' + struct.pack('>HHIH', 1, 1, 600, 4) + socket.inet_aton(address)
+                   for address in found or [] if is_ipv4]
+        flags = 0x8180 if found else 0x8183
+        return (query[:2] + struct.pack('>HHHHH', flags, 1, len(records), 0, 0) +
+                query[12:at + 5] + b''.join(records))
+
+
+def one_port(env):
+    """A cluster whose nodes have one port and an address each, as on machines of their own."""
+    cluster = Cluster(env).form()
+    for node in cluster.nodes:
+        node.host, node.http_port = f'127.0.0.{10 + node.id}', cluster.nodes[0].http_port
+    return cluster
+
+
+def start_nginx(env, cluster, names):
+    """(process, port)"""
+    program = need('nginx')
+    if os.geteuid() != 0:
+        raise Skip("Debian's nginx wants root for its folders")
+    port = free_port()
+    path = adapted(env, 'cluster/nginx.conf', [
+        ('listen 80;', f'listen 127.0.0.1:{port};'),
+        ('resolver 127.0.0.11 ', f'resolver {names.address} '),
+        ('nodes:8080;', f'nodes:{cluster.nodes[0].http_port};')])
+    command = [program, '-c', path, '-p', env.directory, '-e', 'stderr', '-g',
+               f'daemon off; pid {env.path("nginx.pid")};']
+    env.run([*command, '-t'])
+    return env.start('nginx', command), port
+
+
+def start_haproxy(env, cluster, names):
+    """(process, port)"""
+    program = need('haproxy')
+    port = free_port()
+    path = adapted(env, 'haproxy/haproxy.cfg', [
+        ('bind :8080', f'bind 127.0.0.1:{port}'),
+        ('parse-resolv-conf', f'nameserver test {names.address}'),
+        ('.example.com:8080', f'.example.com:{cluster.nodes[0].http_port}')])
+    env.run([program, '-c', '-f', path])
+    return env.start('haproxy', [program, '-db', '-f', path]), port
+
+
+def wait_for_answer(balancer, port, node=None):
+    """Until it answers; by this node, where one is given."""
+    def answers():
+        check(balancer.alive(), f'it ended with {balancer.popen.returncode}: {balancer.log()}')
+        response = Client(port).request('GET', '/cluster/status')
+        return response.status == 200 and (not node or response.json()['node_id'] == node.id)
+    wait_until(f'the balancer reaches {f"node {node.id}" if node else "a node"}', answers)
+
+
+def loses_nothing(env, start):
+    """Clients without keys, while a node dies and comes back: no request is made twice."""
+    cluster, names = one_port(env).start(), Names()
+    names.know(cluster.nodes)
+    balancer, port = start(env, cluster, names)
+    wait_for_answer(balancer, port)
+    ids = make_networks(cluster.nodes[0], ['10.0.0.0/16'])
+    load = Load([Balanced(port)], ids, clients=8, seed=env.seed)
+    # While a node is down, a balancer itself answers for requests that it lost: not known then.
+    load.balancer_statuses = (502, 504)
+    load.start()
+    load.wait_for(200)
+    victim = cluster.follower()
+    victim.kill()
+    load.wait_for(load.count() + 200)
+    victim.start()
+    victim.wait_healthy()
+    load.stop()
+    verify_nothing_lost(cluster.nodes, [load], ids)
+    env.notes.append(f'{load.count()} acknowledged, {len(load.unknown)} unknown')
+    return balancer
+
+
+def follows_nodes(env, start):
+    """It starts while a node has no address yet, finds it later, and again under another address;
+    then all nodes are restarted in turn, and clients with keys see nothing but 503."""
+    cluster, names = one_port(env), Names()
+    first, second, late = cluster.nodes
+    for node in (first, second):
+        node.start()
+    names.know([first, second])
+    balancer, port = start(env, cluster, names)
+    wait_for_answer(balancer, port)
+    late.start()
+    names.know(cluster.nodes)
+    wait_for_answer(balancer, port, late)
+    late.process.stop()
+    late.host = '127.0.0.23'
+    late.start()
+    names.know(cluster.nodes)
+    wait_for_answer(balancer, port, late)
+    cluster.wait_healthy()
+    ids = make_networks(first, ['10.0.0.0/16'])
+    load = RetryingLoad([Balanced(port)], ids, clients=8).start()
+    for node in cluster.nodes:
+        load.wait_for_more(50)
+        check_equal(node.process.stop(), 0, f'exit code of node {node.id}')
+        load.wait_for_more(50)
+        node.start().wait_healthy()
+    load.wait_for_more(50)
+    load.stop()
+    verify_exactly_once(cluster.nodes, [load])
+    env.notes.append(f'{load.count()} acknowledged, retries {dict(load.retries)}')
+    check(all(why.startswith('503 ') for why in load.retries), f'retries {dict(load.retries)}')
+
+
+@test()
+def nginx(env):
+    check_equal(loses_nothing(env, start_nginx).stop(), 0, 'exit code of nginx')
+
+
+@test()
+def haproxy(env):
+    loses_nothing(env, start_haproxy)
+
+
+@test()
+def own_pages_change_things_behind_the_examples(env):
+    """Each passes on the Host with its port, which a page's Origin has."""
+    cluster, names = one_port(env).start(), Names()
+    names.know(cluster.nodes)
+    for number, start in enumerate((start_nginx, start_haproxy)):
+        balancer, port = start(env, cluster, names)
+        wait_for_answer(balancer, port)
+        for origin, status in ((f'http://127.0.0.1:{port + 1}', 403),
+                               (f'http://127.0.0.1:{port}', 201)):
+            answer = Client(port).request('POST', '/networks', {'cidr': f'10.{number}.0.0/16'},
+                                          {'Origin': origin})
+            check_equal(answer.status, status, f'a page of {origin} behind {balancer.name}')
+
+
+@test()
+def both_apis_and_the_page_are_behind_the_examples(env):
+    cluster, names = one_port(env).start(), Names()
+    names.know(cluster.nodes)
+    for number, start in enumerate((start_nginx, start_haproxy)):
+        balancer, port = start(env, cluster, names)
+        wait_for_answer(balancer, port)
+        browser, box = Client(port, root='/'), Netbox(port)
+        page = browser.request('GET', '', None, {'Accept': 'text/html'})
+        files = re.findall(r'"(ui/[^"]+)"', page.body.decode())
+        check(page.status == 200 and files, f'the page behind {balancer.name}: {page!r}')
+        for file in files:
+            browser.get(file)
+        prefix = box.post(PREFIXES, {'prefix': f'10.{number}.0.0/24'})
+        made = box.post(f'{PREFIXES}{prefix["id"]}/available-ips/', [{'dns_name': 'a'}] * 3)
+        box(200, 'PUT', f'{ADDRESSES}{made[0]["id"]}/', made[0], {'Idempotency-Key': str(number)})
+        check_equal(box.all(f'{ADDRESSES}?parent={prefix["prefix"]}&limit=1'), made, 'by its links')
+        check_equal(Client(port).get(f'/networks/10.{number}.0.0%2F24').json()['id'],
+                    f'net-{prefix["id"]}', 'the same network')
+        balancer.stop()
+
+
+@test()
+def nginx_follows_nodes(env):
+    follows_nodes(env, start_nginx)
+
+
+@test()
+def haproxy_follows_nodes(env):
+    follows_nodes(env, start_haproxy)
+
+
+@test()
+def example_files_are_well_formed(env):
+    """Docker and Kubernetes cannot run here; their files can at least be read."""
+    for path in glob.glob(os.path.join(ROOT, 'examples/**/*.sh'), recursive=True):
+        env.run(['bash', '-n', path])
+        check(os.access(path, os.X_OK), f'{path} is not executable')
+    for path in glob.glob(os.path.join(ROOT, 'examples/**/*.y*ml'), recursive=True):
+        yaml_shape.check_file(path)
+
+
+@test()
+def compose_example_builds_its_image_once(env):
+    with open(os.path.join(ROOT, 'examples/cluster/docker-compose.yml'), encoding='utf-8') as file:
+        shared, services = file.read().split('\nservices:\n')
+    check('build:' not in shared, 'all nodes inherit the build')
+    check_equal(re.findall(r'^    (build:|pull_policy: never)', services, re.M),
+                ['build:', 'pull_policy: never', 'pull_policy: never'], 'sources of the image')
+
+
+@test()
+def docker_entrypoint_forms_a_node(env):
+    """The image's entry point, with the image's folder replaced by the test's."""
+    with open(os.path.join(ROOT, 'examples/cluster/docker-entrypoint.sh'), encoding='utf-8') as file:
+        text = file.read()
+    check('data=/data\n' in text, 'the entry point names its folder otherwise')
+    entry = env.path('entrypoint.sh')
+    with open(entry, 'w', encoding='utf-8') as file:
+        file.write(text.replace('data=/data\n', f'data={env.path("data")}\n'))
+    os.chmod(entry, 0o755)
+    health = os.path.join(ROOT, 'examples/cluster/docker-healthcheck.sh')
+
+    def start(name, **variables):
+        port = str(free_port())
+        environment = {**env.variables, 'PATH': f'{env.directory}:{os.environ["PATH"]}',
+                       'IPAM_PORT': port, 'IPAM_HOST': '127.0.0.1', **variables}
+        process = env.start(name, [entry], env=environment)
+
+        def healthy():
+            check(process.alive(), f'it ended with {process.popen.returncode}: {process.log()}')
+            return env.run([health], expect=None, env=environment).returncode == 0
+        wait_until('the health check passes', healthy)
+        check_equal(process.stop(), 0, 'exit code on SIGTERM')
+        check(env.run([health], expect=None, env=environment).returncode != 0,
+              'the health check passes without a server')
+
+    start('standalone')
+    shutil.rmtree(env.path('data'))
+    node = {'IPAM_NODE_ID': '1', 'IPAM_CLUSTER_ID': '100',
+            'IPAM_RAFT_ADDR': f'localhost:{free_port()}'}
+    start('alone', **node)
+    start('alone', **node)  # again, on the data that is there
+    shutil.rmtree(env.path('data'))
+    os.makedirs(env.path('data/lost+found'))  # as a volume with a file system of its own has it
+    start('member', **node, IPAM_INITIAL_MEMBERS='1:' + node['IPAM_RAFT_ADDR'])

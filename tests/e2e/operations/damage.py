@@ -1,0 +1,228 @@
+"""A node reports damaged, missing and copied files, and the damage does not spread."""
+import glob
+import os
+import re
+import shutil
+
+from cli.standalone import start_server
+from cluster.disks import fill, filler, mount_small_disks
+from harness import Cluster, check, check_equal, free_port, test, wait_until
+
+CIDR = '10.50.0.0/24'
+
+
+def allocate(client, count, prefix='host'):
+    names = [f'{prefix}-{number}' for number in range(count)]
+    for name in names:
+        client.post('/allocations', {'cidr': CIDR, 'hostname': name})
+    return set(names)
+
+
+def hostnames(client):
+    return {allocation['hostname'] for allocation in client.get('/allocations').json()}
+
+
+def filled_server(env, directory='data'):
+    server, client = start_server(env, '--db', directory)
+    client.post('/networks', {'cidr': CIDR})
+    return server, client, allocate(client, 10)
+
+
+def refusal(env, directory):
+    """Starts a server that must exit with 1, and returns its error."""
+    return env.ipam('server', '--db', directory, '--host', '127.0.0.1', '--port', str(free_port()),
+                    expect=1, seconds_max=20).stderr
+
+
+def rescue(env, error):
+    """Runs the command that the error names, and returns the recovered hostnames."""
+    command = re.search(r'`ipam (restore \S+/state\.db --data-dir) NEW_DIRECTORY`', error)
+    check(command, f'the error names no command: {error}')
+    env.ipam(*command.group(1).split(), 'rescued')
+    server, client = start_server(env, '--db', 'rescued')
+    names = hostnames(client)
+    server.stop()
+    shutil.rmtree(env.path('rescued'))
+    return names
+
+
+def health(node):
+    with node.connected() as client:
+        return client.request('GET', '/health').body.decode()
+
+
+def make_history(client):
+    """Returns a released allocation named `retired`, which no start reads."""
+    old = client.post('/allocations', {'cidr': CIDR, 'hostname': 'retired'}).json()
+    client.post(f'/allocations/{old["id"]}/release', None, expect=204)
+    client.post('/networks', {'cidr': '10.51.0.0/24'})  # A start reads the last audit entry.
+    return old
+
+
+def flip_a_bit(path, text):
+    with open(path, 'r+b') as file:
+        places = [found.start() for found in re.finditer(text, file.read())]
+        check(places, f'{path} does not contain {text}')
+        for place in places:
+            file.seek(place)
+            file.write(bytes([text[0] ^ 1]))
+
+
+def remove_databases(node):
+    for pattern in ('raft.*', 'state.db*'):
+        for path in glob.glob(os.path.join(node.directory, pattern)):
+            os.remove(path)
+
+
+def compact_logs(nodes):
+    """Compacts everything. A leader keeps entries for a while for a node that has just stopped."""
+    def is_compacted(node):
+        env = node.env
+        env.ipam('cluster', 'snapshot', '--server', f'http://{node.host}:{node.http_port}')
+        status = node.status()
+        return status['snapshot_index'] == status['last_log_index']
+    wait_until('the logs are compacted', lambda: all(is_compacted(node) for node in nodes))
+
+
+@test()
+def damage_deleted_files_stop_the_server(env):
+    for name in ('', 'raft.db', 'raft.db-wal', 'state.db', 'state.db-wal'):
+        server, _, before = filled_server(env)
+        (os.remove if name else shutil.rmtree)(env.path('data', name))
+        check_equal(server.wait(), 1, f'exit code without {name or "the directory"}')
+        check(f'{name}: was deleted' in server.log(), f'the log does not name {name}')
+        if name.endswith('-wal'):
+            server, client = start_server(env, '--db', 'data')
+            check_equal(hostnames(client), before, f'hostnames after the loss of {name}')
+            server.stop()
+        shutil.rmtree(env.path('data'), ignore_errors=True)
+
+
+@test()
+def damage_start_without_part_of_the_log_is_refused(env):
+    server, _, before = filled_server(env)
+    server.stop()
+    server, client = start_server(env, '--db', 'data')
+    allocate(client, 5, 'late')
+    server.kill()
+    for lost, words in ((('*-wal',), 'the log lacks entries'),
+                        (('*-wal', 'raft.last'), 'raft.db-wal and raft.last are missing'),
+                        (('raft.*',), 'raft.db is missing')):
+        shutil.copytree(env.path('data'), env.path('copy'), ignore=shutil.ignore_patterns(*lost))
+        for _ in range(2):
+            error = refusal(env, 'copy')
+            check(words in error, f'without {lost}: {error}')
+        check(before <= rescue(env, error), f'the rescue without {lost} lost allocations')
+        shutil.rmtree(env.path('copy'))
+
+
+@test()
+def damage_copy_of_a_running_server_serves_or_is_rescued(env):
+    _, client, before = filled_server(env)
+    orders = (('state.db', 'state.db-wal', 'raft.db', 'raft.db-wal', 'raft.last'),
+              ('raft.last', 'raft.db-wal', 'raft.db', 'state.db-wal', 'state.db'))
+    for order, serves in zip(orders, (False, True)):
+        os.mkdir(env.path('copy'))
+        for name in order:
+            shutil.copy(env.path('data', name), env.path('copy'))
+            allocate(client, 1, 'meanwhile')
+        if serves:
+            server, copy = start_server(env, '--db', 'copy')
+            found = hostnames(copy)
+            server.stop()
+        else:
+            found = rescue(env, refusal(env, 'copy'))
+        check(before <= found, f'a copy in the order {order} lacks {before - found}')
+        shutil.rmtree(env.path('copy'))
+
+
+@test()
+def damage_cluster_node_reports_lost_entries_until_it_has_them(env):
+    cluster = Cluster(env).form().start()
+    node = cluster.follower()
+    node.post('/networks', {'cidr': CIDR})
+    before = allocate(node, 10)
+    for each in cluster.nodes:
+        each.kill()
+    for path in glob.glob(os.path.join(node.directory, '*-wal')):
+        os.remove(path)
+    node.start()
+    wait_until('/health names the missing entries', lambda: 'the log lacks' in health(node))
+    check('the log lacks' in node.process.log(), 'the log does not name the missing entries')
+    for other in cluster.nodes:
+        if other is not node:
+            other.start()
+    cluster.wait_healthy()
+    check_equal(hostnames(node), before, 'hostnames')
+    check('the log lacks' not in health(node), 'the warning remains')
+
+
+@test()
+def damage_in_history_fails_one_request(env):
+    server, client, _ = filled_server(env)
+    old = make_history(client)
+    server.stop()
+    flip_a_bit(env.path('data', 'state.db'), b'retired')
+    server, client = start_server(env, '--db', 'data')
+    client.get(f'/addresses/{old["ip"]}', expect=500)
+    check('state.db is damaged' in client.get('/health').json()['warning'], '/health is silent')
+    allocate(client, 1, 'after')
+    check_equal(server.stop(), 0, 'exit code')
+
+
+@test()
+def damage_on_the_leader_does_not_reach_a_new_node(env):
+    cluster = Cluster(env).form().start()
+    damaged, _, empty = cluster.nodes
+    damaged.post('/networks', {'cidr': CIDR})
+    old = make_history(damaged)
+    damaged.process.stop()
+    flip_a_bit(os.path.join(damaged.directory, 'state.db'), b'retired')
+    damaged.start().wait_healthy()
+    if cluster.leader() is not damaged:
+        env.ipam('cluster', 'transfer-leader', '--node-id', '1', '--server',
+                 f'http://{damaged.host}:{damaged.http_port}')
+    wait_until('the damaged node leads', lambda: cluster.leader() is damaged)
+    compact_logs(cluster.nodes)
+    empty.process.stop()
+    remove_databases(empty)
+    empty.start().wait_healthy()
+    empty.get(f'/addresses/{old["ip"]}')
+    check('state.db is damaged' in health(damaged), 'the damaged node does not report it')
+    check('damaged' not in empty.process.log(), 'the intact node reports damage')
+    check(cluster.leader() is not damaged, 'the damaged node still leads')
+
+    # This is the repair that /health advises.
+    wait_until('all nodes vote', lambda: all(
+        member['voter'] for member in cluster.leader().status()['members']))
+    damaged.process.stop()
+    remove_databases(damaged)
+    damaged.start().wait_healthy()
+    damaged.get(f'/addresses/{old["ip"]}')
+
+
+@test()
+def damage_missing_space_for_a_snapshot_is_reported(env):
+    cluster = Cluster(env)
+    mount_small_disks(env, cluster)
+    cluster.form().start()
+    node, leader = cluster.follower(), cluster.leader()
+    node.process.stop()
+    leader.post('/networks', {'cidr': CIDR})
+    compact_logs([other for other in cluster.nodes if other is not node])
+    fill(node, 10)
+    node.start()
+    wait_until('/health names the disk', lambda: 'MiB for the snapshot' in health(node))
+    check('MiB for the snapshot' in node.process.log(), 'the log does not name the disk')
+    os.remove(filler(node))
+    node.wait_healthy()
+    check('snapshot' not in health(node), 'the warning remains')
+
+
+@test()
+def damage_directory_named_like_a_uri_is_a_path(env):
+    os.mkdir(env.path('x'))
+    server, _, before = filled_server(env, 'file:x')
+    server.stop()
+    check_equal(os.listdir(env.path('x')), [], 'files in the directory x')
+    check_equal(hostnames(start_server(env, '--db', env.path('file:x'))[1]), before, 'hostnames')

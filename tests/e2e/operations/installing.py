@@ -1,0 +1,153 @@
+"""Tests ipam outside its source tree: installation with Meson, discovery of the local service, and
+use of the Raft library as a subproject."""
+import json
+import os
+import re
+import shutil
+import signal
+
+from api.tls import make_certificates
+from harness import (ROOT, Client, Skip, check, check_equal, free_port, private_network, test,
+                     wait_until)
+from operations.packaging import files_below, links_lead_somewhere
+
+NOBODY = '65534'
+
+
+@test(600)
+def meson_installs_what_the_package_has(env):
+    """With the binary at hand instead of a built one."""
+    build, root = env.path('build'), env.path('root')
+    env.run(['meson', 'setup', build, ROOT, '--prefix', '/opt/ipam'], seconds_max=300)
+    steps = env.run(['ninja', '-C', build, '-n'], seconds_max=60).stdout
+    check('src/server/ipam' in steps and 'tests/' not in steps and 'tools/' not in steps,
+          f'an installation builds too much or too little:\n{steps}')
+    binary = os.path.join(build, 'src/server/ipam')
+    shutil.copy(env.binary, binary)
+    env.run([os.path.join(ROOT, 'scripts/installed_files.py'), binary, build,
+             '--bindir', '/opt/ipam/bin'], seconds_max=200)
+    env.run(['meson', 'install', '-C', build, '--no-rebuild', '--destdir', root],
+            seconds_max=200)
+    prefix = os.path.join(root, 'opt/ipam')
+    found = files_below(prefix)
+    wanted = {'bin/ipam', 'lib/cni/ipam-cni',
+              'share/man/man1/ipam.1', 'share/man/man1/ipam-network-add.1',
+              'share/bash-completion/completions/ipam', 'share/zsh/site-functions/_ipam',
+              'share/fish/vendor_completions.d/ipam.fish', 'share/doc/ipam/docs/tutorial.md',
+              'lib/systemd/system/ipam.service', 'lib/systemd/system/ipam-cluster@.service'}
+    check_equal(wanted - set(found), set(), 'missing in the installation')
+    with open(os.path.join(prefix, 'lib/systemd/system/ipam.service'), encoding='ascii') as unit:
+        check('\nExecStart=/opt/ipam/bin/ipam server ' in unit.read(), 'it starts another one')
+    links_lead_somewhere(prefix)
+    env.notes.append(f'{len(found)} files')
+
+
+@test(900)
+def counter_is_a_project_of_its_own(env):
+    """examples/counter elsewhere, on ipam as it is committed, and three of it. Each source of the
+    library is compiled by itself here: none may rely on what another one of its group includes."""
+    if not os.path.exists(os.path.join(ROOT, '.git')):
+        raise Skip('this is no clone: there is nothing to wrap')
+    project = env.path('counter')
+    shutil.copytree(os.path.join(ROOT, 'examples/counter'), project,
+                    ignore=shutil.ignore_patterns('build*', 'ipam'))
+    wrap = os.path.join(project, 'subprojects/ipam.wrap')
+    with open(wrap, encoding='ascii') as file:
+        text = file.read()
+    check('\nurl = ../../..\n' in text, text)
+    with open(wrap, 'w', encoding='ascii') as file:
+        file.write(text.replace('../../..', ROOT))
+    # A warning is an error to this user; one in our code is not.
+    configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
+                          '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
+    check('oost' not in configured, f'asks for Boost:\n{configured}')
+    built = env.run(['nice', 'ninja', '-C', 'build', '-j', str(os.cpu_count())], cwd=project,
+                    seconds_max=800).stdout
+    check('tests/' not in built and 'src/ipam/' not in built, f'builds too much:\n{built}')
+    env.notes.append(f'{re.findall(r"/([0-9]+)]", built)[-1]} steps')
+
+    ports = [free_port() for _ in range(3)]
+    addresses = ' '.join(f'localhost:{port}' for port in ports)
+    inputs, nodes = [], []
+    for number in (1, 2, 3):
+        os.mkdir(env.path(f'node{number}'))
+        os.mkfifo(env.path(f'input{number}'))
+        inputs.append(open(env.path(f'input{number}'), 'r+b', buffering=0))
+        nodes.append(env.start(f'counter{number}', [
+            'bash', '-c', f'exec counter/build/counter {number} node{number} {addresses} '
+                          f'<input{number}']))
+    wait_until('one of them leads', lambda: any('this node leads' in node.log() for node in nodes))
+    inputs[0].write(b'5\n')
+    wait_until('the others count too', lambda: all('+5 gives 5\n' in node.log() for node in nodes))
+    inputs[1].write(b'\n')
+    wait_until('a follower reads it', lambda: nodes[1].log().endswith('gives 5\n5\n'))
+    for file in inputs:
+        file.close()
+
+
+def service(env, *options):
+    """The server as ipam.service starts it: what systemd does for it is done here."""
+    shutil.rmtree('/run/ipam', ignore_errors=True)
+    os.makedirs('/run/ipam/server')
+    port = free_port()
+    server = env.start('service', ['bash', '-c', 'umask 077 && exec "$@"', 'bash', './ipam',
+                                   'server', '--db', 'state', '--host', '127.0.0.1',
+                                   '--port', str(port), *options],
+                       env={**env.variables, 'RUNTIME_DIRECTORY': '/run/ipam/server'})
+    wait_until('the server says where it is',
+               lambda: server.alive() and os.path.exists('/run/ipam/server/server.json'))
+    return server, port
+
+
+@test()
+def machine_server(env):
+    """Commands of all users find it from anywhere, with and without tokens and TLS."""
+    if not private_network() or not shutil.which('setpriv'):
+        raise Skip('needs a /run of its own, and setpriv')
+    os.chmod(env.directory, 0o755)
+    os.mkdir(env.path('elsewhere'))
+    os.chmod(env.path('elsewhere'), 0o777)
+    shutil.copyfile(env.binary, env.path('program'))  # which another user may not reach
+    os.chmod(env.path('program'), 0o755)
+
+    def command(*words, user='0', expect=0):
+        return env.run(['setpriv', '--reuid', user, '--clear-groups', env.path('program'), *words],
+                       cwd=env.path('elsewhere'), expect=expect)
+
+    server, port = service(env)
+    done = command('network', 'add', '10.0.0.0/16')
+    check_equal(done.stderr, '', 'stderr')
+    check('10.0.0.0/16' in command('network', 'list', user=NOBODY).stdout, 'another user sees it')
+    os.mkdir(env.path('private'), 0o700)
+    hidden = env.run(['setpriv', '--reuid', NOBODY, '--clear-groups', env.path('program'),
+                      'network', 'list'], cwd=env.path('private'))
+    check('10.0.0.0/16' in hidden.stdout, 'a user in a folder that is not for them sees it')
+    check_equal(len(Client(port).get('/networks').json()), 1, 'networks of the service')
+    check_equal(os.listdir(env.path('elsewhere')), [], 'what the commands left')
+    check_equal(server.stop(), 0, 'exit code on SIGTERM')
+
+    certificates = make_certificates(env, 'certificates')
+    server, port = service(env, '--auth', 'required', '--tls-cert', f'{certificates}/server.pem',
+                           '--tls-key', f'{certificates}/server.key')
+    check('10.0.0.0/16' in command('network', 'list').stdout, 'who may read its directory')
+    refused = command('network', 'list', user=NOBODY, expect=1)
+    check('a valid token is needed' in refused.stderr, refused.stderr)
+    token = json.loads(command('token', 'create', 'x', '--role', 'viewer', '--output',
+                               'json').stdout)['secret']
+    check('10.0.0.0/16' in command('network', 'list', '--token', token, user=NOBODY).stdout,
+          'another user with a token')
+
+    # What it has left counts for nothing: a read makes no database, a change says that it does.
+    server.popen.send_signal(signal.SIGKILL)
+    server.wait()
+    check(os.path.exists('/run/ipam/server/server.json'), 'it has taken its address along')
+    done = command('network', 'list', user=NOBODY)
+    check_equal(done.stdout, 'No networks found\n', 'a list of nothing')
+    check('no database in ' + env.path('elsewhere/ipam-data') in done.stderr, done.stderr)
+    check_equal(command('network', 'list', '--output', 'json').stdout.strip(), '[]', 'as JSON')
+    check_equal(os.listdir(env.path('elsewhere')), [], 'what the commands left')
+    done = command('network', 'add', '10.0.0.0/16', '--output', 'json', user=NOBODY)
+    check('created a new database in ' + env.path('elsewhere/ipam-data') in done.stderr,
+          done.stderr)
+    check_equal(json.loads(done.stdout)['cidr'], '10.0.0.0/16', 'the answer')
+    check_equal(command('network', 'list').stderr, '', 'stderr once it is there')

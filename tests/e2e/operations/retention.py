@@ -1,0 +1,184 @@
+"""What keeps a node's disk and memory bounded: the audit retention and the way a snapshot loads."""
+import json
+import os
+import threading
+import time
+
+from cli.standalone import start_server
+from cluster.clocks import HOUR, allocate, set_clock
+from harness import Cluster, check, check_equal, same_on_all, test, wait_until
+
+
+def actions(node):
+    return [entry['action'] for entry in node.get('/audit?limit=10000').json()]
+
+
+def peak_bytes(node):
+    with open(f'/proc/{node.process.popen.pid}/status', encoding='ascii') as file:
+        return next(int(line.split()[1]) << 10 for line in file if line.startswith('VmHWM'))
+
+
+def compact_log(env, node):
+    env.ipam('cluster', 'snapshot', '--server', f'http://127.0.0.1:{node.http_port}')
+
+
+@test()
+def all_nodes_cut_the_audit_log_at_the_same_entry(env):
+    env.variables['IPAM_AUDIT_RETENTION'] = '1'
+    cluster = Cluster(env).form().start()
+    cluster.wait_healthy()
+    first, second, away = cluster.nodes
+    network = first.post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
+    same_on_all(cluster.nodes, '/audit')
+    # This node's last entry will have been deleted everywhere else when it returns.
+    away.process.stop()
+    old = allocate(first, network, hostname='old')
+    for node in first, second:
+        node.process.stop()
+    for node in first, second:
+        set_clock(node, 72 * HOUR)
+        node.start()
+    for node in first, second:
+        node.wait_healthy()
+    wait_until('the audit log is cut', lambda: 'audit_cut' in actions(first), 90)
+    new = allocate(first, network, hostname='new')
+    for node in first, second:
+        node.process.stop()
+        node.start().wait_healthy()
+    set_clock(away, 72 * HOUR)
+    away.start().wait_healthy()
+
+    same_on_all(cluster.nodes, '/audit?limit=10000')
+    check('network_created' not in actions(away), 'an old entry is still there')
+    check_equal(len(away.get('/allocations').json()), 2, 'the allocations')
+    for node in cluster.nodes:
+        check(node.get('/audit/verify').json()['intact'], f'node {node.id} does not verify')
+    refused = away.post(f'/revisions/{old["revision"]}/undo', {}, expect=410)
+    check('--audit-retention' in refused.json()['detail'], refused)
+    away.get(f'/allocations?at={old["revision"] - 1}', expect=410)
+    away.post(f'/revisions/{new["revision"]}/undo', {}, expect=200)
+
+    env.ipam('backup', 'cut.db', '--server', f'http://127.0.0.1:{away.http_port}')
+    env.ipam('restore', 'cut.db', '--data-dir', 'ipam-data')
+    start_server(env)
+    verified = json.loads(env.ipam('audit', 'verify', '--output', 'json').stdout)
+    check(verified['intact'], f'the restored data: {verified}')
+
+
+@test()
+def a_snapshot_needs_little_more_memory_than_a_start(env):
+    cluster = Cluster(env).form().start()
+    cluster.wait_healthy()
+    leader, away = cluster.leader(), cluster.follower()
+    network = leader.post('/networks', {'cidr': '10.9.0.0/16'}).json()['id']
+    for batch in range(28):
+        operation = {'op': 'allocation.create', 'network_id': network,
+                     'comments': f'{batch}' + 'x' * 15000}
+        leader.post('/transactions', {'operations': [operation] * 300}, expect=200)
+    away.get('/audit?limit=1')
+    compact_log(env, away)
+    away.process.stop()
+    away.start().wait_healthy()
+    usual = peak_bytes(away)
+
+    away.process.stop()
+    allocate(leader, network, hostname='meanwhile')
+    others = [node for node in cluster.nodes if node is not away]
+
+    def is_compacted():
+        for node in others:
+            compact_log(env, node)
+        return all(node.status()['snapshot_index'] == node.status()['last_log_index']
+                   for node in others)
+    wait_until('the other nodes have no entries left for it', is_compacted)
+    away.start().wait_healthy(60)
+    check('snapshot' in away.process.log(), 'the node got no snapshot')
+    check_equal(len(away.get('/allocations?q=meanwhile').json()), 1, 'the later allocation')
+    peak = peak_bytes(away)
+    check(peak <= 1.25 * usual, f'{peak >> 20} MiB with a snapshot, {usual >> 20} MiB for a start')
+    env.notes.append(f'{peak >> 20} MiB with a snapshot, {usual >> 20} MiB for a start')
+
+
+def churn(client, network, thousands):
+    """Allocates and releases addresses, which adds twice that many audit entries."""
+    operation = {'op': 'allocation.create', 'network_id': network, 'contiguous': False,
+                 'count': 1000}
+    client.post('/transactions', {'operations': [operation] * thousands}, expect=200)
+    client.post(f'/networks/{network}/release', {}, expect=200)
+
+
+@test(seconds_max=900)
+def state_stops_growing_with_all_retentions_set(env):
+    """The clock gains a third of the retention in each round. --full runs for ten minutes."""
+    env.variables.update(IPAM_AUDIT_RETENTION='1', IPAM_HISTORY_RETENTION='1',
+                         IPAM_IDEMPOTENCY_KEYS='1000')
+    node = Cluster(env, 1).form().nodes[0]
+    set_clock(node, 0)
+    node.start().wait_healthy()
+    network = node.post('/networks', {'cidr': '10.9.0.0/16'}).json()['id']
+    sizes = []
+    end = time.monotonic() + (600 if env.full else 0)
+
+    def latest(action):
+        return node.get(f'/audit?limit=1&action={action}').json()
+    with node.connected() as client:
+        while len(sizes) < 24 or time.monotonic() < end:
+            for key in range(150):
+                made = client.request('POST', '/allocations', {'network_id': network},
+                                      {'Idempotency-Key': f'{len(sizes)}-{key}'})
+                check_equal(made.status, 201, 'an allocation with a key')
+            churn(client, network, 1)
+            action = 'audit_cut' if len(sizes) > 3 else 'clock_advanced'
+            before = latest(action)
+            set_clock(node, (len(sizes) + 1) * 8 * HOUR)
+            wait_until(action, lambda action=action, before=before: latest(action) != before)
+            sizes.append(os.path.getsize(os.path.join(node.directory, 'state.db')))
+    half = sizes[len(sizes) // 2]
+    shown = (f'{len(sizes)} rounds; state.db has {half >> 10} KiB halfway and '
+             f'{sizes[-1] >> 10} KiB at the end')
+    check(sizes[-1] <= 1.25 * half, shown)
+    env.notes.append(shown)
+    env.ipam('backup', 'flat.db', '--server', f'http://127.0.0.1:{node.http_port}')
+    env.ipam('backup', 'verify', 'flat.db')
+    env.ipam('restore', 'flat.db', '--data-dir', 'ipam-data')
+    check(start_server(env)[1].get('/audit/verify').json()['intact'], 'the restored data')
+
+
+@test(seconds_max=900)
+def writes_and_retries_go_on_during_a_verification(env):
+    """--full verifies two million audit entries, and checks the time that a retry takes."""
+    cluster = Cluster(env).form().start()
+    cluster.wait_healthy()
+    network = cluster.leader().post('/networks', {'cidr': '10.9.0.0/16'}).json()['id']
+    with cluster.follower().connected() as client:
+        for _ in range(100 if env.full else 3):
+            churn(client, network, 10)
+            for node in cluster.nodes:
+                node.get('/audit?limit=1')  # This waits until state.db has the changes.
+    leader = cluster.leader()
+    found = {}
+
+    def verify():
+        url = f'http://127.0.0.1:{leader.http_port}'
+        found.update(json.loads(env.ipam('audit', 'verify', '--server', url, '--output', 'json',
+                                         seconds_max=600).stdout))
+    verifying = threading.Thread(target=verify)
+    started = time.monotonic()
+    verifying.start()
+    waits = []
+    with leader.connected() as client:
+        while verifying.is_alive():
+            request = ('POST', '/allocations', {'network_id': network, 'ttl': 1},
+                       {'Idempotency-Key': str(len(waits))})
+            first = client.request(*request)
+            check_equal(first.status, 201, 'a write during the verification')
+            began = time.monotonic()
+            check_equal(client.request(*request).body, first.body, 'its retry')
+            waits.append(time.monotonic() - began)
+    verifying.join()
+    check(found.get('intact') and 'warning' not in found, found)
+    # A verification that held up state.db would let one retry through at most.
+    check(len(waits) > 5, f'only {len(waits)} retries were answered during the verification')
+    check(not env.full or max(waits) < 1, f'a retry took {max(waits):.1f} s')
+    env.notes.append(f'{found["entries"]} entries in {time.monotonic() - started:.1f} s; the '
+                     f'slowest of {len(waits)} retries took {max(waits) * 1000:.0f} ms')

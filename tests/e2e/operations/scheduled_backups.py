@@ -1,0 +1,75 @@
+"""Tests `ipam backup --keep`, and the log line and the metric of a backup."""
+import fcntl
+import os
+import re
+import time
+
+from cli.standalone import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
+from harness import check, check_equal, free_port, metric, test
+from operations.drills import BACKUP, drill_cluster
+from operations.guide import blocks_of
+
+LAST_BACKUP = 'ipam_last_backup_timestamp_seconds'
+
+
+@test()
+def backup_keeps_the_newest_files_and_deletes_nothing_else(env):
+    env.ipam('network', 'add', '10.0.0.0/24')
+    folder = env.path('backups')
+    complains(env.ipam('backup', 'backups', '--keep', '2', expect=None), EXIT_USAGE, 'existing')
+    os.mkdir(folder)
+    for options in (['--keep', '0'], ['--keep', 'all'], ['--keep', '2', '--force']):
+        complains(env.ipam('backup', 'backups', *options, expect=None), EXIT_USAGE, '--keep')
+    foreign = {'ipam.db', 'ipam-2026-01-15.db', 'ipam-20260115T023000Z-1.db.gz',
+               'ipam-20260115T023000Z-keep.db'}
+    from_a_wrong_clock = 'ipam-20990101T000000Z-8.db'
+    for name in (*foreign, from_a_wrong_clock, 'ipam-20260115T023000Z-9.db.part'):
+        env.run(['touch', os.path.join(folder, name)])
+    foreign.add('ipam-20260115T023000Z-2.db')
+    os.symlink('ipam.db', os.path.join(folder, 'ipam-20260115T023000Z-2.db'))
+
+    def numbers():
+        names = set(os.listdir(folder))
+        check_equal(foreign - names, set(), 'files that must not be deleted')
+        return sorted(int(re.fullmatch(r'ipam-\d{8}T\d{6}Z-(\d+)\.db', name)[1])
+                      for name in names - foreign)
+    for expected in ([8, 9], [9, 10], [10, 11]):
+        printed = env.ipam('backup', 'backups', '--keep', '2').stdout
+        check_equal(numbers(), expected, 'the kept backups')
+    env.ipam('backup', 'verify', re.search('^File: (.*)', printed, re.M)[1])
+
+    env.ipam('backup', 'backups', '--keep', '1', '--server', f'http://127.0.0.1:{free_port()}',
+             expect=EXIT_NOT_REACHABLE)
+    descriptor = os.open(folder, os.O_RDONLY)
+    fcntl.flock(descriptor, fcntl.LOCK_EX)
+    complains(env.ipam('backup', 'backups', '--keep', '1', expect=None), EXIT_FAILED, 'another')
+    os.close(descriptor)
+    check_equal(numbers(), [10, 11], 'the backups after two failures')
+    env.ipam('backup', 'backups', '--keep', '1')
+    check_equal(numbers(), [12], 'the only backup')
+
+
+@test()
+def time_of_the_last_backup_follows_the_node_and_survives_a_restart(env):
+    cluster = drill_cluster(env, 3)
+    _, second, third = cluster.nodes
+    script, = blocks_of('Schedule backups', BACKUP)
+
+    def time_on(node):
+        with node.connected() as client:
+            return metric(client, LAST_BACKUP)
+    check_equal(time_on(second), 0, 'the time before the first backup')
+    began = int(time.time())
+    env.run(['bash', '-ec', script])
+    first_time = time_on(second)
+    check(began <= first_time <= time.time(), f'the time of the backup is {first_time}')
+    check_equal(time_on(third), 0, 'the time on a node that sent none')
+
+    check_equal(second.process.stop(), 0, 'exit code')
+    check(re.search(r'sent a backup of revision \d+ \(\d+ bytes\) to \S', second.process.log()),
+          'the backup was not logged')
+    env.run(['bash', '-ec', script])
+    check(time_on(third) >= first_time, 'the next node did not send the backup')
+    check_equal(len(os.listdir(env.path('backups'))), 2, 'backups')
+    second.start().wait_healthy()
+    check_equal(time_on(second), first_time, 'the time after a restart')

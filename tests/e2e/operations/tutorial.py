@@ -1,0 +1,77 @@
+"""Runs the pages that show commands with their output, and compares that output.
+
+The shell blocks of a page run in one Bash process, as they do for a reader. A `text` block directly
+after a shell block is the expected standard output. In it, `...` matches any text, and the amount
+of white space within a line does not matter.
+"""
+import contextlib
+import os
+import re
+import signal
+
+from harness import check, check_equal, test
+from operations.documents import read_document, with_ipam_in_the_path
+from operations.guide import need_ports
+
+STEP = re.compile(r'^```(?:bash|sh)\n(.*?)^```\n(?:```text\n(.*?)^```\n)?', re.M | re.S)
+
+
+def matches(expected, output):
+    def squeezed(text):
+        return '\n'.join(' '.join(line.split()) for line in text.strip().split('\n'))
+    pattern = '.*'.join(re.escape(part.strip()) for part in squeezed(expected).split('...'))
+    return re.fullmatch(pattern, squeezed(output), re.S) is not None
+
+
+def follow(env, page):
+    """Returns the number of outputs that were compared."""
+    with_ipam_in_the_path(env)
+    steps = STEP.findall(read_document(page))
+    script = ''.join(f'{{\n{commands}}} > "$HOME/step{number}.txt"\n'
+                     for number, (commands, _) in enumerate(steps))
+    shell = env.start('shell', ['bash', '-e', '-x', '-c', script], start_new_session=True)
+    try:
+        check_equal(shell.wait(100), 0, f'exit code of the commands of {page}')
+    finally:
+        # After a failure, the servers that the page started are still running.
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.popen.pid, signal.SIGKILL)
+    compared = 0
+    for number, (commands, expected) in enumerate(steps):
+        if not expected:
+            continue
+        with open(env.path(f'step{number}.txt'), encoding='utf-8') as file:
+            output = file.read()
+        check(matches(expected, output),
+              f'{page}:\n{commands}printed:\n{output}\nbut the page shows:\n{expected}')
+        compared += 1
+    return compared
+
+
+@test()
+def tutorial_prints_what_it_shows(env):
+    check(matches('a  b\n...\nd', 'a b\nc\nd\n'), 'a correct output is rejected')
+    check(not matches('a\n...\nd', 'a\nc\ne\n'), 'a wrong line is accepted')
+    check(not matches('a', 'a\nb\n'), 'an additional line is accepted')
+    need_ports(8080, 8081, 8082, 8083, 5001, 5002, 5003)
+    check_equal(follow(env, 'docs/tutorial.md'), 15, 'outputs that were compared')
+
+
+@test()
+def address_plan_examples_print_what_they_show(env):
+    check_equal(follow(env, 'docs/address-plan.md'), 4, 'outputs that were compared')
+
+
+@test()
+def import_and_export_examples_print_what_they_show(env):
+    check_equal(follow(env, 'docs/import-export.md'), 6, 'outputs that were compared')
+
+
+@test()
+def phpipam_guide_prints_what_it_shows(env):
+    check_equal(follow(env, 'docs/phpipam.md'), 3, 'outputs that were compared')
+
+
+@test()
+def site_and_vlan_examples_build_on_each_other(env):
+    check_equal(follow(env, 'docs/vlans.md'), 1, 'outputs that were compared')

@@ -1,0 +1,164 @@
+"""The benchmark report and the performance page: their commands, tables and plots."""
+import glob
+import json
+import os
+import re
+import shutil
+import sys
+from xml.etree import ElementTree
+
+from harness import ROOT, Skip, check, check_equal, test
+from operations.documents import commands_in, read_document
+
+sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
+from results import number  # noqa: E402
+
+DOCUMENT = 'tools/bench/README.md'
+USER_PAGE = 'docs/performance.md'
+BENCH = os.path.join(ROOT, 'build', 'tools', 'bench')
+
+# Which test runs them; hours of measurement run nowhere, and a part of them below.
+ELSEWHERE = {
+    'scripts/bench.sh --all --json results.json': 'performance_document, a part',
+    'scripts/bench.sh --document results.json': 'performance_document, by what it calls',
+    'build/tools/bench guard --ipam build/src/server/ipam': 'scripts/test.sh, speed guard',
+    'build/tools/bench guard --ipam build/src/server/ipam --burden 200':
+        'scripts/test.sh, speed canary',
+}
+
+
+def copies_of_documents(env):
+    return [shutil.copy(os.path.join(ROOT, name), env.directory) for name in (DOCUMENT, USER_PAGE)]
+
+
+@test()
+def benchmark_results_fill_both_documents(env):
+    writes = [{'measurement': 'writes at the leader', 'work': f'{work}, 64 connections',
+               'system': system, 'rates': [rate], 'p99_ms': [p99], 'cpu_us': {'all': 1}}
+              for work, system, rate, p99 in (('allocate with keys', 'ipam', 600, 20),
+                                              ('PostgreSQL insert', 'pg', 200, 30))]
+    failover = {'measurement': 'failover', 'work': 'kill -9', 'system': 'ipam', 'values': [111]}
+    machine = {'cores': 4, 'processor': 'Z80', 'memory': '1048576 kB', 'kernel': 'Linux',
+               'fdatasync': {'overwritten': {'p50_us': 100}}}
+    with open(env.path('results.json'), 'w', encoding='utf-8') as file:
+        json.dump({'commit': 'abc123', 'command': 'bench all', 'machine': machine,
+                   'results': [*writes, failover]}, file)
+    report, page = copies_of_documents(env)
+    command = ['python3', os.path.join(ROOT, 'tools/bench/results.py'), env.path('results.json')]
+    check('no place for' in env.run([*command, '--write', page], expect=1).stderr, 'one document')
+    check_equal(read_document(page), read_document(USER_PAGE), 'the page after a failure')
+    env.run([*command, '--write', report, page])
+    for path, line in ((page, '| 600 | 200 | – | 3.00 | – | 20.0 / 30.0 / – |'),
+                       (page, '| Failover after the leader is killed | 111 ms |'),
+                       (page, 'ran on 4 cores of Z80, 1 GiB, Linux.'),
+                       (report, '| 600 | 3.00, goal 2 |'),
+                       (report, 'commit abc123 on 4 cores of Z80')):
+        check(line in read_document(path), f'{path} lacks {line}')
+
+
+@test()
+def engine_is_measured_to_the_end(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    printed = env.run([BENCH, 'engine', '--records', '10000', '--probes', '1000']).stdout
+    check_equal(re.findall(r'(\d+) networks', printed), ['100', '1000', '10000'], 'networks')
+    check_equal(printed.count('state machine\n'), 2, 'families')
+
+
+@test()
+def unreadable_benchmark_results_are_named(env):
+    for name, text in (('output.log', 'allocations  ipam  9694\n'), ('other.json', '{}')):
+        with open(env.path(name), 'w', encoding='utf-8') as file:
+            file.write(text)
+    for name in ('missing.json', 'output.log', 'other.json'):
+        error = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'), env.path(name)],
+                        expect=1).stderr
+        check(error.startswith(f'Cannot read benchmark results from {env.path(name)}: '), error)
+
+
+@test(seconds_max=180)
+def performance_document(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    commands = [command.partition('#')[0].strip() for command in commands_in(DOCUMENT)]
+    check_equal(commands, list(ELSEWHERE), f'commands of {DOCUMENT}')
+    env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
+             '--clients', '1,64', '--seconds', '1', '--rounds', '2', '--commit', 'abc123',
+             '--json', env.path('results.json')], seconds_max=150)
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = json.load(file)
+    check_equal(results['commit'], 'abc123', 'commit')
+    check(results['machine']['fdatasync']['growing']['p50_us'] > 0, 'no time of an fdatasync')
+    check_equal([result['system'] for result in results['results']],
+                ['ipam', 'ipam', 'bare'] * 4, 'results of two places and two numbers of clients')
+    for result in results['results'][::3] + results['results'][1::3]:
+        check_equal(len(result['rates']), 2, 'rounds')
+        for role in ('leader/io', 'leader/raft.db', 'leader/state.db', 'follower/io', 'generator'):
+            check(result['cpu_us'][role] > 0, f'no processor time of {role}: {result}')
+    document, page = copies_of_documents(env)
+    for script, *options in (('results.py', '--write', document, page),
+                             ('plots.py', '--into', env.path('plots'))):
+        env.run(['python3', os.path.join(ROOT, 'tools/bench', script), env.path('results.json'),
+                 *options])
+    with open(document, encoding='utf-8') as file:
+        text = file.read()
+    measured = next(result['cpu_us']['all'] for result in results['results']
+                    if result['work'] == 'allocate with keys, 64 connections')
+    check(f'| 64 connections, with keys | {number(measured)} |' in text, text)
+    runs = text.partition('<!-- runs: begin -->')[2].partition('<!-- runs: end -->')[0]
+    check_equal(re.findall(r'commit \w+|^`.*`', runs, re.M),
+                ['commit abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
+    drawn = sorted(os.listdir(env.path('plots')))
+    check_equal(drawn, ['latency-1.svg', 'latency-64.svg'], 'plots')
+    for name in drawn:
+        ElementTree.parse(env.path('plots', name))
+
+
+@test()
+def writes_are_compared_with_postgresql(env):
+    installed = glob.glob('/usr/lib/postgresql/*/bin/initdb')
+    if not os.path.exists(BENCH) or not installed:
+        raise Skip('build/tools/bench is not built, or PostgreSQL is not installed')
+    os.chmod(env.directory, 0o711)  # Under root, PostgreSQL runs as another user.
+    env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
+             '--postgres', os.path.dirname(installed[0]), '--clients', '64', '--seconds', '1',
+             '--rounds', '1', '--leader-only', '--json', env.path('results.json')])
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = json.load(file)['results']
+    check_equal([result['system'] for result in results], ['ipam', 'ipam', 'pg', 'bare'], 'systems')
+    keyed, postgres = results[0]['rates'][0], results[2]['rates'][0]
+    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
+                      env.path('results.json')]).stdout.replace('*', '')
+    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 2 |' in tables, tables)
+    check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
+
+
+@test()
+def growth_is_compared_with_a_reference_cluster(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    env.run([BENCH, 'growth', '--ipam', env.binary, '--folder', env.directory, '--nodes', '1',
+             '--records', '10000', '--networks', '1000', '--seconds', '1', '--rounds', '1',
+             '--json', env.path('results.json')])
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = json.load(file)['results']
+    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
+                      env.path('results.json')]).stdout.replace('*', '')
+    for what, sizes in (('allocations', [10000]), ('networks', [1, 1001])):
+        rows = [dict(zip(result['columns'], result['row'], strict=True))
+                for result in results if result.get('series') == what]
+        check_equal([row[what] for row in rows], sizes, f'numbers of {what}')
+        increase = 100 * (rows[-1]['p50 ms'] / rows[-1]['reference p50'] - 1)
+        check(f'as {what} are added | {number(increase)} % |' in tables, tables)
+
+
+@test()
+def retry_benchmark_passes_only_with_a_real_snapshot(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    command = [BENCH, 'retries', '--ipam', env.binary, '--folder', env.directory]
+    kept = env.run([*command, '--retry-after', '2', '--server-options=--log-entries-kept 100'])
+    check_equal(re.findall(r'^first response .* (\d)\.00', kept.stdout, re.M), ['1'] * 3, 'checks')
+    from_log = env.run([*command, '--retry-after', '1',
+                        '--server-options=--log-entries-kept 1000000'], expect=1)
+    check('did not log a snapshot' in from_log.stderr, from_log.stderr)
