@@ -8,6 +8,7 @@ api_sources = files(
   'core/json_writer.cpp',
   'core/problems.cpp',
   'core/query.cpp',
+  'core/refusal.cpp',
   'core/render.cpp',
   'core/text.cpp',
   'auth/cross_origin.cpp',

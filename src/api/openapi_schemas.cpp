@@ -327,7 +327,7 @@ const SchemaText schemas[] = {
 "required":["type","title","status","detail","error","code","reason"],"properties":{
 "type":{"type":"string"},"title":{"type":"string"},"status":{"type":["integer","string"]},
 "detail":{"type":"string"},"error":{"type":"string"},"code":{"type":"integer"},
-"reason":{"type":"string"},"operation":{"type":"integer","minimum":0},
+"reason":{"type":"string"},"field":{"type":"string"},"operation":{"type":"integer","minimum":0},
 "current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
 "conflicts":{"type":"array","items":{"type":"string"}},
 "position":{"type":"integer","minimum":0},"source":{"type":"string"},"format":{"type":"string"},

@@ -2,6 +2,7 @@
 // API and CLI.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -73,6 +74,8 @@ struct Response {
   // Of `stream`, where it is known before: sent as Content-Length. A source that gives another
   // number of bytes breaks the answer.
   std::optional<std::uint64_t> stream_bytes = {};
+  // The error that the body describes, as a value of the application. The server ignores it.
+  std::any cause = {};
 
   // The first field of that name; nullptr where there is none.
   const std::string* header(std::string_view name) const;

@@ -345,10 +345,10 @@ api::Action route(const http::Request& request, const api::Identity& identity,
 
 http::Response translated(http::Response response) {
   response.headers.push_back({"API-Version", api_version});
-  if (response.content_type != "application/problem+json") return response;
-  const json::value problem = json::parse(response.body);
+  const api::Refusal* const refusal = api::refusal_of(response);
+  if (refusal == nullptr) return response;
   http::Response plain = answer(response.status == 401 ? 403 : response.status,
-                                json::object{{"detail", problem.at("detail")}});
+                                json::object{{"detail", refusal->detail}});
   plain.headers = std::move(response.headers);
   return plain;
 }

@@ -8,12 +8,6 @@ namespace api {
 
 namespace {
 
-struct Rewording {
-  ipam::ErrorCode code;
-  std::string_view stored;
-  std::string_view shown;
-};
-
 // Advice about a request field has the form "set force: true", which the CLI translates to a flag.
 constexpr std::array rewordings{
     Rewording{ipam::ErrorCode::address_not_usable,
@@ -116,6 +110,8 @@ constexpr std::array rewordings{
 };
 
 }  // namespace
+
+std::span<const Rewording> rewording_table() { return rewordings; }
 
 std::string detail_for_users(const ipam::Error& error) {
   std::string detail = error.detail;

@@ -5,11 +5,22 @@
 // is rendered. This also covers outcomes that an earlier release has stored.
 #pragma once
 
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "ipam/model/errors.hpp"
 
 namespace api {
+
+struct Rewording {
+  ipam::ErrorCode code;
+  std::string_view stored;
+  std::string_view shown;
+};
+
+// A test causes the error of every row, so that no row silently stops matching.
+std::span<const Rewording> rewording_table();
 
 std::string detail_for_users(const ipam::Error& error);
 

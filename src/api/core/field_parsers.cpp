@@ -14,8 +14,7 @@ std::optional<Value> read_parsed(Fields& fields, std::string_view name,
   if (!text) return std::nullopt;
   const auto value = parse(*text);
   if (!value)
-    fields.complain(Problem::invalid_field,
-                    fmt::format("\"{}\" must be {}, not {}", name, expected, quoted(*text)));
+    fields.refuse(name, fmt::format("\"{}\" must be {}, not {}", name, expected, quoted(*text)));
   return value;
 }
 

@@ -380,8 +380,13 @@ void Fields::complain(Problem problem, std::string_view detail) {
   if (!problem_) problem_ = api::problem(problem, detail);
 }
 
-void Fields::complain(const Complaint& complaint) {
-  if (complaint) complain(Problem::invalid_field, *complaint);
+void Fields::refuse(std::string_view name, std::string detail) {
+  if (!problem_)
+    problem_ = api::problem({Problem::invalid_field, std::move(detail), std::string(name)});
+}
+
+void Fields::refuse_if(std::string_view name, const Complaint& complaint) {
+  if (complaint) refuse(name, *complaint);
 }
 
 std::optional<std::string> Fields::unchecked_text(std::string_view name) {
@@ -389,21 +394,20 @@ std::optional<std::string> Fields::unchecked_text(std::string_view name) {
   if (!value) return std::nullopt;
   if (const json::string* text = value->if_string())
     return std::string(text->data(), text->size());
-  complain(Problem::invalid_field,
-           fmt::format("\"{}\" must be a string, not {}", name, kind_name(*value)));
+  refuse(name, fmt::format("\"{}\" must be a string, not {}", name, kind_name(*value)));
   return std::nullopt;
 }
 
 std::string Fields::text(std::string_view name, std::size_t bytes_max) {
   std::string value = unchecked_text(name).value_or("");
-  complain(check_text(name, value, bytes_max));
+  refuse_if(name, check_text(name, value, bytes_max));
   return value;
 }
 
 std::string Fields::hostname(std::string_view name) {
   std::string value = unchecked_text(name).value_or("");
   if (auto complaint = check_hostname(name, value))
-    complain(*complaint + "; use the field \"name\" for free-form text");
+    refuse(name, *complaint + "; use the field \"name\" for free-form text");
   return std::string(without_root(value));
 }
 
@@ -413,20 +417,20 @@ std::vector<std::string> Fields::texts(std::string_view name, std::size_t elemen
   if (!value) return texts;
   const json::array* array = value->if_array();
   if (!array) {
-    complain(Problem::invalid_field,
-             fmt::format("\"{}\" must be an array of strings, not {}", name, kind_name(*value)));
+    refuse(name,
+           fmt::format("\"{}\" must be an array of strings, not {}", name, kind_name(*value)));
     return texts;
   }
   if (array->size() > elements_max) {
-    complain(Problem::invalid_field, fmt::format("{} must have at most {} elements, not {}", name,
-                                                 elements_max, array->size()));
+    refuse(name, fmt::format("{} must have at most {} elements, not {}", name, elements_max,
+                             array->size()));
     return texts;
   }
   for (std::size_t i = 0; i < array->size(); ++i) {
     const json::string* text = (*array)[i].if_string();
     if (!text) {
-      complain(Problem::invalid_field, fmt::format("\"{}[{}]\" must be a string, not {}", name, i,
-                                                   kind_name((*array)[i])));
+      refuse(name,
+             fmt::format("\"{}[{}]\" must be a string, not {}", name, i, kind_name((*array)[i])));
       break;
     }
     texts.emplace_back(text->data(), text->size());
@@ -437,7 +441,7 @@ std::vector<std::string> Fields::texts(std::string_view name, std::size_t elemen
 std::vector<std::string> Fields::tags(std::string_view name) {
   std::vector<std::string> tags = texts(name, ipam::tags_max);
   for (std::size_t i = 0; i < tags.size() && !problem_; ++i)
-    complain(check_tag(fmt::format("{}[{}]", name, i), tags[i]));
+    refuse_if(name, check_tag(fmt::format("{}[{}]", name, i), tags[i]));
   return tags;
 }
 
@@ -448,8 +452,8 @@ ipam::MetadataPatch Fields::metadata_patch(std::string_view name) {
   if (!value) return patch;
   const json::object* object = value->if_object();
   if (!object) {
-    complain(Problem::invalid_field,
-             fmt::format("\"{}\" must be an object of strings, not {}", name, kind_name(*value)));
+    refuse(name,
+           fmt::format("\"{}\" must be an object of strings, not {}", name, kind_name(*value)));
     return patch;
   }
   for (const auto& member : *object) {
@@ -457,19 +461,18 @@ ipam::MetadataPatch Fields::metadata_patch(std::string_view name) {
     const std::string key(member.key().data(), member.key().size());
     const json::string* text = member.value().if_string();
     if (!text && !member.value().is_null()) {
-      complain(Problem::invalid_field,
-               fmt::format("a value of \"{}\" must be a string, not {}", name,
-                           kind_name(member.value())));
+      refuse(name, fmt::format("a value of \"{}\" must be a string, not {}", name,
+                               kind_name(member.value())));
       break;
     }
     if (key.empty() || key.size() > ipam::metadata_key_bytes_max)
-      complain(Problem::invalid_field, fmt::format("a key of \"{}\" must have 1 to {} bytes", name,
-                                                   ipam::metadata_key_bytes_max));
-    complain(check_tag("a key of metadata", key));
+      refuse(name, fmt::format("a key of \"{}\" must have 1 to {} bytes", name,
+                               ipam::metadata_key_bytes_max));
+    refuse_if(name, check_tag("a key of metadata", key));
     std::optional<std::string>& entry = patch.entries[key];
     if (!text) continue;
     entry.emplace(text->data(), text->size());
-    complain(check_text("a value of metadata", *entry, ipam::metadata_value_bytes_max));
+    refuse_if(name, check_text("a value of metadata", *entry, ipam::metadata_value_bytes_max));
   }
   return patch;
 }
@@ -477,12 +480,10 @@ ipam::MetadataPatch Fields::metadata_patch(std::string_view name) {
 ipam::Metadata Fields::metadata(std::string_view name) {
   const ipam::MetadataPatch patch = metadata_patch(name);
   if (patch.entries.size() > ipam::metadata_entries_max)
-    complain(Problem::invalid_field, fmt::format("{} must have at most {} entries, not {}", name,
-                                                 ipam::metadata_entries_max, patch.entries.size()));
+    refuse(name, fmt::format("{} must have at most {} entries, not {}", name,
+                             ipam::metadata_entries_max, patch.entries.size()));
   for (const auto& [key, value] : patch.entries)
-    if (!value)
-      complain(Problem::invalid_field,
-               fmt::format("a value of \"{}\" must be a string, not null", name));
+    if (!value) refuse(name, fmt::format("a value of \"{}\" must be a string, not null", name));
   return ipam::patched({}, patch);
 }
 
@@ -490,16 +491,14 @@ json::array* Fields::array(std::string_view name) {
   const json::value* const value = find(name);
   if (!value) return nullptr;
   if (value->is_array()) return object_.at({name.data(), name.size()}).if_array();
-  complain(Problem::invalid_field,
-           fmt::format("\"{}\" must be an array, not {}", name, kind_name(*value)));
+  refuse(name, fmt::format("\"{}\" must be an array, not {}", name, kind_name(*value)));
   return nullptr;
 }
 
 const json::object* Fields::object(std::string_view name) {
   const json::value* const value = find(name);
   if (value && !value->is_object())
-    complain(Problem::invalid_field,
-             fmt::format("\"{}\" must be an object, not {}", name, kind_name(*value)));
+    refuse(name, fmt::format("\"{}\" must be an object, not {}", name, kind_name(*value)));
   return value ? value->if_object() : nullptr;
 }
 
@@ -507,8 +506,7 @@ std::optional<bool> Fields::boolean(std::string_view name) {
   const json::value* value = find(name);
   if (!value) return std::nullopt;
   if (const bool* flag = value->if_bool()) return *flag;
-  complain(Problem::invalid_field,
-           fmt::format("\"{}\" must be true or false, not {}", name, kind_name(*value)));
+  refuse(name, fmt::format("\"{}\" must be true or false, not {}", name, kind_name(*value)));
   return std::nullopt;
 }
 
@@ -517,7 +515,7 @@ std::optional<std::uint64_t> Fields::whole_number(std::string_view name, std::ui
   if (!value) return std::nullopt;
   const auto number = whole_number_of(*value, name, max);
   if (number) return *number;
-  complain(Problem::invalid_field, number.error());
+  refuse(name, number.error());
   return std::nullopt;
 }
 

@@ -82,6 +82,8 @@ class Fields {
   std::optional<std::uint64_t> whole_number(std::string_view name, std::uint64_t max);
 
   void complain(Problem problem, std::string_view detail);
+  // Refuses the value of one field, which the problem document then names.
+  void refuse(std::string_view name, std::string detail);
   const std::optional<http::Response>& problem() const { return problem_; }
 
  private:
@@ -90,7 +92,7 @@ class Fields {
   Fields(std::unique_ptr<Memory> memory, boost::json::object object);
   const boost::json::value* member(std::string_view name) const;
   const boost::json::value* find(std::string_view name) const;  // nullptr also where it is null
-  void complain(const Complaint& complaint);
+  void refuse_if(std::string_view name, const Complaint& complaint);
 
   // Where the values of object_ lie, one behind the other; they all go at once. Null: in that of
   // the object which was given.

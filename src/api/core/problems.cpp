@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "api/core/error_wording.hpp"
@@ -15,62 +16,77 @@ namespace api {
 namespace {
 
 using P = Problem;
+using C = ipam::ErrorCode;
 
 constexpr std::array table{
-    ProblemRow{P::network_not_found, 404, "NETWORK_NOT_FOUND", "Network not found"},
-    ProblemRow{P::allocation_not_found, 404, "ALLOCATION_NOT_FOUND", "Allocation not found"},
-    ProblemRow{P::network_exists, 409, "NETWORK_EXISTS", "Network already exists"},
-    ProblemRow{P::network_full, 409, "NETWORK_FULL", "Network full"},
+    ProblemRow{P::network_not_found, 404, "NETWORK_NOT_FOUND", "Network not found",
+               C::network_not_found},
+    ProblemRow{P::allocation_not_found, 404, "ALLOCATION_NOT_FOUND", "Allocation not found",
+               C::allocation_not_found},
+    ProblemRow{P::network_exists, 409, "NETWORK_EXISTS", "Network already exists",
+               C::network_exists},
+    ProblemRow{P::network_full, 409, "NETWORK_FULL", "Network full", C::network_full},
     ProblemRow{P::network_has_allocations, 409, "NETWORK_HAS_ALLOCATIONS",
-               "Network has active allocations"},
+               "Network has active allocations", C::network_has_allocations},
     ProblemRow{P::child_holds_allocations, 409, "CHILD_HOLDS_ALLOCATIONS",
-               "Addresses are in use by another network"},
-    ProblemRow{P::already_released, 409, "ALREADY_RELEASED", "Allocation is already released"},
-    ProblemRow{P::address_in_use, 409, "ADDRESS_IN_USE", "Address is in use"},
+               "Addresses are in use by another network", C::child_holds_allocations},
+    ProblemRow{P::already_released, 409, "ALREADY_RELEASED", "Allocation is already released",
+               C::already_released},
+    ProblemRow{P::address_in_use, 409, "ADDRESS_IN_USE", "Address is in use", C::address_in_use},
     ProblemRow{P::address_not_usable, 409, "ADDRESS_NOT_USABLE",
-               "Address cannot be allocated in this network"},
-    ProblemRow{P::hostname_in_use, 409, "HOSTNAME_IN_USE", "Hostname is in use"},
-    ProblemRow{P::stale_fence, 409, "STALE_FENCE", "Fencing token does not match"},
+               "Address cannot be allocated in this network", C::address_not_usable},
+    ProblemRow{P::hostname_in_use, 409, "HOSTNAME_IN_USE", "Hostname is in use",
+               C::hostname_in_use},
+    ProblemRow{P::stale_fence, 409, "STALE_FENCE", "Fencing token does not match", C::stale_fence},
     ProblemRow{P::idempotency_key_reused, 422, "IDEMPOTENCY_KEY_REUSED",
-               "Idempotency key was already used"},
-    ProblemRow{P::invalid_argument, 400, "INVALID_ARGUMENT", "Invalid argument"},
-    ProblemRow{P::address_in_quarantine, 409, "ADDRESS_IN_QUARANTINE", "Address is in quarantine"},
-    ProblemRow{P::vrf_not_found, 404, "VRF_NOT_FOUND", "VRF not found"},
-    ProblemRow{P::vrf_exists, 409, "VRF_EXISTS", "VRF already exists"},
-    ProblemRow{P::vrf_has_networks, 409, "VRF_HAS_NETWORKS", "VRF has networks"},
-    ProblemRow{P::vrf_is_default, 409, "VRF_IS_DEFAULT",
-               "Default VRF cannot be renamed or deleted"},
-    ProblemRow{P::precondition_failed, 412, "PRECONDITION_FAILED", "Object has changed"},
+               "Idempotency key was already used", C::idempotency_key_reused},
+    ProblemRow{P::invalid_argument, 400, "INVALID_ARGUMENT", "Invalid argument",
+               C::invalid_argument},
+    ProblemRow{P::address_in_quarantine, 409, "ADDRESS_IN_QUARANTINE", "Address is in quarantine",
+               C::address_in_quarantine},
+    ProblemRow{P::vrf_not_found, 404, "VRF_NOT_FOUND", "VRF not found", C::vrf_not_found},
+    ProblemRow{P::vrf_exists, 409, "VRF_EXISTS", "VRF already exists", C::vrf_exists},
+    ProblemRow{P::vrf_has_networks, 409, "VRF_HAS_NETWORKS", "VRF has networks",
+               C::vrf_has_networks},
+    ProblemRow{P::vrf_is_default, 409, "VRF_IS_DEFAULT", "Default VRF cannot be renamed or deleted",
+               C::vrf_is_default},
+    ProblemRow{P::precondition_failed, 412, "PRECONDITION_FAILED", "Object has changed",
+               C::precondition_failed},
     ProblemRow{P::network_not_active, 409, "NETWORK_NOT_ACTIVE",
-               "Network does not allow automatic allocation"},
-    ProblemRow{P::reservation_not_found, 404, "RESERVATION_NOT_FOUND", "Reservation not found"},
+               "Network does not allow automatic allocation", C::network_not_active},
+    ProblemRow{P::reservation_not_found, 404, "RESERVATION_NOT_FOUND", "Reservation not found",
+               C::reservation_not_found},
     ProblemRow{P::reservation_overlaps, 409, "RESERVATION_OVERLAPS",
-               "Reservation overlaps another reservation"},
-    ProblemRow{P::address_reserved, 409, "ADDRESS_RESERVED", "Address is reserved"},
+               "Reservation overlaps another reservation", C::reservation_overlaps},
+    ProblemRow{P::address_reserved, 409, "ADDRESS_RESERVED", "Address is reserved",
+               C::address_reserved},
     ProblemRow{P::too_many_reservations, 409, "TOO_MANY_RESERVATIONS",
-               "Network has too many reservations"},
+               "Network has too many reservations", C::too_many_reservations},
     ProblemRow{P::allocation_in_the_way, 409, "ALLOCATION_IN_THE_WAY",
-               "An allocation conflicts with the change"},
+               "An allocation conflicts with the change", C::allocation_in_the_way},
     ProblemRow{P::network_in_the_way, 409, "NETWORK_IN_THE_WAY",
-               "Another network conflicts with the change"},
+               "Another network conflicts with the change", C::network_in_the_way},
     ProblemRow{P::networks_not_mergeable, 409, "NETWORKS_NOT_MERGEABLE",
-               "Networks cannot be merged"},
-    ProblemRow{P::too_much_to_move, 409, "TOO_MUCH_TO_MOVE", "Change affects too many objects"},
-    ProblemRow{P::token_not_found, 404, "TOKEN_NOT_FOUND", "Token not found"},
-    ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token already exists"},
-    ProblemRow{P::too_many_tokens, 409, "TOO_MANY_TOKENS", "Too many tokens"},
-    ProblemRow{P::too_many_vrfs, 409, "TOO_MANY_VRFS", "Too many VRFs"},
-    ProblemRow{P::vlan_not_found, 404, "VLAN_NOT_FOUND", "VLAN not found"},
-    ProblemRow{P::vlan_exists, 409, "VLAN_EXISTS", "VLAN already exists"},
-    ProblemRow{P::vlan_in_use, 409, "VLAN_IN_USE", "VLAN is in use"},
-    ProblemRow{P::no_free_vid, 409, "NO_FREE_VID", "No free VLAN ID"},
-    ProblemRow{P::label_not_found, 404, "LABEL_NOT_FOUND", "Label not found"},
-    ProblemRow{P::label_exists, 409, "LABEL_EXISTS", "Label already exists"},
-    ProblemRow{P::label_in_use, 409, "LABEL_IN_USE", "Label is in use"},
-    ProblemRow{P::undo_conflict, 409, "UNDO_CONFLICT", "Later changes conflict with the undo"},
-    ProblemRow{P::too_many_observations, 409, "TOO_MANY_OBSERVATIONS", "Too many observations"},
-    ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token"},
-    ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token"},
+               "Networks cannot be merged", C::networks_not_mergeable},
+    ProblemRow{P::too_much_to_move, 409, "TOO_MUCH_TO_MOVE", "Change affects too many objects",
+               C::too_much_to_move},
+    ProblemRow{P::token_not_found, 404, "TOKEN_NOT_FOUND", "Token not found", C::token_not_found},
+    ProblemRow{P::token_exists, 409, "TOKEN_EXISTS", "Token already exists", C::token_exists},
+    ProblemRow{P::too_many_tokens, 409, "TOO_MANY_TOKENS", "Too many tokens", C::too_many_tokens},
+    ProblemRow{P::too_many_vrfs, 409, "TOO_MANY_VRFS", "Too many VRFs", C::too_many_vrfs},
+    ProblemRow{P::vlan_not_found, 404, "VLAN_NOT_FOUND", "VLAN not found", C::vlan_not_found},
+    ProblemRow{P::vlan_exists, 409, "VLAN_EXISTS", "VLAN already exists", C::vlan_exists},
+    ProblemRow{P::vlan_in_use, 409, "VLAN_IN_USE", "VLAN is in use", C::vlan_in_use},
+    ProblemRow{P::no_free_vid, 409, "NO_FREE_VID", "No free VLAN ID", C::no_free_vid},
+    ProblemRow{P::label_not_found, 404, "LABEL_NOT_FOUND", "Label not found", C::label_not_found},
+    ProblemRow{P::label_exists, 409, "LABEL_EXISTS", "Label already exists", C::label_exists},
+    ProblemRow{P::label_in_use, 409, "LABEL_IN_USE", "Label is in use", C::label_in_use},
+    ProblemRow{P::undo_conflict, 409, "UNDO_CONFLICT", "Later changes conflict with the undo",
+               C::undo_conflict},
+    ProblemRow{P::too_many_observations, 409, "TOO_MANY_OBSERVATIONS", "Too many observations",
+               C::too_many_observations},
+    ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token", C::unauthenticated},
+    ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token", C::forbidden},
 
     ProblemRow{P::invalid_json, 400, "INVALID_JSON", "Invalid JSON"},
     ProblemRow{P::unknown_field, 400, "UNKNOWN_FIELD", "Unknown field"},
@@ -132,32 +148,22 @@ constexpr bool is_http_row(const ProblemRow& row) {
   return row.problem >= P::bad_request && row.problem <= P::http_version_not_supported;
 }
 
-template <typename WriteMore>
-http::Response problem_response(Problem problem, std::string_view detail,
-                                const WriteMore& write_more) {
-  const ProblemRow& row = row_of(problem);
-  http::Response response;
-  response.status = row.status;
-  response.content_type = "application/problem+json";
-  // A rate is of whole requests a second: the next one may come within one.
-  if (row.status == 503 || problem == Problem::too_many_requests)
-    response.headers.push_back({"Retry-After", "1"});
-  if (row.status == 401) response.headers.push_back({"WWW-Authenticate", "Bearer"});
-  if (problem == Problem::too_many_attempts)
-    response.headers.push_back({"Retry-After", fmt::format_int(attempts_window_seconds).str()});
-  JsonWriter json(response.body);
-  json.begin_object();
-  json.text("type", type_of(row));
-  json.text("title", row.title);
-  json.count("status", static_cast<unsigned>(row.status));
-  json.text("detail", detail);
-  json.text("error", detail);
-  json.count("code", static_cast<unsigned>(row.status));
-  json.text("reason", row.reason);
-  write_more(json);
-  json.end_object();
-  return response;
+// Returns nullptr for refused_by_api, whose detail is a complete response.
+constexpr const ProblemRow* row_of_code(C code) {
+  for (const ProblemRow& row : table)
+    if (row.code == code) return &row;
+  return nullptr;
 }
+
+constexpr bool has_every_code() {
+  for (int value = 1; value <= static_cast<int>(ipam::error_code_last); ++value) {
+    const auto code = static_cast<C>(value);
+    if (code != C::refused_by_api && std::ranges::count(table, code, &ProblemRow::code) != 1)
+      return false;
+  }
+  return true;
+}
+static_assert(has_every_code(), "each ErrorCode needs exactly one row in the table");
 
 // ": node 2 and node 3 do not answer"
 std::string describe_silent(const std::vector<std::uint64_t>& silent) {
@@ -187,26 +193,23 @@ std::string type_of(const ProblemRow& row) {
 
 http::Response problem(Problem problem, std::string_view detail,
                        std::optional<std::uint32_t> operation) {
-  if (!operation) return problem_with(problem, detail, "", 0);
-  return problem_with(problem, fmt::format("operations[{}]: {}", *operation, detail), "operation",
-                      *operation);
+  return api::problem({.problem = problem, .detail = std::string(detail), .operation = operation});
 }
 
 http::Response problem_with(Problem problem, std::string_view detail, std::string_view member,
                             std::uint64_t value) {
-  return problem_response(problem, detail, [&](JsonWriter& json) {
-    if (!member.empty()) json.count(member, value);
-  });
+  return problem_with_members(problem, detail,
+                              [&](JsonWriter& json) { json.count(member, value); });
 }
 
 http::Response problem_with_members(Problem problem, std::string_view detail,
                                     const std::function<void(JsonWriter&)>& write_more) {
-  return problem_response(problem, detail, write_more);
+  return api::problem({.problem = problem, .detail = std::string(detail)}, write_more);
 }
 
 http::Response problem_with_conflicts(std::string_view detail,
                                       const std::vector<std::string>& conflicts) {
-  return problem_response(P::undo_conflict, detail, [&conflicts](JsonWriter& json) {
+  return problem_with_members(P::undo_conflict, detail, [&conflicts](JsonWriter& json) {
     json.key("conflicts");
     json.begin_array();
     for (const std::string& conflict : conflicts) json.text(conflict);
@@ -217,59 +220,14 @@ http::Response problem_with_conflicts(std::string_view detail,
 http::Response problem_precondition_failed(std::string_view detail, ipam::Revision current) {
   const std::string tag = entity_tag(current);
   return with_entity_tag(
-      problem_response(P::precondition_failed, detail,
-                       [&](JsonWriter& json) { json.text("current_etag", tag); }),
+      problem_with_members(P::precondition_failed, detail,
+                           [&](JsonWriter& json) { json.text("current_etag", tag); }),
       current);
 }
 
 Problem problem_of(ipam::ErrorCode code) {
-  switch (code) {
-    case ipam::ErrorCode::network_not_found: return P::network_not_found;
-    case ipam::ErrorCode::allocation_not_found: return P::allocation_not_found;
-    case ipam::ErrorCode::idempotency_key_reused: return P::idempotency_key_reused;
-    case ipam::ErrorCode::network_exists: return P::network_exists;
-    case ipam::ErrorCode::network_full: return P::network_full;
-    case ipam::ErrorCode::network_has_allocations: return P::network_has_allocations;
-    case ipam::ErrorCode::child_holds_allocations: return P::child_holds_allocations;
-    case ipam::ErrorCode::already_released: return P::already_released;
-    case ipam::ErrorCode::address_in_use: return P::address_in_use;
-    case ipam::ErrorCode::address_not_usable: return P::address_not_usable;
-    case ipam::ErrorCode::hostname_in_use: return P::hostname_in_use;
-    case ipam::ErrorCode::stale_fence: return P::stale_fence;
-    case ipam::ErrorCode::refused_by_api:
-    case ipam::ErrorCode::invalid_argument: return P::invalid_argument;
-    case ipam::ErrorCode::address_in_quarantine: return P::address_in_quarantine;
-    case ipam::ErrorCode::vrf_not_found: return P::vrf_not_found;
-    case ipam::ErrorCode::vrf_exists: return P::vrf_exists;
-    case ipam::ErrorCode::vrf_has_networks: return P::vrf_has_networks;
-    case ipam::ErrorCode::vrf_is_default: return P::vrf_is_default;
-    case ipam::ErrorCode::precondition_failed: return P::precondition_failed;
-    case ipam::ErrorCode::network_not_active: return P::network_not_active;
-    case ipam::ErrorCode::reservation_not_found: return P::reservation_not_found;
-    case ipam::ErrorCode::reservation_overlaps: return P::reservation_overlaps;
-    case ipam::ErrorCode::address_reserved: return P::address_reserved;
-    case ipam::ErrorCode::too_many_reservations: return P::too_many_reservations;
-    case ipam::ErrorCode::allocation_in_the_way: return P::allocation_in_the_way;
-    case ipam::ErrorCode::network_in_the_way: return P::network_in_the_way;
-    case ipam::ErrorCode::networks_not_mergeable: return P::networks_not_mergeable;
-    case ipam::ErrorCode::too_much_to_move: return P::too_much_to_move;
-    case ipam::ErrorCode::token_not_found: return P::token_not_found;
-    case ipam::ErrorCode::token_exists: return P::token_exists;
-    case ipam::ErrorCode::too_many_tokens: return P::too_many_tokens;
-    case ipam::ErrorCode::too_many_vrfs: return P::too_many_vrfs;
-    case ipam::ErrorCode::vlan_not_found: return P::vlan_not_found;
-    case ipam::ErrorCode::vlan_exists: return P::vlan_exists;
-    case ipam::ErrorCode::vlan_in_use: return P::vlan_in_use;
-    case ipam::ErrorCode::no_free_vid: return P::no_free_vid;
-    case ipam::ErrorCode::label_not_found: return P::label_not_found;
-    case ipam::ErrorCode::label_exists: return P::label_exists;
-    case ipam::ErrorCode::label_in_use: return P::label_in_use;
-    case ipam::ErrorCode::undo_conflict: return P::undo_conflict;
-    case ipam::ErrorCode::too_many_observations: return P::too_many_observations;
-    case ipam::ErrorCode::unauthenticated: return P::unauthenticated;
-    case ipam::ErrorCode::forbidden: return P::forbidden;
-  }
-  UNREACHABLE();
+  const ProblemRow* const row = row_of_code(code);
+  return row != nullptr ? row->problem : P::invalid_argument;
 }
 
 http::Response problem(const ipam::Error& error) {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "api/core/action.hpp"
+#include "api/core/refusal.hpp"
 #include "http/message.hpp"
 #include "ipam/model/errors.hpp"
 
@@ -115,6 +116,7 @@ struct ProblemRow {
   int status;
   std::string_view reason;  // SCREAMING_SNAKE_CASE; the type is /problems/ and it in kebab-case
   std::string_view title;
+  std::optional<ipam::ErrorCode> code = {};  // The error of the state machine that it reports.
 };
 
 // In the order of the enum.
@@ -130,7 +132,6 @@ http::Response problem(Problem problem, std::string_view detail,
 http::Response problem_with(Problem problem, std::string_view detail, std::string_view member,
                             std::uint64_t value);
 // The same with the members that `write_more` adds.
-class JsonWriter;
 http::Response problem_with_members(Problem problem, std::string_view detail,
                                     const std::function<void(JsonWriter&)>& write_more);
 // 409 UNDO_CONFLICT with the member `conflicts`.

@@ -14,6 +14,10 @@ http::Response invalid_parameter(std::string_view detail) {
   return problem(Problem::invalid_parameter, detail);
 }
 
+http::Response invalid_parameter(std::string_view name, std::string detail) {
+  return problem({Problem::invalid_parameter, std::move(detail), std::string(name)});
+}
+
 std::optional<std::string_view> metadata_key_of(std::string_view name) {
   constexpr std::string_view prefix = "metadata.";
   if (!name.starts_with(prefix) || name == prefix) return std::nullopt;
@@ -46,7 +50,7 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
     if (is_among(name, filters)) continue;
     for (std::size_t j = 0; j < i; ++j)
       if (query.pairs_[j].first == name)
-        return base::fail(invalid_parameter(fmt::format("{} is given twice", name)));
+        return base::fail(invalid_parameter(name, fmt::format("{} is given twice", name)));
   }
   return query;
 }
@@ -74,8 +78,8 @@ base::Result<bool, http::Response> Query::boolean(std::string_view name) const {
   if (!value) return false;
   if (http::equal_ignoring_case(*value, "true") || *value == "1") return true;
   if (http::equal_ignoring_case(*value, "false") || *value == "0") return false;
-  return base::fail(
-      invalid_parameter(fmt::format("{} must be true or false, not {}", name, quoted(*value))));
+  return base::fail(invalid_parameter(
+      name, fmt::format("{} must be true or false, not {}", name, quoted(*value))));
 }
 
 std::optional<ipam::TimeMs> parse_query_time(std::string_view text) {
@@ -94,6 +98,7 @@ base::Result<std::uint64_t, http::Response> Query::whole_number(std::string_view
   const auto number = parse_whole_number(*value);
   if (number && *number >= 1 && *number <= max) return *number;
   return base::fail(invalid_parameter(
+      name,
       fmt::format("{} must be a whole number from 1 to {}, not {}", name, max, quoted(*value))));
 }
 
@@ -103,6 +108,7 @@ base::Result<std::optional<ipam::TimeMs>, http::Response> Query::moment(
   if (!value) return std::optional<ipam::TimeMs>();
   if (const auto time = parse_query_time(*value)) return time;
   return base::fail(invalid_parameter(
+      name,
       fmt::format("{} must be a time such as 2024-01-15T10:30:00Z, not {}", name, quoted(*value))));
 }
 
@@ -111,6 +117,7 @@ base::Result<Consistency, http::Response> Query::consistency() const {
   if (!value || *value == "linearizable") return Consistency::linearizable;
   if (*value == "stale") return Consistency::stale;
   return base::fail(invalid_parameter(
+      "consistency",
       fmt::format("consistency must be linearizable or stale, not {}", quoted(*value))));
 }
 

@@ -19,6 +19,8 @@ namespace api {
 std::optional<ipam::TimeMs> parse_query_time(std::string_view text);
 
 http::Response invalid_parameter(std::string_view detail);  // 400
+// Refuses the value of one parameter, which the problem document then names.
+http::Response invalid_parameter(std::string_view name, std::string detail);
 
 // In a list of known parameters, this stands for every name such as "metadata.site".
 inline constexpr std::string_view metadata_filter = "metadata.KEY";

@@ -32,6 +32,7 @@ http::Response unpack_refusal(std::string_view text) {
   response.status = static_cast<int>(parse_whole_number(take_line()).value_or(500));
   response.content_type = take_line();
   response.body = text;
+  restore_refusal(response);
   return response;
 }
 

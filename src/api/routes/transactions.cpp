@@ -200,13 +200,9 @@ class OperationReader {
 
   // The handler's own problem, with the number of the operation.
   decltype(base::fail(http::Response())) refused(const http::Response& response) const {
-    const json::value problem = json::parse(response.body);
-    const json::string& reason = problem.at("reason").as_string();
-    const json::string& detail = problem.at("detail").as_string();
-    for (const ProblemRow& row : problem_table())
-      if (row.reason == std::string_view(reason.data(), reason.size()))
-        return fail(row.problem, {detail.data(), detail.size()});
-    UNREACHABLE();
+    const Refusal* const refusal = refusal_of(response);
+    ASSERT(refusal != nullptr && !refusal->operation);
+    return base::fail(api::problem({refusal->problem, refusal->detail, refusal->field, index_}));
   }
 
   std::optional<std::uint32_t> index_;

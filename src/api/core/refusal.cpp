@@ -1,0 +1,78 @@
+#include "api/core/refusal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <any>
+#include <boost/json/parse.hpp>
+#include <utility>
+
+#include "api/core/json_writer.hpp"
+#include "api/core/problems.hpp"
+#include "base/assert.hpp"
+
+namespace api {
+
+namespace {
+
+constexpr std::string_view problem_content_type = "application/problem+json";
+
+void add_problem_headers(const ProblemRow& row, std::vector<http::Header>& headers) {
+  // Rates are whole requests per second, so the next request is allowed within one second.
+  if (row.status == 503 || row.problem == Problem::too_many_requests)
+    headers.push_back({"Retry-After", "1"});
+  if (row.status == 401) headers.push_back({"WWW-Authenticate", "Bearer"});
+  if (row.problem == Problem::too_many_attempts)
+    headers.push_back({"Retry-After", fmt::format_int(attempts_window_seconds).str()});
+}
+
+}  // namespace
+
+http::Response problem(Refusal refusal, const std::function<void(JsonWriter&)>& write_more) {
+  const ProblemRow& row = row_of(refusal.problem);
+  ASSERT(row.status >= 400);
+  if (refusal.operation)
+    refusal.detail = fmt::format("operations[{}]: {}", *refusal.operation, refusal.detail);
+  http::Response response;
+  response.status = row.status;
+  response.content_type = problem_content_type;
+  add_problem_headers(row, response.headers);
+  JsonWriter json(response.body);
+  json.begin_object();
+  json.text("type", type_of(row));
+  json.text("title", row.title);
+  json.count("status", static_cast<unsigned>(row.status));
+  json.text("detail", refusal.detail);
+  json.text("error", refusal.detail);
+  json.count("code", static_cast<unsigned>(row.status));
+  json.text("reason", row.reason);
+  if (!refusal.field.empty()) json.text("field", refusal.field);
+  if (refusal.operation) json.count("operation", *refusal.operation);
+  if (write_more) write_more(json);
+  json.end_object();
+  response.cause = std::move(refusal);
+  return response;
+}
+
+const Refusal* refusal_of(const http::Response& response) {
+  return std::any_cast<Refusal>(&response.cause);
+}
+
+void restore_refusal(http::Response& stored) {
+  if (stored.content_type != problem_content_type) return;
+  boost::system::error_code error;
+  const boost::json::value document = boost::json::parse(stored.body, error);
+  const auto text = [&document](const char* name) {
+    const boost::json::value* value =
+        document.is_object() ? document.get_object().if_contains(name) : nullptr;
+    return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+  };
+  // A later release may have stored a reason that this one does not know.
+  const auto rows = problem_table();
+  const auto row = std::ranges::find(rows, text("reason"), &ProblemRow::reason);
+  stored.cause = Refusal{.problem = row == rows.end() ? Problem::bad_request : row->problem,
+                         .detail = text("detail"),
+                         .field = text("field")};
+}
+
+}  // namespace api
