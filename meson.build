@@ -69,7 +69,7 @@ fmt_version = cpp.has_header('fmt/format.h') ? cpp.compute_int('FMT_VERSION',
   prefix: '#include <fmt/core.h>') : 0
 fmt_arguments = []
 if fmt_version >= 90000 and fmt_version < 100000
-  fmt = declare_dependency(link_with: static_library('fmt', 'src/base/fmt_library.cpp'))
+  fmt = declare_dependency(link_with: static_library('fmt', 'src/precompiled/fmt_library.cpp'))
 elif fmt_version > 0
   fmt_arguments = ['-DFMT_HEADER_ONLY']
   fmt = declare_dependency(compile_args: fmt_arguments)

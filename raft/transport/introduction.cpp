@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "base/hmac.hpp"
+#include "base/sha256.hpp"
 #include "raft/transport/frame.hpp"
 
 namespace raft {

@@ -23,7 +23,7 @@ FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-sub
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
          '-idirafter', '/usr/include']  # for the C libraries that read files
 # It is compiled only with fmt 9.
-LEFT_OUT = ('src/base/fmt_library.cpp',)
+LEFT_OUT = ('src/precompiled/fmt_library.cpp',)
 # fmt 12 has fmt::join only in <fmt/ranges.h>, so a current fmt must reject this.
 CANARY = '#include <fmt/format.h>\nint list[] = {1};\nauto joined = fmt::join(list, ",");\n'
 

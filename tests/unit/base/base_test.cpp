@@ -6,7 +6,6 @@
 
 #include "base/bytes.hpp"
 #include "base/crc32c.hpp"
-#include "base/hmac.hpp"
 #include "base/random.hpp"
 #include "base/result.hpp"
 #include "base/sha256.hpp"
