@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
 
 namespace cni {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
 #include "transfer/sighting_reader.hpp"

@@ -84,7 +84,8 @@ IMPURE = [
                             r'poll\.h|sys/epoll\.h)>|\basio::|' + CALL +
                             r'(?:socket|connect|accept|getaddrinfo)\s*\(\s*AF_')),
     ('a file', re.compile(r'\bfstream\b|\b[io]fstream\b|\bstd::filesystem\b|'
-                          r'#\s*include\s*<(?:filesystem|cstdio|stdio\.h|fcntl\.h|unistd\.h)>|' + CALL +
+                          r'#\s*include\s*<(?:filesystem|cstdio|stdio\.h|fcntl\.h|unistd\.h)>|'
+                          r'#\s*include\s*[<"](?:src/)?base/file\.hpp|' + CALL +
                           r'fopen\s*\(|(?<!\w)::(?:open|openat|creat)\s*\(')),
     ('randomness', re.compile(CALL + r's?rand\s*\(|\brandom_device\b|\bmt19937|\bgetrandom\b')),
 ]
@@ -284,6 +285,9 @@ CANARIES = [
     ('src/ipam/a.cpp', 'std::thread t;', 1),
     ('src/ipam/a.cpp', 'std::ifstream in(path);', 1),
     ('src/ipam/a.cpp', 'int f = ::open(path, 0);', 1),
+    ('src/ipam/a.cpp', '#include "base/file.hpp"', 1),
+    ('src/ipam/a.cpp', '#include "base/text.hpp"', 0),
+    ('src/net/a.cpp', '#include "base/file.hpp"', 0),
     ('src/ipam/a.cpp', 'void begin() { open(1); }', 0),
     ('src/ipam/a.cpp', 'int r = std::rand();', 1),
     ('src/ipam/a.cpp', 'std::random_device device;', 1),

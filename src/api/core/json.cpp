@@ -14,7 +14,7 @@
 
 #include "api/core/handlers.hpp"
 #include "base/ascii.hpp"
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
 
 namespace api {

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/assert.hpp"
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 
 namespace api {
 

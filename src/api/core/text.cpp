@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/model.hpp"
 

@@ -6,9 +6,6 @@
 
 namespace api {
 
-// Returns the text in lower case in every script, and without invisible characters.
-std::string fold_case(std::string_view text);
-
 // Returns the address or CIDR in its standard form if the text is one in a form that people copy:
 // in quotes or a URL, or with a port, an IPv6 zone, a netmask or an interface's prefix length.
 // Returns other text without the spaces at its ends.

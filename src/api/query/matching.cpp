@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "api/filter/search_text.hpp"
 #include "base/ascii.hpp"
+#include "base/unicode.hpp"
 
 namespace api {
 
@@ -67,7 +67,7 @@ bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::str
 }
 
 TextMatch::TextMatch(std::string_view wanted)
-    : wanted_(fold_case(wanted)), mac_(mac_of(wanted_)) {}
+    : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)) {}
 
 bool TextMatch::in(std::string_view text) const {
   if (!mac_.empty()) return has_mac(text, mac_);
@@ -75,7 +75,7 @@ bool TextMatch::in(std::string_view text) const {
                                  [](char a, char b) { return base::lower_case(a) == b; });
   if (found != text.end() || wanted_.empty()) return true;
   return std::ranges::any_of(text, [](char c) { return (c & 0x80) != 0; }) &&
-         fold_case(text).find(wanted_) != std::string::npos;
+         base::fold_case(text).find(wanted_) != std::string::npos;
 }
 
 bool TextMatch::in(const ipam::Network& network) const {

@@ -5,7 +5,7 @@
 #include <iostream>
 #include <sstream>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "cli/commands.hpp"
 
 namespace cli {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "api/filter/search_text.hpp"
 #include "base/ascii.hpp"
+#include "base/unicode.hpp"
 #include "ipam/index/catalog.hpp"
 #include "netbox/core/filter.hpp"
 #include "netbox/core/range_fields.hpp"
@@ -146,7 +146,7 @@ api::Complaint Condition::read_value(Listed listed, const std::string& value) {
     admits_null_ = true;
   } else if (compares_texts(field_) || field_ == Field::label) {
     const bool is_dns_name = field_ == Field::dns_name;
-    texts_.push_back(lookup_ != Lookup::exact || is_dns_name ? api::fold_case(value) : value);
+    texts_.push_back(lookup_ != Lookup::exact || is_dns_name ? base::fold_case(value) : value);
     // Python clients send True for a boolean custom field, which is stored as true.
     if (field_ == Field::custom && (lower == "true" || lower == "false")) texts_.push_back(lower);
   } else {
@@ -223,7 +223,7 @@ bool Condition::matches_text(std::string_view text) const {
   const bool is_dns_name = field_ == Field::dns_name;
   if (lookup_ == Lookup::exact && !is_dns_name)
     return std::find(texts_.begin(), texts_.end(), text) != texts_.end();
-  const std::string folded = api::fold_case(text);
+  const std::string folded = base::fold_case(text);
   return std::ranges::any_of(texts_, [&](const std::string& wanted) {
     switch (lookup_) {
       case Lookup::contains: return folded.find(wanted) != std::string::npos;

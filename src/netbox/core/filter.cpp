@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "api/filter/search_text.hpp"
 #include "api/query/matching.hpp"
+#include "base/unicode.hpp"
 #include "netbox/core/page.hpp"
 #include "netbox/core/range_fields.hpp"
 
@@ -30,7 +30,7 @@ api::Complaint add_filter(Filter& filter, Listed listed, const std::string& name
     return fmt::format("{} must have a value. Give one, or omit the parameter", api::quoted(name));
   if (name == "q") {
     for (const std::string& value : values) {
-      std::string text = api::fold_case(value);
+      std::string text = base::fold_case(value);
       if (const std::size_t first = text.find_first_not_of(' '); first != std::string::npos)
         text = text.substr(first, text.find_last_not_of(' ') + 1 - first);
       if (const auto address = parse_interface(text)) filter.searched.push_back(*address);
@@ -104,7 +104,7 @@ bool Filter::meets_conditions(const Compared& object) const {
 
 bool Filter::finds_in(std::string_view text) const {
   if (text.empty()) return false;
-  const std::string folded = api::fold_case(text);
+  const std::string folded = base::fold_case(text);
   return api::any(searches,
                   [&](const std::string& one) { return folded.find(one) != std::string::npos; });
 }

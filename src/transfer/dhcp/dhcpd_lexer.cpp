@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/ascii.hpp"
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/text/limits.hpp"
 

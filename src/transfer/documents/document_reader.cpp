@@ -8,6 +8,7 @@
 #include <new>
 #include <utility>
 
+#include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/text/invisible.hpp"
 
@@ -117,7 +118,7 @@ void JsonReader::skip_between(Findings& findings) {
     } else if (c != ' ' && c != '\t' && c != '\n' && c != ',') {
       // Files that were concatenated have a byte order mark between their rows.
       std::string_view rest = std::string_view(text_).substr(begin_);
-      if (is_invisible(take_code_point(rest))) {
+      if (base::is_invisible(base::take_code_point(rest))) {
         begin_ = text_.size() - rest.size() - 1;
         continue;
       }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "transfer/text/code_pages.hpp"
 #include "transfer/text/invisible.hpp"
 
@@ -134,7 +134,7 @@ void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings&
     const auto unit = static_cast<char16_t>(high << 8 | low);
     const bool is_low_half = unit >= 0xdc00 && unit < 0xe000;
     if (high_surrogate_ != 0 && is_low_half) {
-      append_utf8(decoded, 0x10000 + ((high_surrogate_ - 0xd800u) << 10) + (unit - 0xdc00u));
+      base::append_utf8(decoded, 0x10000 + ((high_surrogate_ - 0xd800u) << 10) + (unit - 0xdc00u));
       high_surrogate_ = 0;
       continue;
     }
@@ -145,7 +145,7 @@ void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings&
     if (unit >= 0xd800 && unit < 0xdc00)
       high_surrogate_ = unit;
     else
-      append_utf8(decoded, unit);
+      base::append_utf8(decoded, unit);
   }
   take(decoded, text, findings);
 }

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "base/unicode.hpp"
+
 namespace transfer {
 
 namespace {
@@ -103,30 +105,11 @@ std::u16string decoded(const CodePage& page, std::string_view bytes) {
 
 std::string in_utf8(const CodePage& page, std::string_view bytes) {
   std::string text;
-  for (const char16_t c : decoded(page, bytes)) append_utf8(text, c);
+  for (const char16_t c : decoded(page, bytes)) base::append_utf8(text, c);
   return text;
 }
 
 }  // namespace
-
-void append_utf8(std::string& text, char32_t c) {
-  const auto tail = [&text](char32_t bits) { text += static_cast<char>(0x80 | (bits & 0x3f)); };
-  if (c < 0x80) {
-    text += static_cast<char>(c);
-  } else if (c < 0x800) {
-    text += static_cast<char>(0xc0 | c >> 6);
-    tail(c);
-  } else if (c < 0x10000) {
-    text += static_cast<char>(0xe0 | c >> 12);
-    tail(c >> 6);
-    tail(c);
-  } else {
-    text += static_cast<char>(0xf0 | c >> 18);
-    tail(c >> 12);
-    tail(c >> 6);
-    tail(c);
-  }
-}
 
 std::string decode_windows_1252(std::string_view bytes) { return in_utf8(pages.front(), bytes); }
 

@@ -23,6 +23,4 @@ bool has_only_accents(std::string_view bytes);
 
 std::string decode_windows_1252(std::string_view bytes);  // as UTF-8
 
-void append_utf8(std::string& text, char32_t c);
-
 }  // namespace transfer

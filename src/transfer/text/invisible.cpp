@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 
 namespace transfer {
 namespace {
@@ -17,8 +17,8 @@ bool is_space_beyond_ascii(char32_t c) {
 // Moves one character from `text` to `result`, and returns whether it is unchanged.
 bool move_visible(std::string_view& text, std::string& result) {
   const std::string_view before = text;
-  const char32_t c = take_code_point(text);
-  if (is_invisible(c)) return false;
+  const char32_t c = base::take_code_point(text);
+  if (base::is_invisible(c)) return false;
   if (is_space_beyond_ascii(c)) {
     result += ' ';
     return false;
@@ -28,25 +28,6 @@ bool move_visible(std::string_view& text, std::string& result) {
 }
 
 }  // namespace
-
-char32_t take_code_point(std::string_view& text) {
-  const std::size_t bytes = base::utf8_sequence_bytes(text);
-  char32_t c = static_cast<unsigned char>(text.front());
-  if (bytes > 1) c &= 0xffu >> (bytes + 1);
-  for (std::size_t i = 1; i < bytes; ++i) c = c << 6 | (static_cast<unsigned char>(text[i]) & 0x3f);
-  text.remove_prefix(std::max<std::size_t>(bytes, 1));
-  return bytes == 0 ? U'\ufffd' : c;
-}
-
-bool is_invisible(char32_t c) {
-  // Unicode's default ignorable code points that occur in practice.
-  constexpr auto ranges = std::to_array<std::pair<char32_t, char32_t>>({
-      {0xad, 0xad}, {0x34f, 0x34f}, {0x61c, 0x61c}, {0x180e, 0x180e}, {0x200b, 0x200f},
-      {0x202a, 0x202e}, {0x2060, 0x206f}, {0x3164, 0x3164}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}});
-  return c >= ranges.front().first && std::ranges::any_of(ranges, [c](const auto& range) {
-           return c >= range.first && c <= range.second;
-         });
-}
 
 std::string without_invisible(std::string_view text) {
   std::string result;

@@ -7,12 +7,6 @@
 
 namespace transfer {
 
-// Removes the first character of a UTF-8 string and returns it. An invalid byte is U+FFFD.
-// REQUIRES: the string is not empty.
-char32_t take_code_point(std::string_view& text);
-
-bool is_invisible(char32_t c);
-
 // For addresses, numbers, hostnames and keywords: removes all invisible characters, replaces other
 // spaces with the ASCII one, and removes spaces and line breaks at both ends.
 std::string without_invisible(std::string_view text);

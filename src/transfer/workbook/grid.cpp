@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/utf8.hpp"
+#include "base/unicode.hpp"
 #include "transfer/rows/workbook_options.hpp"
 #include "transfer/text/limits.hpp"
 #include "transfer/workbook/zip_reader.hpp"
