@@ -15,6 +15,7 @@
 #include "api/history/fullest.hpp"
 #include "api/query/first_outcome.hpp"
 #include "api/query/networks_by_cidr.hpp"
+#include "base/ascii.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {
@@ -386,7 +387,7 @@ std::optional<http::Response> refuse_compressed(const http::Request& request) {
   bool is_compressed = request.body.starts_with("\x1f\x8b");  // RFC 1952 §2.3.1
   if (const std::string* const coding = request.header("Content-Encoding"))
     for (const std::string_view known : {"gzip", "x-gzip", "deflate", "br", "zstd", "compress"})
-      is_compressed = is_compressed || http::equal_ignoring_case(*coding, known);
+      is_compressed = is_compressed || base::equal_ignoring_case(*coding, known);
   if (!is_compressed) return std::nullopt;
   http::Response response = problem(Problem::unsupported_media_type,
                                     "the body is compressed (gzip or the like): send it "

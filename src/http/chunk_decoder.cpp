@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace http {
 namespace {
 
@@ -65,7 +67,7 @@ ChunkDecoder::Step ChunkDecoder::take_size(InputBuffer& in, std::size_t decoded_
   std::uint64_t size = 0;
   const std::size_t digits = parse_hex(line.text, size);
   if (digits == 0) return fail(400, "a chunk's size is not a hexadecimal number");
-  const std::string_view extension = trim_whitespace(line.text.substr(digits));
+  const std::string_view extension = base::trim(line.text.substr(digits));
   if (digits < line.text.size() && (extension.empty() || extension.front() != ';'))
     return fail(400, "a chunk's size is not a hexadecimal number");
   if (!is_field_text(extension))

@@ -5,6 +5,8 @@
 #include <cstring>
 #include <limits>
 
+#include "base/text.hpp"
+
 namespace http {
 namespace {
 
@@ -23,9 +25,7 @@ constexpr std::array<bool, 256> token_table = make_token_table();
 template <class Visit>
 void for_each_element(std::string_view list, Visit visit) {
   while (!list.empty()) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    const std::string_view element = trim_whitespace(list.substr(0, comma));
-    list.remove_prefix(std::min(comma + 1, list.size()));
+    const std::string_view element = base::trim(base::take_until(list, ','));
     if (!element.empty()) visit(element);
   }
 }
@@ -55,13 +55,6 @@ bool is_field_text(std::string_view text) {
   });
 }
 
-std::string_view trim_whitespace(std::string_view text) {
-  const auto blank = [](char c) { return c == ' ' || c == '\t'; };
-  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 const char* parse_field_line(std::string_view line, FieldLine& field) {
   if (!line.empty() && (line.front() == ' ' || line.front() == '\t'))
     return "a header field is folded over two lines; send each header on one line";
@@ -70,7 +63,7 @@ const char* parse_field_line(std::string_view line, FieldLine& field) {
   field.name = line.substr(0, colon);
   // Also catches whitespace before the colon, which RFC 9112 §5.1 wants refused.
   if (!is_token(field.name)) return "a header field's name is empty or has an invalid character";
-  field.value = trim_whitespace(line.substr(colon + 1));
+  field.value = base::trim(line.substr(colon + 1));
   if (!is_field_text(field.value)) return "a header field's value has a control character";
   return nullptr;
 }
@@ -78,14 +71,14 @@ const char* parse_field_line(std::string_view line, FieldLine& field) {
 bool Framing::note(const FieldLine& field) {
   switch (field.name.size()) {
     case 10:
-      if (equal_ignoring_case(field.name, "connection")) note_connection(field.value);
+      if (base::equal_ignoring_case(field.name, "connection")) note_connection(field.value);
       break;
     case 14:
-      if (equal_ignoring_case(field.name, "content-length"))
+      if (base::equal_ignoring_case(field.name, "content-length"))
         return note_content_length(field.value);
       break;
     case 17:
-      if (equal_ignoring_case(field.name, "transfer-encoding"))
+      if (base::equal_ignoring_case(field.name, "transfer-encoding"))
         note_transfer_encoding(field.value);
       break;
     default: break;
@@ -113,14 +106,14 @@ void Framing::note_transfer_encoding(std::string_view value) {
   has_transfer_encoding_ = true;
   for_each_element(value, [this](std::string_view coding) {
     ++codings_;
-    if (!equal_ignoring_case(coding, "chunked")) only_chunked_ = false;
+    if (!base::equal_ignoring_case(coding, "chunked")) only_chunked_ = false;
   });
 }
 
 void Framing::note_connection(std::string_view value) {
   for_each_element(value, [this](std::string_view option) {
-    if (equal_ignoring_case(option, "close")) close_ = true;
-    if (equal_ignoring_case(option, "keep-alive")) keep_alive_ = true;
+    if (base::equal_ignoring_case(option, "close")) close_ = true;
+    if (base::equal_ignoring_case(option, "keep-alive")) keep_alive_ = true;
   });
 }
 

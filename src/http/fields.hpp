@@ -21,7 +21,6 @@ bool is_token_character(char c);
 bool is_token(std::string_view text);
 // HTAB, SP, VCHAR and obs-text: no CR, LF, NUL or other control character.
 bool is_field_text(std::string_view text);
-std::string_view trim_whitespace(std::string_view text);  // SP and HTAB at both ends
 
 struct FieldLine {
   std::string_view name;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.hpp"
+
 namespace http {
 namespace {
 
@@ -65,17 +67,15 @@ constexpr std::array<Reason, 39> reasons{{{100, "Continue"},
                                           {505, "HTTP Version Not Supported"},
                                           {507, "Insufficient Storage"}}};
 
-constexpr char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
 int hex_value(char c) {
   if (c >= '0' && c <= '9') return c - '0';
-  const char l = lower(c);
+  const char l = base::lower_case(c);
   return l >= 'a' && l <= 'f' ? l - 'a' + 10 : -1;
 }
 
 const std::string* find_header(const std::vector<Header>& headers, std::string_view name) {
   for (const Header& header : headers)
-    if (header.name.size() == name.size() && equal_ignoring_case(header.name, name))
+    if (header.name.size() == name.size() && base::equal_ignoring_case(header.name, name))
       return &header.value;
   return nullptr;
 }
@@ -94,14 +94,6 @@ const std::string* Request::header(std::string_view name) const {
 
 const std::string* Response::header(std::string_view name) const {
   return find_header(headers, name);
-}
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  if (a == b) return true;  // as most are written
-  for (std::size_t i = 0; i < a.size(); ++i)
-    if (lower(a[i]) != lower(b[i])) return false;
-  return true;
 }
 
 std::string_view to_string(Method method) {
@@ -144,9 +136,7 @@ std::optional<std::vector<std::pair<std::string, std::string>>> parse_query(
     std::string_view query) {
   std::vector<std::pair<std::string, std::string>> pairs;
   while (!query.empty()) {
-    const std::size_t end = std::min(query.find('&'), query.size());
-    const std::string_view pair = query.substr(0, end);
-    query.remove_prefix(std::min(end + 1, query.size()));
+    const std::string_view pair = base::take_until(query, '&');
     if (pair.empty()) continue;
     if (pairs.size() == query_pairs_max) return std::nullopt;
     const std::size_t equals = std::min(pair.find('='), pair.size());

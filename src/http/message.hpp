@@ -19,7 +19,7 @@ namespace http {
 enum class Method : std::uint8_t { get, head, post, put, patch, delete_, options, other };
 
 struct Header {
-  std::string name;  // as received; compare with equal_ignoring_case()
+  std::string name;  // as received; compare with base::equal_ignoring_case()
   std::string value;
 };
 
@@ -81,7 +81,6 @@ struct Response {
   const std::string* header(std::string_view name) const;
 };
 
-bool equal_ignoring_case(std::string_view a, std::string_view b);
 std::string_view to_string(Method method);
 // Method::other for every token that is not one of ours.
 Method parse_method(std::string_view token);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/text.hpp"
 #include "http/target.hpp"
 
 namespace http {
@@ -114,9 +115,8 @@ const char* RequestParser::parse_request_line(std::string_view line) {
   const std::string_view version = line.substr(last_space + 1);
   if (!is_token(method)) return "the HTTP method contains an invalid character";
   request_.method = parse_method(method);
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (version.size() != 8 || version.substr(0, 5) != "HTTP/" || !is_digit(version[5]) ||
-      version[6] != '.' || !is_digit(version[7]))
+  if (version.size() != 8 || version.substr(0, 5) != "HTTP/" || !base::is_digit(version[5]) ||
+      version[6] != '.' || !base::is_digit(version[7]))
     return "the HTTP version is malformed";
   if (version[5] != '1' || version[7] > '1') {
     error_.status = 505;
@@ -147,14 +147,14 @@ RequestParser::Step RequestParser::take_field() {
 }
 
 bool RequestParser::note_field(const FieldLine& field) {
-  if (field.name.size() == 4 && equal_ignoring_case(field.name, "host")) {
+  if (field.name.size() == 4 && base::equal_ignoring_case(field.name, "host")) {
     ++hosts_;
     if (!is_host(field.value)) {
       fail(400, "the Host header is malformed");
       return false;
     }
-  } else if (field.name.size() == 6 && equal_ignoring_case(field.name, "expect")) {
-    if (!equal_ignoring_case(field.value, "100-continue")) {
+  } else if (field.name.size() == 6 && base::equal_ignoring_case(field.name, "expect")) {
+    if (!base::equal_ignoring_case(field.value, "100-continue")) {
       fail(417, "the only supported value of the Expect header is 100-continue");
       return false;
     }

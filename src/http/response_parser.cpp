@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/text.hpp"
+
 namespace http {
 namespace {
 
@@ -10,8 +12,6 @@ constexpr unsigned interim_responses_max = 16;  // a server could send them for 
 constexpr std::size_t reserved_bytes_max = 65536;
 
 constexpr std::string_view too_large_text = "the response is too large";
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 }  // namespace
 
@@ -78,9 +78,9 @@ ResponseParser::Step ResponseParser::take_status_line() {
   }
   // HTTP/1.x SP 3DIGIT [SP reason]; some servers leave out the space before an empty reason.
   const std::string_view text = line.text;
-  if (text.size() < 12 || text.substr(0, 7) != "HTTP/1." || !is_digit(text[7]) || text[8] != ' ' ||
-      text[9] < '1' || text[9] > '9' || !is_digit(text[10]) || !is_digit(text[11]) ||
-      (text.size() > 12 && text[12] != ' ') || !is_field_text(text))
+  if (text.size() < 12 || text.substr(0, 7) != "HTTP/1." || !base::is_digit(text[7]) ||
+      text[8] != ' ' || text[9] < '1' || text[9] > '9' || !base::is_digit(text[10]) ||
+      !base::is_digit(text[11]) || (text.size() > 12 && text[12] != ' ') || !is_field_text(text))
     return fail("the status line is malformed");
   minor_version_ = text[7] == '0' ? 0 : 1;
   response_.status = (text[9] - '0') * 100 + (text[10] - '0') * 10 + (text[11] - '0');
@@ -104,7 +104,8 @@ ResponseParser::Step ResponseParser::take_field() {
   FieldLine field;
   if (const char* reason = parse_field_line(line.text, field)) return fail(reason);
   if (!framing_.note(field)) return fail(framing_.error().detail);
-  if (equal_ignoring_case(field.name, "content-type")) response_.content_type.assign(field.value);
+  if (base::equal_ignoring_case(field.name, "content-type"))
+    response_.content_type.assign(field.value);
   response_.headers.push_back({std::string(field.name), std::string(field.value)});
   return Step::response;
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/assert.hpp"
+#include "base/text.hpp"
 #include "http/fields.hpp"
 
 namespace http {
@@ -38,10 +39,10 @@ std::size_t field_bytes(std::string_view name, std::string_view value) {
 
 bool is_writers_own(std::string_view name) {
   switch (name.size()) {
-    case 4: return equal_ignoring_case(name, "date");
-    case 10: return equal_ignoring_case(name, "connection");
-    case 14: return equal_ignoring_case(name, "content-length");
-    case 17: return equal_ignoring_case(name, "transfer-encoding");
+    case 4: return base::equal_ignoring_case(name, "date");
+    case 10: return base::equal_ignoring_case(name, "connection");
+    case 14: return base::equal_ignoring_case(name, "content-length");
+    case 17: return base::equal_ignoring_case(name, "transfer-encoding");
     default: return false;
   }
 }
@@ -90,11 +91,6 @@ void write_chunk(std::string& out, std::string_view bytes) {
   const auto [end, ec] =
       std::to_chars(digits.data(), digits.data() + digits.size(), bytes.size(), 16);
   out.append(digits.data(), end).append("\r\n").append(bytes).append("\r\n");
-}
-
-void write_response(std::string& out, const Response& response, const WriteOptions& options) {
-  write_head(out, response, options);
-  if (has_body(response.status, options.method)) out.append(response.body);
 }
 
 }  // namespace http

@@ -27,7 +27,5 @@ bool has_body(int status, Method method);
 void write_head(std::string& out, const Response& response, const WriteOptions& options);
 // One chunk (RFC 9112 §7.1). Empty `bytes` end the body.
 void write_chunk(std::string& out, std::string_view bytes);
-// REQUIRES: no stream.
-void write_response(std::string& out, const Response& response, const WriteOptions& options);
 
 }  // namespace http

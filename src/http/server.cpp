@@ -5,10 +5,10 @@
 #include <asio/ip/v6_only.hpp>
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
-#include <cctype>
 #include <utility>
 #include <vector>
 
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "net/as_tuple.hpp"
 #include "http/session.hpp"
@@ -27,7 +27,7 @@ constexpr int backlog = 1024;
 constexpr std::chrono::seconds refusal_log_interval{60};
 
 std::string lower_first(std::string text) {
-  if (!text.empty()) text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(text[0])));
+  if (!text.empty()) text[0] = base::lower_case(text[0]);
   return text;
 }
 

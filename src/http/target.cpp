@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace http {
 namespace {
 
 bool starts_with_ignoring_case(std::string_view text, std::string_view prefix) {
-  return equal_ignoring_case(text.substr(0, prefix.size()), prefix);
+  return base::equal_ignoring_case(text.substr(0, prefix.size()), prefix);
 }
 
 // What is visible but '#': more than RFC 3986 allows ("|" and "ü", which curl sends as typed), and
@@ -53,7 +54,7 @@ bool is_host(std::string_view text) {
   }
   if (!port.empty()) port.remove_prefix(1);
   return port.size() <= 5 &&
-         std::all_of(port.begin(), port.end(), [](char c) { return c >= '0' && c <= '9'; });
+         std::all_of(port.begin(), port.end(), base::is_digit);
 }
 
 const char* parse_target(std::string_view target, Request& request) {

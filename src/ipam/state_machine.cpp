@@ -238,13 +238,6 @@ void StateMachine::for_each_network(const std::function<void(const Network&)>& v
   for (const auto& [id, state] : implementation_->plan.networks()) visit(state.network);
 }
 
-void StateMachine::for_each_network_within(
-    VrfId vrf, const Prefix& prefix, const std::function<void(const Network&)>& visit) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  if (in == nullptr) return;
-  in->tree.for_each_within(prefix, [&](const NetworkState& state) { visit(state.network); });
-}
-
 std::size_t StateMachine::network_count_within(VrfId vrf, const Prefix& prefix) const {
   const VrfState* in = implementation_->plan.vrf(vrf);
   return in != nullptr ? in->tree.count_within(prefix) : 0;

@@ -60,10 +60,8 @@ class StateMachine {
   std::size_t allocation_count() const;  // active ones
   // By id, ascending; the callback must not change the state machine. O(n).
   void for_each_network(const std::function<void(const Network&)>& visit) const;
-  // Those of one VRF that lie in the prefix, itself included, by address; one step for each.
-  void for_each_network_within(VrfId vrf, const Prefix& prefix,
-                               const std::function<void(const Network&)>& visit) const;
-  std::size_t network_count_within(VrfId vrf, const Prefix& prefix) const;  // how many those are
+  // Counts the networks of one VRF that lie in the prefix, including the prefix itself.
+  std::size_t network_count_within(VrfId vrf, const Prefix& prefix) const;
   // Those of one VRF and of the family of `from` that are not less than it, ascending, until the
   // callback says false. Its base and length may be any.
   void visit_networks_from(VrfId vrf, const Prefix& from,
@@ -121,7 +119,7 @@ class StateMachine {
   // Of one network, by address, from this value on.
   void visit_allocations_in(NetworkId id, U128 from,
                             const std::function<bool(const Allocation&)>& visit) const;
-  // As for_each_network_within(), until the callback says false.
+  // Visits the networks that network_count_within() counts, by address, until `visit` is false.
   void visit_networks_within(VrfId vrf, const Prefix& prefix,
                              const std::function<bool(const Network&)>& visit) const;
   void visit_allocations(AllocationId from,

@@ -1,13 +1,14 @@
 #include "api/auth/cross_origin.hpp"
 
 #include "api/core/render.hpp"
+#include "base/ascii.hpp"
 
 namespace api {
 
 bool is_of_named_origin(Origins origins, const http::Request& request) {
   if (const std::string* const origin = request.header("Origin"))
     for (const std::string& named : origins)
-      if (http::equal_ignoring_case(named, *origin)) return true;
+      if (base::equal_ignoring_case(named, *origin)) return true;
   return false;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "api/core/text.hpp"
+#include "base/ascii.hpp"
 
 namespace api {
 
@@ -14,7 +15,7 @@ namespace {
 std::vector<std::string_view> values_of(const http::Request& request, std::string_view name) {
   std::vector<std::string_view> values;
   for (const http::Header& header : request.headers)
-    if (http::equal_ignoring_case(header.name, name) && !header.value.empty())
+    if (base::equal_ignoring_case(header.name, name) && !header.value.empty())
       values.emplace_back(header.value);
   return values;
 }

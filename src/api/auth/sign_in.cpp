@@ -5,6 +5,7 @@
 #include "api/auth/cross_origin.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
+#include "base/ascii.hpp"
 
 namespace api {
 
@@ -21,14 +22,14 @@ constexpr const char* local_actor = "cli";
 std::optional<base::Sha256> presented_hash(const http::Request& request) {
   const std::string* found = nullptr;
   for (const http::Header& header : request.headers) {
-    if (!http::equal_ignoring_case(header.name, "Authorization")) continue;
+    if (!base::equal_ignoring_case(header.name, "Authorization")) continue;
     if (found != nullptr) return std::nullopt;
     found = &header.value;
   }
   if (found == nullptr) return std::nullopt;
   std::string_view secret = *found;
   const std::string_view scheme = secret.substr(0, secret.find(' '));
-  if (!http::equal_ignoring_case(scheme, "Bearer") && !http::equal_ignoring_case(scheme, "Token"))
+  if (!base::equal_ignoring_case(scheme, "Bearer") && !base::equal_ignoring_case(scheme, "Token"))
     return std::nullopt;
   secret.remove_prefix(scheme.size());
   while (secret.starts_with(' ')) secret.remove_prefix(1);
@@ -54,7 +55,7 @@ bool is_of_foreign_page(const http::Request& request) {
   // A proxy may ask under another name.
   for (const char* name : {"Host", "X-Forwarded-Host"})
     if (const std::string* const host = request.header(name);
-        host != nullptr && http::equal_ignoring_case(*host, site))
+        host != nullptr && base::equal_ignoring_case(*host, site))
       return false;
   return true;
 }

@@ -7,6 +7,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/rules/precondition.hpp"
@@ -129,7 +130,7 @@ std::optional<std::vector<EntityTag>> parse_entity_tags(std::string_view text) {
 std::optional<std::string> combined_header(const http::Request& request, std::string_view name) {
   std::optional<std::string> combined;
   for (const http::Header& header : request.headers) {
-    if (!http::equal_ignoring_case(header.name, name)) continue;
+    if (!base::equal_ignoring_case(header.name, name)) continue;
     combined = combined ? *combined + ", " + header.value : header.value;
   }
   return combined;

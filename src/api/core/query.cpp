@@ -7,6 +7,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "base/ascii.hpp"
 
 namespace api {
 
@@ -76,8 +77,8 @@ std::vector<std::string> Query::all(std::string_view name) const {
 base::Result<bool, http::Response> Query::boolean(std::string_view name) const {
   const std::string* value = find(name);
   if (!value) return false;
-  if (http::equal_ignoring_case(*value, "true") || *value == "1") return true;
-  if (http::equal_ignoring_case(*value, "false") || *value == "0") return false;
+  if (base::equal_ignoring_case(*value, "true") || *value == "1") return true;
+  if (base::equal_ignoring_case(*value, "false") || *value == "0") return false;
   return base::fail(invalid_parameter(
       name, fmt::format("{} must be true or false, not {}", name, quoted(*value))));
 }

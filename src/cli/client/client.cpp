@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "api/core/route_table.hpp"
+#include "base/ascii.hpp"
 #include "cli/client/advice.hpp"
 #include "cli/client/resend.hpp"
 #include "cli/common/endpoint.hpp"
@@ -244,7 +245,7 @@ base::Result<std::string, CommandError> Client::send(http::Request request) {
 void Client::note_warning(const http::Response& response) {
   // The header has a code, an agent and the text in quotes (RFC 7234 §5.5).
   for (const http::Header& header : response.headers) {
-    if (!http::equal_ignoring_case(header.name, "Warning")) continue;
+    if (!base::equal_ignoring_case(header.name, "Warning")) continue;
     const std::size_t begin = header.value.find('"') + 1;
     warnings_.push_back(header.value.substr(begin, header.value.find('"', begin) - begin));
   }

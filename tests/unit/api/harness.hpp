@@ -18,6 +18,7 @@
 #include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
+#include "base/ascii.hpp"
 #include "tests/unit/change_model.hpp"
 #include "tests/unit/history_model.hpp"
 #include "tests/unit/stored_outcomes.hpp"
@@ -49,7 +50,7 @@ inline http::Request del(std::string target) {
 
 inline std::string header_of(const http::Response& response, std::string_view name) {
   for (const http::Header& header : response.headers)
-    if (http::equal_ignoring_case(header.name, name)) return header.value;
+    if (base::equal_ignoring_case(header.name, name)) return header.value;
   return {};
 }
 

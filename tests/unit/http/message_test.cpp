@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "base/ascii.hpp"
 #include "http/fields.hpp"
 #include "http/message.hpp"
 #include "http/target.hpp"
@@ -12,7 +13,7 @@ TEST_CASE("header names are compared without case") {
   REQUIRE(request.header("CONTENT-TYPE") != nullptr);
   CHECK(*request.header("CONTENT-TYPE") == "a");
   CHECK(request.header("Content-Typ") == nullptr);
-  CHECK_FALSE(http::equal_ignoring_case("a@", "a`"));  // 0x40 and 0x60 are no letters
+  CHECK_FALSE(base::equal_ignoring_case("a@", "a`"));  // 0x40 and 0x60 are no letters
 }
 
 TEST_CASE("no control character but the tab is field text, wherever it is") {

@@ -17,7 +17,8 @@ namespace {
 
 std::string written(const Response& response, const WriteOptions& options) {
   std::string out;
-  write_response(out, response, options);
+  http::write_head(out, response, options);
+  if (http::has_body(response.status, options.method)) out += response.body;
   return out;
 }
 
@@ -77,7 +78,7 @@ TEST_CASE("what the writer wrote, the response parser reads, however it is split
       response = answer(statuses[random.below(6)], std::string(random.below(300), 'b'));
       response.headers.push_back({"X-N", std::to_string(seed)});
       methods.push_back(random.chance(30) ? Method::head : Method::get);
-      write_response(bytes, response, {.method = methods.back(), .date = "now"});
+      bytes += written(response, {.method = methods.back(), .date = "now"});
     }
     ResponseParser parser(http::Limits{});
     std::size_t index = 0;

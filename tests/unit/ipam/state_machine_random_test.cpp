@@ -689,8 +689,10 @@ class Comparison {
 
   void check_nesting(VrfId vrf, const Prefix& prefix) {
     std::set<NetworkId> within, around, expected_within, expected_around;
-    machine_.for_each_network_within(vrf, prefix,
-                                     [&](const Network& n) { within.insert(n.id); });
+    machine_.visit_networks_within(vrf, prefix, [&](const Network& n) {
+      within.insert(n.id);
+      return true;
+    });
     machine_.for_each_network_containing(vrf, prefix,
                                          [&](const Network& n) { around.insert(n.id); });
     for (const auto& [id, place] : naive_.networks) {
