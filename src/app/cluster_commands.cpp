@@ -80,7 +80,7 @@ base::Result<base::Ok, CommandError> read_addresses(const cli::Arguments& argume
   config.api_addr = arguments.get("api-addr").value_or(config.api_addr);
   for (const auto& [flag, address] : {std::pair{"--raft-addr", config.raft_addr},
                                       std::pair{"--api-addr", config.api_addr}}) {
-    const auto endpoint = cli::parse_endpoint(address);
+    const auto endpoint = client::parse_endpoint(address);
     if (!endpoint) {
       return base::fail(
           usage(fmt::format("{} '{}' {}: it must be host:port", flag, address, endpoint.error())));
@@ -291,7 +291,7 @@ base::Result<std::map<std::uint64_t, std::string>, std::string> parse_initial_me
     if (id == 0 || id > id_max)
       return base::fail(fmt::format("'{}': a node id must be from 1 to {}", part, id_max));
     const std::string_view address = part.substr(colon + 1);
-    const auto endpoint = cli::parse_endpoint(address);
+    const auto endpoint = client::parse_endpoint(address);
     if (!endpoint) return base::fail(fmt::format("'{}' {}: {}", part, endpoint.error(), form));
     if (!members.emplace(id, std::string(address)).second)
       return base::fail(fmt::format("duplicate node id {}", id));

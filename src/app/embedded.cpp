@@ -12,7 +12,7 @@
 #include "api/core/action.hpp"
 #include "app/unmade_database.hpp"
 #include "base/log.hpp"
-#include "cli/client/http_connection.hpp"
+#include "client/http_connection.hpp"
 #include "server/instance.hpp"
 
 namespace server {
@@ -25,9 +25,9 @@ std::string user_name() {
   return std::string(entry->pw_name).substr(0, ipam::actor_bytes_max);
 }
 
-class EmbeddedConnection : public cli::Connection {
+class EmbeddedConnection : public client::Connection {
  public:
-  static base::Result<std::unique_ptr<cli::Connection>, std::string> create(
+  static base::Result<std::unique_ptr<client::Connection>, std::string> create(
       const std::string& data_dir, cli::DataUse use, std::unique_ptr<DirectoryLock> lock) {
     auto connection = std::make_unique<EmbeddedConnection>();
     InstanceOptions options;
@@ -44,7 +44,7 @@ class EmbeddedConnection : public cli::Connection {
     connection->instance_ = std::move(*instance);
     if (auto started = connection->instance_->start(); !started.ok())
       return base::fail(started.error());
-    return std::unique_ptr<cli::Connection>(std::move(connection));
+    return std::unique_ptr<client::Connection>(std::move(connection));
   }
 
   ~EmbeddedConnection() override {
@@ -55,7 +55,7 @@ class EmbeddedConnection : public cli::Connection {
     }
   }
 
-  base::Result<http::Response, cli::ConnectionError> perform(
+  base::Result<http::Response, client::ConnectionError> perform(
       const http::Request& request) override {
     std::string body;
     auto response = stream(request, Wait::usual, [&body](std::string_view bytes) {
@@ -69,9 +69,9 @@ class EmbeddedConnection : public cli::Connection {
     return response;
   }
 
-  base::Result<http::Response, cli::ConnectionError> stream(const http::Request& request,
-                                                            Wait /*wait*/,
-                                                            const TakeBytes& take) override {
+  base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
+                                                               Wait /*wait*/,
+                                                               const TakeBytes& take) override {
     // A server does that four times a second.
     while (failure_.empty() && instance_->expire_due_leases() && io_.run_one() > 0) {
     }
@@ -106,8 +106,8 @@ class EmbeddedConnection : public cli::Connection {
   }
 
  private:
-  static cli::ConnectionError no_answer(std::string message) {
-    return {cli::ConnectionError::Kind::no_answer, std::move(message)};
+  static client::ConnectionError no_answer(std::string message) {
+    return {client::ConnectionError::Kind::no_answer, std::move(message)};
   }
 
   asio::io_context io_{1};
@@ -119,8 +119,8 @@ class EmbeddedConnection : public cli::Connection {
 };
 
 // A server has taken the directory meanwhile. nullptr: what it has published is of no use.
-std::unique_ptr<cli::Connection> connect_to_holder(const cli::RunningServer& server) {
-  const auto parsed = cli::parse_server_url(server.url);
+std::unique_ptr<client::Connection> connect_to_holder(const cli::RunningServer& server) {
+  const auto parsed = client::parse_server_url(server.url);
   if (!parsed.ok()) return nullptr;
   net::TlsContext::Pointer context;
   if (parsed->tls) {
@@ -130,13 +130,13 @@ std::unique_ptr<cli::Connection> connect_to_holder(const cli::RunningServer& ser
     if (!made.ok()) return nullptr;
     context = std::move(*made);
   }
-  return std::make_unique<cli::HttpConnection>(*parsed, std::move(context));
+  return std::make_unique<client::HttpConnection>(*parsed, std::move(context));
 }
 
 // Makes the database where there is none.
-base::Result<std::unique_ptr<cli::Connection>, std::string> open_directory(
+base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
     const std::string& data_dir, cli::DataUse use) {
-  std::unique_ptr<cli::Connection> to_holder;
+  std::unique_ptr<client::Connection> to_holder;
   const auto waits = [&] {
     if (const auto server = server_of(data_dir)) to_holder = connect_to_holder(*server);
     return to_holder == nullptr;
@@ -152,13 +152,13 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> open_directory(
 
 }  // namespace
 
-base::Result<std::unique_ptr<cli::Connection>, std::string> open_embedded(
+base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note) {
   if (has_database(data_dir)) return open_directory(data_dir, use);
   const auto make = [](const std::string& made) {
     return open_directory(made, cli::DataUse::write);
   };
-  return std::unique_ptr<cli::Connection>(
+  return std::unique_ptr<client::Connection>(
       std::make_unique<UnmadeDatabase>(data_dir, make, std::move(note)));
 }
 

@@ -61,8 +61,8 @@ base::Result<cli::ClusterEndpoint, std::string> read_endpoint(const std::string&
   if (!config.ok()) return base::fail(config.error());
   cli::ClusterEndpoint endpoint;
   endpoint.data_dir = server::data_directory(*config, file);
-  if (auto listen = cli::parse_endpoint(config->api_addr); listen.ok())
-    endpoint.url = cli::local_url(*listen, config->settings.contains("tls_cert"));
+  if (auto listen = client::parse_endpoint(config->api_addr); listen.ok())
+    endpoint.url = client::local_url(*listen, config->settings.contains("tls_cert"));
   return endpoint;
 }
 

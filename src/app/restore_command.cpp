@@ -14,9 +14,9 @@
 #include "app/restore_source.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
-#include "cli/common/endpoint.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "cli/target.hpp"
+#include "client/endpoint.hpp"
 #include "server/config/new_file.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "server/datadir/directory_use.hpp"
@@ -62,7 +62,7 @@ base::Result<std::optional<ClusterConfig>, CommandError> read_cluster(
   config.api_addr = arguments.get("api-addr").value_or(config.api_addr);
   for (const auto& [flag, address] :
        {std::pair{"--raft-addr", config.raft_addr}, {"--api-addr", config.api_addr}})
-    if (const auto endpoint = cli::parse_endpoint(address); !endpoint)
+    if (const auto endpoint = client::parse_endpoint(address); !endpoint)
       return base::fail(
           usage(fmt::format("{} '{}' {}: it must be host:port", flag, address, endpoint.error())));
   config.initial_members = {{config.node_id, config.raft_addr}};

@@ -51,7 +51,7 @@ UnmadeDatabase::~UnmadeDatabase() {
   if (!empty_directory_.empty()) std::filesystem::remove_all(empty_directory_, ec);
 }
 
-base::Result<std::unique_ptr<cli::Connection>, std::string> UnmadeDatabase::open_empty() {
+base::Result<std::unique_ptr<client::Connection>, std::string> UnmadeDatabase::open_empty() {
   std::error_code ec;
   std::string path = std::filesystem::temp_directory_path(ec) / "ipam-empty-XXXXXX";
   if (ec || ::mkdtemp(path.data()) == nullptr)
@@ -61,7 +61,7 @@ base::Result<std::unique_ptr<cli::Connection>, std::string> UnmadeDatabase::open
   return open_(path);
 }
 
-base::Result<cli::Connection*, std::string> UnmadeDatabase::connection_for(
+base::Result<client::Connection*, std::string> UnmadeDatabase::connection_for(
     const http::Request& request) {
   const std::string where = std::filesystem::absolute(data_dir_);
   if (!is_made_ && needs_stored_data(request))
@@ -82,14 +82,14 @@ base::Result<cli::Connection*, std::string> UnmadeDatabase::connection_for(
   return connection_.get();
 }
 
-base::Result<http::Response, cli::ConnectionError> UnmadeDatabase::perform(
+base::Result<http::Response, client::ConnectionError> UnmadeDatabase::perform(
     const http::Request& request) {
   const auto connection = connection_for(request);
   if (!connection.ok()) return api::problem_for_status(500, connection.error());
   return (*connection)->perform(request);
 }
 
-base::Result<http::Response, cli::ConnectionError> UnmadeDatabase::stream(
+base::Result<http::Response, client::ConnectionError> UnmadeDatabase::stream(
     const http::Request& request, Wait wait, const TakeBytes& take) {
   const auto connection = connection_for(request);
   if (!connection.ok()) return api::problem_for_status(500, connection.error());

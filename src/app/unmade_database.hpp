@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "cli/client/connection.hpp"
+#include "client/connection.hpp"
 
 namespace server {
 
@@ -18,28 +18,30 @@ bool has_database(const std::filesystem::path& directory);
 // Whether this user may not even see if the directory is there: in another user's folder.
 bool is_hidden(const std::filesystem::path& directory);
 
-class UnmadeDatabase : public cli::Connection {
+class UnmadeDatabase : public client::Connection {
  public:
-  using Open = std::function<base::Result<std::unique_ptr<cli::Connection>, std::string>(
+  using Open = std::function<base::Result<std::unique_ptr<client::Connection>, std::string>(
       const std::string& data_dir)>;
   // `open` makes what is not there; `note` gets a sentence for the user.
   UnmadeDatabase(std::string data_dir, Open open, std::function<void(const std::string&)> note)
       : data_dir_(std::move(data_dir)), open_(std::move(open)), note_(std::move(note)) {}
   ~UnmadeDatabase() override;
 
-  base::Result<http::Response, cli::ConnectionError> perform(const http::Request& request) override;
-  base::Result<http::Response, cli::ConnectionError> stream(const http::Request& request, Wait wait,
-                                                            const TakeBytes& take) override;
+  base::Result<http::Response, client::ConnectionError> perform(
+      const http::Request& request) override;
+  base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
+                                                               Wait wait,
+                                                               const TakeBytes& take) override;
 
  private:
-  base::Result<cli::Connection*, std::string> connection_for(const http::Request& request);
-  base::Result<std::unique_ptr<cli::Connection>, std::string> open_empty();
+  base::Result<client::Connection*, std::string> connection_for(const http::Request& request);
+  base::Result<std::unique_ptr<client::Connection>, std::string> open_empty();
 
   const std::string data_dir_;
   const Open open_;
   const std::function<void(const std::string&)> note_;
   std::filesystem::path empty_directory_;
-  std::unique_ptr<cli::Connection> connection_;  // to the database, or the empty one until then
+  std::unique_ptr<client::Connection> connection_;  // to the database, or the empty one until then
   bool is_made_ = false;
 };
 

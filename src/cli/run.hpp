@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cli/client/connection.hpp"
-#include "cli/client/http_connection.hpp"
 #include "cli/common/arguments.hpp"
-#include "cli/common/endpoint.hpp"
 #include "cli/common/running_server.hpp"
+#include "client/connection.hpp"
+#include "client/endpoint.hpp"
+#include "client/http_connection.hpp"
 
 namespace cli {
 
@@ -69,8 +69,8 @@ struct Hooks {
   // Opens the database itself, and makes it where there is none once something is written. Errors
   // are a text for the user. Where a server or another `ipam` holds the directory it may wait a
   // while before it gives up.
-  std::function<base::Result<std::unique_ptr<Connection>, std::string>(const std::string& data_dir,
-                                                                       DataUse use)>
+  std::function<base::Result<std::unique_ptr<client::Connection>, std::string>(
+      const std::string& data_dir, DataUse use)>
       open_embedded;
   // The running server that holds the data directory, where one does. Whoever may read that
   // directory need not ask a CA about its certificate.
@@ -101,10 +101,11 @@ struct Hooks {
   std::function<base::Result<ClusterEndpoint, std::string>(const std::string& file)>
       read_cluster_config;
   // `tls` is there where the URL is https.
-  std::function<std::unique_ptr<Connection>(const ServerUrl& url, net::TlsContext::Pointer tls)>
-      connect = [](const ServerUrl& url,
-                   net::TlsContext::Pointer tls) -> std::unique_ptr<Connection> {
-    return std::make_unique<HttpConnection>(url, std::move(tls));
+  std::function<std::unique_ptr<client::Connection>(const client::ServerUrl& url,
+                                                    net::TlsContext::Pointer tls)>
+      connect = [](const client::ServerUrl& url,
+                   net::TlsContext::Pointer tls) -> std::unique_ptr<client::Connection> {
+    return std::make_unique<client::HttpConnection>(url, std::move(tls));
   };
 };
 

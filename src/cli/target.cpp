@@ -17,22 +17,22 @@ using TargetResult = base::Result<Target, CommandError>;
 TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
                         const std::string& text) {
   const bool is_list = text.find(',') != std::string::npos;
-  std::vector<ServerUrl> urls;
+  std::vector<client::ServerUrl> urls;
   for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
-    auto url = parse_server_url(item);
+    auto url = client::parse_server_url(item);
     if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
     urls.push_back(std::move(*url));
   }
   if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
   net::TlsContext::Pointer context;
-  if (std::ranges::any_of(urls, &ServerUrl::tls)) {
+  if (std::ranges::any_of(urls, &client::ServerUrl::tls)) {
     auto made = net::TlsContext::client(tls);
     if (!made) return base::fail(failed(made.error()));
     context = std::move(*made);
   }
   std::vector<FailoverConnection::Node> nodes;
   nodes.reserve(urls.size());
-  for (const ServerUrl& url : urls)
+  for (const client::ServerUrl& url : urls)
     nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
   if (nodes.size() == 1) return Target{std::move(nodes[0].connection), nodes[0].name};
   return Target{std::make_unique<FailoverConnection>(std::move(nodes)), text};

@@ -11,7 +11,7 @@
 namespace cli {
 
 struct Target {
-  std::unique_ptr<Connection> connection;
+  std::unique_ptr<client::Connection> connection;
   std::string name;  // for messages: the URL, or the data directory
   std::string token = {};  // for who gives none: of the server that holds a directory of ours
 };

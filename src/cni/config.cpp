@@ -89,12 +89,12 @@ class SectionReader {
   std::optional<Error>& error_;
 };
 
-std::vector<cli::ServerUrl> read_servers(const json::value& value, SectionReader& reader) {
+std::vector<client::ServerUrl> read_servers(const json::value& value, SectionReader& reader) {
   std::vector<std::string> texts = cli::split_list(string_of(value));
   for (const json::value& one : elements_of(value)) texts.push_back(string_of(one));
-  std::vector<cli::ServerUrl> urls;
+  std::vector<client::ServerUrl> urls;
   for (const std::string& text : texts) {
-    if (auto url = cli::parse_server_url(text))
+    if (auto url = client::parse_server_url(text))
       urls.push_back(*std::move(url));
     else
       reader.refuse("server", fmt::format("{:?} {}", text, url.error()));

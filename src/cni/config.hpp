@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
 #include "cni/error.hpp"
 #include "cni/json.hpp"
 #include "ipam/model/address.hpp"
@@ -33,7 +33,7 @@ struct Attachment {
 struct Config {
   std::string name;  // This is the name of the CNI network.
   std::string node;
-  std::vector<cli::ServerUrl> servers;
+  std::vector<client::ServerUrl> servers;
   std::string token_file, ca_file, certificate_file, key_file;
   std::vector<NetworkConfig> networks;
   json::array routes;

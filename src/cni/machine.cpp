@@ -73,10 +73,10 @@ Result<std::string> read_token(const Config& config) {
   return token;
 }
 
-Result<std::unique_ptr<cli::Connection>> connect(const Config& config,
-                                                 std::chrono::milliseconds timeout) {
+Result<std::unique_ptr<client::Connection>> connect(const Config& config,
+                                                    std::chrono::milliseconds timeout) {
   net::TlsContext::Pointer tls;
-  if (std::ranges::any_of(config.servers, &cli::ServerUrl::tls)) {
+  if (std::ranges::any_of(config.servers, &client::ServerUrl::tls)) {
     auto made = net::TlsContext::client(
         {config.ca_file, "", config.certificate_file, config.key_file, "http/1.1"});
     if (!made)
@@ -87,9 +87,9 @@ Result<std::unique_ptr<cli::Connection>> connect(const Config& config,
   // A server that does not respond must leave time for the others.
   const auto attempt =
       std::min(attempt_timeout_max, timeout / static_cast<int>(config.servers.size()));
-  return std::unique_ptr<cli::Connection>(std::make_unique<cli::FailoverConnection>(
-      config.servers, tls, cli::Timeouts{.connect = attempt, .idle = attempt},
-      cli::FailoverOptions{cli::WaitLimits::Clock::now() + timeout,
+  return std::unique_ptr<client::Connection>(std::make_unique<cli::FailoverConnection>(
+      config.servers, tls, client::Timeouts{.connect = attempt, .idle = attempt},
+      cli::FailoverOptions{client::WaitLimits::Clock::now() + timeout,
                            std::min<std::chrono::milliseconds>(timeout, config.timeout),
                            round_pause}));
 }

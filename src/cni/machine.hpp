@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "cli/client/connection.hpp"
+#include "client/connection.hpp"
 #include "cni/config.hpp"
 
 namespace cni {
@@ -32,7 +32,7 @@ Done for_each_file(const std::filesystem::path& directory, bool may_be_missing,
 Result<std::string> read_token(const Config& config);
 
 // The connection tries all servers. Its requests fail once `timeout` has passed.
-Result<std::unique_ptr<cli::Connection>> connect(const Config& config,
-                                                 std::chrono::milliseconds timeout);
+Result<std::unique_ptr<client::Connection>> connect(const Config& config,
+                                                    std::chrono::milliseconds timeout);
 
 }  // namespace cni

@@ -137,7 +137,8 @@ Result<json::value> PlanClient::get(const std::string& path, const cli::Query& q
   http::Request request;
   request.path = "/api/v1" + path;
   for (const auto& [name, value] : query)
-    request.query += (request.query.empty() ? "" : "&") + name + "=" + cli::percent_encode(value);
+    request.query +=
+        (request.query.empty() ? "" : "&") + name + "=" + client::percent_encode(value);
   return send(std::move(request));
 }
 

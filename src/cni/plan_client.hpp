@@ -42,7 +42,7 @@ bool has_ended(const Error& error);
 class PlanClient {
  public:
   // `connection` outlives the client.
-  PlanClient(cli::Connection& connection, std::string token)
+  PlanClient(client::Connection& connection, std::string token)
       : connection_(connection), token_(std::move(token)) {}
 
   Result<Network> network(const NetworkConfig& config);
@@ -73,7 +73,7 @@ class PlanClient {
   Result<json::value> get(const std::string& path, const cli::Query& query);
   Result<json::value> send(http::Request request);
 
-  cli::Connection& connection_;
+  client::Connection& connection_;
   const std::string token_;
   std::int64_t server_time_ms_ = 0;  // It is that of the latest response, or 0 if it had none.
 };

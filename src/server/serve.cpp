@@ -16,7 +16,7 @@
 
 #include "api/core/action.hpp"
 #include "api/core/problems.hpp"
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"
 #include "net/tls_context.hpp"
@@ -183,7 +183,7 @@ class Process {
                         "authentication is off, so whoever can reach {} can read and change all "
                         "data. Start the server with --auth required (docs/security.md), or listen "
                         "only on 127.0.0.1",
-                        cli::to_string(cli::Endpoint{options_.host, http_->port()}));
+                        client::to_string(client::Endpoint{options_.host, http_->port()}));
     }
     warn_of_strangers();
     instance_->log_problems();
@@ -264,7 +264,7 @@ class Process {
     if (!options_.cluster || options_.peer_auth_required || has_peer_tls()) return;
     const std::string& address =
         options_.raft_listen.empty() ? options_.cluster->raft_addr : options_.raft_listen;
-    const auto endpoint = cli::parse_endpoint(address);
+    const auto endpoint = client::parse_endpoint(address);
     if (!endpoint.ok() || net::is_loopback(endpoint->host)) return;
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",
@@ -306,7 +306,7 @@ class Process {
   }
 
   std::string url() const {
-    return cli::local_url({options_.host, http_->port()}, certificate_ != nullptr);
+    return client::local_url({options_.host, http_->port()}, certificate_ != nullptr);
   }
 
   void publish() {

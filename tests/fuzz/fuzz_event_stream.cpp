@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "cli/client/event_stream.hpp"
+#include "client/event_stream.hpp"
 
 namespace {
 
 std::vector<std::string> events_of(std::string_view bytes, std::size_t piece) {
-  cli::EventStream stream;
+  client::EventStream stream;
   std::vector<std::string> events;
   for (std::size_t at = 0; at < bytes.size(); at += piece) {
     stream.feed(bytes.substr(at, piece));

@@ -13,7 +13,7 @@ fuzzers = [
   ['outcome', [ipam]],
   ['state_tags', [state]],
   ['key_records', [state]],
-  ['event_stream', [cli]],
+  ['event_stream', [client]],
   ['dns_sync', [syncer_dns]],
   ['scan_reply', [scan_core]],
   ['cni', [cni]],

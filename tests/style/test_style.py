@@ -31,15 +31,16 @@ LAYERS = {
     'src/api': {'ipam', 'transfer', 'http', 'boost/json'},
     'src/netbox': {'api', 'ipam', 'http', 'transfer', 'boost/json'},
     'src/page': {'http'},
-    # A client needs a socket, and its answers are JSON.
-    'src/cli': {'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
+    'src/client': {'api', 'ipam', 'http', 'net', 'boost/json'},
+    'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
-    'src/syncer': {'cli', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns', 'openssl'},
+    'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
+                   'openssl'},
     'src/scan': {'cli', 'ipam', 'transfer', 'boost/json'},
-    'src/cni': {'cli', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
+    'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
-                   'boost/json', 'openssl'},
+                   'boost/json', 'openssl', 'client'},
     # None: everything. It wires all the others.
     'src/app': None,
 }

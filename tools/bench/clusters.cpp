@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "cli/client/http_connection.hpp"
+#include "client/http_connection.hpp"
 
 namespace bench {
 namespace {
@@ -204,7 +204,7 @@ std::unique_ptr<Cluster> start_etcd(const std::string& binary, const std::string
 
 std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::string_view target,
                           std::string_view body, std::string_view idempotency_key) {
-  cli::HttpConnection connection(cli::ServerUrl{{"127.0.0.1", port}, ""});
+  client::HttpConnection connection(client::ServerUrl{{"127.0.0.1", port}, ""});
   http::Request request;
   request.method = http::parse_method(method);
   const std::size_t question = target.find('?');

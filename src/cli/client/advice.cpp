@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "cli/common/output.hpp"
+
 namespace cli {
 
 namespace {
@@ -95,6 +97,14 @@ std::string in_cli_terms(std::string_view reason, std::string detail) {
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr) {
   if (message.find(cidr) == std::string::npos) replace_phrase(message, id, cidr);
   return message;
+}
+
+std::string reason_of_error_event(const std::string& data) {
+  boost::system::error_code error;
+  const boost::json::value problem = boost::json::parse(data, error);
+  const std::string detail =
+      error || !problem.is_object() ? std::string() : text_of(problem.as_object(), "detail");
+  return detail.empty() ? "the server ended the watch" : printable(detail);
 }
 
 }  // namespace cli

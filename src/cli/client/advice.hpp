@@ -14,4 +14,7 @@ std::string in_cli_terms(std::string_view reason, std::string detail);
 // Returns `message` with the network `id` replaced by `cidr`, unless it already has that CIDR.
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr);
 
+// Returns the explanation in the data of an `error` event.
+std::string reason_of_error_event(const std::string& data);
+
 }  // namespace cli

@@ -7,9 +7,9 @@
 #include "api/core/route_table.hpp"
 #include "base/ascii.hpp"
 #include "cli/client/advice.hpp"
-#include "cli/client/resend.hpp"
-#include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
+#include "client/endpoint.hpp"
+#include "client/resend.hpp"
 
 namespace cli {
 
@@ -46,19 +46,20 @@ http::Request make_get(std::string_view path, const Query& query) {
   http::Request request = make_request(http::Method::get, path);
   for (const auto& [name, value] : query) {
     if (!request.query.empty()) request.query += "&";
-    request.query += percent_encode(name) + "=" + percent_encode(value);
+    request.query += client::percent_encode(name) + "=" + client::percent_encode(value);
   }
   return request;
 }
 
 // `doubt` is appended if the request may have been applied.
-CommandError error_of_connection(const ConnectionError& error, std::string_view doubt = {}) {
-  if (error.kind == ConnectionError::Kind::not_reachable) {
+CommandError error_of_connection(const client::ConnectionError& error,
+                                 std::string_view doubt = {}) {
+  if (error.kind == client::ConnectionError::Kind::not_reachable) {
     return {ExitCode::not_reachable,
             error.message +
                 " (is `ipam server` running at that address, and is --server correct?)"};
   }
-  if (error.kind == ConnectionError::Kind::unavailable) return failed(error.message);
+  if (error.kind == client::ConnectionError::Kind::unavailable) return failed(error.message);
   return failed(fmt::format("{}{}", error.message, doubt));
 }
 
@@ -84,26 +85,29 @@ base::Result<http::Response, CommandError> Client::post_exactly_once(
     http::Request request, const std::string& key, const std::function<void()>& pause) {
   complete(request);
   request.headers.push_back({"Idempotency-Key", key});
-  ASSERT(is_safe_to_resend(request));
+  ASSERT(client::is_safe_to_resend(request));
   bool is_unknown = false;  // an attempt may have been carried out
   for (int attempt = 1;; ++attempt) {
     auto answer = connection_.perform(request);
-    is_unknown = is_unknown || (answer ? is_in_doubt(*answer)
-                                       : answer.error().kind == ConnectionError::Kind::no_answer);
+    is_unknown =
+        is_unknown || (answer ? client::is_in_doubt(*answer)
+                              : answer.error().kind == client::ConnectionError::Kind::no_answer);
     if (answer) {
       note_write(request, *answer);
       note_warning(*answer);
     }
-    const bool is_known = answer && answer->status != 503 && !is_in_doubt(*answer);
-    const bool is_last = answer ? is_known && !is_held_up(*answer) : answer.error().is_final;
-    if (answer && is_last && !(is_unknown && is_about_sender(*answer))) return std::move(*answer);
+    const bool is_known = answer && answer->status != 503 && !client::is_in_doubt(*answer);
+    const bool is_last =
+        answer ? is_known && !client::is_held_up(*answer) : answer.error().is_final;
+    if (answer && is_last && !(is_unknown && client::is_about_sender(*answer)))
+      return std::move(*answer);
     if (!is_last && attempt < attempts_max) {
       pause();
       continue;
     }
     CommandError error = answer ? refused(*answer)
                                 : CommandError{ExitCode::not_reachable, answer.error().message};
-    if (!answer && answer.error().kind == ConnectionError::Kind::unavailable)
+    if (!answer && answer.error().kind == client::ConnectionError::Kind::unavailable)
       error.code = ExitCode::failed;
     if (is_unknown) {
       error.code = ExitCode::failed;
@@ -130,13 +134,13 @@ base::Result<std::string, CommandError> Client::get_after_work(std::string_view 
   return body;
 }
 
-base::Result<http::Response, CommandError> Client::stream(std::string_view path, const Query& query,
-                                                          const Connection::TakeBytes& take) {
+base::Result<http::Response, CommandError> Client::stream(
+    std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
   return exchange(make_get(path, query), take);
 }
 
-base::Result<std::unique_ptr<BodyReader>, CommandError> Client::open(std::string_view path,
-                                                                     const Query& query) {
+base::Result<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std::string_view path,
+                                                                             const Query& query) {
   http::Request request = make_get(path, query);
   complete(request);
   auto opened = connection_.open(request);
@@ -146,7 +150,7 @@ base::Result<std::unique_ptr<BodyReader>, CommandError> Client::open(std::string
 }
 
 base::Result<http::Response, CommandError> Client::stream_post(
-    std::string_view path, const Query& query, const Connection::TakeBytes& take) {
+    std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
   http::Request request = make_get(path, query);
   request.method = http::Method::post;
   return exchange(std::move(request), take, Wait::long_work);
@@ -191,7 +195,7 @@ base::Result<std::string, CommandError> Client::get_first(std::string_view path,
 
 base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& request,
                                                         std::uint64_t limit,
-                                                        const Connection::TakeBytes& take) {
+                                                        const client::Connection::TakeBytes& take) {
   std::string cursor;
   bool is_empty = true;
   do {
@@ -214,7 +218,7 @@ base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& reque
 }
 
 base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& request,
-                                                       const Connection::TakeBytes& take,
+                                                       const client::Connection::TakeBytes& take,
                                                        const std::function<bool()>& restart) {
   if (request.paged_limit) return read_pages(request, *request.paged_limit, take);
   for (int attempt = 1;; ++attempt) {
@@ -251,13 +255,12 @@ void Client::note_warning(const http::Response& response) {
   }
 }
 
-base::Result<http::Response, CommandError> Client::exchange(http::Request request,
-                                                            const Connection::TakeBytes& take,
-                                                            Wait wait) {
+base::Result<http::Response, CommandError> Client::exchange(
+    http::Request request, const client::Connection::TakeBytes& take, Wait wait) {
   complete(request);
   auto answer = take ? connection_.stream(request, wait, take) : connection_.perform(request);
-  lacks_leader_ = answer ? is_unconfirmed_read(*answer) : answer.error().lacks_leader;
-  const bool is_write = !is_read_only(request);
+  lacks_leader_ = answer ? client::is_unconfirmed_read(*answer) : answer.error().lacks_leader;
+  const bool is_write = !client::is_read_only(request);
   const std::string_view doubt =
       is_write ? "; the change may or may not have been made, so check the current state before "
                  "you try again" : "";
@@ -267,7 +270,7 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
   CommandError error = refused(*answer);
   error.status = answer->status;
   // ipam's own 504 says what to do.
-  if (is_in_doubt(*answer) && !answer->content_type.starts_with("application/problem+json"))
+  if (client::is_in_doubt(*answer) && !answer->content_type.starts_with("application/problem+json"))
     error.message += doubt;
   return base::fail(std::move(error));
 }
@@ -275,7 +278,7 @@ base::Result<http::Response, CommandError> Client::exchange(http::Request reques
 // The header is missing if there is nothing to undo. X-Ipam-Revision is no substitute, because
 // older servers return another client's revision for a write that changed nothing.
 void Client::note_write(const http::Request& request, const http::Response& response) {
-  if (is_read_only(request)) return;
+  if (client::is_read_only(request)) return;
   if (const std::string* const revision = response.header("X-Ipam-Undo-Revision"))
     written_revisions_.push_back(printable(*revision));
 }

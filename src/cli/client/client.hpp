@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cli/client/connection.hpp"
 #include "cli/common/command_error.hpp"
+#include "client/connection.hpp"
 
 namespace cli {
 
@@ -34,7 +34,7 @@ struct ListRequest {
 class Client {
  public:
   // `connection` outlives the client. `server` is how messages call the other side.
-  Client(Connection& connection, std::string server, std::string token)
+  Client(client::Connection& connection, std::string server, std::string token)
       : connection_(connection), server_(std::move(server)), token_(std::move(token)) {}
 
   // `path` is what follows /api/v1, decoded. The body of a 2xx answer; all else is an error.
@@ -48,18 +48,18 @@ class Client {
   // a node fails during its response and there are other nodes, `restart` is called. If it returns
   // true, the caller has discarded the pieces and receives the list from its beginning.
   base::Result<base::Ok, CommandError> read_list(const ListRequest& request,
-                                                 const Connection::TakeBytes& take,
+                                                 const client::Connection::TakeBytes& take,
                                                  const std::function<bool()>& restart);
   // Hands the body of a 200 over as it comes, until it ends or `take` gives false.
   // Returns the status and the headers.
   base::Result<http::Response, CommandError> stream(std::string_view path, const Query& query,
-                                                    const Connection::TakeBytes& take);
+                                                    const client::Connection::TakeBytes& take);
   // Returns as soon as the headers of a 200 have arrived. The caller reads the body when it likes.
-  base::Result<std::unique_ptr<BodyReader>, CommandError> open(std::string_view path,
-                                                               const Query& query);
+  base::Result<std::unique_ptr<client::BodyReader>, CommandError> open(std::string_view path,
+                                                                       const Query& query);
   // Like stream(), for a POST without a body that changes nothing and makes a file first.
   base::Result<http::Response, CommandError> stream_post(std::string_view path, const Query& query,
-                                                         const Connection::TakeBytes& take);
+                                                         const client::Connection::TakeBytes& take);
   base::Result<std::string, CommandError> post(std::string_view path,
                                                const boost::json::object& body);
   base::Result<std::string, CommandError> patch(std::string_view path,
@@ -84,7 +84,7 @@ class Client {
   // Returns true if the latest request failed because no leader confirmed a read.
   bool lacks_leader() const { return lacks_leader_; }
 
-  Connection& connection() { return connection_; }
+  client::Connection& connection() { return connection_; }
 
   // Records the CIDR by which the user named a network, so that errors use it instead of the id.
   void remember_network(std::string id, std::string cidr) {
@@ -97,19 +97,20 @@ class Client {
   const std::vector<std::string>& written_revisions() const { return written_revisions_; }
 
  private:
-  using Wait = Connection::Wait;
+  using Wait = client::Connection::Wait;
   base::Result<http::Response, CommandError> exchange(
-      http::Request request, const Connection::TakeBytes& take = nullptr, Wait wait = Wait::usual);
+      http::Request request, const client::Connection::TakeBytes& take = nullptr,
+      Wait wait = Wait::usual);
   // Adds the token and the consistency.
   void complete(http::Request& request) const;
   base::Result<std::string, CommandError> send(http::Request request);
   base::Result<base::Ok, CommandError> read_pages(const ListRequest& request, std::uint64_t limit,
-                                                  const Connection::TakeBytes& take);
+                                                  const client::Connection::TakeBytes& take);
   void note_warning(const http::Response& response);
   std::string server_name() const;
   void note_write(const http::Request& request, const http::Response& response);
 
-  Connection& connection_;
+  client::Connection& connection_;
   const std::string server_;
   const std::string token_;
   bool is_stale_ = false;

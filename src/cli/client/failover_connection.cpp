@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "cli/client/advice.hpp"
-#include "cli/client/resend.hpp"
 #include "cli/common/output.hpp"
+#include "client/resend.hpp"
 
 namespace cli {
 
@@ -20,13 +20,13 @@ std::string random_idempotency_key() {
   return fmt::format("{:08x}{:08x}{:08x}{:08x}", device(), device(), device(), device());
 }
 
-std::vector<FailoverConnection::Node> http_nodes(const std::vector<ServerUrl>& urls,
+std::vector<FailoverConnection::Node> http_nodes(const std::vector<client::ServerUrl>& urls,
                                                  const net::TlsContext::Pointer& tls,
-                                                 Timeouts timeouts) {
+                                                 client::Timeouts timeouts) {
   std::vector<FailoverConnection::Node> nodes;
   nodes.reserve(urls.size());
-  for (const ServerUrl& url : urls)
-    nodes.push_back({to_string(url), std::make_unique<HttpConnection>(url, tls, timeouts)});
+  for (const client::ServerUrl& url : urls)
+    nodes.push_back({to_string(url), std::make_unique<client::HttpConnection>(url, tls, timeouts)});
   return nodes;
 }
 
@@ -49,35 +49,36 @@ class FailoverAttempts {
   FailoverAttempts(const http::Request& request, std::size_t node_count)
       : request_(request), failures_(node_count) {}
 
-  Next note_error(std::size_t node, const ConnectionError& error) {
+  Next note_error(std::size_t node, const client::ConnectionError& error) {
     failures_[node] = error.message;
-    if (error.kind == ConnectionError::Kind::not_reachable) return Next::other_node;
+    if (error.kind == client::ConnectionError::Kind::not_reachable) return Next::other_node;
     was_received_ = can_recover_ = true;
     return note_unknown_outcome();
   }
 
   Next note_response(std::size_t node, const std::string& name, const http::Response& response) {
-    const bool is_unavailable = response.status == 503 || is_in_doubt(response);
+    const bool is_unavailable = response.status == 503 || client::is_in_doubt(response);
     // Each node keeps its own recent events, so another one may still have them.
     const bool lacks_events = response.status == 410 && request_.path == "/api/v1/watch";
     // Another node may have the disk space for a backup.
-    const bool lacks_space = response.status == 507 && is_read_only(request_);
+    const bool lacks_space = response.status == 507 && client::is_read_only(request_);
     const bool leaves_doubt = may_be_applied_ && !reports_outcome(response);
     if (!is_unavailable && !lacks_events && !lacks_space && !leaves_doubt) return Next::accept;
-    lacks_leader_ = lacks_leader_ || is_unconfirmed_read(response);
+    lacks_leader_ = lacks_leader_ || client::is_unconfirmed_read(response);
     failures_[node] = describe_response(name, response);
     was_received_ = true;
     can_recover_ = can_recover_ || is_unavailable;
-    if (is_in_doubt(response)) return note_unknown_outcome();
+    if (client::is_in_doubt(response)) return note_unknown_outcome();
     // Repeating a rejected token would lock the client out.
-    return is_about_sender(response) && !is_held_up(response) ? Next::give_up : Next::other_node;
+    return client::is_about_sender(response) && !client::is_held_up(response) ? Next::give_up
+                                                                              : Next::other_node;
   }
 
   // Ends a round, and returns whether another one could have a different result.
   bool end_round() { return std::exchange(can_recover_, false) || may_be_applied_; }
 
-  ConnectionError error(bool has_retried) const {
-    using Kind = ConnectionError::Kind;
+  client::ConnectionError error(bool has_retried) const {
+    using Kind = client::ConnectionError::Kind;
     std::string message;
     for (const std::string& failure : failures_)
       if (!failure.empty()) message += (message.empty() ? "" : "; ") + failure;
@@ -94,13 +95,13 @@ class FailoverAttempts {
   static bool reports_outcome(const http::Response& response) {
     if (response.status < 300) return true;
     return response.status < 500 && response.status != 408 && response.status != 413 &&
-           !is_about_sender(response) &&
+           !client::is_about_sender(response) &&
            response.content_type.find("json") != std::string::npos;
   }
 
   Next note_unknown_outcome() {
-    may_be_applied_ = !is_read_only(request_);
-    return is_safe_to_resend(request_) ? Next::other_node : Next::give_up;
+    may_be_applied_ = !client::is_read_only(request_);
+    return client::is_safe_to_resend(request_) ? Next::other_node : Next::give_up;
   }
 
   const http::Request& request_;
@@ -113,9 +114,9 @@ class FailoverAttempts {
 
 }  // namespace
 
-FailoverConnection::FailoverConnection(const std::vector<ServerUrl>& urls,
-                                       const net::TlsContext::Pointer& tls, Timeouts timeouts,
-                                       FailoverOptions options)
+FailoverConnection::FailoverConnection(const std::vector<client::ServerUrl>& urls,
+                                       const net::TlsContext::Pointer& tls,
+                                       client::Timeouts timeouts, FailoverOptions options)
     : FailoverConnection(http_nodes(urls, tls, timeouts), options) {}
 
 FailoverConnection::FailoverConnection(std::vector<Node> nodes, FailoverOptions options)
@@ -128,10 +129,10 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
                                                          const Attempt& attempt,
                                                          const bool& has_delivered) {
   using Next = FailoverAttempts::Next;
-  if (honors_idempotency_key(request) && request.header("Idempotency-Key") == nullptr)
+  if (client::honors_idempotency_key(request) && request.header("Idempotency-Key") == nullptr)
     request.headers.push_back({"Idempotency-Key", random_idempotency_key()});
   FailoverAttempts attempts(request, nodes_.size());
-  const auto retry_end = WaitLimits::Clock::now() + options_.retry_time;
+  const auto retry_end = client::WaitLimits::Clock::now() + options_.retry_time;
   while (true) {
     for (std::size_t tried = 0; tried < nodes_.size(); ++tried) {
       if (limits_.are_reached()) return base::fail(attempts.error(true));
@@ -144,37 +145,38 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
       if (next == Next::give_up || has_delivered) return base::fail(attempts.error(true));
     }
     if (!attempts.end_round()) return base::fail(attempts.error(false));
-    const auto next_round = WaitLimits::Clock::now() + options_.pause;
+    const auto next_round = client::WaitLimits::Clock::now() + options_.pause;
     if (next_round >= retry_end || !limits_.sleep_until(next_round))
       return base::fail(attempts.error(true));
   }
 }
 
-base::Result<http::Response, ConnectionError> FailoverConnection::perform(
+base::Result<http::Response, client::ConnectionError> FailoverConnection::perform(
     const http::Request& request) {
-  const auto attempt = [](Connection& node, const http::Request& sent) {
+  const auto attempt = [](client::Connection& node, const http::Request& sent) {
     return node.perform(sent);
   };
   return try_nodes(request, attempt, false);
 }
 
-base::Result<http::Response, ConnectionError> FailoverConnection::stream(
+base::Result<http::Response, client::ConnectionError> FailoverConnection::stream(
     const http::Request& request, Wait wait, const TakeBytes& take) {
   bool has_delivered = false;
   const TakeBytes deliver = [&](std::string_view bytes) {
     has_delivered = has_delivered || !bytes.empty();
     return take(bytes);
   };
-  const auto attempt = [&](Connection& node, const http::Request& sent) {
+  const auto attempt = [&](client::Connection& node, const http::Request& sent) {
     streaming_ = current_;
     return node.stream(sent, wait, deliver);
   };
   return try_nodes(request, attempt, has_delivered);
 }
 
-base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http::Request& request) {
-  std::unique_ptr<BodyReader> body;
-  const auto attempt = [&](Connection& node, const http::Request& sent) -> Answer {
+base::Result<client::OpenResponse, client::ConnectionError> FailoverConnection::open(
+    const http::Request& request) {
+  std::unique_ptr<client::BodyReader> body;
+  const auto attempt = [&](client::Connection& node, const http::Request& sent) -> Answer {
     streaming_ = current_;
     auto opened = node.open(sent);
     if (!opened) return base::fail(opened.error());
@@ -183,10 +185,10 @@ base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http:
   };
   auto head = try_nodes(request, attempt, false);
   if (!head) return base::fail(head.error());
-  return OpenResponse{std::move(*head), std::move(body)};
+  return client::OpenResponse{std::move(*head), std::move(body)};
 }
 
-void FailoverConnection::limit_waits(WaitLimits limits) {
+void FailoverConnection::limit_waits(client::WaitLimits limits) {
   limits_ = {std::min(limits.deadline, options_.deadline), limits.interrupt};
   for (const Node& node : nodes_) node.connection->limit_waits(limits_);
 }

@@ -131,7 +131,7 @@ CommandResult check_node_id(const Arguments& arguments) {
 
 CommandResult check_add_node(const Arguments& arguments) {
   if (auto checked = check_node_id(arguments); !checked) return checked;
-  const auto address = parse_endpoint(arguments.positional(1));
+  const auto address = client::parse_endpoint(arguments.positional(1));
   if (!address) {
     return base::fail(usage(fmt::format("ADDR '{}' {}: it must be host:port",
                                         arguments.positional(1), address.error())));
@@ -151,7 +151,7 @@ void warn_of_localhost(Context& context) {
   for (const boost::json::value& member : value->as_array()) {
     if (!member.is_object()) continue;
     ++members;
-    const auto address = parse_endpoint(text_of(member.as_object(), "addr"));
+    const auto address = client::parse_endpoint(text_of(member.as_object(), "addr"));
     if (address && net::is_loopback(address->host)) hidden.push_back(&member.as_object());
   }
   if (hidden.size() == members) return;  // all on this machine

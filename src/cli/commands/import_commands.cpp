@@ -248,7 +248,8 @@ class Importer {
         fmt::format("format=json&on_conflict={}{}{}", on_conflict,
                     is_dry_run ? "&dry_run=true" : "",
                     clears_empty_ && on_conflict == "update" ? "&clear_empty=true" : "");
-    if (const auto vrf = context_.arguments.get("vrf")) query += "&vrf=" + percent_encode(*vrf);
+    if (const auto vrf = context_.arguments.get("vrf"))
+      query += "&vrf=" + client::percent_encode(*vrf);
     return context_.client.post_exactly_once(
         text_post("/import", query, "application/x-ndjson", body),
         fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);

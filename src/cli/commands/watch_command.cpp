@@ -1,7 +1,8 @@
 #include <fmt/format.h>
 
-#include "cli/client/event_stream.hpp"
+#include "cli/client/advice.hpp"
 #include "cli/commands.hpp"
+#include "client/event_stream.hpp"
 
 namespace cli {
 
@@ -116,7 +117,7 @@ class Printer {
   }
 
   Context& context_;
-  EventStream events_;
+  client::EventStream events_;
   std::uint64_t left_;
   std::string seen_id_;
   std::string last_id_;       // of what is printed for sure

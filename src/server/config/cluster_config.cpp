@@ -12,8 +12,8 @@
 #include <optional>
 
 #include "api/core/json.hpp"
-#include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
+#include "client/endpoint.hpp"
 #include "server/config/settings.hpp"
 
 namespace server {
@@ -30,7 +30,7 @@ constexpr std::string_view keys[] = {"node_id",         "cluster_id", "raft_addr
 using Check = base::Result<base::Ok, std::string>;
 
 Check check_address(std::string_view key, const std::string& address) {
-  const auto endpoint = cli::parse_endpoint(address);
+  const auto endpoint = client::parse_endpoint(address);
   if (!endpoint) {
     return base::fail(fmt::format("{}: '{}' {}: it must be host:port", key,
                                   cli::printable(address), cli::printable(endpoint.error())));

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/ignored_variables.hpp"
 #include "server/config/proxy_settings.hpp"
@@ -54,7 +54,7 @@ Step read_each(const cli::Arguments& arguments, const cli::Environment& environm
 // What cluster.json gives and neither option nor variable has given.
 Step read_file(ServerOptions& options) {
   if (!options.cluster) return base::Ok{};
-  const auto endpoint = cli::parse_endpoint(options.cluster->api_addr);
+  const auto endpoint = client::parse_endpoint(options.cluster->api_addr);
   ASSERT(endpoint.ok());  // check_cluster_config() has seen it
   const auto is_open = [&options](const Setting& setting) {
     return options.origins.try_emplace(std::string(setting.option),

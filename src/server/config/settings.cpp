@@ -6,8 +6,8 @@
 #include <array>
 
 #include "cli/common/duration.hpp"
-#include "cli/common/endpoint.hpp"
 #include "cli/common/output.hpp"
+#include "client/endpoint.hpp"
 #include "ipam/model/address.hpp"
 #include "server/config/cluster_config.hpp"
 #include "server/config/options.hpp"
@@ -45,14 +45,14 @@ constexpr std::uint64_t requests_per_second_max = 1'000'000;
 Step read_host(std::string_view name, const std::string& text, ServerOptions& options) {
   const bool bare_ipv6 = text.find(':') != std::string::npos && !text.starts_with('[');
   const std::string bracketed = bare_ipv6 ? "[" + text + "]" : text;
-  const auto endpoint = cli::parse_endpoint(bracketed + ":1");
+  const auto endpoint = client::parse_endpoint(bracketed + ":1");
   if (!endpoint) return base::fail(usage(fmt::format("{} '{}' {}", name, text, endpoint.error())));
   options.host = endpoint->host;
   return base::Ok{};
 }
 
 Step read_address(std::string_view name, const std::string& text, ServerOptions& options) {
-  const auto endpoint = cli::parse_endpoint(text, cli::PortZero::allowed);
+  const auto endpoint = client::parse_endpoint(text, client::PortZero::allowed);
   if (!endpoint) {
     return base::fail(usage(
         fmt::format("{} '{}' {}: it must be host:port", name, text, endpoint.error())));
@@ -64,7 +64,7 @@ Step read_address(std::string_view name, const std::string& text, ServerOptions&
 
 // Nothing that a name server would have to know: the node listens before any of them answers.
 Step read_raft_listen(std::string_view name, const std::string& text, ServerOptions& options) {
-  const auto endpoint = cli::parse_endpoint(text);
+  const auto endpoint = client::parse_endpoint(text);
   const bool is_address = endpoint && (ipam::parse_address(endpoint->host) ||
                                        endpoint->host == "localhost");
   if (!is_address)

@@ -33,11 +33,11 @@ base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
   return *std::move(key);
 }
 
-base::Result<cli::Endpoint, std::string> parse_dns_server(const std::string& text) {
+base::Result<client::Endpoint, std::string> parse_dns_server(const std::string& text) {
   constexpr std::uint16_t dns_port = 53;
-  if (ipam::parse_address(text)) return cli::Endpoint{text, dns_port};
+  if (ipam::parse_address(text)) return client::Endpoint{text, dns_port};
   const bool has_port = text.find(':') != std::string::npos && !text.ends_with(']');
-  return cli::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, dns_port));
+  return client::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, dns_port));
 }
 
 base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments& arguments) {

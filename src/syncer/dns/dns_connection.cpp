@@ -231,11 +231,12 @@ void DnsConnection::start(const Request& request) {
 void DnsConnection::send() {
   may_resend_ = channel_.has_value();
   if (!channel_) {
-    auto channel = cli::Channel::open(server_, nullptr, dns_connect_timeout);
+    auto channel = client::Channel::open(server_, nullptr, dns_connect_timeout);
     if (!channel)
-      return fail(fmt::format("cannot reach the DNS server {} over TCP: {}. Check --dns-server, "
-                              "and check that the server is running",
-                              cli::to_string(server_), channel.error()));
+      return fail(
+          fmt::format("cannot reach the DNS server {} over TCP: {}. Check --dns-server, "
+                      "and check that the server is running",
+                      client::to_string(server_), channel.error()));
     channel_.emplace(*std::move(channel));
   }
   active_at_ = std::chrono::steady_clock::now();
@@ -247,7 +248,7 @@ void DnsConnection::fail_transport(const std::string& reason) {
   channel_.reset();
   if (may_resend_) return send();
   fail(fmt::format("the DNS server {} did not complete the {}: {}. Check the server's log",
-                   cli::to_string(server_), request_name(kind_), reason));
+                   client::to_string(server_), request_name(kind_), reason));
 }
 
 void DnsConnection::fail(std::string error, Response::Kind kind) {
@@ -298,7 +299,7 @@ void DnsConnection::take_message(std::string_view wire) {
   const Packet packet(is_parsed ? parsed : nullptr, ldns_pkt_free);
   if (!packet || ldns_pkt_id(parsed) != id_ || !ldns_pkt_qr(parsed))
     return fail(fmt::format("{} did not send a valid DNS response. Check --dns-server",
-                            cli::to_string(server_)));
+                            client::to_string(server_)));
   const ldns_pkt_rcode rcode = ldns_pkt_get_rcode(parsed);
   const std::string returned =
       fmt::format("the DNS server returned {} for the {}", rcode_name(rcode), request_name(kind_));

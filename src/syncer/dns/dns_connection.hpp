@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/client/channel.hpp"
+#include "client/channel.hpp"
 #include "syncer/dns/key_file.hpp"
 #include "syncer/dns/message.hpp"
 
@@ -17,7 +17,8 @@ namespace syncer::dns {
 
 class DnsConnection {
  public:
-  DnsConnection(cli::Endpoint server, Key key) : server_(std::move(server)), key_(std::move(key)) {}
+  DnsConnection(client::Endpoint server, Key key)
+      : server_(std::move(server)), key_(std::move(key)) {}
 
   void start(const Request& request);
   // Returns nothing if the response is still incomplete after `patience`. REQUIRES: start().
@@ -32,9 +33,9 @@ class DnsConnection {
   void fail(std::string error, Response::Kind kind = Response::Kind::failed);
   void fail_transport(const std::string& reason);
 
-  const cli::Endpoint server_;
+  const client::Endpoint server_;
   const Key key_;
-  std::optional<cli::Channel> channel_;
+  std::optional<client::Channel> channel_;
   Time active_at_;
 
   // These describe the request in flight.

@@ -84,7 +84,7 @@ class Runner {
 
  private:
   struct Slot {
-    Slot(const cli::Endpoint& server, const Key& key) : connection(server, key) {}
+    Slot(const client::Endpoint& server, const Key& key) : connection(server, key) {}
     DnsConnection connection;
     std::optional<std::size_t> zone;  // It is set while a request is in flight.
   };

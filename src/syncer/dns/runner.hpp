@@ -12,7 +12,7 @@ namespace syncer::dns {
 
 struct Configuration {
   Options options;
-  cli::Endpoint dns_server;
+  client::Endpoint dns_server;
   Key key;
   std::string vrf;
   std::string domain;        // It may be empty.

@@ -6,7 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "cli/client/event_stream.hpp"
+#include "cli/client/advice.hpp"
+#include "client/event_stream.hpp"
 #include "syncer/follow/stop_signals.hpp"
 
 namespace syncer {
@@ -61,9 +62,9 @@ struct Follower::State {
 
   cli::Client& client;
   const StopSignals signals;
-  const cli::WaitLimits limits{.interrupt = signals.descriptor()};
-  std::unique_ptr<cli::BodyReader> body;  // It is null if there is no stream.
-  cli::EventStream parser;
+  const client::WaitLimits limits{.interrupt = signals.descriptor()};
+  std::unique_ptr<client::BodyReader> body;  // It is null if there is no stream.
+  client::EventStream parser;
   bool is_new = false;  // The stream has not had an event yet.
   std::string opening_id;
   std::optional<std::string> failure;  // It has not been reported yet.

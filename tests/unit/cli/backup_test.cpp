@@ -94,8 +94,8 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   refused.answer_problem(507, "too little free disk space");
   fails(refused, "too little free disk space");
   World cut;
-  cut.answers.push_back(base::fail(cli::ConnectionError{
-      cli::ConnectionError::Kind::no_answer, "no answer from h: the connection was closed"}));
+  cut.answers.push_back(base::fail(client::ConnectionError{
+      client::ConnectionError::Kind::no_answer, "no answer from h: the connection was closed"}));
   fails(cut, "the connection was closed\n");  // and nothing of a change that may have been made
   World damaged;
   answer_backup(damaged);

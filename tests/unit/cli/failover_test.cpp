@@ -2,13 +2,13 @@
 
 #include "api/core/route_table.hpp"
 #include "cli/client/failover_connection.hpp"
-#include "cli/client/resend.hpp"
 #include "cli/target.hpp"
+#include "client/resend.hpp"
 #include "world.hpp"
 
 namespace {
 
-using FailureKind = cli::ConnectionError::Kind;
+using FailureKind = client::ConnectionError::Kind;
 
 // The results of the attempts, in order. A positive number is an HTTP status.
 constexpr int refuses = -1;
@@ -16,7 +16,7 @@ constexpr int breaks = -2;
 constexpr int breaks_in_body = -3;
 
 struct ScriptedCluster {
-  class Member : public cli::Connection {
+  class Member : public client::Connection {
    public:
     Member(ScriptedCluster& cluster, std::string name)
         : cluster_(cluster), name_(std::move(name)) {}
@@ -32,7 +32,7 @@ struct ScriptedCluster {
       cluster_.script.pop_front();
       if (result > 0) return http::Response{result, "application/json", {}, "{}", {}};
       if (result != refuses) take(result == breaks_in_body ? "x" : "");
-      return base::fail(cli::ConnectionError{
+      return base::fail(client::ConnectionError{
           result == refuses ? FailureKind::not_reachable : FailureKind::no_answer,
           name_ + " failed"});
     }
@@ -114,9 +114,9 @@ TEST_CASE("every writing route of the API is known to honor the key or not") {
     const bool is_report = route.method == http::Method::post && route.pattern == "/observations";
     const bool has_no_key =
         route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" || is_report;
-    CHECK(cli::is_read_only(request) == is_read);
-    CHECK(cli::honors_idempotency_key(request) == (!is_read && !has_no_key));
-    CHECK(cli::is_safe_to_resend(request) == (is_read || is_report));
+    CHECK(client::is_read_only(request) == is_read);
+    CHECK(client::honors_idempotency_key(request) == (!is_read && !has_no_key));
+    CHECK(client::is_safe_to_resend(request) == (is_read || is_report));
   }
 }
 

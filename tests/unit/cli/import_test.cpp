@@ -117,7 +117,7 @@ TEST_CASE("a piece whose outcome is not known is sent again as it was") {
   world.in = "10.0.0.0/8";
   world.answer_problem(503, "no leader");
   world.answers.push_back(base::fail(
-      cli::ConnectionError{cli::ConnectionError::Kind::no_answer, "the connection broke"}));
+      client::ConnectionError{client::ConnectionError::Kind::no_answer, "the connection broke"}));
   world.answer(200, report(1, 0));
   CHECK(world.run(import_prefixes) == 0);
   CHECK(world.pauses == 2);
@@ -134,8 +134,9 @@ TEST_CASE("a piece whose outcome is not known is sent again as it was") {
 TEST_CASE("a piece that one of many tries may have done is not called undone") {
   World world;
   world.in = "10.0.0.0/8";
-  const cli::ConnectionError broken{cli::ConnectionError::Kind::no_answer, "it broke"};
-  const cli::ConnectionError away{cli::ConnectionError::Kind::not_reachable, "cannot reach h"};
+  const client::ConnectionError broken{client::ConnectionError::Kind::no_answer, "it broke"};
+  const client::ConnectionError away{client::ConnectionError::Kind::not_reachable,
+                                     "cannot reach h"};
   const std::string doubt =
       "; the change may or may not have been made, so check the current state "
       "before you try again\n";

@@ -20,7 +20,7 @@ std::string numbered_rows(int count) {
 }
 
 // Sends its text in pieces. The first `failures` responses break after `break_at` bytes.
-struct BreakingConnection : cli::Connection {
+struct BreakingConnection : client::Connection {
   std::string text;
   std::size_t break_at = 0;
   int failures = 0;
@@ -33,7 +33,8 @@ struct BreakingConnection : cli::Connection {
     const bool breaks = failures-- > 0;
     for (sent = 0; sent < text.size(); sent += piece) {
       if (breaks && sent >= break_at)
-        return base::fail(cli::ConnectionError{cli::ConnectionError::Kind::no_answer, "reset"});
+        return base::fail(
+            client::ConnectionError{client::ConnectionError::Kind::no_answer, "reset"});
       if (!take(std::string_view(text).substr(sent, piece))) break;
     }
     http::Response response;

@@ -131,8 +131,9 @@ TEST_CASE("an unknown format is wrong usage") {
 
 TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
   World world;
-  world.answers.push_back(base::fail(cli::ConnectionError{
-      cli::ConnectionError::Kind::not_reachable, "cannot reach http://h:1: Connection refused"}));
+  world.answers.push_back(
+      base::fail(client::ConnectionError{client::ConnectionError::Kind::not_reachable,
+                                         "cannot reach http://h:1: Connection refused"}));
   CHECK(world.run({"list", "--server", "http://h:1"}) == 3);
   CHECK(world.err ==
         "Error: cannot reach http://h:1: Connection refused (is `ipam server` running at that "
@@ -142,8 +143,8 @@ TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
 
 TEST_CASE("a write without an answer says that it may have happened") {
   World world;
-  const cli::ConnectionError lost{cli::ConnectionError::Kind::no_answer,
-                                  "no answer from X: closed"};
+  const client::ConnectionError lost{client::ConnectionError::Kind::no_answer,
+                                     "no answer from X: closed"};
   world.answers.push_back(base::fail(lost));
   CHECK(world.run({"list"}) == 1);
   CHECK(world.err == "Error: no answer from X: closed\n");

@@ -2,21 +2,21 @@
 
 #include <string>
 
-#include "cli/client/http_connection.hpp"
+#include "client/http_connection.hpp"
 #include "tests/unit/http/fixture.hpp"
 #include "tests/unit/net/certificates.hpp"
 #include "world.hpp"
 
-using cli::ConnectionError;
-using cli::HttpConnection;
-using Wait = cli::Connection::Wait;
+using client::ConnectionError;
+using client::HttpConnection;
+using Wait = client::Connection::Wait;
 using net::TlsContext;
 using test::Pki;
 using test::TestServer;
 
 namespace {
 
-cli::ServerUrl url_of(const TestServer& server, const std::string& host = "127.0.0.1") {
+client::ServerUrl url_of(const TestServer& server, const std::string& host = "127.0.0.1") {
   return {{host, server.port()}, "", true};
 }
 
@@ -26,7 +26,7 @@ http::Request get_over_tls(std::string path) {
   return request;
 }
 
-ConnectionError failure(const cli::ServerUrl& url, TlsContext::Pointer tls) {
+ConnectionError failure(const client::ServerUrl& url, TlsContext::Pointer tls) {
   const auto response = HttpConnection(url, std::move(tls)).perform(get_over_tls("/"));
   REQUIRE_FALSE(response);
   return response.error();

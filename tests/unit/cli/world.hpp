@@ -11,7 +11,7 @@
 #include "cli/run.hpp"
 
 struct World {
-  using Answer = base::Result<http::Response, cli::ConnectionError>;
+  using Answer = base::Result<http::Response, client::ConnectionError>;
 
   std::map<std::string, std::string> environment;
   std::map<std::string, std::string> fingerprints;           // data directory → of its certificate
@@ -69,7 +69,7 @@ struct World {
   }
 
  private:
-  class Recorder : public cli::Connection {
+  class Recorder : public client::Connection {
    public:
     explicit Recorder(World& world) : world_(world) {}
     Answer perform(const http::Request& request) override {
@@ -98,11 +98,12 @@ struct World {
       };
     };
     cli::Hooks hooks;
-    hooks.open_embedded = [this](const std::string& data_dir, cli::DataUse)
-        -> base::Result<std::unique_ptr<cli::Connection>, std::string> {
+    hooks.open_embedded =
+        [this](const std::string& data_dir,
+               cli::DataUse) -> base::Result<std::unique_ptr<client::Connection>, std::string> {
       if (!open_error.empty()) return base::fail(open_error);
       opened.push_back("embedded " + data_dir);
-      return std::unique_ptr<cli::Connection>(new Recorder(*this));
+      return std::unique_ptr<client::Connection>(new Recorder(*this));
     };
     hooks.server_of = [this](const std::string& data_dir) -> std::optional<cli::RunningServer> {
       const auto found = servers.find(data_dir);
@@ -131,10 +132,11 @@ struct World {
       if (found == configs.end()) return base::fail(file + ": no such file");
       return found->second;
     };
-    hooks.connect = [this](const cli::ServerUrl& url, const net::TlsContext::Pointer& tls)
-        -> std::unique_ptr<cli::Connection> {
+    hooks.connect =
+        [this](const client::ServerUrl& url,
+               const net::TlsContext::Pointer& tls) -> std::unique_ptr<client::Connection> {
       CHECK(url.tls == (tls != nullptr));
-      opened.push_back("server " + cli::to_string(url));
+      opened.push_back("server " + client::to_string(url));
       return std::make_unique<Recorder>(*this);
     };
     return hooks;

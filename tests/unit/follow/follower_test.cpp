@@ -10,8 +10,8 @@
 #include <future>
 #include <optional>
 
-#include "cli/client/channel.hpp"
 #include "cli/client/failover_connection.hpp"
+#include "client/channel.hpp"
 
 using namespace std::chrono_literals;
 using namespace syncer;
@@ -34,7 +34,7 @@ class ScriptedNode {
     REQUIRE(::listen(listener_.get(), 4) == 0);
     port_ = ntohs(address.sin_port);
   }
-  cli::ServerUrl url() const { return {{"127.0.0.1", port_}, ""}; }
+  client::ServerUrl url() const { return {{"127.0.0.1", port_}, ""}; }
 
   // Runs `call` and responds to its request with `bytes`. Returns the request.
   std::string respond(const std::function<void()>& call, std::string_view bytes) {
@@ -63,13 +63,13 @@ class ScriptedNode {
  private:
   int peer() const { return peer_ ? peer_->get() : -1; }
 
-  cli::Socket listener_{::socket(AF_INET, SOCK_STREAM, 0)};
-  std::optional<cli::Socket> peer_;
+  client::Socket listener_{::socket(AF_INET, SOCK_STREAM, 0)};
+  std::optional<client::Socket> peer_;
   std::uint16_t port_ = 0;
 };
 
 struct Following {
-  explicit Following(cli::Timeouts timeouts = {})
+  explicit Following(client::Timeouts timeouts = {})
       : connection({first.url(), second.url()}, nullptr, timeouts) {}
   std::string follow_at(ScriptedNode& node, std::string_view response = stream_head) {
     return node.respond([this] { follower.follow(5, {{"view", "touched"}}); }, response);
@@ -136,7 +136,7 @@ TEST_CASE("an error event is reported after the earlier events, and the next nod
   CHECK(wakeup.reason == "too slow");
   CHECK(wakeup.revision == 6);
   CHECK(test.follower.wait(Clock::now() + 1ms).kind == Kind::deadline);
-  REQUIRE(test.connection.node_in_use() == cli::to_string(test.second.url()));
+  REQUIRE(test.connection.node_in_use() == client::to_string(test.second.url()));
   test.follow_at(test.second);
   test.second.close();
   CHECK(test.next().reason == "the server ended the watch");
@@ -182,7 +182,7 @@ TEST_CASE("a signal ends a request to a node that does not respond") {
   CHECK(raised.get() == 0);
   REQUIRE_FALSE(answer.ok());
   CHECK(answer.error().message ==
-        "no answer from " + cli::to_string(test.first.url()) + ": interrupted by a signal");
+        "no answer from " + client::to_string(test.first.url()) + ": interrupted by a signal");
 }
 
 TEST_CASE("the overall deadline ends a write to a node that does not respond") {
@@ -190,6 +190,6 @@ TEST_CASE("the overall deadline ends a write to a node that does not respond") {
   cli::FailoverConnection connection({node.url()}, nullptr, {}, {.deadline = Clock::now() + 500ms});
   const auto answer = connection.perform(cli::text_post("/allocations", "", "text/plain", ""));
   REQUIRE_FALSE(answer.ok());
-  CHECK(answer.error().kind == cli::ConnectionError::Kind::no_answer);
+  CHECK(answer.error().kind == client::ConnectionError::Kind::no_answer);
   CHECK(answer.error().message.ends_with("the deadline for the request has passed"));
 }

@@ -77,11 +77,11 @@ struct Shell {
       const auto config = server::read_cluster_config(file);
       if (!config) return base::fail(config.error());
       return cli::ClusterEndpoint{server::data_directory(*config, file),
-                                  cli::local_url(*cli::parse_endpoint(config->api_addr))};
+                                  client::local_url(*client::parse_endpoint(config->api_addr))};
     };
-    hooks.connect = [this](const cli::ServerUrl& url, const net::TlsContext::Pointer&)
-        -> std::unique_ptr<cli::Connection> {
-      connected.push_back(cli::to_string(url));
+    hooks.connect = [this](const client::ServerUrl& url,
+                           const net::TlsContext::Pointer&) -> std::unique_ptr<client::Connection> {
+      connected.push_back(client::to_string(url));
       return std::make_unique<Refused>();
     };
     const int code = cli::run(args, environment, hooks, io);
@@ -91,9 +91,10 @@ struct Shell {
   }
 
  private:
-  class Refused : public cli::Connection {
-    base::Result<http::Response, cli::ConnectionError> perform(const http::Request&) override {
-      return base::fail(cli::ConnectionError{cli::ConnectionError::Kind::not_reachable, "refused"});
+  class Refused : public client::Connection {
+    base::Result<http::Response, client::ConnectionError> perform(const http::Request&) override {
+      return base::fail(
+          client::ConnectionError{client::ConnectionError::Kind::not_reachable, "refused"});
     }
   };
 };

@@ -30,7 +30,7 @@ TEST_CASE("a database is made by the first write, and by nothing that only reads
       server::open_embedded(data, cli::DataUse::write,
                             [&notes](const std::string& note) { notes.push_back(note); });
   REQUIRE(opened);
-  cli::Connection& database = **opened;
+  client::Connection& database = **opened;
   const auto status = [&database](const http::Request& sent) {
     const auto answer = database.perform(sent);
     return answer ? answer->status : 0;

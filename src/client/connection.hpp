@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "base/result.hpp"
-#include "cli/client/wait_limits.hpp"
+#include "client/wait_limits.hpp"
 #include "http/message.hpp"
 
-namespace cli {
+namespace client {
 
 struct ConnectionError {
   enum class Kind : unsigned char {
@@ -75,4 +75,4 @@ class Connection {
   virtual std::string node_in_use() const { return {}; }
 };
 
-}  // namespace cli
+}  // namespace client

@@ -3,7 +3,7 @@
 
 #include "http/message.hpp"
 
-namespace cli {
+namespace client {
 
 // Whether the request changes nothing on the server.
 bool is_read_only(const http::Request& request);
@@ -29,4 +29,4 @@ bool is_held_up(const http::Response& response);
 // Returns true if a node refused a read because no leader confirmed that it is up to date.
 bool is_unconfirmed_read(const http::Response& response);
 
-}  // namespace cli
+}  // namespace client

@@ -14,11 +14,11 @@
 #include <utility>
 
 #include "base/result.hpp"
-#include "cli/client/wait_limits.hpp"
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
+#include "client/wait_limits.hpp"
 #include "net/tls_engine.hpp"
 
-namespace cli {
+namespace client {
 
 // Owns a descriptor.
 class Socket {
@@ -72,4 +72,4 @@ class Channel {
   bool refused_ = false;
 };
 
-}  // namespace cli
+}  // namespace client

@@ -1,16 +1,16 @@
 #include <doctest/doctest.h>
 
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
 
-using cli::Endpoint;
-using cli::parse_endpoint;
-using cli::parse_server_url;
+using client::Endpoint;
+using client::parse_endpoint;
+using client::parse_server_url;
 
 TEST_CASE("an endpoint is a host and a port") {
   CHECK(*parse_endpoint("localhost:5001") == Endpoint{"localhost", 5001});
   CHECK(*parse_endpoint("10.0.0.1:1") == Endpoint{"10.0.0.1", 1});
   CHECK(*parse_endpoint("[2001:db8::1]:65535") == Endpoint{"2001:db8::1", 65535});
-  CHECK(*parse_endpoint("n:0", cli::PortZero::allowed) == Endpoint{"n", 0});
+  CHECK(*parse_endpoint("n:0", client::PortZero::allowed) == Endpoint{"n", 0});
   for (const char* text : {"node1.example.com:5001", "[::1]:80", "my_host-2:9"})
     CHECK(to_string(*parse_endpoint(text)) == text);
 }
@@ -62,14 +62,14 @@ TEST_CASE("a server is named by URL or by host and port") {
 }
 
 TEST_CASE("a wildcard address is reached over loopback") {
-  CHECK(cli::local_url({"0.0.0.0", 8080}) == "http://127.0.0.1:8080");
-  CHECK(cli::local_url({"::", 8080}) == "http://[::1]:8080");
-  CHECK(cli::local_url({"0.0.0.0", 8080}, true) == "https://127.0.0.1:8080");
-  CHECK(cli::local_url({"10.0.0.1", 80}) == "http://10.0.0.1:80");
+  CHECK(client::local_url({"0.0.0.0", 8080}) == "http://127.0.0.1:8080");
+  CHECK(client::local_url({"::", 8080}) == "http://[::1]:8080");
+  CHECK(client::local_url({"0.0.0.0", 8080}, true) == "https://127.0.0.1:8080");
+  CHECK(client::local_url({"10.0.0.1", 80}) == "http://10.0.0.1:80");
 }
 
 TEST_CASE("percent-encoding leaves unreserved characters alone") {
-  CHECK(cli::percent_encode("aZ9-._~") == "aZ9-._~");
-  CHECK(cli::percent_encode("10.0.0.0/8 &é") == "10.0.0.0%2F8%20%26%C3%A9");
-  CHECK(cli::percent_encode("/a:b", "/") == "/a%3Ab");
+  CHECK(client::percent_encode("aZ9-._~") == "aZ9-._~");
+  CHECK(client::percent_encode("10.0.0.0/8 &é") == "10.0.0.0%2F8%20%26%C3%A9");
+  CHECK(client::percent_encode("/a:b", "/") == "/a%3Ab");
 }

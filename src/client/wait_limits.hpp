@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace cli {
+namespace client {
 
 // The reason that WaitLimits::wait() returns if only its own time has run out.
 inline constexpr std::string_view wait_timed_out = "timed out";
@@ -26,4 +26,4 @@ struct WaitLimits {
   bool are_reached() const { return !sleep_until(Clock::now()); }
 };
 
-}  // namespace cli
+}  // namespace client

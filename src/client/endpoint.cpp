@@ -1,4 +1,4 @@
-#include "cli/common/endpoint.hpp"
+#include "client/endpoint.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 
 #include "ipam/model/address.hpp"
 
-namespace cli {
+namespace client {
 
 namespace {
 
@@ -127,4 +127,4 @@ std::string percent_encode(std::string_view text, std::string_view keep) {
   return encoded;
 }
 
-}  // namespace cli
+}  // namespace client

@@ -1,4 +1,4 @@
-#include "cli/client/http_connection.hpp"
+#include "client/http_connection.hpp"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,10 @@
 #include <memory>
 #include <optional>
 
-#include "cli/client/channel.hpp"
+#include "client/channel.hpp"
 #include "http/response_parser.hpp"
 
-namespace cli {
+namespace client {
 
 namespace {
 
@@ -140,4 +140,4 @@ base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Req
   return opened;
 }
 
-}  // namespace cli
+}  // namespace client

@@ -1,4 +1,4 @@
-#include "cli/client/wait_limits.hpp"
+#include "client/wait_limits.hpp"
 
 #include <poll.h>
 
@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <cstring>
 
-namespace cli {
+namespace client {
 
 std::optional<std::string> WaitLimits::wait(int descriptor, short events,
                                             Clock::time_point until) const {
@@ -27,4 +27,4 @@ std::optional<std::string> WaitLimits::wait(int descriptor, short events,
   }
 }
 
-}  // namespace cli
+}  // namespace client

@@ -6,10 +6,10 @@
 #include <string>
 #include <thread>
 
-#include "cli/client/http_connection.hpp"
+#include "client/http_connection.hpp"
 
-using cli::ConnectionError;
-using cli::HttpConnection;
+using client::ConnectionError;
+using client::HttpConnection;
 
 namespace {
 
@@ -31,7 +31,7 @@ class Listener {
     if (thread_.joinable()) thread_.join();
     if (descriptor_ >= 0) ::close(descriptor_);
   }
-  cli::ServerUrl url() const { return {{"127.0.0.1", port_}, ""}; }
+  client::ServerUrl url() const { return {{"127.0.0.1", port_}, ""}; }
 
   // Reads until `until` has come, sends `bytes` one by one where `slowly`, and closes.
   void serve(std::string until, std::string bytes, bool slowly = false) {
@@ -74,7 +74,7 @@ TEST_CASE("a request is written with its target encoded") {
   http::Request request = get("/api/v1/networks/a b%/?#é");
   request.query = "cidr=10.0.0.0%2F8";
   request.headers.push_back({"Accept", "application/json"});
-  CHECK(cli::serialize_request(request, {{"::1", 8080}, "/ipam"}) ==
+  CHECK(client::serialize_request(request, {{"::1", 8080}, "/ipam"}) ==
         "GET /ipam/api/v1/networks/a%20b%25/%3F%23%C3%A9?cidr=10.0.0.0%2F8 HTTP/1.1\r\n"
         "Host: [::1]:8080\r\nUser-Agent: ipam/" IPAM_VERSION
         "\r\nConnection: close\r\n"
@@ -82,7 +82,7 @@ TEST_CASE("a request is written with its target encoded") {
   request = get("/x");
   request.method = http::Method::post;
   request.body = "{}";
-  CHECK(cli::serialize_request(request, {{"h", 1}, ""}) ==
+  CHECK(client::serialize_request(request, {{"h", 1}, ""}) ==
         "POST /x HTTP/1.1\r\nHost: h:1\r\nUser-Agent: ipam/" IPAM_VERSION
         "\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}");
 }
@@ -145,7 +145,7 @@ TEST_CASE("a connection that ends early or speaks something else gives no answer
 
 TEST_CASE("a server that says nothing gives no answer in time") {
   Listener listener;  // accepts nothing: the kernel completes the connection
-  cli::Timeouts timeouts;
+  client::Timeouts timeouts;
   timeouts.idle = std::chrono::milliseconds(1);
   HttpConnection connection(listener.url(), nullptr, timeouts);
   const auto response = connection.perform(get("/"));
@@ -155,7 +155,7 @@ TEST_CASE("a server that says nothing gives no answer in time") {
   timeouts = {.idle = std::chrono::seconds(20), .idle_of_long_work = std::chrono::milliseconds(1)};
   const auto began = std::chrono::steady_clock::now();
   HttpConnection patient(listener.url(), nullptr, timeouts);
-  const auto worked_on = patient.stream(get("/"), cli::Connection::Wait::long_work,
+  const auto worked_on = patient.stream(get("/"), client::Connection::Wait::long_work,
                                         [](std::string_view) { return true; });
   REQUIRE_FALSE(worked_on);
   CHECK(worked_on.error().message.ends_with(": timed out"));

@@ -8,7 +8,7 @@
 
 #include "base/result.hpp"
 
-namespace cli {
+namespace client {
 
 struct Endpoint {
   std::string host;  // a name, an IPv4 address, or an IPv6 address without its brackets
@@ -46,4 +46,4 @@ std::string local_url(const Endpoint& listen, bool tls = false);
 // Percent-encodes all but unreserved characters (RFC 3986 §2.3) and those in `keep`.
 std::string percent_encode(std::string_view text, std::string_view keep = {});
 
-}  // namespace cli
+}  // namespace client

@@ -1,6 +1,6 @@
-#include "cli/client/connection.hpp"
+#include "client/connection.hpp"
 
-namespace cli {
+namespace client {
 
 namespace {
 
@@ -26,4 +26,4 @@ base::Result<OpenResponse, ConnectionError> Connection::open(const http::Request
   return opened;
 }
 
-}  // namespace cli
+}  // namespace client

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace cli {
+namespace client {
 
 // Far above the largest revision: what is beyond is no event stream.
 inline constexpr std::size_t event_bytes_max = 256 << 20;
@@ -36,7 +36,4 @@ class EventStream {
   bool has_data_ = false;
 };
 
-// Returns the explanation in the data of an `error` event.
-std::string reason_of_error_event(const std::string& data);
-
-}  // namespace cli
+}  // namespace client

@@ -1,11 +1,8 @@
-#include "cli/client/event_stream.hpp"
+#include "client/event_stream.hpp"
 
-#include <boost/json.hpp>
 #include <utility>
 
-#include "cli/common/output.hpp"
-
-namespace cli {
+namespace client {
 
 std::optional<EventStream::Event> EventStream::next() {
   while (true) {
@@ -43,12 +40,4 @@ void EventStream::take_line(std::string_view line) {
   if (name == "id" && value.find('\0') == std::string_view::npos) event_.id = value;
 }
 
-std::string reason_of_error_event(const std::string& data) {
-  boost::system::error_code error;
-  const boost::json::value problem = boost::json::parse(data, error);
-  const std::string detail =
-      error || !problem.is_object() ? std::string() : text_of(problem.as_object(), "detail");
-  return detail.empty() ? "the server ended the watch" : printable(detail);
-}
-
-}  // namespace cli
+}  // namespace client

@@ -1,10 +1,10 @@
-#include "cli/client/resend.hpp"
+#include "client/resend.hpp"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
-namespace cli {
+namespace client {
 
 bool is_read_only(const http::Request& request) {
   return request.method == http::Method::get || request.method == http::Method::head ||
@@ -50,4 +50,4 @@ bool is_unconfirmed_read(const http::Response& response) {
   return response.status == 503 && response.body.find("consistency=stale") != std::string::npos;
 }
 
-}  // namespace cli
+}  // namespace client

@@ -5,11 +5,11 @@
 
 #include <chrono>
 
-#include "cli/client/connection.hpp"
-#include "cli/common/endpoint.hpp"
+#include "client/connection.hpp"
+#include "client/endpoint.hpp"
 #include "net/tls_context.hpp"
 
-namespace cli {
+namespace client {
 
 struct Timeouts {
   std::chrono::milliseconds connect{5000};
@@ -53,4 +53,4 @@ class HttpConnection : public Connection {
 // REQUIRES: header values without control characters.
 std::string serialize_request(const http::Request& request, const ServerUrl& url);
 
-}  // namespace cli
+}  // namespace client

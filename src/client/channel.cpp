@@ -1,4 +1,4 @@
-#include "cli/client/channel.hpp"
+#include "client/channel.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <cstring>
 
-namespace cli {
+namespace client {
 
 namespace {
 
@@ -199,4 +199,4 @@ base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Ti
   }
 }
 
-}  // namespace cli
+}  // namespace client

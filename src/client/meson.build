@@ -1,0 +1,6 @@
+client_sources = files('channel.cpp', 'connection.cpp', 'endpoint.cpp', 'event_stream.cpp',
+  'http_connection.cpp', 'resend.cpp', 'wait_limits.cpp')
+client_lib = static_library('client', client_sources,
+  dependencies: [usual, base, ipam, net, http, api, boost_json])
+client = declare_dependency(link_with: client_lib,
+  dependencies: [base, ipam, net, http, api, boost_json])
