@@ -50,6 +50,8 @@ void Catalog::update_terms(const Object& object, Update update) {
   for (const std::string& tag : object.tags)
     if (changes_use(Term::tag(tag))) touch_label(LabelKind::tag, tag);
   for (const auto& [key, value] : metadata_of(object)) {
+    if (key == vlan_key && value.starts_with('0'))
+      if (const auto vid = parse_vid(value)) changes_use(Term::padded_vid(*vid));
     const auto term = Term::metadata(key, value);
     if (!term || !changes_use(*term)) continue;
     if (const auto kind = parse_label_kind(key)) touch_label(*kind, value);

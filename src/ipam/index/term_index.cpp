@@ -49,6 +49,8 @@ std::optional<Term> Term::metadata(std::string_view key, std::string_view value)
   return std::nullopt;
 }
 
+Term Term::padded_vid(std::uint32_t vid) { return {Space::padded_vid, std::to_string(vid), {}}; }
+
 Term Term::label(LabelKind kind, std::string_view name) {
   return kind == LabelKind::tag ? tag(name) : Term(Space::metadata, to_string(kind), name);
 }

@@ -21,6 +21,10 @@ class Term {
   static Term tag(std::string_view name);
   // Returns nullopt if the key is not indexed (vlan.hpp). All notations of a MAC are one term.
   static std::optional<Term> metadata(std::string_view key, std::string_view value);
+  // Objects whose `vlan` is this VID with leading zeros have this term besides that of the text.
+  // One term for all notations was rejected, because it would change the steps that a command of
+  // version 3 counts.
+  static Term padded_vid(std::uint32_t vid);
   // Objects that use the label have this term.
   static Term label(LabelKind kind, std::string_view name);
   static Term owner(std::string_view name);
@@ -33,7 +37,7 @@ class Term {
   std::uint64_t hash() const { return hash_; }
 
  private:
-  enum class Space : std::uint8_t { tag, metadata, link, owner, owner_prefix };
+  enum class Space : std::uint8_t { tag, metadata, link, owner, owner_prefix, padded_vid };
   Term(Space space, std::string_view first, std::string_view second);
 
   std::uint64_t hash_;
