@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <limits>
 
+#include "base/text.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "server/config/cluster_secret.hpp"
@@ -277,27 +277,21 @@ base::Result<std::map<std::uint64_t, std::string>, std::string> parse_initial_me
     std::string_view text) {
   std::map<std::uint64_t, std::string> members;
   const std::string_view form = "each member must be ID:HOST:PORT";
-  while (true) {
-    const std::size_t comma = std::min(text.find(','), text.size());
-    std::string_view part = text.substr(0, comma);
-    while (part.starts_with(' ')) part.remove_prefix(1);
-    while (part.ends_with(' ')) part.remove_suffix(1);
+  for (const std::string_view given : base::split(text, ",")) {
+    const std::string_view part = base::trim(given, " ");
     const std::size_t colon = part.find(':');
-    std::uint64_t id = 0;
-    const char* const end = part.data() + std::min(colon, part.size());
-    const auto parsed = std::from_chars(part.data(), end, id);
-    if (colon == std::string_view::npos || parsed.ec != std::errc() || parsed.ptr != end)
+    const auto id = base::parse_integer<std::uint64_t>(part.substr(0, colon));
+    if (colon == std::string_view::npos || !id)
       return base::fail(fmt::format("'{}': {}", part, form));
-    if (id == 0 || id > id_max)
+    if (*id == 0 || *id > id_max)
       return base::fail(fmt::format("'{}': a node id must be from 1 to {}", part, id_max));
     const std::string_view address = part.substr(colon + 1);
     const auto endpoint = client::parse_endpoint(address);
     if (!endpoint) return base::fail(fmt::format("'{}' {}: {}", part, endpoint.error(), form));
-    if (!members.emplace(id, std::string(address)).second)
-      return base::fail(fmt::format("duplicate node id {}", id));
-    if (comma == text.size()) return members;
-    text.remove_prefix(comma + 1);
+    if (!members.emplace(*id, std::string(address)).second)
+      return base::fail(fmt::format("duplicate node id {}", *id));
   }
+  return members;
 }
 
 }  // namespace server

@@ -1,6 +1,6 @@
-// Reads and writes small files in one piece. These functions block, so the io thread may call them
-// only while the server starts or stops, and pure code may not include this header. The databases
-// use sqlite::FileSystem instead, because the simulator injects faults through it.
+// Reads and writes small files in one piece. These functions wait for the disk, so the io thread
+// may call them only for /proc or while the server starts or stops. Pure code may not include this
+// header. The databases use sqlite::FileSystem instead, through which the simulator injects faults.
 #pragma once
 
 #include <cstddef>

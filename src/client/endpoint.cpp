@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "ipam/model/address.hpp"
 
 namespace client {
@@ -47,12 +47,10 @@ base::Result<std::string, std::string> take_host(std::string_view& text) {
 }
 
 base::Result<std::uint16_t, std::string> parse_port(std::string_view text, PortZero zero) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  const bool whole = error == std::errc() && end == text.data() + text.size() && !text.empty();
-  if (!whole || (port == 0 && zero == PortZero::refused))
+  const auto port = base::parse_integer<std::uint16_t>(text);
+  if (!port || (*port == 0 && zero == PortZero::refused))
     return base::fail(fmt::format("has a bad port '{}'", text));
-  return port;
+  return *port;
 }
 
 }  // namespace

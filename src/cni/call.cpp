@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
 
@@ -58,8 +59,7 @@ Result<Attachment> read_attachment(const cli::Environment& environment, Verb ver
 CniArguments split_arguments(std::string_view text) {
   CniArguments arguments;
   while (!text.empty()) {
-    const std::string_view pair = text.substr(0, text.find(';'));
-    text.remove_prefix(std::min(text.size(), pair.size() + 1));
+    const std::string_view pair = base::take_until(text, ';');
     if (const std::size_t equals = pair.find('='); equals != std::string_view::npos)
       arguments[std::string(pair.substr(0, equals))] = pair.substr(equals + 1);
   }

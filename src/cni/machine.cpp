@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
-#include <fstream>
+#include <istream>
 
+#include "base/file.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/client/failover_connection.hpp"
 
 namespace cni {
@@ -16,6 +18,13 @@ namespace {
 
 constexpr std::chrono::milliseconds attempt_timeout_max{3000};
 constexpr std::chrono::milliseconds round_pause{100};
+
+Error read_error(const std::string& name, std::error_code error) {
+  return Error{Code::io_failure,
+               error == std::errc::file_too_large
+                   ? fmt::format("{} is larger than {} MiB", name, input_bytes_max >> 20)
+                   : fmt::format("cannot read {}: {}", name, error.message())};
+}
 
 }  // namespace
 
@@ -30,19 +39,15 @@ Result<std::string> read_input(std::istream& in, const std::string& name) {
   while (text.size() <= input_bytes_max && (in.read(piece.data(), piece.size()) || in.gcount() > 0))
     text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
   if (text.size() > input_bytes_max)
-    return base::fail(Error{Code::io_failure,
-                            fmt::format("{} is larger than {} MiB", name, input_bytes_max >> 20)});
-  if (!in.eof())
-    return base::fail(
-        Error{Code::io_failure, fmt::format("cannot read {}: {}", name, std::strerror(errno))});
-  // Some editors on Windows begin a file with a byte order mark.
-  if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-  return text;
+    return base::fail(read_error(name, std::make_error_code(std::errc::file_too_large)));
+  if (!in.eof()) return base::fail(read_error(name, {errno, std::generic_category()}));
+  return std::string(base::without_byte_order_mark(text));
 }
 
 Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return read_input(file, path);
+  const auto text = base::read_file(path, input_bytes_max);
+  if (!text) return base::fail(read_error(path, text.error()));
+  return std::string(base::without_byte_order_mark(*text));
 }
 
 Done for_each_file(const std::filesystem::path& directory, bool may_be_missing,
@@ -65,9 +70,7 @@ Result<std::string> read_token(const Config& config) {
   };
   const auto text = read_file(config.token_file);
   if (!text) return invalid(text.error().message);
-  constexpr std::string_view white_space = " \t\r\n";
-  std::string token = text->substr(0, text->find_last_not_of(white_space) + 1);
-  token.erase(0, token.find_first_not_of(white_space));
+  std::string token(base::trim(*text, base::white_space));
   if (token.empty() || std::ranges::any_of(token, [](char c) { return c <= ' ' || c > '~'; }))
     return invalid(config.token_file + " does not contain a single token");
   return token;

@@ -7,12 +7,11 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <fstream>
 #include <iterator>
 
+#include "base/file.hpp"
 #include "base/sha256.hpp"
 
 namespace net {
@@ -26,21 +25,12 @@ using Bio = std::unique_ptr<BIO, BioDeleter>;
 // A file of some hundred certificates; a larger one is not what the user meant.
 constexpr std::size_t pem_bytes_max = 4u << 20;
 
-base::Result<std::string, std::string> read_file(const std::string& file) {
-  errno = 0;
-  std::ifstream in(file, std::ios::binary);
-  std::string text;
-  char byte = 0;
-  if (in) {
-    while (text.size() <= pem_bytes_max && in.get(byte)) text.push_back(byte);
-  }
-  if (in.bad() || (!in && !in.eof()))
-    return base::fail(fmt::format("cannot read {}: {}", file,
-                                  errno != 0 ? std::strerror(errno)
-                                             : "the path is not a regular file"));
-  if (text.size() > pem_bytes_max)
+base::Result<std::string, std::string> read_pem_file(const std::string& file) {
+  auto text = base::read_file(file, pem_bytes_max);
+  if (text) return *std::move(text);
+  if (text.error() == std::errc::file_too_large)
     return base::fail(fmt::format("{} is too large to be a PEM file", file));
-  return text;
+  return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
 }
 
 // Instead of OpenSSL's own, which asks at the terminal.
@@ -84,7 +74,7 @@ Lifetime lifetime_of_ca(const X509& ca, const CertificateFile& file) {
 }  // namespace
 
 base::Result<std::vector<Certificate>, std::string> read_certificates(const std::string& file) {
-  const auto text = read_file(file);
+  const auto text = read_pem_file(file);
   if (!text) return base::fail(text.error());
   const Bio bio(BIO_new_mem_buf(text->data(), static_cast<int>(text->size())));
   std::vector<Certificate> found;
@@ -104,7 +94,7 @@ base::Result<std::vector<Certificate>, std::string> read_certificates(const std:
 }
 
 base::Result<Key, std::string> read_key(const std::string& file) {
-  const auto text = read_file(file);
+  const auto text = read_pem_file(file);
   if (!text) return base::fail(text.error());
   const Bio bio(BIO_new_mem_buf(text->data(), static_cast<int>(text->size())));
   ERR_clear_error();

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "api/core/text.hpp"
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 
 namespace api {
 
@@ -33,20 +33,6 @@ bool is_trusted(const ProxyRules& rules, const http::Request& request,
   const auto secrets = values_of(request, proxy_secret_header);
   return secrets.size() == 1 &&
          base::equal_in_constant_time(*rules.secret_hash, base::sha256(secrets.front()));
-}
-
-// "a, b": blanks around a name do not count.
-std::vector<std::string_view> split_list(std::string_view text) {
-  std::vector<std::string_view> groups;
-  while (true) {
-    const std::size_t comma = text.find(',');
-    std::string_view group = text.substr(0, comma);
-    group.remove_prefix(std::min(group.find_first_not_of(" \t"), group.size()));
-    group = group.substr(0, group.find_last_not_of(" \t") + 1);
-    if (!group.empty()) groups.push_back(group);
-    if (comma == std::string_view::npos) return groups;
-    text.remove_prefix(comma + 1);
-  }
 }
 
 // Why the audit log cannot have this name, if so. Others there are called so.
@@ -82,7 +68,7 @@ Peer peer_of(const ProxyRules& rules, const http::Request& request) {
   if (is_proxy) {
     // The proxy appends the last address. Any address before it comes from the client.
     const auto fields = values_of(request, "X-Forwarded-For");
-    const auto named = split_list(fields.empty() ? "" : fields.back());
+    const auto named = base::split_list(fields.empty() ? "" : fields.back());
     if (auto last = named.empty() ? std::nullopt : ipam::parse_address(named.back()))
       address = last;
   }
@@ -108,7 +94,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   const std::string name(names.front());
   if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};
   const std::string_view text = groups_given.empty() ? "" : groups_given.front();
-  const auto groups = split_list(text);
+  const auto groups = base::split_list(text);
   const GroupToken* without_token = nullptr;
   for (const GroupToken& rule : rules.groups) {
     if (rule.group != any_group &&

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 
 namespace api {
 namespace {
@@ -55,8 +55,7 @@ std::string base_url(const http::Request& request) {
 std::string query_without(std::string_view query, std::string_view name) {
   std::string rest;
   while (!query.empty()) {
-    const std::string_view pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(query.size(), pair.size() + 1));
+    const std::string_view pair = base::take_until(query, '&');
     if (pair.empty() || pair.substr(0, pair.find('=')) == name) continue;
     for (const char c : pair) {
       const auto byte = static_cast<unsigned char>(c);

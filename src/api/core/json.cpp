@@ -13,7 +13,7 @@
 #include <set>
 
 #include "api/core/handlers.hpp"
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
 
@@ -273,8 +273,7 @@ base::Result<std::uint64_t, std::string> whole_number_of(const json::value& valu
   } else if (const json::string* digits = value.if_string()) {
     const std::string_view text(digits->data(), digits->size());
     const auto parsed = parse_whole_number(text);
-    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-    if (!parsed && !text.empty() && std::all_of(text.begin(), text.end(), is_digit))
+    if (!parsed && !text.empty() && std::all_of(text.begin(), text.end(), base::is_digit))
       return too_large();
     if (!parsed) return wrong(fmt::format("the string {}", quoted(text)));
     number = *parsed;

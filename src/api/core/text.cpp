@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/model.hpp"
@@ -38,11 +38,7 @@ std::string Quoted::operator()(std::string_view text) const {
 }
 
 std::optional<std::uint64_t> parse_whole_number(std::string_view text) {
-  if (text.empty() || text.front() < '0' || text.front() > '9') return std::nullopt;
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return base::parse_integer<std::uint64_t>(text);
 }
 
 Complaint check_text(std::string_view field, std::string_view text, std::size_t bytes_max) {

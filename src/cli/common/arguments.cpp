@@ -4,10 +4,9 @@
 
 #include <algorithm>
 #include <boost/program_options.hpp>
-#include <charconv>
 #include <numeric>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "cli/common/duration.hpp"
 
 namespace cli {
@@ -263,28 +262,17 @@ std::string nearest(std::string_view word, const std::vector<std::string>& candi
 base::Result<std::uint64_t, UsageError> parse_number(std::string_view name, std::string_view text,
                                                      std::uint64_t minimum,
                                                      std::uint64_t maximum) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = error == std::errc() && end == text.data() + text.size() && !text.empty();
-  if (!whole || number < minimum || number > maximum) {
+  const auto number = base::parse_integer<std::uint64_t>(text);
+  if (!number || *number < minimum || *number > maximum) {
     return base::fail(UsageError{fmt::format("{} must be a whole number from {} to {}, not '{}'",
                                              name, minimum, maximum, text)});
   }
-  return number;
+  return *number;
 }
 
 std::vector<std::string> split_list(std::string_view text) {
-  std::vector<std::string> items;
-  while (!text.empty()) {
-    const std::size_t comma = std::min(text.find(','), text.size());
-    std::string_view item = text.substr(0, comma);
-    text.remove_prefix(std::min(comma + 1, text.size()));
-    const std::size_t first = item.find_first_not_of(" \t");
-    if (first == std::string_view::npos) continue;
-    item = item.substr(first, item.find_last_not_of(" \t") - first + 1);
-    items.emplace_back(item);
-  }
-  return items;
+  const std::vector<std::string_view> items = base::split_list(text);
+  return {items.begin(), items.end()};
 }
 
 std::optional<std::string> Environment::get(const std::string& name) const {

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
-#include <cstring>
 #include <filesystem>
+
+#include "base/file.hpp"
 
 namespace cli {
 
@@ -60,8 +60,11 @@ DraftFile::~DraftFile() {
 }
 
 bool DraftFile::fail(const std::string& file, std::string_view what) {
-  if (error_.empty())
-    error_ = fmt::format("{} cannot be {}: {}", file, what, std::strerror(errno));
+  return fail(file, what, {errno, std::generic_category()});
+}
+
+bool DraftFile::fail(const std::string& file, std::string_view what, std::error_code error) {
+  if (error_.empty()) error_ = fmt::format("{} cannot be {}: {}", file, what, error.message());
   return false;
 }
 
@@ -84,13 +87,8 @@ bool DraftFile::inherit_access() {
 
 bool DraftFile::write(std::string_view bytes) {
   if (!error_.empty()) return false;
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return fail(draft_, "written");
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
+  const std::error_code error = base::write_all(descriptor_, bytes);
+  return !error || fail(draft_, "written", error);
 }
 
 bool DraftFile::sync() {
@@ -98,36 +96,15 @@ bool DraftFile::sync() {
   return ::fsync(descriptor_) == 0 || fail(draft_, "synced");
 }
 
-// link() refuses to replace where rename() would; a file system without hard links is looked at.
-int rename_new(const std::string& from, const std::string& to) {
-  if (::link(from.c_str(), to.c_str()) == 0) {
-    ::unlink(from.c_str());
-    return 0;
-  }
-  if (errno == EEXIST) return EEXIST;
-  struct stat named{};
-  if (::lstat(to.c_str(), &named) == 0) return EEXIST;
-  if (errno != ENOENT) return errno;
-  return std::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
-}
-
 bool DraftFile::finish(bool replace) {
   if (!error_.empty() || !is_replaceable(file_)) return false;
-  const auto rename = [this] {
-    return std::rename(draft_.c_str(), file_.c_str()) == 0 ? 0 : errno;
-  };
-  if (const int error = replace ? rename() : rename_new(draft_, file_); error != 0) {
-    errno = error;
-    return fail(file_, "made");
-  }
+  std::error_code error;
+  if (replace) std::filesystem::rename(draft_, file_, error);
+  else error = base::rename_new(draft_, file_);
+  if (error) return fail(file_, "made", error);
   is_finished_ = true;
-  const std::string parent = std::filesystem::path(file_).parent_path().string();
-  const int directory =
-      ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool synced = directory >= 0 && ::fsync(directory) == 0;
-  if (!synced) fail(file_, "synced");
-  if (directory >= 0) ::close(directory);
-  return synced;
+  error = base::sync_parent_directory(file_);
+  return !error || fail(file_, "synced", error);
 }
 
 }  // namespace cli

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 
 namespace cli {
 
@@ -32,7 +33,8 @@ class DraftFile {
  private:
   bool lock();
   bool is_replaceable(const std::string& file);
-  bool fail(const std::string& file, std::string_view what);
+  bool fail(const std::string& file, std::string_view what);  // The reason is in errno.
+  bool fail(const std::string& file, std::string_view what, std::error_code error);
 
   const std::string file_;
   const std::string draft_;
@@ -41,8 +43,5 @@ class DraftFile {
   bool is_finished_ = false;
   std::string error_;
 };
-
-// rename() that refuses to replace: 0, or the errno, EEXIST where there is a file of that name.
-int rename_new(const std::string& from, const std::string& to);
 
 }  // namespace cli

@@ -4,7 +4,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "base/text.hpp"
 
 namespace cli {
 namespace {
@@ -25,16 +26,16 @@ constexpr std::array<DurationUnit, 6> duration_units = {{{"ms", 1, "MS", "millis
 std::optional<std::uint64_t> parse_duration_ms(std::string_view text) {
   std::uint64_t total = 0;
   while (!text.empty()) {
-    std::uint64_t count = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (error != std::errc()) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
+    const auto count = base::parse_integer<std::uint64_t>(digits);
+    if (!count) return std::nullopt;
+    text.remove_prefix(digits.size());
     const std::string_view suffix = text.substr(0, text.find_first_of("0123456789"));
     text.remove_prefix(suffix.size());
     const auto* const unit = std::ranges::find(duration_units, suffix, &DurationUnit::suffix);
-    if (unit == duration_units.end() || count > (UINT64_MAX - total) / unit->ms)
+    if (unit == duration_units.end() || *count > (UINT64_MAX - total) / unit->ms)
       return std::nullopt;
-    total += count * unit->ms;
+    total += *count * unit->ms;
   }
   return total;
 }
@@ -45,7 +46,7 @@ base::Result<std::string, UsageError> convert_duration(std::string_view name,
                                                        std::string_view value_name,
                                                        std::string_view text) {
   const auto* const unit = std::ranges::find(duration_units, value_name, &DurationUnit::value_name);
-  const bool has_units = !text.empty() && text.front() >= '0' && text.front() <= '9' &&
+  const bool has_units = !text.empty() && base::is_digit(text.front()) &&
                          text.find_first_not_of("0123456789.") != std::string_view::npos;
   if (value_name.empty() || unit == duration_units.end() || !has_units) return std::string(text);
   const auto ms = parse_duration_ms(text);

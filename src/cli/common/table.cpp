@@ -7,7 +7,7 @@
 #include <bit>
 #include <cstdlib>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -106,8 +106,7 @@ std::string field_title(std::string_view key) {
                                                         "mac",  "vlan", "vrf"};
   std::string title;
   while (!key.empty()) {
-    std::string word(key.substr(0, key.find('_')));
-    key.remove_prefix(std::min(key.size(), word.size() + 1));
+    std::string word(base::take_until(key, '_'));
     const bool is_acronym = std::ranges::count(acronyms, word) > 0 || word == "vid";
     const std::size_t capitals = is_acronym ? word.size() : title.empty() ? 1 : 0;
     for (std::size_t i = 0; i < std::min(capitals, word.size()); ++i)

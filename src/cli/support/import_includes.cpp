@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <climits>
-#include <fstream>
 
+#include "base/file.hpp"
 #include "transfer/syntax/text_reader.hpp"
 
 namespace cli {
@@ -53,12 +53,10 @@ base::Result<std::string, std::string> ImportIncludes::read(std::string_view nam
     return base::fail(fmt::format("the included files are larger than {} MiB together",
                                   included_bytes_max >> 20));
   bytes_ += size;
-  std::string bytes(size, '\0');
-  std::ifstream stream(*file, std::ios::binary);
-  if (!stream.read(bytes.data(), static_cast<std::streamsize>(size)))
-    return base::fail(std::string("the file cannot be read; check its permissions"));
+  const auto bytes = base::read_file(*file, size);
+  if (!bytes) return base::fail("the file cannot be read: " + bytes.error().message());
   included_[std::string(name)] = {file->parent_path(), includer.depth + 1};
-  return transfer::decode_file(bytes, encoding_);
+  return transfer::decode_file(*bytes, encoding_);
 }
 
 base::Result<std::vector<std::string>, std::string> ImportIncludes::list(

@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "base/text.hpp"
+
 namespace ipam {
 
 namespace {
@@ -51,15 +53,13 @@ std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day) {
   return era * 146097 + day_of_era - 719468;
 }
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
 // "Z" or "+01:30", in minutes.
 std::optional<std::int64_t> parse_offset(std::string_view text) {
   if (text == "Z" || text == "z") return 0;
   if (text.size() != 6 || (text[0] != '+' && text[0] != '-') || text[3] != ':')
     return std::nullopt;
   for (const std::size_t i : {1, 2, 4, 5})
-    if (!is_digit(text[i])) return std::nullopt;
+    if (!base::is_digit(text[i])) return std::nullopt;
   const std::int64_t hours = (text[1] - '0') * 10 + (text[2] - '0');
   const std::int64_t minutes = (text[4] - '0') * 10 + (text[5] - '0');
   if (hours > 23 || minutes > 59) return std::nullopt;
@@ -84,7 +84,7 @@ std::optional<TimeMs> parse_rfc3339(std::string_view text) {
   std::int64_t ms = 0;
   if (text[0] == '.') {
     std::size_t digits = 0;
-    for (text.remove_prefix(1); digits < text.size() && is_digit(text[digits]); ++digits)
+    for (text.remove_prefix(1); digits < text.size() && base::is_digit(text[digits]); ++digits)
       if (digits < 3) ms = ms * 10 + (text[digits] - '0');
     if (digits == 0) return std::nullopt;
     for (std::size_t i = digits; i < 3; ++i) ms *= 10;

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
 #include "base/assert.hpp"
+#include "base/text.hpp"
 
 namespace ipam {
 namespace {
@@ -60,11 +59,8 @@ bool Vlan::is_grouped_by_site() const {
 }
 
 std::optional<std::uint32_t> parse_vid(std::string_view text) {
-  std::uint32_t vid = 0;
-  const char* const end = std::to_address(text.end());
-  const auto parsed = std::from_chars(std::to_address(text.begin()), end, vid);
-  if (parsed.ec != std::errc() || parsed.ptr != end || vid < vid_min || vid > vid_max)
-    return std::nullopt;
+  const auto vid = base::parse_integer<std::uint32_t>(text);
+  if (!vid || *vid < vid_min || *vid > vid_max) return std::nullopt;
   return vid;
 }
 

@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cerrno>
-#include <charconv>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 
 #include "api/core/json.hpp"
+#include "base/file.hpp"
+#include "base/text.hpp"
 #include "cli/common/output.hpp"
 #include "client/endpoint.hpp"
 #include "server/config/settings.hpp"
@@ -117,18 +115,16 @@ std::string explain_json_error(std::string error) {
 // {"1":"host:port"}
 Check read_member_map(const json::object& map, Members& members) {
   for (const auto& field : map) {
-    const std::string_view key = field.key();
-    std::uint64_t id = 0;
-    const auto [end, error] = std::from_chars(key.data(), key.data() + key.size(), id);
-    if (error != std::errc() || end != key.data() + key.size()) {
+    const auto id = base::parse_integer<std::uint64_t>(field.key());
+    if (!id) {
       return base::fail(
           fmt::format("initial_members: {} is not a node id", json::serialize(field.key())));
     }
     if (!field.value().is_string())
       return base::fail(fmt::format("initial_members: the address of node {} must be a "
-                                    "string", id));
-    if (!members.emplace(id, std::string(field.value().as_string())).second)
-      return base::fail(duplicate_node(id));  // "1" and "01"
+                                    "string", *id));
+    if (!members.emplace(*id, std::string(field.value().as_string())).second)
+      return base::fail(duplicate_node(*id));  // "1" and "01"
   }
   return base::Ok{};
 }
@@ -247,16 +243,12 @@ base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& 
   }
   if (!std::filesystem::is_regular_file(file, error))
     return base::fail(fmt::format("{}: not a file; give the path of cluster.json itself", file));
-  std::ifstream in(file, std::ios::binary);
-  std::string text(file_bytes_max + 1, '\0');
-  in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad())
-    return base::fail(fmt::format("{}: cannot read the file: {}", file, std::strerror(errno)));
-  text.resize(static_cast<std::size_t>(in.gcount()));
-  if (text.size() > file_bytes_max)
+  const auto text = base::read_file(file, file_bytes_max);
+  if (text) return parse_cluster_config(*text, file);
+  if (text.error() == std::errc::file_too_large)
     return base::fail(fmt::format("{}: the file is too large to be a cluster.json (the limit is 1 "
                                   "MiB)", file));
-  return parse_cluster_config(text, file);
+  return base::fail(fmt::format("{}: cannot read the file: {}", file, text.error().message()));
 }
 
 std::string serialize_cluster_config(const ClusterConfig& config) {

@@ -3,21 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 
+#include "base/file.hpp"
+#include "base/text.hpp"
 #include "server/config/new_file.hpp"
 
 namespace server {
 
 base::Result<std::string, std::string> check_cluster_secret(std::string_view source,
                                                             std::string_view text) {
-  constexpr std::string_view white = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(white);
-  if (first == std::string_view::npos) return base::fail(fmt::format("{} is empty", source));
-  text = text.substr(first, text.find_last_not_of(white) - first + 1);
+  text = base::trim(text, base::white_space);
+  if (text.empty()) return base::fail(fmt::format("{} is empty", source));
   if (text.size() < cluster_secret_bytes_min || text.size() > cluster_secret_bytes_max)
     return base::fail(fmt::format("{} must have from {} to {} characters, not {}", source,
                                   cluster_secret_bytes_min, cluster_secret_bytes_max,
@@ -29,16 +26,10 @@ base::Result<std::string, std::string> check_cluster_secret(std::string_view sou
 }
 
 base::Result<std::string, std::string> read_cluster_secret(const std::string& file) {
-  std::error_code ignored;
-  if (std::filesystem::is_directory(file, ignored))
-    return base::fail(fmt::format("cannot read {}: it is a directory", file));
-  std::ifstream in(file, std::ios::binary);
-  std::string text(2 * cluster_secret_bytes_max, '\0');
-  in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad())
-    return base::fail(fmt::format("cannot read {}: {}", file, std::strerror(errno)));
-  text.resize(static_cast<std::size_t>(in.gcount()));
-  return check_cluster_secret(file, text);
+  // The file may have white space around the secret.
+  const auto text = base::read_file(file, 16 * cluster_secret_bytes_max);
+  if (!text) return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
+  return check_cluster_secret(file, *text);
 }
 
 base::Result<std::optional<std::string>, std::string> given_cluster_secret(
@@ -74,7 +65,7 @@ base::Result<base::Ok, std::string> keep_cluster_secret(const std::string& direc
   const auto kept = kept_cluster_secret(directory);
   if (!kept) return base::fail(kept.error());
   const std::string file = (std::filesystem::path(directory) / cluster_secret_name).string();
-  if (!*kept) return write_new_file(file, secret + "\n", 0600);
+  if (!*kept) return write_new_file(file, secret + "\n", base::owner_only);
   if (**kept == secret) return base::Ok{};
   return base::fail(fmt::format("{} already exists and contains a different secret; remove that "
                                 "file first", file));

@@ -2,20 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
+#include "base/text.hpp"
 #include "cli/common/output.hpp"
 
 namespace server {
-namespace {
-
-bool is_number(const std::string& text, std::uint64_t number) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() && value == number;
-}
-
-}  // namespace
 
 std::vector<std::string> ignored_variables(const ClusterConfig& config, const std::string& file,
                                            const cli::Environment& environment) {
@@ -30,7 +20,9 @@ std::vector<std::string> ignored_variables(const ClusterConfig& config, const st
                     variable, cli::printable(*given), kept, file, way_out));
   };
   const auto equals = [](std::uint64_t number) {
-    return [number](const std::string& text) { return is_number(text, number); };
+    return [number](const std::string& text) {
+      return base::parse_integer<std::uint64_t>(text) == number;
+    };
   };
   check("IPAM_NODE_ID", fmt::format("node {}", config.node_id), equals(config.node_id),
         "to run a different node, use a new data directory");

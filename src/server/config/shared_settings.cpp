@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text.hpp"
 #include "server/config/settings.hpp"
 
 namespace server {
@@ -13,8 +14,7 @@ namespace {
 std::map<std::string_view, std::string_view> shared_values(std::string_view text) {
   std::map<std::string_view, std::string_view> values;
   while (!text.empty()) {
-    const std::string_view item = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(item.size() + 1, text.size()));
+    const std::string_view item = base::take_until(text, ',');
     if (const std::size_t sign = item.find('='); sign != std::string_view::npos)
       values.emplace(item.substr(0, sign), item.substr(sign + 1));
   }

@@ -8,10 +8,10 @@
 #include <boost/json.hpp>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
-#include <iterator>
+#include <tuple>
 #include <thread>
 
+#include "base/file.hpp"
 #include "server/config/new_file.hpp"
 
 namespace server {
@@ -19,6 +19,7 @@ namespace {
 
 constexpr const char* lock_name = "lock";
 constexpr const char* server_name = "server.json";
+constexpr std::size_t server_file_bytes_max = 65'536;
 constexpr std::chrono::milliseconds lock_poll_interval{20};
 
 }  // namespace
@@ -69,16 +70,11 @@ void DirectoryLock::publish(const cli::RunningServer& server) {
   if (!server.fingerprint.empty()) about["certificate_sha256"] = server.fingerprint;
   if (!server.data_dir.empty()) about["data_dir"] = server.data_dir;
   if (server.cluster_id != 0) about["cluster_id"] = server.cluster_id;
-  const std::filesystem::path unfinished = directory_ / "server.json.new";
-  {
-    std::ofstream out(unfinished);
-    out << boost::json::serialize(about) << '\n';
-  }
+  // Everybody who may test the lock may read the file. Without the file, clients need --server.
   std::error_code ec;
-  // For whoever may ask for the lock.
-  std::filesystem::permissions(
-      unfinished, std::filesystem::status(directory_ / lock_name, ec).permissions(), ec);
-  std::filesystem::rename(unfinished, directory_ / server_name, ec);
+  const auto permissions = std::filesystem::status(directory_ / lock_name, ec).permissions();
+  std::ignore = base::replace_file(directory_ / server_name, boost::json::serialize(about) + '\n',
+                                   base::Durability::unsynced, ec ? base::owner_only : permissions);
 }
 
 void DirectoryLock::let_all_read() {
@@ -97,10 +93,10 @@ std::optional<cli::RunningServer> server_of(const std::filesystem::path& directo
   const bool held = ::flock(descriptor, LOCK_SH | LOCK_NB) != 0;
   ::close(descriptor);
   if (!held) return std::nullopt;
-  std::ifstream in(directory / server_name);
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
+  const auto text = base::read_file(directory / server_name, server_file_bytes_max);
+  if (!text) return std::nullopt;
   std::error_code ec;
-  const auto value = boost::json::parse(text, ec);
+  const auto value = boost::json::parse(*text, ec);
   if (ec || !value.is_object()) return std::nullopt;
   const auto text_of = [&value](const char* key) {
     const auto* found = value.as_object().if_contains(key);

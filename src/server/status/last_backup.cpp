@@ -1,38 +1,26 @@
 #include "server/status/last_backup.hpp"
 
 #include <chrono>
-#include <fstream>
 #include <system_error>
 #include <utility>
 
+#include "base/file.hpp"
+#include "base/text.hpp"
 #include "ipam/model/timestamp.hpp"
-#include "sqlite/posix_file_system.hpp"
 
 namespace server {
 namespace {
 
 constexpr const char* last_backup_name = "last-backup";
-constexpr const char* last_backup_draft_name = "last-backup.part";
-
-void save_backup_time(const std::filesystem::path& directory, ipam::TimeMs time) {
-  sqlite::PosixFileSystem files;
-  const std::filesystem::path draft = directory / last_backup_draft_name;
-  files.remove(draft);
-  const auto file = files.open(draft, sqlite::FileMode::create_new);
-  file->write_at(0, ipam::to_rfc3339(time) + '\n');
-  file->sync();
-  files.rename(draft, directory / last_backup_name);
-  files.sync_directory(directory);
-}
+constexpr std::size_t last_backup_bytes_max = 4096;
 
 }  // namespace
 
 LastBackup::LastBackup(base::Logger& logger, std::filesystem::path data_dir, NodeMetrics& metrics)
     : logger_(logger), data_dir_(std::move(data_dir)), metrics_(metrics) {
-  std::ifstream file(data_dir_ / last_backup_name);
-  std::string text;
-  std::getline(file, text);
-  metrics_.last_backup_seconds = ipam::parse_rfc3339(text).value_or(0) / 1000;
+  const auto text = base::read_file(data_dir_ / last_backup_name, last_backup_bytes_max);
+  const auto time = text ? ipam::parse_rfc3339(base::trim(*text, "\n")) : std::nullopt;
+  metrics_.last_backup_seconds = time.value_or(0) / 1000;
 }
 
 void LastBackup::note(const BackupReport& report) {
@@ -50,13 +38,14 @@ void LastBackup::note(const BackupReport& report) {
   if (saving_.valid() && saving_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
     return;
   saving_ = std::async(std::launch::async, [this, time = metrics_.last_backup_seconds * 1000] {
-    try {
-      save_backup_time(data_dir_, time);
-    } catch (const std::system_error& error) {
+    const std::error_code error =
+        base::replace_file(data_dir_ / last_backup_name, ipam::to_rfc3339(time) + '\n',
+                           base::Durability::synced, base::owner_only);
+    if (error) {
       logger_.warning("server",
                       "the time of the backup cannot be saved, so a restart will reset "
-                      "its metric: {}",
-                      error.what());
+                      "its metric: {}: {}",
+                      (data_dir_ / last_backup_name).string(), error.message());
     }
   });
 }

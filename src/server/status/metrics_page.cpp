@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <fstream>
 #include <sstream>
 
+#include "base/file.hpp"
 #include "metrics/text_format.hpp"
 #include "server/status/free_memory.hpp"
 
@@ -309,11 +309,11 @@ void write_disk(TextWriter& page, const NodeReadings& readings) {
 
 // The names are those of Prometheus' own client libraries. proc(5) says which field is which.
 void write_process(TextWriter& page) {
-  std::ifstream file("/proc/self/stat");
-  std::string text((std::istreambuf_iterator<char>(file)), {});
-  const std::size_t name_end = text.rfind(')');
+  constexpr std::size_t stat_bytes_max = 4096;
+  const auto text = base::read_file("/proc/self/stat", stat_bytes_max);
+  const std::size_t name_end = text ? text->rfind(')') : std::string::npos;
   if (name_end == std::string::npos) return;
-  std::istringstream fields(text.substr(name_end + 1));
+  std::istringstream fields(text->substr(name_end + 1));
   std::vector<std::string> field(3);  // counted from 1; the third, "S", comes first here
   for (std::string word; fields >> word;) field.push_back(word);
   if (field.size() <= 24) return;

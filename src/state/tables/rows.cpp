@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "state/tables/tags.hpp"
 
 namespace state {
@@ -329,14 +329,11 @@ ipam::Token read_token(const Row& row) {
   std::string_view vrfs = row.text(3);
   if (vrfs.size() < 2 || vrfs.front() != '[' || vrfs.back() != ']') damaged("tokens", row, "vrfs");
   vrfs = vrfs.substr(1, vrfs.size() - 2);
+  if (vrfs.ends_with(',')) damaged("tokens", row, "vrfs");
   while (!vrfs.empty()) {
-    std::uint64_t vrf = 0;
-    const auto [end, ec] = std::from_chars(vrfs.data(), vrfs.data() + vrfs.size(), vrf);
-    vrfs.remove_prefix(static_cast<std::size_t>(end - vrfs.data()));
-    const bool is_followed = !vrfs.empty() && vrfs.front() == ',' && vrfs.size() > 1;
-    if (ec != std::errc() || !(vrfs.empty() || is_followed)) damaged("tokens", row, "vrfs");
-    if (is_followed) vrfs.remove_prefix(1);
-    token.vrfs.push_back(ipam::VrfId(vrf));
+    const auto vrf = base::parse_integer<std::uint64_t>(base::take_until(vrfs, ','));
+    if (!vrf) damaged("tokens", row, "vrfs");
+    token.vrfs.push_back(ipam::VrfId(*vrf));
   }
   token.hash = read_hash(row, 4);
   token.created_at = row.integer(5);

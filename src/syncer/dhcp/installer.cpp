@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <cerrno>
 #include <filesystem>
-#include <fstream>
+#include <limits>
 #include <optional>
 #include <system_error>
 
+#include "base/file.hpp"
 #include "cli/common/draft_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/decisions.hpp"
@@ -125,13 +124,10 @@ base::Result<std::string, std::string> read_file(std::string_view path) {
   std::error_code ec;
   if (!std::filesystem::is_regular_file(path, ec))
     return fail(ec ? ec.message() : "it is not a regular file");
-  std::ifstream file{std::string(path), std::ios::binary};
-  std::string text;
-  std::array<char, 16384> buffer{};
-  while (file.read(buffer.data(), buffer.size()) || file.gcount() > 0)
-    text.append(buffer.data(), static_cast<std::size_t>(file.gcount()));
-  if (!file.eof()) return fail(std::generic_category().message(errno));
-  return text;
+  // A regular file has an end, and the generated files grow with the address plan.
+  auto text = base::read_file(path, std::numeric_limits<std::size_t>::max());
+  if (!text) return fail(text.error().message());
+  return *std::move(text);
 }
 
 base::Result<base::Ok, std::string> replace_file(const std::string& path, std::string_view text) {

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/sha256.hpp"
+#include "base/text.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -16,16 +16,8 @@ constexpr std::int64_t bookmark_time_max = std::int64_t{1} << 62;
 
 // Removes the first word from `text`, and returns what follows `key` in that word.
 std::string_view take_bookmark_field(std::string_view& text, std::string_view key) {
-  const std::string_view word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(word.size() + 1, text.size()));
+  const std::string_view word = base::take_until(text, ' ');
   return word.starts_with(key) ? word.substr(key.size()) : std::string_view();
-}
-
-template <class Number>
-bool read_bookmark_number(std::string_view text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto result = std::from_chars(text.data(), end, number);
-  return result.ec == std::errc() && result.ptr == end;
 }
 
 }  // namespace
@@ -44,18 +36,15 @@ std::optional<Bookmark> parse_bookmark(std::string_view rdata) {
   if (rdata.empty() || static_cast<unsigned char>(rdata.front()) != rdata.size() - 1)
     return std::nullopt;
   rdata.remove_prefix(1);
-  Bookmark bookmark;
-  if (take_bookmark_field(rdata, "v=") != "1" ||
-      !read_bookmark_number(take_bookmark_field(rdata, "revision="), bookmark.revision))
-    return std::nullopt;
-  bookmark.sum = take_bookmark_field(rdata, "sum=");
-  const bool is_valid =
-      bookmark.sum.size() == sum_digits &&
-      bookmark.sum.find_first_not_of("0123456789abcdef") == std::string::npos &&
-      read_bookmark_number(take_bookmark_field(rdata, "time="), bookmark.time_ms) &&
-      bookmark.time_ms >= 0 && bookmark.time_ms < bookmark_time_max && rdata.empty();
+  if (take_bookmark_field(rdata, "v=") != "1") return std::nullopt;
+  const auto revision = base::parse_integer<std::uint64_t>(take_bookmark_field(rdata, "revision="));
+  const std::string_view sum = take_bookmark_field(rdata, "sum=");
+  const auto time = base::parse_integer<std::int64_t>(take_bookmark_field(rdata, "time="));
+  const bool is_valid = revision && sum.size() == sum_digits &&
+                        sum.find_first_not_of("0123456789abcdef") == std::string::npos && time &&
+                        *time >= 0 && *time < bookmark_time_max && rdata.empty();
   if (!is_valid) return std::nullopt;
-  return bookmark;
+  return Bookmark{.revision = *revision, .sum = std::string(sum), .time_ms = *time};
 }
 
 std::string sum_of(std::string_view lines) {

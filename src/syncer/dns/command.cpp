@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <fstream>
 
+#include "base/file.hpp"
 #include "ipam/model/address.hpp"
 #include "syncer/dns/runner.hpp"
 #include "transfer/export/zone.hpp"
@@ -20,14 +18,11 @@ constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
 constexpr std::uint64_t interval_seconds_max = 86'400;
 
 base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
-  std::ifstream in(file, std::ios::binary);
-  std::string text(key_file_bytes_max + 1, '\0');
-  if (in) in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad())
+  const auto text = base::read_file(file, key_file_bytes_max);
+  if (!text)
     return base::fail(cli::usage(fmt::format("cannot read the key file {}: {}. Check --key-file",
-                                             file, std::strerror(errno))));
-  const auto size = static_cast<std::size_t>(in.gcount());
-  auto key = parse_key_file(std::string_view(text).substr(0, size > key_file_bytes_max ? 0 : size));
+                                             file, text.error().message())));
+  auto key = parse_key_file(*text);
   if (!key)
     return base::fail(cli::usage(fmt::format("cannot use the key file {}: {}", file, key.error())));
   return *std::move(key);

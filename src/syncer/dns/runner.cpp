@@ -1,16 +1,12 @@
 #include "syncer/dns/runner.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
 #include <deque>
-#include <fstream>
 #include <random>
 
+#include "base/file.hpp"
 #include "syncer/dns/api_source.hpp"
 #include "syncer/dns/dns_connection.hpp"
 #include "syncer/dns/plan_json.hpp"
@@ -38,15 +34,9 @@ Now read_clocks() {
 
 // The file is not synced to disk, because it is rewritten after every change.
 std::optional<std::string> replace_metrics(const std::string& file, const std::string& text) {
-  const std::string draft = fmt::format("{}.{}.part", file, ::getpid());
-  std::ofstream out(draft);
-  out << text;
-  out.close();
-  if (out.good() && std::rename(draft.c_str(), file.c_str()) == 0) return std::nullopt;
-  std::string error = fmt::format("cannot write {}: {}. Check --metrics-file", file,
-                                  std::strerror(errno));
-  ::unlink(draft.c_str());
-  return error;
+  const std::error_code error = base::replace_file(file, text, base::Durability::unsynced);
+  if (!error) return std::nullopt;
+  return fmt::format("cannot write {}: {}. Check --metrics-file", file, error.message());
 }
 
 class Runner {

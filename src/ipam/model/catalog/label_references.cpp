@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
@@ -14,11 +15,6 @@ namespace {
 // and the NetBox API write it with transfer::join_tags(). Their lenient parser is not used here,
 // because a decision must stay the same when that parser learns another notation.
 constexpr std::string_view label_tags_key = "tags";
-
-std::string_view without_outer_spaces(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
-  return text.substr(0, text.find_last_not_of(' ') + 1);
-}
 
 // A tag has no control characters, so only quotes and backslashes are escaped.
 std::vector<std::string> quoted_tags_in(std::string_view text) {
@@ -41,7 +37,7 @@ std::vector<std::string> stored_tags_in(std::string_view text) {
   std::vector<std::string> tags;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find_first_of(",;"), text.size());
-    tags.emplace_back(without_outer_spaces(text.substr(0, end)));
+    tags.emplace_back(base::trim(text.substr(0, end), " "));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return tags;
@@ -50,7 +46,7 @@ std::vector<std::string> stored_tags_in(std::string_view text) {
 std::string stored_text_of(const std::vector<std::string>& tags) {
   const auto is_plain = [](std::string_view tag) {
     return tag.find_first_of(",;") == std::string_view::npos && !tag.starts_with('[') &&
-           without_outer_spaces(tag) == tag;
+           base::trim(tag, " ") == tag;
   };
   if (std::ranges::all_of(tags, is_plain)) return fmt::format("{}", fmt::join(tags, ";"));
   std::string text;
