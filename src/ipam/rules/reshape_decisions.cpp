@@ -22,6 +22,8 @@ namespace ipam {
 
 namespace {
 
+constexpr CommandVersion moved_subnets_are_audited = 4;
+
 Prefix block_of(Address address, int length) {
   Prefix block{address, length};
   block.base.value &= block.mask();
@@ -261,15 +263,23 @@ void tell_vrf_change(Decision& decision, const Network& network, VrfId before) {
   plan.vrf(network.vrf)->tree.for_each_within(network.prefix, [&](const NetworkState& state) {
     if (state.network.id != network.id) within.push_back(state.network);
   });
+  const std::string vrfs = fmt::format("from VRF {} to VRF {}", plan.vrf(before)->vrf.name,
+                                       plan.vrf(network.vrf)->vrf.name);
   for (Network& one : within) {
     one.updated_at = decision.counters.now;
     one.revision = decision.revision;
-    decision.changes.push_back(NetworkPut{plan.replace_network(std::move(one)), before});
+    const Network& subnet = plan.replace_network(std::move(one));
+    decision.changes.push_back(NetworkPut{subnet, before});
+    // The history of a network consists of its audit entries, so each subnet needs its own.
+    if (decision.version >= moved_subnets_are_audited)
+      decision.audit("network_moved", to_string(subnet.id),
+                     fmt::format("Moved network {} {} with {}", to_string(subnet.prefix), vrfs,
+                                 to_string(network.prefix)));
   }
   decision.audit("network_moved", to_string(network.id),
-                 fmt::format("Moved network {}{} from VRF {} to VRF {}", to_string(network.prefix),
+                 fmt::format("Moved network {}{} {}", to_string(network.prefix),
                              within.empty() ? "" : fmt::format(" and {} in it", within.size()),
-                             plan.vrf(before)->vrf.name, plan.vrf(network.vrf)->vrf.name));
+                             vrfs));
 }
 
 Outcome Decision::decide(const SplitNetwork& command) {

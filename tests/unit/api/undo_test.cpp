@@ -163,6 +163,36 @@ TEST_CASE("the history shows old and new values, and is filtered and paged") {
     CHECK(reason(world, get("history?" + bad)) == "INVALID_PARAMETER");
 }
 
+TEST_CASE("a subnet that moves to another VRF with its parent has the move in its history") {
+  World world;
+  std::string expected = "network_moved network_created ";
+  SUBCASE("with the latest command version") {}
+  SUBCASE("except with command version 3, whose audit entries are frozen") {
+    world.version = world.rules = 3;
+    expected = "network_created ";
+  }
+  succeed(world, post("vrfs", R"({"name":"blue"})"));
+  for (const char* cidr : {"10.8.0.0/14", "10.9.0.0/16", "10.9.7.0/24", "10.12.0.0/24"})
+    add_network(world, cidr);
+  const http::Request undo = undo_of(world, patch("networks/net-1", R"({"vrf":"blue"})"));
+  for (const char* filter : {"resource=net-2", "resource=net-3", "within=10.9.7.0/24"})
+    CHECK(history_actions(world, filter) == expected);
+  CHECK(history_actions(world, "resource=net-4") == "network_created ");
+  const boost::json::value parent = parsed(world.perform(get("history?resource=net-1"))).at(0);
+  CHECK(parent.at("details") ==
+        "Moved network 10.8.0.0/14 and 2 in it from VRF default to VRF blue");
+  if (world.rules > 3) {
+    const boost::json::value item = parsed(world.perform(get("history?resource=net-3"))).at(0);
+    CHECK(item.at("revision") == parent.at("revision"));
+    CHECK(item.at("details") ==
+          "Moved network 10.9.7.0/24 from VRF default to VRF blue with 10.8.0.0/14");
+    CHECK(boost::json::serialize(item.at("changes")) ==
+          R"([{"field":"vrf_id","old":"vrf-1","new":"vrf-2"}])");
+  }
+  succeed(world, undo);
+  CHECK(text_at(world.perform(get("networks/net-3")), "vrf") == "default");
+}
+
 TEST_CASE("a limited token cannot tell another team's write from no write") {
   QuarantinedWorld world;
   succeed(world, post("vrfs", R"({"name":"blue"})"));
