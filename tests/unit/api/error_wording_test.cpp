@@ -1,0 +1,201 @@
+// Causes every error of the state machine whose stored text is reworded for users.
+#include "api/core/error_wording.hpp"
+
+#include "both_apis.hpp"
+
+using namespace api_test;
+
+namespace {
+
+// Collects the responses to requests that must be refused.
+class Refusals {
+ public:
+  // Starts again with a plan that has only this network, which is net-1.
+  void begin(std::string_view network_fields) {
+    world_ = std::make_unique<World>();
+    accept("networks", network_fields);
+  }
+  void accept(std::string path, std::string_view fields = {}) {
+    succeed(*world_, post(std::move(path), fmt::format("{{{}}}", fields)));
+  }
+  void accept(const http::Request& request) { succeed(*world_, request); }
+  void allocate(std::string_view fields) { accept(allocation(fields)); }
+
+  void refuse(const http::Request& request) { keep(send(*world_, request)); }
+  void refuse(std::string path, std::string_view fields) {
+    refuse(post(std::move(path), fmt::format("{{{}}}", fields)));
+  }
+  void refuse_allocation(std::string_view fields) { refuse(allocation(fields)); }
+  void refuse_patch(std::string path, std::string_view fields) {
+    refuse(request(http::Method::patch, std::move(path), fmt::format("{{{}}}", fields)));
+  }
+  // The API refuses these commands before they reach the log, so the test applies them directly.
+  void refuse_command(const ipam::Command& command) {
+    const ipam::Revision next(world_->revision().value() + 1);
+    const ipam::Outcome outcome = world_->state.preview(next, world_->now, command, world_->rules);
+    keep(api::problem(std::get<ipam::Error>(outcome)));
+  }
+
+  static http::Request allocation(std::string_view fields) {
+    return post("allocations", fmt::format(R"({{"network_id":"net-1",{}}})", fields));
+  }
+
+  bool shows(const api::Rewording& row) const {
+    return std::ranges::any_of(refusals_, [&row](const api::Refusal& refusal) {
+      return refusal.problem == api::problem_of(row.code) &&
+             refusal.detail.find(row.shown) != std::string::npos;
+    });
+  }
+
+ private:
+  void keep(const http::Response& response) {
+    const api::Refusal* const refusal = api::refusal_of(response);
+    REQUIRE_MESSAGE(refusal != nullptr, "refusal ", refusals_.size(), ": ", response.body);
+    refusals_.push_back(*refusal);
+  }
+
+  std::unique_ptr<World> world_;
+  std::vector<api::Refusal> refusals_;
+};
+
+// Returns the fields of a transaction whose operation number i is `operation(i)`.
+std::string operations_of(int count, const std::function<std::string(int)>& operation) {
+  std::string text;
+  for (int i = 0; i < count; ++i) text += fmt::format("{}{{{}}}", i == 0 ? "" : ",", operation(i));
+  return fmt::format(R"("operations":[{}])", text);
+}
+
+std::string metadata_of(std::size_t entries, std::string_view value) {
+  std::string text;
+  for (std::size_t i = 0; i < entries; ++i)
+    text += fmt::format(R"({}"key{}":"{}")", i == 0 ? "" : ",", i, value);
+  return fmt::format(R"("metadata":{{{}}})", text);
+}
+
+void cause_allocation_errors(Refusals& refusals) {
+  refusals.begin(R"("cidr":"10.0.0.0/24","quarantine_seconds":60)");
+  refusals.refuse_allocation(R"("ip":"10.0.0.0")");
+  refusals.allocate(R"("ip":"10.0.0.1")");
+  refusals.refuse("allocations/alloc-1/release", R"("fence":99)");
+  refusals.accept("allocations/alloc-1/release");
+  refusals.refuse_allocation(R"("ip":"10.0.0.1")");
+  refusals.accept("networks/net-1/reservations", R"("first":"10.0.0.9","last":"10.0.0.9")");
+  refusals.refuse_allocation(R"("ip":"10.0.0.9")");
+  refusals.refuse_allocation(R"("count":250)");
+  refusals.refuse_allocation(R"("count":20,"range_end":"10.0.0.8")");
+  refusals.accept(with_key(Refusals::allocation(R"("name":"a")"), "key"));
+  refusals.refuse(with_key(Refusals::allocation(R"("name":"b")"), "key"));
+
+  refusals.begin(R"("cidr":"10.0.0.0/24","status":"reserved")");
+  refusals.refuse_allocation(R"("count":1)");
+  refusals.refuse("networks/net-1/subnets", R"("prefix_length":26)");
+}
+
+void cause_reshaping_errors(Refusals& refusals) {
+  refusals.begin(R"("cidr":"10.0.0.0/24","quarantine_seconds":60)");
+  refusals.allocate(R"("ip":"10.0.0.127")");
+  refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25")");
+  refusals.refuse(del("networks/net-1?allocations=parent"));
+  refusals.accept("allocations/alloc-1/release");
+  refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25")");
+  refusals.refuse("networks/net-1/split", R"("prefix_length":25)");
+
+  refusals.begin(R"("cidr":"10.0.0.0/24")");
+  refusals.allocate(R"("ip":"10.0.0.120","count":16)");
+  refusals.refuse("networks/net-1/split", R"("prefix_length":25)");
+  refusals.refuse("networks", R"("cidr":"10.0.0.0/25")");
+
+  refusals.begin(R"("cidr":"10.0.0.0/24")");
+  refusals.accept("networks/net-1/reservations", R"("first":"10.0.0.120","last":"10.0.0.135")");
+  refusals.refuse("networks/net-1/split", R"("prefix_length":25)");
+  refusals.accept("vrfs", R"("name":"blue")");
+  refusals.accept("networks", R"("cidr":"10.0.0.0/25","vrf":"blue")");
+  refusals.refuse_patch("networks/net-1", R"("vrf":"blue")");
+}
+
+void cause_limit_errors(Refusals& refusals) {
+  refusals.begin(R"("cidr":"10.0.0.0/24",)" + metadata_of(ipam::metadata_entries_max, "v"));
+  refusals.refuse_patch("networks/net-1", R"("metadata":{"one more":"v"})");
+
+  refusals.begin(R"("cidr":"10.0.0.0/16")");
+  const auto reserve = [](int i) {
+    return fmt::format(R"("op":"reservation.create","network_id":"net-1",)"
+                       R"("first":"10.0.{0}.{1}","last":"10.0.{0}.{1}")",
+                       i / 200, i % 200 + 1);
+  };
+  refusals.accept("transactions", operations_of(ipam::reservations_max, reserve));
+  refusals.refuse("networks/net-1/reservations", R"("first":"10.0.99.1","last":"10.0.99.1")");
+  refusals.accept("networks", R"("cidr":"10.1.0.0/16")");
+  refusals.accept("networks/net-2/reservations", R"("first":"10.1.0.1","last":"10.1.0.1")");
+  refusals.refuse("networks/merge", R"("ids":["net-1","net-2"])");
+
+  // Each of these subnets is about 8 KiB of changes.
+  refusals.begin(R"("cidr":"10.0.0.0/8")");
+  const std::string large = metadata_of(ipam::metadata_entries_max, std::string(256, 'v'));
+  refusals.refuse("transactions", operations_of(6, [&large](int) {
+                    return R"("op":"network.carve","id":"net-1","prefix_length":24,"count":1000,)" +
+                           large;
+                  }));
+
+  // Each new parent visits the 1,000 subnets, and so does its deletion.
+  refusals.accept("networks/net-1/subnets", R"("prefix_length":24,"count":1000)");
+  refusals.refuse("transactions", operations_of(2000, [](int i) {
+                    return i % 2 == 0
+                               ? std::string(R"("op":"network.create","cidr":"10.0.0.0/9")")
+                               : fmt::format(R"("op":"network.delete","id":"${}.id")", i - 1);
+                  }));
+}
+
+void cause_invalid_commands(Refusals& refusals) {
+  refusals.begin(R"("cidr":"10.0.0.0/24")");
+  refusals.refuse_allocation(R"("ip":"10.0.0.1","strategy":"last")");
+  refusals.refuse_allocation(R"("ip":"10.0.0.1","align":2)");
+  refusals.refuse_allocation(R"("count":2,"contiguous":false,"align":2)");
+  refusals.refuse_allocation(R"("count":1001,"contiguous":false)");
+  refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25","vrf":"default")");
+  http::Request stale = del("networks/net-1");
+  stale.headers.push_back({"If-Match", "\"99\""});
+  refusals.refuse(stale);
+
+  refusals.refuse_command({.body = ipam::CreateToken{"admin", ipam::Role::admin, {"default"}}});
+  refusals.refuse_command(
+      {.body = ipam::ExpireLeases{}, .precondition = ipam::Precondition{{ipam::Revision(1)}}});
+  const ipam::Operation refers_to_itself{ipam::DeleteNetwork{ipam::NetworkId(1)}, {{}}};
+  refusals.refuse_command({.body = ipam::Transaction{{refers_to_itself}}});
+  refusals.accept("tokens", R"("name":"team","role":"editor","vrfs":["default"])");
+  refusals.refuse_command({.body = ipam::DeleteVrf{ipam::VrfId(1)}, .token = ipam::TokenId(1)});
+}
+
+}  // namespace
+
+TEST_CASE("every rewording applies to an error that the state machine gives") {
+  Refusals refusals;
+  cause_allocation_errors(refusals);
+  cause_reshaping_errors(refusals);
+  cause_limit_errors(refusals);
+  cause_invalid_commands(refusals);
+  for (const api::Rewording& row : api::rewording_table())
+    CHECK_MESSAGE(refusals.shows(row), "no error contained: ", row.stored);
+}
+
+TEST_CASE("a problem document names the refused field, also inside a transaction") {
+  World world;
+  CHECK(text_at(send(world, post("networks", R"({"cidr":"10.0.0.0/24","tags":1})")), "field") ==
+        "tags");
+  CHECK(text_at(send(world, get("networks?consistency=soon")), "field") == "consistency");
+  const http::Response inside =
+      send(world, post("transactions", R"({"operations":[{"op":"vrf.create","name":7}]})"));
+  CHECK(text_at(inside, "field") == "name");
+  CHECK(text_at(inside, "operation") == "0");
+  CHECK_FALSE(parsed(send(world, get("networks/net-1"))).as_object().contains("field"));
+}
+
+TEST_CASE("a stored problem document gets its value back") {
+  http::Response stored = api::problem({api::Problem::invalid_field, "it is wrong", "name"});
+  stored.cause.reset();
+  api::restore_refusal(stored);
+  REQUIRE(api::refusal_of(stored) != nullptr);
+  CHECK(api::refusal_of(stored)->problem == api::Problem::invalid_field);
+  CHECK(api::refusal_of(stored)->field == "name");
+  CHECK(netbox::translated(stored).body == R"({"detail":"it is wrong"})");
+}
