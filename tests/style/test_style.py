@@ -43,8 +43,10 @@ LAYERS = {
                    'boost/json', 'openssl', 'client'},
     # None: everything. It wires all the others.
     'src/app': None,
+    'src/precompiled': None,
 }
-# The subfolders of a layer, lowest first. A file may not include one of a later subfolder.
+# The subfolders of a layer, lowest first. A file may not include one of a later subfolder. A deeper
+# folder has the position of the subfolder that contains it.
 SUBFOLDERS = {
     'ipam': ('model', 'index', 'keys', 'rules', 'undo'),
     'state': ('tables', 'history', 'checks', 'database', 'copies'),
@@ -146,13 +148,31 @@ def is_upward(path, included):
     return own in order and other in order and order.index(other) > order.index(own)
 
 
-def crowded_folders(paths):
+def documented_folders(guide):
+    """Returns the folders of the indented tree in src/README.md, such as src/api/core."""
+    folders, parents = set(), []
+    for indent, names in re.findall(r'^( *)((?:\w+/ ?)+)(?:\s|$)', guide.split('```')[1], re.M):
+        del parents[len(indent) // 2:]
+        folders.update(''.join(parents) + name.rstrip('/') for name in names.split())
+        parents.append(names.split()[0])
+    return folders
+
+
+def check_folders(paths, guide):
+    """Every folder under src is small, has a place among the layers, and is in the guide."""
     counts = collections.Counter(os.path.dirname(path) for path in paths
-                                 if path.endswith(('.hpp', '.cpp')))
+                                 if path.startswith('src/') and path.endswith(('.hpp', '.cpp')))
+    documented = documented_folders(guide)
     for folder, count in sorted(counts.items()):
-        is_limited = folder.startswith(tuple(f'src/{layer}' for layer in SUBFOLDERS))
-        if is_limited and count > FOLDER_FILES_MAX:
+        _, layer, *below = folder.split('/')
+        if count > FOLDER_FILES_MAX:
             yield f'{folder}: {count} source files; the limit is {FOLDER_FILES_MAX}'
+        if f'src/{layer}' not in LAYERS:
+            yield f'{folder}: add src/{layer} to LAYERS in tests/style/test_style.py'
+        if below and below[0] not in SUBFOLDERS.get(layer, ()):
+            yield f'{folder}: add {below[0]} to SUBFOLDERS in tests/style/test_style.py'
+        if folder not in documented:
+            yield f'{folder}: add it to the tree of folders in src/README.md'
 
 
 def check_includes(path, lines):
@@ -231,7 +251,8 @@ def files_of_tree():
 
 
 def violations_of_tree():
-    yield from crowded_folders(files_of_tree())
+    with open(os.path.join(ROOT, 'src/README.md'), encoding='utf-8') as guide:
+        yield from check_folders(files_of_tree(), guide.read())
     for path in files_of_tree():
         if path.startswith('tests/fuzz/corpus/'):
             continue
@@ -308,9 +329,22 @@ TEXT_CANARIES = [
     ('a.md', 'examples/wo' 'rk/x and https://a.b/x', 0),
     ('a.cpp', '// TO' 'DO: later', 1),
 ]
+CANARY_GUIDE = '```\nsrc/\n  api/   the API\n    core/ new/   parts\n  new/   a layer\n```'
+FOLDER_CANARIES = [
+    (['src/api/core/a.cpp', 'src/api/a.hpp'], 0),
+    ([f'src/api/core/{number}.cpp' for number in range(FOLDER_FILES_MAX + 1)], 1),
+    (['src/api/new/a.cpp'], 1),
+    (['src/new/a.cpp'], 1),
+    (['src/api/auth/a.cpp'], 1),
+    (['src/api/core/deeper/a.cpp'], 1),
+]
 
 
 def broken_canaries():
+    for paths, expected in FOLDER_CANARIES:
+        problems = list(check_folders(paths, CANARY_GUIDE))
+        if len(problems) != expected:
+            yield f'canary {paths[0]!r}: expected {expected}, found {problems}'
     for check, canaries in ((check_cpp, CANARIES), (check_text, TEXT_CANARIES)):
         for path, text, expected in canaries:
             found = [message for _, message in check(path, text)]
@@ -323,7 +357,7 @@ def main():
     found = list(violations_of_tree())
     for line in broken + found:
         print(line)
-    print(f'{len(CANARIES) + len(TEXT_CANARIES)} canaries, {len(broken)} broken; '
+    print(f'{len(CANARIES + TEXT_CANARIES + FOLDER_CANARIES)} canaries, {len(broken)} broken; '
           f'{len(found)} violations in the tree')
     return 1 if broken or found else 0
 
