@@ -11,6 +11,7 @@ api_sources = files(
   'core/refusal.cpp',
   'core/render.cpp',
   'core/text.cpp',
+  'steps/reading.cpp',
   'auth/cross_origin.cpp',
   'auth/failed_attempts.cpp',
   'auth/proxy_sign_in.cpp',

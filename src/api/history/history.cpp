@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <deque>
 #include <memory>
+#include <span>
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
@@ -11,6 +11,7 @@
 #include "api/core/render.hpp"
 #include "api/history/object_changes.hpp"
 #include "api/query/pages.hpp"
+#include "api/steps/reading.hpp"
 
 namespace api {
 namespace {
@@ -58,58 +59,36 @@ bool touches_prefix(const ipam::PlanObject& object, const ipam::Prefix& prefix) 
 }
 
 // Audit entries and old versions never change, so the page is consistent while writes continue.
-class HistoryPage : public ListReader {
+class HistoryPage {
  public:
-  HistoryPage(HistoryFilter filter, ipam::AuditId before, std::uint64_t limit, const Call& call)
-      : filter_(std::move(filter)),
-        before_(before),
-        limit_(limit),
-        request_(call.request),
-        caller_(call.caller) {}
+  HistoryPage(HistoryFilter filter, std::uint64_t limit, const Call& call)
+      : filter_(std::move(filter)), limit_(limit), request_(call.request), caller_(call.caller) {}
 
-  Step next(const View& view) override {
-    if (!std::exchange(has_begun_, true))
-      if (auto refusal = begin(view)) return *std::move(refusal);
-    if (has_more_ || (entries_.empty() && before_ <= first_)) return page();
-    if (entries_.empty()) return Ask{next_entries(view.state)};
-    ipam::ChangesQuery query;
-    asked_ = std::min(entries_.size(), list_objects_max);
-    for (std::size_t i = 0; i < asked_; ++i)
-      if (const auto id = ipam::parse_object_id(entries_[i].resource))
-        query.objects.emplace_back(*id, entries_[i].revision);
-    return Ask{std::move(query)};
-  }
-
-  void take(const ipam::HistoryAnswer& answer) override {
-    if (const auto* entries = std::get_if<std::vector<ipam::AuditEntry>>(&answer)) {
-      entries_.assign(entries->begin(), entries->end());
-      const bool has_more = is_by_place_ ? !entries->empty() : entries->size() == list_objects_max;
-      before_ = has_more ? entries->back().id : window_begin_;
-      return;
+  // Reads the page of the entries that are older than `before`.
+  Reading<http::Response> read(Steps& steps, ipam::AuditId before) {
+    if (auto refusal = find_vrf(steps.state())) co_return *std::move(refusal);
+    const ipam::Revision revision = steps.view().applied;
+    const ipam::Counters counters = steps.state().counters();
+    const ipam::AuditId oldest = counters.audit_cut.id + 1;
+    before = std::min(before, ipam::AuditId(counters.next_audit));
+    if (filter_.is_of_network() && filter_.object->number >= counters.next_network) before = oldest;
+    while (before > oldest) {
+      const ipam::AuditQuery query = entries_query(steps.state(), oldest, before);
+      const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      const bool is_query_exhausted = query.places ? entries.empty() : entries.size() < query.limit;
+      before = is_query_exhausted ? query.from : entries.back().id;
+      if (entries.empty()) continue;
+      const ipam::ChangesQuery objects = versions_query(entries);
+      const auto versions = co_await steps.ask<ipam::ObjectChanges>(objects);
+      if (!add_matching(entries, versions)) break;
     }
-    const auto& versions = std::get<ipam::ObjectChanges>(answer);
-    auto change = versions.changes.begin();
-    for (; asked_ > 0 && !entries_.empty(); --asked_) {
-      const ipam::AuditEntry entry = std::move(entries_.front());
-      entries_.pop_front();
-      const auto id = ipam::parse_object_id(entry.resource);
-      consider(entry, id, id ? *change++ : ipam::ObjectChange(), versions);
-    }
+    co_return page(revision);
   }
-
-  ipam::Revision revision() const override { return revision_; }
 
  private:
-  std::optional<http::Response> begin(const View& view) {
-    revision_ = view.applied;
-    before_ = std::min(before_, ipam::AuditId(view.state.counters().next_audit));
-    first_ = view.state.counters().audit_cut.id + 1;
-    if (filter_.prefix) address_text_ = common_text(*filter_.prefix);
-    if (filter_.object && filter_.is_of_network() &&
-        filter_.object->number >= view.state.counters().next_network)
-      before_ = first_;
+  std::optional<http::Response> find_vrf(const ipam::StateMachine& state) {
     if (!filter_.vrf) return std::nullopt;
-    const ipam::Vrf* const vrf = view.state.vrf(*filter_.vrf);
+    const ipam::Vrf* const vrf = state.vrf(*filter_.vrf);
     if (vrf == nullptr || !caller_.may_see(vrf->id)) return vrf_not_found(*filter_.vrf);
     vrf_ = vrf->id;
     return std::nullopt;
@@ -126,19 +105,26 @@ class HistoryPage : public ListReader {
     return places;
   }
 
-  ipam::AuditQuery next_entries(const ipam::StateMachine& state) {
-    ipam::AuditQuery query{.limit = list_objects_max, .before = before_};
+  ipam::AuditQuery entries_query(const ipam::StateMachine& state, ipam::AuditId oldest,
+                                 ipam::AuditId before) const {
+    ipam::AuditQuery query{.limit = list_objects_max, .before = before, .from = oldest};
     query.revision = filter_.revision;
-    query.address_text = address_text_;
+    if (filter_.prefix) query.address_text = common_text(*filter_.prefix);
     if (filter_.object && !filter_.is_of_network()) query.resource = to_string(*filter_.object);
     if (!query.resource && !query.revision) query.places = places(state);
-    is_by_place_ = query.places.has_value();
-    if (!is_by_place_) query.actor = filter_.actor;
-    const bool has_index = query.resource || query.revision || is_by_place_;
-    window_begin_ = has_index || before_.value() < first_.value() + history_window
-                        ? first_
-                        : before_ - history_window;
-    query.from = window_begin_;
+    if (!query.places) query.actor = filter_.actor;
+    const bool has_index = query.resource || query.revision || query.places;
+    if (!has_index && before.value() >= oldest.value() + history_window)
+      query.from = before - history_window;
+    return query;
+  }
+
+  static ipam::ChangesQuery versions_query(std::span<const ipam::AuditEntry> entries) {
+    ASSERT(entries.size() <= list_objects_max);
+    ipam::ChangesQuery query;
+    for (const ipam::AuditEntry& entry : entries)
+      if (const auto id = ipam::parse_object_id(entry.resource))
+        query.objects.emplace_back(*id, entry.revision);
     return query;
   }
 
@@ -158,20 +144,23 @@ class HistoryPage : public ListReader {
            (!filter_.prefix || either(is_in_prefix));
   }
 
-  void consider(const ipam::AuditEntry& entry, const std::optional<ipam::ObjectId>& id,
-                ipam::ObjectChange change, const ipam::ObjectChanges& versions) {
-    if (has_more_) return;
-    if (matches(id, change) && filter_.actor.value_or(entry.user) == entry.user) {
-      has_more_ = count_ == limit_;
-      if (has_more_) return;
-      add_default_vrf(change);
-      add_item(entry, id, change, has_both_versions(entry, change, versions));
+  // Returns false if the page is complete.
+  bool add_matching(std::span<const ipam::AuditEntry> entries,
+                    const ipam::ObjectChanges& versions) {
+    auto next_change = versions.changes.begin();
+    for (const ipam::AuditEntry& entry : entries) {
+      const auto id = ipam::parse_object_id(entry.resource);
+      ipam::ObjectChange change = id ? *next_change++ : ipam::ObjectChange();
+      if (matches(id, change) && filter_.actor.value_or(entry.user) == entry.user) {
+        has_more_ = count_ == limit_;
+        if (has_more_) return false;
+        add_default_vrf(change);
+        add_item(entry, id, change, has_both_versions(entry, change, versions));
+      }
+      // Nothing happened in a network before it was created.
+      if (id == filter_.object && entry.action == "network_created") return false;
     }
-    // Nothing happened in a network before it was created.
-    if (id == filter_.object && entry.action == "network_created") {
-      entries_.clear();
-      before_ = first_;
-    }
+    return true;
   }
 
   void add_item(const ipam::AuditEntry& entry, const std::optional<ipam::ObjectId>& id,
@@ -201,28 +190,21 @@ class HistoryPage : public ListReader {
     json.end_object();
   }
 
-  http::Response page() const {
-    http::Response response = list_head(revision_);
+  http::Response page(ipam::Revision revision) const {
+    http::Response response = list_head(revision);
     response.body = "[" + items_ + "]";
     if (has_more_)
       response.headers.push_back(next_page_link(request_, ipam::to_string(last_shown_)));
     return response;
   }
 
-  ipam::AuditId first_{1};  // the oldest entry that is kept
   const HistoryFilter filter_;
-  ipam::AuditId before_;  // The entries from this one on have been read.
   const std::uint64_t limit_;
   const http::Request request_;
   const Caller caller_;
-  bool has_begun_ = false, has_more_ = false;
-  bool is_by_place_ = false;  // of the query in flight
-  ipam::Revision revision_;
   ipam::VrfId vrf_;
-  std::string address_text_;
-  ipam::AuditId window_begin_, last_shown_;
-  std::deque<ipam::AuditEntry> entries_;  // whose objects are still to be read
-  std::size_t asked_ = 0;                 // how many of them the query in flight is about
+  bool has_more_ = false;
+  ipam::AuditId last_shown_;
   std::uint64_t count_ = 0;
   std::string items_;
 };
@@ -269,8 +251,9 @@ Body list_history(const Call& call) {
     if (!id) return Answer{invalid_cursor(*cursor)};
     before = *id;
   }
+  const auto page = std::make_shared<HistoryPage>(std::move(filter).value(), *limit, call);
   return ReadList{call.consistency,
-                  std::make_shared<HistoryPage>(std::move(filter).value(), before, *limit, call)};
+                  make_reader([page, before](Steps& steps) { return page->read(steps, before); })};
 }
 
 }  // namespace api

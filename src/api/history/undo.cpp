@@ -16,6 +16,7 @@
 #include "api/core/render.hpp"
 #include "api/history/object_changes.hpp"
 #include "api/history/undo_surroundings.hpp"
+#include "api/steps/reading.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
@@ -59,50 +60,21 @@ std::string_view why_not_undoable(std::string_view action) {
   return "it is an event of the cluster and not a change of the address plan";
 }
 
-// Reads the audit entries of the revision, then the ids of the objects that it replaced, and then
-// both versions of each object. Every object that a write creates has an audit entry. Last come the
-// leases that differ only in their end, and the surroundings.
-class UndoSurvey : public ListReader {
+// Reads what a revision changed, and builds the command that reverses it.
+class UndoSurvey {
  public:
   UndoSurvey(ipam::Revision revision, Caller caller)
       : caller_(std::move(caller)), undo_{revision, 0, {}}, surroundings_(revision) {}
 
-  Step next(const View& view) override {
-    if (undo_.revision <= view.state.counters().audit_cut.revision)
-      refuse(Problem::revision_compacted,
-             "the audit log of that time has been deleted (see --audit-retention)", true);
-    if (answer_) add_reversals(view.state);
-    if (refusal_) return no_content();
-    if (audit_before_)
-      return Ask{ipam::AuditQuery{
-          .limit = list_visits_max, .before = audit_before_, .revision = undo_.revision}};
-    if (superseded_after_)
-      return Ask{ipam::SupersededQuery{undo_.revision, *superseded_after_, list_visits_max}};
-    if (objects_.empty()) return ask_after_versions();
-    ipam::ChangesQuery query{.with_latest_ids = true};
-    for (auto it = objects_.begin(); it != objects_.end(); ++it) {
-      if (query.objects.size() == list_objects_max) break;
-      query.objects.emplace_back(it->first, undo_.revision);
-    }
-    return Ask{std::move(query)};
+  // After a refusal, the remaining parts read nothing.
+  Reading<http::Response> read(Steps& steps) {
+    co_await read_audit_entries(steps);
+    co_await read_superseded_ids(steps);
+    co_await read_versions(steps);
+    co_await read_moved_leases(steps);
+    co_await read_surroundings(steps);
+    co_return no_content();
   }
-
-  void take(const ipam::HistoryAnswer& answer) override {
-    if (!audit_before_ && !superseded_after_ && objects_.empty()) {
-      take_after_versions(answer);
-    } else if (const auto* entries = std::get_if<std::vector<ipam::AuditEntry>>(&answer)) {
-      take_entries(*entries);
-    } else if (const auto* ids = std::get_if<std::vector<ipam::ObjectId>>(&answer)) {
-      for (const ipam::ObjectId& id : *ids) objects_.try_emplace(id);
-      superseded_after_ = ids->size() < list_visits_max ? std::nullopt : std::optional(ids->back());
-    } else {
-      answer_ = std::get<ipam::ObjectChanges>(answer);
-    }
-    // Each object may have an implicit label that ended with it.
-    if (objects_.size() > 4 * ipam::undo_objects_max) refuse_as_too_large();
-  }
-
-  ipam::Revision revision() const override { return undo_.revision; }
 
   // A refusal is returned here and not by the survey, so that a retry gets its first outcome.
   std::optional<http::Response> prepare(ipam::CommandVersion version, ipam::Command& command) {
@@ -133,22 +105,76 @@ class UndoSurvey : public ListReader {
     ipam::Revision revision;
   };
 
-  Step ask_after_versions() {
-    if (!moved_leases_.empty()) {
-      const ipam::ObjectId id = undo_.reversals.at(moved_leases_.back().reversal).id;
-      return Ask{ipam::AuditQuery{.limit = 1, .resource = to_string(id)}};
-    }
-    if (auto query = surroundings_.next_query()) return Ask{*std::move(query)};
-    return no_content();
+  // This is called before each query, because the audit log may be deleted at any time.
+  bool may_go_on(const ipam::StateMachine& state) {
+    if (undo_.revision <= state.counters().audit_cut.revision)
+      refuse(Problem::revision_compacted,
+             "the audit log of that time has been deleted (see --audit-retention)", true);
+    // Each object may have an implicit label that ended with it.
+    if (objects_.size() > 4 * ipam::undo_objects_max) refuse_as_too_large();
+    return !refusal_;
   }
 
-  void take_after_versions(const ipam::HistoryAnswer& answer) {
-    if (moved_leases_.empty()) return surroundings_.take(answer);
-    // A renewal has an audit entry. Without one, a clock correction or a restore moved the end.
-    const auto& newest = std::get<std::vector<ipam::AuditEntry>>(answer);
-    if (!newest.empty() && newest.front().revision == undo_.revision)
-      undo_.reversals.at(moved_leases_.back().reversal).if_revision = moved_leases_.back().revision;
-    moved_leases_.pop_back();
+  // Every object that a write creates has an audit entry.
+  Reading<> read_audit_entries(Steps& steps) {
+    ipam::AuditQuery query{.limit = list_visits_max,
+                           .before = ipam::AuditId(ipam::number_max),
+                           .revision = undo_.revision};
+    while (may_go_on(steps.state())) {
+      const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      take_entries(entries);
+      if (entries.size() < query.limit) break;
+      query.before = entries.back().id;
+    }
+  }
+
+  Reading<> read_superseded_ids(Steps& steps) {
+    ipam::SupersededQuery query{.revision = undo_.revision, .limit = list_visits_max};
+    while (may_go_on(steps.state())) {
+      const auto ids = co_await steps.ask<std::vector<ipam::ObjectId>>(query);
+      for (const ipam::ObjectId& id : ids) objects_.try_emplace(id);
+      if (ids.size() < query.limit) break;
+      query.after = ids.back();
+    }
+  }
+
+  Reading<> read_versions(Steps& steps) {
+    while (may_go_on(steps.state()) && !objects_.empty()) {
+      const ipam::ChangesQuery query = versions_query();
+      auto versions = co_await steps.ask<ipam::ObjectChanges>(query);
+      ASSERT(versions.changes.size() == query.objects.size());
+      if (may_go_on(steps.state())) add_reversals(steps.state(), versions);
+    }
+  }
+
+  ipam::ChangesQuery versions_query() const {
+    ipam::ChangesQuery query{.with_latest_ids = true};
+    for (const auto& [id, entry] : objects_) {
+      if (query.objects.size() == list_objects_max) break;
+      query.objects.emplace_back(id, undo_.revision);
+    }
+    return query;
+  }
+
+  // A renewal has an audit entry. Without one, a clock correction or a restore moved the end.
+  Reading<> read_moved_leases(Steps& steps) {
+    for (const MovedLease& lease : moved_leases_) {
+      if (!may_go_on(steps.state())) break;
+      ipam::Reversal& reversal = undo_.reversals.at(lease.reversal);
+      const ipam::AuditQuery query{.limit = 1, .resource = to_string(reversal.id)};
+      const auto newest = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      if (!newest.empty() && newest.front().revision == undo_.revision)
+        reversal.if_revision = lease.revision;
+    }
+  }
+
+  Reading<> read_surroundings(Steps& steps) {
+    while (may_go_on(steps.state())) {
+      const std::optional<ipam::HistoryQuery> query = surroundings_.next_query();
+      if (!query) break;
+      const auto answer = co_await steps.ask<ipam::HistoryAnswer>(*query);
+      surroundings_.take(answer);
+    }
   }
 
   http::Response no_write() const {
@@ -184,32 +210,28 @@ class UndoSurvey : public ListReader {
       else if (!is_undoable_action(entry.action))
         refuse(Problem::not_undoable, why_not_undoable(entry.action));
     }
-    audit_before_ =
-        entries.size() < list_visits_max ? std::nullopt : std::optional(entries.back().id);
   }
 
-  void add_reversals(const ipam::StateMachine& state) {
-    auto answer = std::exchange(answer_, std::nullopt);
-    if (!answer) return;
-    if (undo_.revision <= answer->oldest)
+  void add_reversals(const ipam::StateMachine& state, ipam::ObjectChanges& answer) {
+    if (undo_.revision <= answer.oldest)
       return refuse(Problem::revision_compacted,
                     fmt::format("the history up to revision {} is no longer kept (see "
                                 "--history-retention)",
-                                answer->oldest.value()));
-    for (ipam::ObjectChange& change : answer->changes) {
+                                answer.oldest.value()));
+    for (ipam::ObjectChange& change : answer.changes) {
       const auto object = objects_.extract(objects_.begin());
       if (const auto& entry = object.mapped()) {
         const bool is_own = may_see_change(caller_, change);
         if (!is_undoable_action(entry->action))
           refuse(Problem::not_undoable, why_not_undoable(entry->action), is_own);
-        if (!has_both_versions(*entry, change, *answer))
+        if (!has_both_versions(*entry, change, answer))
           refuse(Problem::revision_compacted,
                  fmt::format("the history of {} is missing: reservations had none before the "
                              "upgrade. Restore it manually from its audit entry: {}",
                              entry->resource, entry->details));
       }
-      if (!add_naming(object.key(), change, object.mapped().has_value(), answer->latest_ids))
-        add_reversal(state, object.key(), std::move(change), answer->latest_ids);
+      if (!add_naming(object.key(), change, object.mapped().has_value(), answer.latest_ids))
+        add_reversal(state, object.key(), std::move(change), answer.latest_ids);
     }
     // This bounds the memory. Unchanged text is left out later, so prepare() checks the size.
     if (undo_.reversals.size() > ipam::undo_objects_max || bytes_ > 2 * ipam::change_bytes_max)
@@ -282,12 +304,8 @@ class UndoSurvey : public ListReader {
   bool is_undo_ = false;  // The write is itself an undo.
   UndoSurroundings surroundings_;
   std::vector<MovedLease> moved_leases_;
-  // Each of these two is absent once its part has been read.
-  std::optional<ipam::AuditId> audit_before_ = ipam::AuditId(ipam::number_max);
-  std::optional<ipam::ObjectId> superseded_after_ = ipam::ObjectId();
   // The objects whose versions are still to be read, each with its first audit entry.
   std::map<ipam::ObjectId, std::optional<ipam::AuditEntry>> objects_;
-  std::optional<ipam::ObjectChanges> answer_;
   std::size_t bytes_ = 0;
   std::optional<http::Response> refusal_;
 };
@@ -365,7 +383,7 @@ Body undo_revision(const Call& call) {
               }};
   write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion version,
                            ipam::Command& command) { return survey->prepare(version, command); };
-  write.survey = survey;
+  write.survey = make_reader([survey](Steps& steps) { return survey->read(steps); });
   return write_or_dry_run(dry_run, std::move(write));
 }
 

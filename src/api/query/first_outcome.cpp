@@ -9,6 +9,7 @@
 #include "api/core/text.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
+#include "api/steps/reading.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -69,33 +70,16 @@ class ReplayAt : public ReaderAt {
   PlanAt plan_;
 };
 
-class Replay : public ListReader {
- public:
-  Replay(ipam::Revision revision, ReplayAt::Render render, http::Response without_history)
-      : revision_(revision),
-        past_(revision, std::move(render)),
-        without_history_(std::move(without_history)) {}
-
-  Step next(const View& view) override {
-    // The reader is started while the entry of the retry is still being applied.
-    if (!std::exchange(has_yielded_, true)) return Yield{};
-    Step step = past_.next(view);
-    auto* const response = std::get_if<http::Response>(&step);
-    if (response == nullptr) return step;
-    if (response->status == row_of(Problem::revision_compacted).status)
-      *response = std::move(without_history_);
-    response->headers.push_back({"Idempotent-Replayed", "true"});
-    return step;
-  }
-  void take(const ipam::HistoryAnswer& answer) override { past_.take(answer); }
-  ipam::Revision revision() const override { return revision_; }
-
- private:
-  const ipam::Revision revision_;
-  ReplayAt past_;
-  http::Response without_history_;
-  bool has_yielded_ = false;
-};
+Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, ReplayAt::Render render,
+                                  http::Response without_history) {
+  co_await steps.yield();  // The entry of the retry is still being applied.
+  ReplayAt past(revision, std::move(render));
+  http::Response response = co_await steps.read(past);
+  if (response.status == row_of(Problem::revision_compacted).status)
+    response = std::move(without_history);
+  response.headers.push_back({"Idempotent-Replayed", "true"});
+  co_return response;
+}
 
 }  // namespace
 
@@ -133,7 +117,9 @@ void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render) {
     const auto render_past = [with_plan, outcome](const ipam::StateMachine& plan) {
       return with_plan(plan, outcome);
     };
-    return std::make_shared<Replay>(revision, render_past, without_plan(outcome));
+    return make_reader([revision, render_past, plain = without_plan(outcome)](Steps& steps) {
+      return replay_at(steps, revision, render_past, plain);
+    });
   };
 }
 

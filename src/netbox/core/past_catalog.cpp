@@ -1,10 +1,11 @@
 #include "netbox/core/past_catalog.hpp"
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <utility>
 
-#include "api/core/list_reader.hpp"
+#include "api/steps/reading.hpp"
 #include "ipam/index/catalog.hpp"
 
 namespace netbox {
@@ -37,6 +38,23 @@ struct NamedRecords {
         labels.try_emplace({kind, *name});
   }
 
+  // Each of these two takes the records that have not changed since `at` from the current catalog.
+  // It returns false if others remain.
+  bool take_unchanged_labels(const ipam::Catalog& catalog, ipam::Revision at) {
+    for (auto& [key, found] : labels) {
+      auto label = catalog.labels().find_name(key.first, key.second);
+      if (label && label->revision <= at) found = std::move(label);
+    }
+    return std::ranges::all_of(labels, [](const auto& one) { return one.second.has_value(); });
+  }
+  bool take_unchanged_vlans(const ipam::Catalog& catalog, ipam::Revision at) {
+    for (auto& [place, found] : vlans) {
+      const ipam::Vlan* const vlan = catalog.vlan(place);
+      if (vlan != nullptr && vlan->revision <= at) found = *vlan;
+    }
+    return std::ranges::all_of(vlans, [](const auto& one) { return one.second.has_value(); });
+  }
+
   void keep_if_named(const ipam::Label& label) {
     if (const auto it = labels.find({label.kind, label.name}); it != labels.end())
       it->second = label;
@@ -44,94 +62,50 @@ struct NamedRecords {
   void keep_if_named(const ipam::Vlan& vlan) {
     if (const auto it = vlans.find(vlan.place()); it != vlans.end()) it->second = vlan;
   }
+
+  void load_into(ipam::StateMachine& records) const {
+    for (const auto& [key, label] : labels)
+      if (label) records.load_label(*label);
+    for (const auto& [place, vlan] : vlans)
+      if (vlan) records.load_vlan(*vlan);
+  }
 };
+
+using UseCatalog = std::function<void(const ipam::StateMachine&)>;
 
 // Takes unchanged records from memory, and reads the history only if some have changed.
-class PastCatalogReader : public api::ListReader {
- public:
-  using Use = std::function<void(const ipam::StateMachine&)>;
-  PastCatalogReader(ipam::Revision at, const ipam::Outcome& outcome, Use use,
-                    std::shared_ptr<api::ListReader> replay)
-      : at_(at), use_(std::move(use)), replay_(std::move(replay)) {
-    named_.add(outcome);
+api::Reading<http::Response> replay_after_catalog(api::Steps& steps, ipam::Revision at,
+                                                  NamedRecords named, UseCatalog use,
+                                                  std::shared_ptr<api::ListReader> replay) {
+  const bool has_labels = named.take_unchanged_labels(steps.state().catalog(), at);
+  const bool has_vlans = named.take_unchanged_vlans(steps.state().catalog(), at);
+  co_await steps.yield();  // The entry of the retry is still being applied.
+  const auto keep = [&named](const auto& record) { named.keep_if_named(record); };
+  bool has_history = true;
+  if (!has_labels) has_history = co_await api::visit_at<ipam::Label>(steps, at, keep);
+  if (!has_vlans && has_history) has_history = co_await api::visit_at<ipam::Vlan>(steps, at, keep);
+  ipam::StateMachine records;
+  if (has_history) {
+    records.load_counters(steps.state().counters());
+    named.load_into(records);
+    use(records);
   }
-
-  Step next(const View& view) override {
-    if (is_replaying_) return replay_->next(view);
-    if (!std::exchange(has_begun_, true)) {
-      take_unchanged(view.state.catalog());
-      return Yield{};  // The entry of the retry is still being applied.
-    }
-    if (label_query_) return Ask{*label_query_};
-    if (vlan_query_) return Ask{*vlan_query_};
-    if (has_history_) use_(loaded(view.state.counters()));
-    is_replaying_ = true;
-    return replay_->next(view);
-  }
-
-  void take(const ipam::HistoryAnswer& answer) override {
-    if (is_replaying_) return replay_->take(answer);
-    take_piece(answer, label_query_);
-    take_piece(answer, vlan_query_);
-  }
-
-  ipam::Revision revision() const override { return at_; }
-
- private:
-  void take_unchanged(const ipam::Catalog& catalog) {
-    for (auto& [key, found] : named_.labels) {
-      auto label = catalog.labels().find_name(key.first, key.second);
-      if (label && label->revision <= at_) found = std::move(label);
-      else label_query_ = ipam::AtQuery<ipam::Label>{.at = at_};
-    }
-    for (auto& [place, found] : named_.vlans) {
-      const ipam::Vlan* const vlan = catalog.vlan(place);
-      if (vlan != nullptr && vlan->revision <= at_) found = *vlan;
-      else vlan_query_ = ipam::AtQuery<ipam::Vlan>{.at = at_};
-    }
-  }
-
-  template <class Record>
-  void take_piece(const ipam::HistoryAnswer& answer, std::optional<ipam::AtQuery<Record>>& query) {
-    const auto* const piece = std::get_if<ipam::PieceAt<Record>>(&answer);
-    if (piece == nullptr || !query) return;
-    has_history_ = has_history_ && piece->oldest <= at_;
-    for (const Record& record : piece->objects) named_.keep_if_named(record);
-    query->from = piece->next;
-    if (query->from == query->to || !has_history_) query.reset();
-  }
-
-  const ipam::StateMachine& loaded(const ipam::Counters& counters) {
-    records_.load_counters(counters);
-    for (const auto& [key, label] : named_.labels)
-      if (label) records_.load_label(*label);
-    for (const auto& [place, vlan] : named_.vlans)
-      if (vlan) records_.load_vlan(*vlan);
-    return records_;
-  }
-
-  const ipam::Revision at_;
-  const Use use_;
-  const std::shared_ptr<api::ListReader> replay_;
-  NamedRecords named_;
-  std::optional<ipam::AtQuery<ipam::Label>> label_query_;
-  std::optional<ipam::AtQuery<ipam::Vlan>> vlan_query_;
-  ipam::StateMachine records_;
-  bool has_begun_ = false;
-  bool has_history_ = true;
-  bool is_replaying_ = false;
-};
+  co_return co_await steps.read(*replay);
+}
 
 }  // namespace
 
-void replay_with_catalog(api::Write& write, std::function<void(const ipam::StateMachine&)> use) {
+void replay_with_catalog(api::Write& write, UseCatalog use) {
   write.replay = [use = std::move(use), replay = std::move(write.replay)](
                      const ipam::Outcome& outcome,
                      ipam::Revision first) -> std::shared_ptr<api::ListReader> {
-    auto reader = replay(outcome, first);
+    const auto reader = replay(outcome, first);
     if (!reader) return nullptr;
-    const ipam::Revision at = reader->revision();
-    return std::make_shared<PastCatalogReader>(at, outcome, use, std::move(reader));
+    NamedRecords named;
+    named.add(outcome);
+    return api::make_reader([first, named, use, reader](api::Steps& steps) {
+      return replay_after_catalog(steps, first, named, use, reader);
+    });
   };
 }
 

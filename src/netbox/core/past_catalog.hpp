@@ -10,7 +10,7 @@ namespace netbox {
 
 // Before a replayed outcome is rendered, `use` receives a state that holds the labels and VLANs of
 // its objects. It is not called if the history no longer has them. The state lives until the
-// response is rendered. REQUIRES: api::replay_with_plan() was called for the write.
+// response is rendered. REQUIRES: api::replay_with_plan() was called with PlanMoment::after.
 void replay_with_catalog(api::Write& write, std::function<void(const ipam::StateMachine&)> use);
 
 }  // namespace netbox

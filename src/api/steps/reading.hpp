@@ -1,0 +1,162 @@
+// Lets a read that takes several steps be written as a coroutine. make_reader() turns it into a
+// ListReader, which is all that the server sees. Asio's coroutines are not used, because this code
+// is pure. It lives on the io thread.
+//
+// Writes are applied while a coroutine is suspended. It must not keep a pointer, a reference or an
+// iterator into the state across `co_await`. The other rules in src/README.md apply as well.
+#pragma once
+
+#include <coroutine>
+#include <exception>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+#include "api/core/list_reader.hpp"
+#include "base/assert.hpp"
+
+namespace api {
+
+// The result of a coroutine. The coroutine starts when it is called, and its caller must await it
+// at once. Destroying a Reading destroys its coroutine and those that it is waiting for.
+// A parameter may be a reference to the Steps or to a variable of the awaiting coroutine.
+template <class Result = void>
+class [[nodiscard]] Reading;
+
+// Connects the coroutines of one read with the server. Each `co_await` on it ends a step.
+class Steps {
+ public:
+  // What the node has during this step. Both are valid only until the next `co_await`.
+  const ListReader::View& view() const;
+  const ipam::StateMachine& state() const { return view().state; }
+
+  // Suspends the coroutine, and resumes it with the value that the server has provided.
+  template <class Value>
+  class [[nodiscard]] Wait {
+   public:
+    explicit Wait(Steps& steps) : steps_(steps) {}
+    bool await_ready() const { return std::is_same_v<Value, http::Response> && steps_.response_; }
+    void await_suspend(std::coroutine_handle<> waiting) { steps_.waiting_ = waiting; }
+    Value await_resume() {
+      if constexpr (std::is_same_v<Value, http::Response>)
+        return steps_.take_response();
+      else if constexpr (std::is_same_v<Value, ipam::HistoryAnswer>)
+        return steps_.take_answer();
+      else if constexpr (!std::is_void_v<Value>)
+        return std::get<Value>(steps_.take_answer());
+    }
+
+   private:
+    Steps& steps_;
+  };
+
+  // Queries state.db, which answers as of this step.
+  template <class Answer, class Query>
+  Wait<Answer> ask(const Query& query) {
+    end_step(ListReader::Ask{query});
+    return Wait<Answer>(*this);
+  }
+  // Lets other requests run.
+  Wait<void> yield();
+  // Performs the steps of another reader, beginning in this step, and gives its response.
+  // REQUIRES: the reader responds in one piece, and it lives until then.
+  Wait<http::Response> read(ListReader& reader);
+
+ private:
+  friend class CoroutineReader;
+
+  void end_step(ListReader::Step step);
+  void advance_inner();
+  ipam::HistoryAnswer take_answer();
+  http::Response take_response();
+
+  const ListReader::View* view_ = nullptr;  // It is null between steps.
+  std::coroutine_handle<> waiting_;         // This is the innermost suspended coroutine.
+  std::optional<ListReader::Step> step_;    // The server performs this next.
+  std::optional<ipam::HistoryAnswer> answer_;
+  ListReader* inner_ = nullptr;  // This is the argument of read(), until it has responded.
+  std::optional<http::Response> response_;
+};
+
+// `start` is called in the first step. It is a plain function that calls a coroutine, and it lives
+// as long as that coroutine, which may therefore refer to its captures.
+std::shared_ptr<ListReader> make_reader(std::function<Reading<http::Response>(Steps&)> start);
+
+// Calls `visit` for each record that existed at a revision, in the order of the ids. Returns false
+// if the history no longer reaches that far back. Some records may have been visited by then.
+template <class Record, class Visit>
+Reading<bool> visit_at(Steps& steps, ipam::Revision at, const Visit& visit);
+
+// ---- the implementation of the templates ----
+
+template <class Result>
+struct ReadingResult {
+  void return_value(Result value) { result.emplace(std::move(value)); }
+  Result take() { return *std::move(result); }
+
+  std::optional<Result> result;
+};
+template <>
+struct ReadingResult<void> {
+  void return_void() {}
+  void take() {}
+};
+
+template <class Result>
+class [[nodiscard]] Reading {
+ public:
+  struct promise_type : ReadingResult<Result> {
+    // A coroutine that ends without having been suspended returns to its caller like a function.
+    struct ResumeCaller : std::suspend_always {
+      std::coroutine_handle<> await_suspend(std::coroutine_handle<promise_type> ended) noexcept {
+        return ended.promise().caller;
+      }
+    };
+
+    // Without a constructor, a compiler may initialize the members from the coroutine's arguments.
+    promise_type() : caller(std::noop_coroutine()) {}
+    Reading get_return_object() { return Reading(Handle::from_promise(*this)); }
+    std::suspend_never initial_suspend() noexcept { return {}; }
+    ResumeCaller final_suspend() noexcept { return {}; }
+    void unhandled_exception() { exception = std::current_exception(); }
+
+    std::coroutine_handle<> caller;
+    std::exception_ptr exception;
+  };
+
+  Reading(Reading&& other) noexcept : handle_(std::exchange(other.handle_, nullptr)) {}
+  ~Reading() {
+    if (handle_) handle_.destroy();
+  }
+
+  bool await_ready() const { return handle_.done(); }
+  void await_suspend(std::coroutine_handle<> caller) { handle_.promise().caller = caller; }
+  Result await_resume() {
+    ASSERT(handle_.done());
+    if (handle_.promise().exception) std::rethrow_exception(handle_.promise().exception);
+    return handle_.promise().take();
+  }
+
+ private:
+  using Handle = std::coroutine_handle<promise_type>;
+  explicit Reading(Handle handle) : handle_(handle) {}
+
+  Handle handle_;
+};
+
+template <class Record, class Visit>
+Reading<bool> visit_at(Steps& steps, ipam::Revision at, const Visit& visit) {
+  ipam::AtQuery<Record> query{.at = at, .visits_max = list_visits_max};
+  while (query.from < query.to) {
+    const auto piece = co_await steps.ask<ipam::PieceAt<Record>>(query);
+    if (piece.oldest > at) co_return false;
+    for (const Record& record : piece.objects) visit(record);
+    query.from = piece.next;
+  }
+  co_return true;
+}
+
+}  // namespace api
