@@ -13,7 +13,7 @@
 #include "sqlite/posix_file_system.hpp"
 #include "state/database/database.hpp"
 #include "tests/unit/rounds.hpp"
-#include "tests/unit/server/temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 

@@ -29,11 +29,6 @@ inline std::string succeed(World& world, const http::Request& request) {
   return std::move(response.body);
 }
 
-inline http::Request with_key(http::Request request, std::string key) {
-  request.headers.push_back({"Idempotency-Key", std::move(key)});
-  return request;
-}
-
 template <class Choices>
 auto one_of(base::Random& random, const Choices& choices) {
   return std::data(choices)[random.below(std::size(choices))];

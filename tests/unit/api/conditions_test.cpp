@@ -12,11 +12,6 @@ using http::Method;
 
 namespace {
 
-http::Request with(http::Request request, std::string name, std::string value) {
-  request.headers.push_back({std::move(name), std::move(value)});
-  return request;
-}
-
 // One object of each kind, at revisions 1 to 3.
 void fill_for_conditions(World& world) {
   REQUIRE(world.perform(post("vrfs", R"({"name":"blue"})")).status == 201);
@@ -72,7 +67,7 @@ TEST_CASE("a change is made only where If-Match names the ETag of now") {
       for (const auto& request :
            {patch(kind.target, change), del(kind.target), post(kind.target + "/release"),
             post(kind.target + "/renew", R"({"ttl":5})")}) {
-        const auto answer = world.perform(with(request, "If-Match", refused));
+        const auto answer = world.perform(with_header(request, "If-Match", refused));
         const bool has_route =
             kind.target.starts_with("alloc") ? request.method != Method::delete_
                                              : request.method != Method::post;
@@ -89,27 +84,30 @@ TEST_CASE("a change is made only where If-Match names the ETag of now") {
       CAPTURE(good);
       World world;
       fill_for_conditions(world);
-      CHECK(world.perform(with(patch(kind.target, change), "if-match", good)).status == 200);
-      CHECK(world.perform(with(patch(kind.target, "{}"), "If-Match", kind.tag)).status == 412);
+      CHECK(world.perform(with_header(patch(kind.target, change), "if-match", good)).status == 200);
+      CHECK(world.perform(with_header(patch(kind.target, "{}"), "If-Match", kind.tag)).status ==
+            412);
     }
   }
   World world;
   fill_for_conditions(world);
-  const auto twice = with(with(post("allocations/alloc-1/release"), "If-Match", "\"1\""),
-                          "If-Match", "\"3\"");  // one list in two fields
+  const auto twice =
+      with_header(with_header(post("allocations/alloc-1/release"), "If-Match", "\"1\""), "If-Match",
+                  "\"3\"");  // one list in two fields
   CHECK(world.perform(twice).status == 204);
   // What has ended or is not there is refused for that.
-  const auto ended = world.perform(with(post("allocations/alloc-1/release"), "If-Match", "\"3\""));
+  const auto ended =
+      world.perform(with_header(post("allocations/alloc-1/release"), "If-Match", "\"3\""));
   CHECK(text_at(ended, "reason") == "ALREADY_RELEASED");
-  CHECK(world.perform(with(del("networks/net-9"), "If-Match", "*")).status == 404);
-  CHECK(world.perform(with(del("networks/net-1"), "If-Match", "\"2\"")).status == 204);
+  CHECK(world.perform(with_header(del("networks/net-9"), "If-Match", "*")).status == 404);
+  CHECK(world.perform(with_header(del("networks/net-1"), "If-Match", "\"2\"")).status == 204);
 }
 
 TEST_CASE("a retry with its key is answered as the first was, whatever the ETag is by then") {
   World world;
   fill_for_conditions(world);
-  const auto request = with(with(patch("networks/net-1", change), "If-Match", "\"2\""),
-                            "Idempotency-Key", "k");
+  const auto request = with_header(
+      with_header(patch("networks/net-1", change), "If-Match", "\"2\""), "Idempotency-Key", "k");
   const auto first = world.perform(request);
   CHECK(first.status == 200);
   const auto again = world.perform(request);
@@ -117,11 +115,12 @@ TEST_CASE("a retry with its key is answered as the first was, whatever the ETag 
   CHECK(again.body == first.body);
   CHECK(header_of(again, "ETag") == header_of(first, "ETag"));
   CHECK(header_of(again, "Idempotent-Replayed") == "true");
-  const auto other = with(with(patch("networks/net-1", change), "If-Match", "\"4\""),
-                          "Idempotency-Key", "k");
+  const auto other = with_header(with_header(patch("networks/net-1", change), "If-Match", "\"4\""),
+                                 "Idempotency-Key", "k");
   CHECK(world.perform(other).status == 422);
   // The refusal too.
-  const auto late = with(with(del("networks/net-1"), "If-Match", "\"2\""), "Idempotency-Key", "l");
+  const auto late =
+      with_header(with_header(del("networks/net-1"), "If-Match", "\"2\""), "Idempotency-Key", "l");
   const auto refused = world.perform(late);
   CHECK(refused.status == 412);
   CHECK(world.perform(late).body == refused.body);
@@ -135,9 +134,9 @@ TEST_CASE("a GET is 412 where the client wants another, and 304 where it has it"
     fill_for_conditions(world);
     for (const std::string& known : {kind.tag, "W/" + kind.tag, "\"9\", " + kind.tag,
                                      std::string("*")}) {
-      const auto answer = world.perform(with(get(kind.target), "If-None-Match", known));
+      const auto answer = world.perform(with_header(get(kind.target), "If-None-Match", known));
       CHECK(header_of(answer, "ETag") == kind.tag);
-      auto head = with(get(kind.target), "If-None-Match", known);
+      auto head = with_header(get(kind.target), "If-None-Match", known);
       head.method = Method::head;
       // What a VRF shows changes without its tag.
       const bool is_all_in_its_tag = !kind.target.starts_with("vrfs/");
@@ -146,10 +145,10 @@ TEST_CASE("a GET is 412 where the client wants another, and 304 where it has it"
       CHECK(answer.body.empty() == is_all_in_its_tag);
       CHECK(answer.content_type.empty() == is_all_in_its_tag);
     }
-    CHECK(world.perform(with(get(kind.target), "If-None-Match", "\"9\"")).status == 200);
-    CHECK(world.perform(with(get(kind.target), "If-Match", kind.tag)).status == 200);
-    CHECK(world.perform(with(get(kind.target), "If-Match", "\"9\"")).status == 412);
-    CHECK(world.perform(with(get(kind.target + "9"), "If-None-Match", "*")).status == 404);
+    CHECK(world.perform(with_header(get(kind.target), "If-None-Match", "\"9\"")).status == 200);
+    CHECK(world.perform(with_header(get(kind.target), "If-Match", kind.tag)).status == 200);
+    CHECK(world.perform(with_header(get(kind.target), "If-Match", "\"9\"")).status == 412);
+    CHECK(world.perform(with_header(get(kind.target + "9"), "If-None-Match", "*")).status == 404);
   }
 }
 
@@ -167,17 +166,17 @@ TEST_CASE("conditions that cannot be met are refused, not ignored") {
                                  std::string("w/\"4\""), std::string("\"a b\""),
                                  std::string("*, \"4\""), many}) {
     CAPTURE(bad);
-    CHECK(refused(with(patch("networks/net-1", change), "If-Match", bad)));
-    CHECK(refused(with(get("networks/net-1"), "If-None-Match", bad)));
+    CHECK(refused(with_header(patch("networks/net-1", change), "If-Match", bad)));
+    CHECK(refused(with_header(get("networks/net-1"), "If-None-Match", bad)));
   }
-  CHECK(refused(with(patch("networks/net-1", change), "If-None-Match", "\"4\"")));
+  CHECK(refused(with_header(patch("networks/net-1", change), "If-None-Match", "\"4\"")));
   for (const char* const target : {"networks", "transactions", "networks/net-1/subnets"}) {
     CAPTURE(target);
     const char* const body = std::string_view(target) == "networks" ? R"({"cidr":"10.9.0.0/24"})"
                              : std::string_view(target) == "transactions"
                                  ? R"({"operations":[{"op":"network.delete","id":"net-1"}]})"
                                  : R"({"prefix_length":26})";
-    CHECK(refused(with(post(target, body), "If-Match", "*")));
+    CHECK(refused(with_header(post(target, body), "If-Match", "*")));
   }
 }
 
@@ -217,10 +216,10 @@ TEST_CASE("the routes that are said to answer 412 are those that do") {
                              : target.ends_with("/split") ? R"({"prefix_length":26})"
                                                           : "";
     const auto answer =
-        world.perform(with(request(text.method, target, body), "If-Match", "\"9\""));
+        world.perform(with_header(request(text.method, target, body), "If-Match", "\"9\""));
     if (text.method == Method::patch && answer.status == 400) {  // it wants a body
-      CHECK(world.perform(with(request(text.method, target, "{}"), "If-Match", "\"9\"")).status ==
-            412);
+      CHECK(world.perform(with_header(request(text.method, target, "{}"), "If-Match", "\"9\""))
+                .status == 412);
       continue;
     }
     CHECK((answer.status == 412) ==

@@ -48,6 +48,14 @@ inline http::Request del(std::string target) {
   return request(http::Method::delete_, std::move(target));
 }
 
+inline http::Request with_header(http::Request request, std::string name, std::string value) {
+  request.headers.push_back({std::move(name), std::move(value)});
+  return request;
+}
+inline http::Request with_key(http::Request request, std::string key) {
+  return with_header(std::move(request), "Idempotency-Key", std::move(key));
+}
+
 inline std::string header_of(const http::Response& response, std::string_view name) {
   for (const http::Header& header : response.headers)
     if (base::equal_ignoring_case(header.name, name)) return header.value;

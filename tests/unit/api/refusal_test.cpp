@@ -50,11 +50,6 @@ http::Request typed(std::string content_type) {
   return request(Method::post, "networks", R"({"cidr":"10.9.0.0/16"})", std::move(content_type));
 }
 
-http::Request with_header(http::Request request, std::string name, std::string value) {
-  request.headers.push_back({std::move(name), std::move(value)});
-  return request;
-}
-
 std::string field(const std::string& name, const std::string& json) {
   return "{\"network_id\":\"net-1\",\"" + name + "\":" + json + "}";
 }

@@ -15,8 +15,7 @@ using http::Method;
 namespace {
 
 http::Request with_token(http::Request request, const std::string& secret) {
-  request.headers.push_back({"Authorization", "Bearer " + secret});
-  return request;
+  return with_header(std::move(request), "Authorization", "Bearer " + secret);
 }
 
 // As the server does with --auth required.

@@ -26,11 +26,6 @@ std::string column_of(const http::Response& response, const char* name) {
   return text;
 }
 
-http::Request with_field_line(http::Request request, std::string name, std::string value) {
-  request.headers.push_back({std::move(name), std::move(value)});
-  return request;
-}
-
 std::string events_so_far(const http::Response& response) {
   std::string text;
   for (std::size_t before = 1; std::exchange(before, text.size()) != text.size();)
@@ -44,7 +39,7 @@ std::string events_so_far(const http::Response& response) {
 TEST_CASE("a VLAN is created, read, changed and deleted") {
   World world;
   const auto create = post("vlans", R"({"vid":120,"name":"web","metadata":{"site":"London"}})");
-  const http::Response made = world.perform(with_field_line(create, "Idempotency-Key", "k"));
+  const http::Response made = world.perform(with_header(create, "Idempotency-Key", "k"));
   CHECK(made.status == 201);
   CHECK(header_of(made, "Location") == "/api/v1/vlans/vlan-1");
   CHECK(made.body == R"({"id":"vlan-1","group":"London","vid":120,"name":"web","status":"active",)"
@@ -53,15 +48,15 @@ TEST_CASE("a VLAN is created, read, changed and deleted") {
   CHECK(reason(world, create) == "VLAN_EXISTS");
   accepted(world, post("networks", R"({"cidr":"10.0.0.0/24","vlan":"vlan-1"})"));
   const std::uint64_t linked = world.revision().value();
-  CHECK(world.perform(with_field_line(create, "Idempotency-Key", "k")).body == made.body);
+  CHECK(world.perform(with_header(create, "Idempotency-Key", "k")).body == made.body);
   const http::Response read = world.perform(get("vlans/vlan-1"));
   CHECK(text_at(read, "networks") == R"([{"id":"net-1","cidr":"10.0.0.0/24","vrf":"default"}])");
   CHECK(header_of(read, "ETag") == "\"1\"");
 
   const auto renumber = patch("vlans/vlan-1", R"({"vid":130})");
-  CHECK(reason(world, with_field_line(renumber, "If-Match", "\"9\"")) == "PRECONDITION_FAILED");
+  CHECK(reason(world, with_header(renumber, "If-Match", "\"9\"")) == "PRECONDITION_FAILED");
   accepted(world, patch("vlans/vlan-1", R"({"vid":140,"dry_run":true})"));
-  accepted(world, with_field_line(renumber, "If-Match", "\"1\""));
+  accepted(world, with_header(renumber, "If-Match", "\"1\""));
   CHECK(text_at(world.perform(get("networks/net-1")), "metadata") ==
         R"({"site":"London","vlan":"130"})");
   CHECK(reason(world, del("vlans/vlan-1")) == "VLAN_IN_USE");

@@ -9,7 +9,7 @@
 #include <iterator>
 #include <string>
 
-#include "tests/unit/server/temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 

@@ -2,32 +2,21 @@
 #include <doctest/doctest.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 
 #include "cli/common/draft_file.hpp"
+#include "tests/unit/temporary_directory.hpp"
 #include "world.hpp"
 
 namespace {
 
 namespace fs = std::filesystem;
 
-struct Folder {
-  Folder() {
-    std::string name = (fs::temp_directory_path() / "ipam-backup-XXXXXX").string();
-    REQUIRE(::mkdtemp(name.data()) != nullptr);
-    path = name;
-  }
-  ~Folder() { fs::remove_all(path); }
-  std::string operator/(const char* name) const { return (path / name).string(); }
-  std::size_t files() const {
-    return static_cast<std::size_t>(
-        std::distance(fs::directory_iterator(path), fs::directory_iterator()));
-  }
-  fs::path path;
-};
+std::ptrdiff_t files_in(const TemporaryDirectory& folder) {
+  return std::distance(fs::directory_iterator(folder.path()), fs::directory_iterator());
+}
 
 std::string content(const std::string& file) {
   std::ifstream in(file, std::ios::binary);
@@ -45,7 +34,7 @@ void answer_backup(World& world, const std::string& digest = "0000000000000abc")
 }  // namespace
 
 TEST_CASE("backup writes what comes into the file, checks it, and says what it holds") {
-  const Folder folder;
+  const TemporaryDirectory folder;
   const std::string file = folder / "ipam.db";
   World world;
   answer_backup(world);
@@ -53,7 +42,7 @@ TEST_CASE("backup writes what comes into the file, checks it, and says what it h
   CHECK(world.requests == std::vector<std::string>{"POST /api/v1/cluster/backup"});
   CHECK(world.checked == std::vector<std::string>{file + ".part"});
   CHECK(content(file) == "SQLite");
-  CHECK(folder.files() == 1);
+  CHECK(files_in(folder) == 1);
   CHECK((fs::status(file).permissions() & fs::perms::others_all) == fs::perms::none);
   CHECK(world.out == "File: " + file + "\nRevision: 7\nDigest: 0000000000000abc\n"
                      "Size: 6 bytes\nHolds: 1 VRFs, 2 networks, 3 active allocations, 4 audit "
@@ -61,7 +50,7 @@ TEST_CASE("backup writes what comes into the file, checks it, and says what it h
 }
 
 TEST_CASE("backup replaces a file only where it is told to") {
-  const Folder folder;
+  const TemporaryDirectory folder;
   const std::string file = folder / "ipam.db";
   std::ofstream(file) << "old";
   World world;
@@ -82,13 +71,13 @@ TEST_CASE("backup replaces a file only where it is told to") {
 }
 
 TEST_CASE("a backup that does not come, or is not what was promised, leaves no file") {
-  const Folder folder;
+  const TemporaryDirectory folder;
   const std::string file = folder / "ipam.db";
   const auto fails = [&](World& world, const std::string& why) {
     CHECK(world.run({"backup", file, "--server", "h:1"}) == 1);
     CAPTURE(world.err);
     CHECK(world.err.find(why) != std::string::npos);
-    CHECK(folder.files() == 0);
+    CHECK(files_in(folder) == 0);
   };
   World refused;
   refused.answer_problem(507, "too little free disk space");
@@ -123,7 +112,7 @@ TEST_CASE("backup verify speaks to nobody") {
 }
 
 TEST_CASE("one process at a time writes a draft, and who comes late spoils nothing") {
-  Folder folder;
+  TemporaryDirectory folder;
   const std::string file = folder / "ipam.db";
   cli::DraftFile first(file);
   REQUIRE(first.error().empty());
@@ -138,7 +127,7 @@ TEST_CASE("one process at a time writes a draft, and who comes late spoils nothi
 }
 
 TEST_CASE("no backup is written into the data directory of a node") {
-  Folder folder;
+  TemporaryDirectory folder;
   std::ofstream(folder / "raft.db") << "x";
   World world;
   CHECK(world.run({"backup", folder / "ipam.db", "--server", "h:1"}) == 1);

@@ -2,16 +2,16 @@
 #include "cli/support/import_includes.hpp"
 
 #include <doctest/doctest.h>
-#include <unistd.h>
 
 #include <fstream>
 
 #include "cli/support/import_output.hpp"
 #include "cli/support/import_spool.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 TEST_CASE("an include is found next to the including file or the main file") {
-  const auto root =
-      std::filesystem::temp_directory_path() / ("ipam-includes-" + std::to_string(getpid()));
+  const TemporaryDirectory directory;
+  const std::filesystem::path& root = directory.path();
   std::filesystem::create_directories(root / "conf.d");
   for (const char* name : {"hosts", "top", "conf.d/hosts", "conf.d/a"})
     std::ofstream(root / name) << name << "\r\n";
@@ -34,7 +34,6 @@ TEST_CASE("an include is found next to the including file or the main file") {
   CHECK(read("top", "top").starts_with("includes are nested more than 16 levels deep"));
   std::filesystem::resize_file(root / "hosts", cli::ImportIncludes::included_bytes_max);
   CHECK(read("hosts", "").starts_with("the included files are larger than 64 MiB"));
-  std::filesystem::remove_all(root);
 }
 
 TEST_CASE("a row keeps its source in the spool and in messages") {

@@ -13,31 +13,9 @@
 #include "base/assert.hpp"
 #include "net/certificate.hpp"
 #include "net/tls_context.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace test {
-
-class Folder {
- public:
-  Folder() {
-    std::string pattern = std::filesystem::temp_directory_path() / "ipam-tls-XXXXXX";
-    ASSERT(::mkdtemp(pattern.data()) != nullptr);
-    path_ = pattern;
-  }
-  ~Folder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
-  std::string operator/(const std::string& name) const { return path_ / name; }
-  std::string write(const std::string& name, const std::string& text) const {
-    std::ofstream(path_ / name) << text;
-    return path_ / name;
-  }
-
- private:
-  std::filesystem::path path_;
-};
 
 struct Issued {
   net::Certificate certificate;
@@ -108,7 +86,7 @@ inline std::string key_pem(const Issued& issued, std::string password = {}) {
 
 // A CA, a server of it for localhost and 127.0.0.1, and a client of it, with their files.
 struct Pki {
-  Folder folder;
+  TemporaryDirectory folder;
   Issued ca = issue({"Test CA " + folder / "", "", 0, 365, true});
   Issued server = issue({"server", "DNS:localhost,IP:127.0.0.1"}, &ca);
   Issued client = issue({"client"}, &ca);

@@ -1,4 +1,4 @@
-// A temporary data directory, entries, and file surgery for the tests of raft/storage.
+// Entries and file surgery for the tests of raft/storage.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -13,27 +13,12 @@
 #include "raft/storage/log_store.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "sqlite/sqlite.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace raft_storage_test {
 
 namespace fs = std::filesystem;
 using namespace raft;
-
-class TemporaryDirectory {
- public:
-  TemporaryDirectory() {
-    std::string name = (fs::temp_directory_path() / "ipam-raft-storage-XXXXXX").string();
-    path_ = ::mkdtemp(name.data());
-  }
-  ~TemporaryDirectory() { fs::remove_all(path_); }
-  TemporaryDirectory(const TemporaryDirectory&) = delete;
-  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-
-  const fs::path& path() const { return path_; }
-
- private:
-  fs::path path_;
-};
 
 inline sqlite::PosixFileSystem files;
 

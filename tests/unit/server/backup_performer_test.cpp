@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "sqlite/posix_file_system.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 
@@ -70,8 +70,8 @@ struct World {
     return *std::move(piece);
   }
   bool has_file() const {
-    return fs::exists(directory.path() + "/backup-1.db") ||
-           fs::exists(directory.path() + "/backup-2.db");
+    return fs::exists(directory / "backup-1.db") ||
+           fs::exists(directory / "backup-2.db");
   }
 };
 

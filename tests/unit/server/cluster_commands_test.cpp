@@ -3,7 +3,8 @@
 #include <sstream>
 
 #include "app/cluster_commands.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
+#include "whole_files.hpp"
 
 namespace {
 
@@ -109,8 +110,8 @@ TEST_CASE("neither command ever overwrites a directory that holds data") {
                         directory.path(), "--initial-members", members});
       CHECK(outcome.code == 1);
       CHECK(outcome.out == "");
-      CHECK(outcome.err.starts_with("Error: " + directory.path() + " already holds data (" + name +
-                                    "): "));
+      CHECK(outcome.err.starts_with("Error: " + directory.path().string() +
+                                    " already holds data (" + name + "): "));
       CHECK(outcome.err.ends_with("choose another --data-dir\n"));
       const bool startable = outcome.err.find("start it with `ipam server") != std::string::npos;
       CHECK(startable == (name == "cluster.json"));

@@ -3,7 +3,8 @@
 #include "base/random.hpp"
 #include "server/config/cluster_config.hpp"
 #include "server/config/new_file.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
+#include "whole_files.hpp"
 
 using server::ClusterConfig;
 using server::parse_cluster_config;
@@ -216,7 +217,7 @@ TEST_CASE("reading a file names what is wrong with it") {
   CHECK(server::read_cluster_config(file).error() ==
         file + ": no such file; write one with `ipam cluster init` or `ipam cluster join`");
   CHECK(server::read_cluster_config(directory.path()).error() ==
-        directory.path() + ": not a file; give the path of cluster.json itself");
+        directory.path().string() + ": not a file; give the path of cluster.json itself");
   write_file(file, file_with("", ""));
   CHECK(server::read_cluster_config(file)->node_id == 1);
   write_file(file, std::string((1u << 20) + 1, ' '));

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 TEST_CASE("a directory is held once, and says where its holder is found as long as it is held") {
   const TemporaryDirectory directory;

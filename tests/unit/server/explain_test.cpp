@@ -9,7 +9,7 @@
 #include "app/cluster_commands.hpp"
 #include "parse_options.hpp"
 #include "server/config/settings.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace json = boost::json;
 using server::ServerOptions;

@@ -8,7 +8,7 @@
 #include "app/cluster_commands.hpp"
 #include "cli/run.hpp"
 #include "server/config/options.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 
 #include "base/random.hpp"
 #include "server/instance.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 #include "tests/unit/api/harness.hpp"
 
 namespace {

@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 TEST_CASE("the servers of a machine are those that hold their directory") {
   const TemporaryDirectory directory;

@@ -4,10 +4,10 @@
 
 #include <doctest/doctest.h>
 
-#include <cstdlib>
 #include <string>
 
 #include "raft/node/envelope.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 
@@ -17,19 +17,9 @@ namespace {
 sqlite::PosixFileSystem node_file_system;
 }
 
-struct Directory {
-  Directory() {
-    std::string name = (fs::temp_directory_path() / "ipam-node-files-XXXXXX").string();
-    REQUIRE(::mkdtemp(name.data()) != nullptr);
-    path = name;
-  }
-  ~Directory() { fs::remove_all(path); }
-  fs::path path;
-};
-
-server::NodeSpec spec_in(const Directory& directory) {
+server::NodeSpec spec_in(const TemporaryDirectory& directory) {
   server::NodeSpec spec;
-  spec.data_dir = directory.path;
+  spec.data_dir = directory.path();
   spec.cluster_mode = true;
   spec.node_id = 2;
   spec.cluster_id = 7;
@@ -68,7 +58,7 @@ bool mentions(const std::string& text, std::string_view part) {
 }  // namespace
 
 TEST_CASE("a new directory of a founder begins with the members of its file") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   const auto files = open(spec_in(directory));
   REQUIRE(files.ok());
   CHECK(files->durable.applied.configuration.voter_count() == 3);
@@ -77,7 +67,7 @@ TEST_CASE("a new directory of a founder begins with the members of its file") {
 }
 
 TEST_CASE("a program that does not know the commands of its cluster does not open the directory") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   server::NodeSpec spec = spec_in(directory);
   spec.command_version = 3;
   {
@@ -99,7 +89,7 @@ TEST_CASE("a program that does not know the commands of its cluster does not ope
 }
 
 TEST_CASE("a node that is not among the founders begins without members") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   auto spec = spec_in(directory);
   spec.node_id = 4;
   const auto files = open(spec);
@@ -108,7 +98,7 @@ TEST_CASE("a node that is not among the founders begins without members") {
 }
 
 TEST_CASE("the directory of another cluster or node is refused") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   REQUIRE(open(spec_in(directory)).ok());
   auto other_cluster = spec_in(directory);
   other_cluster.cluster_id = 8;
@@ -119,7 +109,7 @@ TEST_CASE("the directory of another cluster or node is refused") {
 }
 
 TEST_CASE("a state within the log is taken as it is") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   {
     auto files = open(spec_in(directory));
     append(*files, 1, 1);
@@ -134,7 +124,7 @@ TEST_CASE("a state within the log is taken as it is") {
 }
 
 TEST_CASE("a state beyond the log is an installed snapshot: the log begins after it") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   {
     auto files = open(spec_in(directory));
     append(*files, 1, 1);
@@ -151,7 +141,7 @@ TEST_CASE("a state beyond the log is an installed snapshot: the log begins after
 }
 
 TEST_CASE("entries of an earlier term that a snapshot has overtaken are dropped") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   {
     auto files = open(spec_in(directory));
     append(*files, 1, 1);
@@ -165,7 +155,7 @@ TEST_CASE("entries of an earlier term that a snapshot has overtaken are dropped"
 
 TEST_CASE("a state that contradicts what the log says is committed is refused") {
   for (const std::uint64_t commit : {0u, 1u}) {
-    const Directory directory;
+    const TemporaryDirectory directory;
     {
       auto files = open(spec_in(directory));
       append(*files, 1, 5, commit);
@@ -180,7 +170,7 @@ TEST_CASE("a state that contradicts what the log says is committed is refused") 
 }
 
 TEST_CASE("a state.db that was lost is not made anew behind a log that was cut") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   {
     auto files = open(spec_in(directory));
     append(*files, 1, 1);
@@ -190,21 +180,21 @@ TEST_CASE("a state.db that was lost is not made anew behind a log that was cut")
     cut.hard_state = raft::HardState{raft::Term(1), raft::NodeId(1), raft::Index(2)};
     files->log_store->persist(cut);
   }
-  for (const auto& file : fs::directory_iterator(directory.path))
+  for (const auto& file : fs::directory_iterator(directory.path()))
     if (file.path().filename().string().starts_with("state.db")) fs::remove(file.path());
   CHECK(mentions(open(spec_in(directory)).error(), "state.db was lost"));
 }
 
 TEST_CASE("a log that was lost beside a state is not made anew") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   { REQUIRE(open(spec_in(directory)).ok()); }
-  for (const auto& file : fs::directory_iterator(directory.path))
+  for (const auto& file : fs::directory_iterator(directory.path()))
     if (file.path().filename().string().starts_with("raft.")) fs::remove(file.path());
   CHECK(mentions(open(spec_in(directory)).error(), "raft.db is missing"));
 }
 
 TEST_CASE("a command that the program does not know is not in state.db: a newer one applies it") {
-  const Directory directory;
+  const TemporaryDirectory directory;
   const server::NodeSpec spec = spec_in(directory);
   base::Logger logger(base::LogLevel::error, base::LogFormat::text);
   {

@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 
@@ -41,7 +41,7 @@ TEST_CASE("a proxy that signs people in: groups, addresses, headers") {
 
 TEST_CASE("a proxy's secret is read from its file") {
   const TemporaryDirectory directory;
-  const std::string file = directory.path() + "/proxy.secret";
+  const std::string file = directory / "proxy.secret";
   std::ofstream(file) << "0123456789abcdef0123456789abcdef\n";
   const auto options = parse({"--auth", "required", "--proxy-groups", "a=b", "--proxy-secret-file",
                               file});

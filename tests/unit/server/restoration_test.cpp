@@ -9,7 +9,8 @@
 #include "app/restore_command.hpp"
 #include "server/config/cluster_config.hpp"
 #include "sqlite/posix_file_system.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
+#include "whole_files.hpp"
 
 namespace {
 

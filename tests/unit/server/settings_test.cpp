@@ -11,7 +11,8 @@
 
 #include "app/cluster_commands.hpp"
 #include "server/config/options.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
+#include "whole_files.hpp"
 
 using server::ServerOptions;
 using server::Setting;

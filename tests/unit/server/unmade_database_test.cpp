@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "app/embedded.hpp"
-#include "temporary_directory.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace {
 

@@ -1,5 +1,5 @@
-// A stand-in for the io thread, a node that applies random commands and writes them to a store,
-// and temporary directories, for the tests of state.
+// A stand-in for the io thread, and a node that applies random commands and writes them to a store,
+// for the tests of state.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -22,28 +22,13 @@
 #include "state/tables/row_checksum.hpp"
 #include "tests/unit/catalog_commands.hpp"
 #include "tests/unit/observation_commands.hpp"
+#include "tests/unit/temporary_directory.hpp"
 
 namespace state_test {
 
 namespace fs = std::filesystem;
 
 inline sqlite::PosixFileSystem files;
-
-class TemporaryDirectory {
- public:
-  TemporaryDirectory() {
-    std::string name = (fs::temp_directory_path() / "ipam-state-XXXXXX").string();
-    path_ = ::mkdtemp(name.data());
-  }
-  ~TemporaryDirectory() { fs::remove_all(path_); }
-  TemporaryDirectory(const TemporaryDirectory&) = delete;
-  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-
-  const fs::path& path() const { return path_; }
-
- private:
-  fs::path path_;
-};
 
 // Runs what is posted, on the thread of the test.
 class Loop {

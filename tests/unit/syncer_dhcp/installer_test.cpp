@@ -4,8 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include <cstdlib>
 #include <filesystem>
+
+#include "tests/unit/temporary_directory.hpp"
 
 using namespace syncer::dhcp;
 
@@ -14,25 +15,19 @@ namespace {
 class Site {
  public:
   Site() {
-    REQUIRE(::mkdtemp(folder_.data()) != nullptr);
-    server.file = folder_ + "/hosts";
-    server.reload_command = "cd " + folder_ + "; cat hosts >> log; ! grep bad hosts";
+    server.file = folder_ / "hosts";
+    server.reload_command =
+        "cd " + folder_.path().string() + "; cat hosts >> log; ! grep bad hosts";
   }
-  ~Site() {
-    std::error_code ec;
-    std::filesystem::remove_all(folder_, ec);
-  }
-  Site(const Site&) = delete;
-  Site& operator=(const Site&) = delete;
 
-  std::string reloads() const { return *read_file(folder_ + "/log"); }
+  std::string reloads() const { return *read_file(folder_ / "log"); }
   bool is_pending() const { return std::filesystem::exists(server.file + ".reload"); }
   int mode() const { return static_cast<int>(std::filesystem::status(server.file).permissions()); }
 
   Server server;
 
  private:
-  std::string folder_ = (std::filesystem::temp_directory_path() / "ipam-dhcp-XXXXXX").string();
+  TemporaryDirectory folder_;
 };
 
 }  // namespace
