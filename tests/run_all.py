@@ -31,6 +31,8 @@ ASAN_E2E = ('standalone_cli_without_a_server', 'bad_requests', 'cluster_survives
 TSAN_E2E = ('standalone_cli_with_a_server', 'cluster_survives_a_killed_leader')
 
 KILLING_SEEDS = 'tests/simulation/killing_seeds.txt'
+# The routes and errors that the tests have received.
+RECORD = os.path.join(LOGS, 'api-record.txt')
 
 # Ten clusters of different sizes, whose traces do not depend on the compiler.
 HASH_SEEDS = range(1, 11)
@@ -41,7 +43,6 @@ def checks_of_the_tree(run, complete):
     run.side_by_side([
         Step('linters', ['python3', 'tests/style/lint.py', *([] if complete else ['--changed'])]),
         Step('style', ['python3', 'tests/style/test_style.py']),
-        Step('coverage of the API', ['python3', 'tests/style/test_coverage.py']),
         Step('table of limits', ['python3', 'tests/style/test_limits.py']),
         Step('links', ['python3', 'tests/style/test_links.py']),
         Step('names', ['python3', 'tests/style/test_names.py']),
@@ -90,7 +91,7 @@ def meson_tests(run, kind, build, wanted=lambda test: True, slower=1, env=None):
                    result.get('duration', 0), f'{text}\n({result["result"]})', replay)
 
 
-def end_to_end(run, kind='e2e', binary=None, among=None, selection=None):
+def end_to_end(run, kind='e2e', binary=None, among=None, selection=None, env=None):
     """tests/e2e/run.py, its lines passed on as they come."""
     base = ['python3', 'tests/e2e/run.py', '--jobs', str(E2E_JOBS),
             *(['--binary', binary] if binary else [])]
@@ -103,7 +104,8 @@ def end_to_end(run, kind='e2e', binary=None, among=None, selection=None):
         return
     process = subprocess.Popen([*base, *names], cwd=ROOT, stdin=subprocess.DEVNULL,
                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                               errors='replace', env={**os.environ, **SANITIZER_OPTIONS})
+                               errors='replace',
+                               env={**os.environ, **SANITIZER_OPTIONS, **(env or {})})
     reported = set()
     for line in process.stdout:
         line = line.rstrip('\n')
@@ -288,10 +290,16 @@ def thread_sanitized(run):
 
 # ---- the order ----
 def with_the_release_build(run, complete):
+    # A part of the tests cannot be expected to cover the whole API.
+    recording = {'IPAM_TEST_RECORD': RECORD} if complete and run.only is None else {}
+    if recording:
+        open(RECORD, 'wb').close()
     with run.part('unit tests, golden traces, simulations'):
-        meson_tests(run, 'test', 'build', env=None if complete else {'IPAM_TEST_SHORT': '1'})
+        meson_tests(run, 'test', 'build', env=recording if complete else {'IPAM_TEST_SHORT': '1'})
     with run.part('end to end'):
-        end_to_end(run, selection=None if complete else 'short')
+        end_to_end(run, selection=None if complete else 'short', env=recording)
+    if recording:
+        run.step(Step('coverage of the API', ['python3', 'tests/api_coverage.py', RECORD]))
     if complete:
         with run.part('schemas, web page'):
             run.side_by_side([
@@ -357,7 +365,8 @@ def main():
     if not complete:
         say('== not run: schemas, mutants, speed, sanitizers, fuzzers, torture and its checker, '
             'other end-to-end tests, nine tenths of the rounds of long random unit tests, '
-            'clang-tidy on files that are as upstream has them: scripts/test.sh --all runs them')
+            'the coverage of the API, clang-tidy on files that are as upstream has them: '
+            'scripts/test.sh --all runs them')
     return run.end(started)
 
 

@@ -9,6 +9,7 @@ import threading
 from cli.standalone import start_server
 from harness import (Client, Cluster, Skip, check, check_equal, metric, test, verify_nothing_lost,
                      wait_until, Load)
+from harness.record import record_error
 
 WAITING = 24  # at once, for a revision that never comes
 JSON = {'Content-Type': 'application/json'}
@@ -161,6 +162,7 @@ def check_raw_problem(answer, status, reason, request):
     check(f' {status} '.encode() in head.split(b'\r\n')[0],
           f'{request[:80]!r} gave {answer[:200]!r}')
     check_equal(json.loads(body)['reason'], reason, f'reason of {request[:80]!r}')
+    record_error(status, body)
 
 
 @test()

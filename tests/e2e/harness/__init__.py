@@ -20,6 +20,8 @@ import tempfile
 import threading
 import time
 
+from harness.record import record_response
+
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 # Optional lists of real prefixes; see data/README.md.
 REAL_DATA = os.environ.get('IPAM_TEST_DATA', os.path.join(ROOT, 'tests/e2e/data'))
@@ -196,6 +198,7 @@ class Client:
             raise Broken(repr(error)) from error
         if answer.will_close:
             self.close()
+        record_response(method, self.root + path, response.status, response.body)
         return response
 
     def get(self, path, expect=200):

@@ -1,4 +1,5 @@
 """Tests the references, DNS names and conditional writes of NetBox objects, and writable VRFs."""
+import itertools
 import json
 
 from cli.standalone import start_server
@@ -129,3 +130,28 @@ def netbox_writes_are_conditional_and_repeatable(env):
     check_equal(box(*retry), first, 'the response to a retry after its labels have ended')
     for path in ('available-ips/', 'available-prefixes/'):
         check_equal(box.get(one + path), [], f'{path} of a reserved prefix')
+
+
+@test()
+def netbox_options_offer_choices_that_are_accepted(env):
+    """Ansible looks up a status or a role with OPTIONS before it sends one."""
+    _, box = start(env)
+    box.post(PREFIXES, {'prefix': '10.0.0.0/24'})
+    numbers = itertools.count(1)
+    for path, with_choices, new_object in (
+            (PREFIXES, ['status'], lambda n: {'prefix': f'10.{n}.0.0/24'}),
+            (ADDRESSES, ['role', 'status'], lambda n: {'address': f'10.0.0.{n}/24'}),
+            ('/ipam/ip-ranges/', ['status'], lambda n: {'start_address': f'10.0.0.{2 * n}/24',
+                                                        'end_address': f'10.0.0.{2 * n + 1}/24'}),
+            ('/ipam/vlans/', ['status'], lambda n: {'vid': n, 'name': f'vlan-{n}'}),
+            ('/dcim/sites/', ['status'], lambda n: {'name': f'site-{n}'}),
+            ('/tenancy/tenants/', [], None), ('/ipam/roles/', [], None),
+            ('/ipam/vlan-groups/', [], None), ('/extras/tags/', [], None)):
+        fields = box(200, 'OPTIONS', path)['actions']['POST']
+        check_equal(sorted(name for name in fields if fields[name]['choices']), with_choices,
+                    f'the fields of {path} that have choices')
+        for name, field in fields.items():
+            for choice in field['choices']:
+                made = box.post(path, {**new_object(next(numbers)), name: choice['value']})
+                check_equal(made[name], {'value': choice['value'], 'label': choice['display_name']},
+                            f'the {name} of {path}')

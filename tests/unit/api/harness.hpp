@@ -19,6 +19,7 @@
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/ascii.hpp"
+#include "tests/unit/api/record.hpp"
 #include "tests/unit/change_model.hpp"
 #include "tests/unit/history_model.hpp"
 #include "tests/unit/stored_outcomes.hpp"
@@ -101,7 +102,10 @@ class World {
   http::Response perform(const http::Request& request) { return perform(api::route(request)); }
 
   http::Response perform(const api::Action& action) {
-    return std::visit([this](const auto& body) { return run(body); }, action.body);
+    http::Response response =
+        std::visit([this](const auto& body) { return run(body); }, action.body);
+    record_response(action.route, response);
+    return response;
   }
 
   // What the node would do when a lease is due.

@@ -100,6 +100,12 @@ TEST_CASE("a watcher gets one event a revision, with all that it changed") {
   CHECK(hub.watch(std::nullopt, Revision(7)).status == 503);
 }
 
+TEST_CASE("a server that is shutting down refuses a new watcher") {
+  World world;
+  world.hub->close();
+  CHECK(reason(world, get("watch")) == "SHUTTING_DOWN");
+}
+
 TEST_CASE("objects are in the stream as they are stored, audit entries as the API shows them") {
   World world;
   Reader reader(world.perform(get("watch")));

@@ -1,0 +1,37 @@
+"""Appends the routes and errors that the tests receive to the file that IPAM_TEST_RECORD names.
+
+tests/api_coverage.py describes the lines, and checks the file after a complete run.
+"""
+import json
+import os
+import re
+
+FILE = os.environ.get('IPAM_TEST_RECORD')
+NUMBER = re.compile(r'\d+')
+
+_written = set()
+
+
+def _append(what):
+    """Each line is written in one piece, because other processes append as well."""
+    if what not in _written:
+        _written.add(what)
+        with open(FILE, 'a', encoding='utf-8') as file:
+            file.write(f'served {what}\n')
+
+
+def record_response(method, target, status, body):
+    if status >= 400:
+        record_error(status, body)
+    elif FILE and status < 300:
+        # With all numbers made equal, requests for thousands of ids share one line.
+        _append(f'{method} {NUMBER.sub("1", target.partition("?")[0].rstrip("/"))}')
+
+
+def record_error(status, body):
+    if not FILE:
+        return
+    try:
+        _append(f'{status} {json.loads(body)["reason"]}')
+    except (ValueError, KeyError, TypeError):
+        pass  # The errors of proxies and of the NetBox-compatible API have no reason.
