@@ -10,6 +10,7 @@ api_sources = files(
   'core/query.cpp',
   'core/refusal.cpp',
   'core/render.cpp',
+  'core/route_table.cpp',
   'core/text.cpp',
   'steps/reading.cpp',
   'auth/cross_origin.cpp',
@@ -90,7 +91,12 @@ api_sources = files(
   'openapi.cpp',
   'openapi_schemas.cpp',
   'openapi_text.cpp',
-  'route.cpp',
+  'router/action_of.cpp',
+  'router/handler_call.cpp',
+  'router/idempotency.cpp',
+  'router/matcher.cpp',
+  'router/route.cpp',
+  'router/table.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual, base, ipam, transfer, http, boost_json])

@@ -6,12 +6,10 @@
 #include <map>
 #include <vector>
 
-#include "api/core/conditions.hpp"
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/discovery/discovery_routes.hpp"
 #include "api/openapi_text.hpp"
 #include "api/query/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
@@ -36,30 +34,6 @@ const FieldText* find(std::span<const FieldText> texts, std::string_view name) {
   return it == texts.end() ? nullptr : &*it;
 }
 
-// A word of OperationText::fields.
-struct BodyField {
-  std::string_view name;
-  bool required = false;
-  bool in_example = false;
-};
-
-std::vector<BodyField> body_fields(std::string_view fields) {
-  std::vector<BodyField> found;
-  for (std::string_view name : words(fields)) {
-    const bool required = name.ends_with('!');
-    const bool in_example = required || name.ends_with('+');
-    if (in_example) name.remove_suffix(1);
-    found.push_back({name, required, in_example});
-  }
-  return found;
-}
-
-const OperationText* text_of(const Route& route) {
-  for (const OperationText& text : operation_texts())
-    if (text.method == route.method && text.pattern == route.pattern) return &text;
-  return nullptr;
-}
-
 // "get_networks_id_stats"
 std::string operation_id(const Route& route) {
   std::string id = base::lower_case(http::to_string(route.method));
@@ -71,33 +45,10 @@ std::string operation_id(const Route& route) {
   return id;
 }
 
-// The tags of operations. The first that has a word of its pattern is an operation's.
-struct OperationGroup {
-  std::string_view name;
-  std::string_view words;
-};
-constexpr OperationGroup operation_groups[] = {
-    {"vrfs", "/vrfs"},
-    {"reservations", "/reservations"},
-    {"observations", "/observations"},
-    {"networks", "/networks /stats"},
-    {"vlans", "/vlans /vlan-groups"},
-    {"labels", "/labels"},
-    {"allocations", "/allocations /addresses"},
-    {"search", "/search /fields"},
-    {"bulk", "/transactions /bulk /import /export"},
-    {"changes", "/audit /watch"},
-    {"tokens", "/tokens /whoami"},
-    {"cluster", "/cluster"},
-    {"server", ""},  // all others
-};
-
-const OperationGroup& group_of(const Route& route) {
-  for (const OperationGroup& group : operation_groups)
-    for (const std::string_view word : words(group.words))
-      if (route.pattern.find(word) != std::string_view::npos) return group;
-  return *std::rbegin(operation_groups);
-}
+// The order of the tags, which are the groups of the routes.
+constexpr std::string_view route_groups[] = {
+    "vrfs",   "reservations", "observations", "networks", "vlans",   "labels", "allocations",
+    "search", "bulk",         "changes",      "tokens",   "cluster", "server"};
 
 // What holds for a name on one route alone stands behind the route: "/search limit".
 const FieldText* text_of(const Route& route, std::string_view name) {
@@ -126,12 +77,6 @@ void write_parameter(JsonWriter& json, const Route& route, std::string_view in,
   json.end_object();
 }
 
-// Those whose outcome the cluster keeps are those that can refuse the key; those that take a
-// precondition are those that can find it failed.
-bool can_answer(const OperationText& text, Problem problem) {
-  return text.problems.find(row_of(problem).reason) != std::string_view::npos;
-}
-
 void write_parameters(JsonWriter& json, const Route& route) {
   json.key("parameters");
   json.begin_array();
@@ -141,20 +86,17 @@ void write_parameters(JsonWriter& json, const Route& route) {
     write_parameter(json, route, "path", route.pattern.substr(begin + 1, end - begin - 1), true);
   }
   for (const std::string_view name : route.parameters)
-    if (!name.empty())
-      write_parameter(json, route, "query", name,
-                      route.handler == forget_observations && name == "within");
+    write_parameter(json, route, "query", name, name == route.required_parameter);
   if (has_vrf_for_cidr(route)) write_parameter(json, route, "query", "vrf", false);
-  if (route.reads_data) write_parameter(json, route, "query", "consistency", false);
-  if (route.reads_data) write_parameter(json, route, "header", "X-Ipam-Min-Revision", false);
-  const OperationText* const text = text_of(route);
-  if (text && can_answer(*text, Problem::idempotency_key_reused))
-    write_parameter(json, route, "header", "Idempotency-Key", false);
-  if (text && can_answer(*text, Problem::precondition_failed) && route.handler != change_in_bulk)
-    write_parameter(json, route, "header", "If-Match", false);
-  if (can_be_not_modified(route))
-    write_parameter(json, route, "header", "If-None-Match", false);
-  if (route.handler == watch) write_parameter(json, route, "header", "Last-Event-ID", false);
+  if (route.has(Trait::reads_data)) write_parameter(json, route, "query", "consistency", false);
+  constexpr std::pair<Trait, std::string_view> headers[] = {
+      {Trait::reads_data, "X-Ipam-Min-Revision"},
+      {Trait::keyed, "Idempotency-Key"},
+      {Trait::if_match, "If-Match"},
+      {Trait::if_none_match, "If-None-Match"}};
+  for (const auto& [trait, name] : headers)
+    if (route.has(trait)) write_parameter(json, route, "header", name, false);
+  if (!route.header.empty()) write_parameter(json, route, "header", route.header, false);
   json.end_array();
 }
 
@@ -162,7 +104,7 @@ void write_example(JsonWriter& json, const std::vector<BodyField>& fields) {
   json.begin_object();
   for (const BodyField& field : fields) {
     const FieldText* text = find(field_texts(), field.name);
-    if (!field.in_example || !text) continue;
+    if (!field.is_in_example || !text) continue;
     json.key(field.name);
     json.raw(text->example);
   }
@@ -209,11 +151,11 @@ void write_schema(JsonWriter& json, const ipam::Attribute& attribute) {
   write_schema(json, FieldText{attribute.name, schema, help, {}});
 }
 
-void write_request_body(JsonWriter& json, const std::vector<BodyField>& fields) {
+void write_request_body(JsonWriter& json, const Route& route) {
+  const std::vector<BodyField>& fields = route.body;
   json.key("requestBody");
   json.begin_object();
-  json.boolean("required", std::any_of(fields.begin(), fields.end(),
-                                       [](const BodyField& field) { return field.in_example; }));
+  json.boolean("required", route.needs_body());
   json.key("content");
   json.begin_object();
   json.key("application/json");
@@ -236,7 +178,7 @@ void write_request_body(JsonWriter& json, const std::vector<BodyField>& fields) 
   json.key("required");
   json.begin_array();
   for (const BodyField& field : fields)
-    if (field.required) json.text(field.name);
+    if (field.is_required) json.text(field.name);
   json.end_array();
   json.end_object();
   json.key("example");
@@ -246,17 +188,12 @@ void write_request_body(JsonWriter& json, const std::vector<BodyField>& fields) 
   json.end_object();
 }
 
-bool takes_dry_run(const OperationText& text) {
-  const auto fields = words(text.fields);
-  return std::find(fields.begin(), fields.end(), "dry_run") != fields.end();
-}
-
-void write_success(JsonWriter& json, const OperationText& text, int status,
+void write_success(JsonWriter& json, const Route& route, int status,
                    std::string_view description) {
   json.key(fmt::format("{}", status));
   json.begin_object();
   json.text("description", description);
-  std::string_view schema = text.answer;
+  std::string_view schema = route.returns;
   if (schema.starts_with('@')) {
     json.key("content");
     write_texts(json, schema.substr(1));
@@ -272,19 +209,26 @@ void write_success(JsonWriter& json, const OperationText& text, int status,
     json.raw(array ? fmt::format(R"({{"type":"array","items":{}}})", reference) : reference);
     json.end_object();
     json.end_object();
+  } else if (status != route.status) {  // This is the dry run of a write that returns no body.
+    json.key("content");
+    json.raw(R"({"application/json":{"schema":{"type":"object","required":["dry_run"],)"
+             R"("properties":{"dry_run":{"type":"boolean"}}}}})");
   }
   json.end_object();
 }
 
 // One response a status; its description names the reasons.
-void write_problems(JsonWriter& json, std::string_view reasons) {
+void write_problems(JsonWriter& json, const Route& route) {
+  std::vector<Problem> problems = route.problems;
+  if (route.access.role)
+    problems.insert(problems.end(), {Problem::unauthenticated, Problem::forbidden,
+                                     Problem::too_many_attempts, Problem::too_many_requests});
   std::map<int, std::string> by_status;
-  for (const std::string_view reason : words(reasons))
-    for (const ProblemRow& row : problem_table())
-      if (row.reason == reason) {
-        std::string& text = by_status[row.status];
-        text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", row.title, row.reason);
-      }
+  for (const Problem one : problems) {
+    const ProblemRow& row = row_of(one);
+    std::string& text = by_status[row.status];
+    text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", row.title, row.reason);
+  }
   by_status.try_emplace(0, "Any other error. The `reason` field identifies it");
   for (const auto& [status, description] : by_status) {
     json.key(status == 0 ? "default" : fmt::format("{}", status));
@@ -306,35 +250,28 @@ void write_security(JsonWriter& json, const Route& route) {
 }
 
 void write_operation(JsonWriter& json, const Route& route) {
-  const OperationText* text = text_of(route);
   json.key(base::lower_case(http::to_string(route.method)));
   json.begin_object();
   json.text("operationId", operation_id(route));
   json.key("tags");
-  json.raw(fmt::format(R"(["{}"])", group_of(route).name));
-  if (text) json.text("summary", text->summary);
+  ASSERT(std::ranges::count(route_groups, route.group) == 1);
+  json.raw(fmt::format(R"(["{}"])", route.group));
+  json.text("summary", route.summary);
   write_security(json, route);
   write_parameters(json, route);
-  if (text && text->fields.starts_with('@'))
-    write_text_body(json, text->fields.substr(1));
-  else if (text && !text->fields.empty())
-    write_request_body(json, body_fields(text->fields));
+  if (!route.body_types.empty()) write_text_body(json, route.body_types);
+  if (!route.body.empty()) write_request_body(json, route);
   json.key("responses");
   json.begin_object();
-  if (text) {
-    write_success(json, *text, text->status,
-                  text->status == 204 ? "Success. The response has no body" : text->summary);
-    if (takes_dry_run(*text) && text->status != 200)
-      write_success(json, *text, 200, "The result of a dry run. Nothing was changed");
-    if (can_be_not_modified(route)) {
-      json.key("304");
-      json.raw(R"({"description":"Not modified. The object's ETag matches If-None-Match"})");
-    }
+  write_success(json, route, route.status,
+                route.status == 204 ? "Success. The response has no body" : route.summary);
+  if (route.has(Trait::dry_run) && route.status != 200)
+    write_success(json, route, 200, "The result of a dry run. Nothing was changed");
+  if (route.has(Trait::if_none_match)) {
+    json.key("304");
+    json.raw(R"({"description":"Not modified. The object's ETag matches If-None-Match"})");
   }
-  std::string reasons(text ? text->problems : std::string_view());
-  if (route.access.role)
-    reasons += " UNAUTHENTICATED FORBIDDEN TOO_MANY_ATTEMPTS TOO_MANY_REQUESTS";
-  write_problems(json, reasons);
+  write_problems(json, route);
   json.end_object();
   json.end_object();
 }
@@ -370,8 +307,8 @@ std::string openapi_document(std::string_view prefix) {
   json.raw(fmt::format(R"([{{"url":"{}/api/v1"}}])", prefix));
   json.key("tags");
   json.begin_array();
-  for (const OperationGroup& group : operation_groups)
-    json.raw(fmt::format(R"({{"name":"{}"}})", group.name));
+  for (const std::string_view group : route_groups)
+    json.raw(fmt::format(R"({{"name":"{}"}})", group));
   json.end_array();
   write_paths(json);
   json.key("components");
@@ -388,10 +325,22 @@ std::string openapi_document(std::string_view prefix) {
   return body;
 }
 
-}  // namespace
-
 Body get_openapi(const Call& call) {
   return Answer{json_response(200, openapi_document(forwarded_prefix(call.request)))};
+}
+
+}  // namespace
+
+Routes openapi_routes() {
+  return {
+      {.method = http::Method::get,
+       .pattern = "/openapi.json",
+       .handler = get_openapi,
+       .access = for_viewers,
+       .group = "server",
+       .summary = "Get the OpenAPI document",
+       .returns = "OpenApi"},
+  };
 }
 
 }  // namespace api

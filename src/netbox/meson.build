@@ -22,6 +22,7 @@ netbox_sources = files(
   'catalog/catalog_schema.cpp',
   'catalog/catalog_writes.cpp',
   'route.cpp',
+  'route_table.cpp',
 )
 netbox_lib = static_library('netbox', netbox_sources, dependencies: [usual, api])
 netbox = declare_dependency(link_with: netbox_lib, dependencies: api)

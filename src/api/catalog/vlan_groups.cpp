@@ -3,8 +3,8 @@
 #include <memory>
 #include <set>
 
-#include "api/catalog/catalog_routes.hpp"
 #include "api/core/json_writer.hpp"
+#include "api/core/route_table.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "ipam/rules/vid_ranges.hpp"
@@ -98,10 +98,25 @@ class VlanGroupList : public PinnedReader {
   ListBody body_{PageRequest()};
 };
 
-}  // namespace
-
 Body list_vlan_groups(const Call& call) {
   return ReadList{call.consistency, std::make_shared<VlanGroupList>(call.query.all("group"))};
+}
+
+}  // namespace
+
+Routes vlan_group_routes() {
+  return {
+      {.method = http::Method::get,
+       .pattern = "/vlan-groups",
+       .handler = list_vlan_groups,
+       .access = for_viewers_of_all_vrfs,
+       .traits = Trait::reads_data,
+       .parameters = {"group"},
+       .filters = {"group"},
+       .group = "vlans",
+       .summary = "List the used and the free VIDs of each group",
+       .returns = "[]VlanGroup"},
+  };
 }
 
 }  // namespace api

@@ -169,14 +169,8 @@ base::Result<Conditions, http::Response> Conditions::read(const http::Request& r
   return conditions;
 }
 
-bool can_be_not_modified(const Route& route) {
-  return route.method == http::Method::get &&
-         (route.pattern == "/allocations/{id}" || route.pattern == "/networks/{id}" ||
-          route.pattern == "/networks/{id}/reservations/{reservation_id}");
-}
-
 Body with_conditions(const Route& route, Conditions conditions, Body body) {
-  if (!can_be_not_modified(route)) conditions.if_none_match.reset();
+  if (!route.has(Trait::if_none_match)) conditions.if_none_match.reset();
   if (!conditions.are_given()) return body;
   if (auto* const read = std::get_if<Read>(&body))
     return with_conditional_render(conditions, std::move(*read));
@@ -191,14 +185,16 @@ Body with_precondition(const Conditions& conditions, Body body) {
   if (conditions.if_none_match)
     return Answer{problem(Problem::invalid_header, "If-None-Match can be used only with GET and "
                                                    "HEAD")};
-  auto* const write = std::get_if<Write>(&body);
-  if (!write || !ipam::takes_precondition(write->command.body))
+  ipam::Command* command = nullptr;
+  if (auto* const write = std::get_if<Write>(&body)) command = &write->command;
+  if (auto* const dry_run = std::get_if<DryRun>(&body)) command = &dry_run->command;
+  if (!command || !ipam::takes_precondition(command->body))
     return Answer{problem(Problem::invalid_header,
                           "If-Match can be used only to read, change, renew, release or delete a "
                           "single object")};
   // `*`: it is there, without which there is nothing to change anyway.
   if (!conditions.if_match->any)
-    write->command.precondition = ipam::Precondition{conditions.if_match->revisions};
+    command->precondition = ipam::Precondition{conditions.if_match->revisions};
   return body;
 }
 

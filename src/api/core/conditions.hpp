@@ -54,8 +54,6 @@ class Conditions {
 std::string entity_tag_for(const Conditions::Condition& if_none_match,
                            const ipam::StateMachine& state, const ipam::Network& network);
 
-// Whether the ETag of the object covers all that is shown of it: not a VRF's network_count.
-bool can_be_not_modified(const Route& route);
 // Makes the answer to a GET of one object 412, or 304 where that can be, where its ETag says so.
 Body with_conditions(const Route& route, Conditions conditions, Body body);
 // Gives a change what it was asked to look at first. 400 where that is not possible.

@@ -12,7 +12,7 @@
 #include <cmath>
 #include <set>
 
-#include "api/core/handlers.hpp"
+#include "api/core/route_table.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
@@ -170,11 +170,19 @@ std::optional<http::Response> check_content_type(const http::Request& request) {
                              quoted(type)));
 }
 
-std::string joined(std::initializer_list<std::string_view> names,
-                   std::span<const ipam::Attribute> more) {
-  std::string text = fmt::format("{}", fmt::join(names.begin(), names.end(), ", "));
-  for (const ipam::Attribute& one : more) text += fmt::format(", {}", one.name);
-  return text.empty() ? "none" : text;
+// An operation of a transaction has no query, and a DELETE may have dry_run in its body.
+std::span<const std::string_view> parameters_as_fields(const Route& route, const Call& call) {
+  if (call.object != nullptr) return route.parameters;
+  static constexpr std::string_view dry_run[] = {"dry_run"};
+  if (!route.has_json_body() && route.has(Trait::dry_run)) return dry_run;
+  return {};
+}
+
+std::string joined(std::span<const BodyField> fields, std::span<const std::string_view> more = {}) {
+  std::vector<std::string_view> names;
+  for (const BodyField& field : fields) names.push_back(field.name);
+  names.insert(names.end(), more.begin(), more.end());
+  return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
 }
 
 bool is_blank(std::string_view body) {
@@ -202,17 +210,15 @@ http::Response body_too_large(std::size_t bytes_max, std::size_t bytes) {
                  fmt::format("the body must be at most {} bytes long, not {}", bytes_max, bytes));
 }
 
-base::Result<json::object, http::Response> parse_body(
-    const http::Request& request, std::initializer_list<std::string_view> known,
-    std::span<const ipam::Attribute> more,
-    std::size_t bytes_max, const json::storage_ptr& storage) {
-  const bool blank = request.body.size() <= bytes_max && is_blank(request.body);
-  if (blank && known.size() == 0) return json::object();
-  if (blank)
+base::Result<json::object, http::Response> parse_body(const Route& route,
+                                                      const http::Request& request,
+                                                      const json::storage_ptr& storage) {
+  const std::size_t bytes_max = route.body_bytes_max;
+  if (request.body.size() <= bytes_max && is_blank(request.body))
     return base::fail(problem(
         Problem::invalid_json,
         fmt::format("the body is empty; it must be a JSON object with the fields: {}",
-                    joined(known, more))));
+                    joined(route.body))));
   auto parsed = read_json_body(request, bytes_max, storage);
   if (!parsed) return base::fail(std::move(parsed.error()));
   json::object* object = parsed->if_object();
@@ -293,6 +299,8 @@ struct Fields::Memory {
   json::monotonic_resource resource{usual, sizeof usual};
 };
 
+Fields::Fields() = default;
+Fields::Fields(http::Response problem) : problem_(std::move(problem)) {}
 Fields::Fields(std::unique_ptr<Memory> memory, json::object object)
     : memory_(std::move(memory)), object_(std::move(object)) {}
 Fields::Fields(Fields&&) noexcept = default;
@@ -329,31 +337,23 @@ base::Result<json::value, http::Response> read_json_body(const http::Request& re
                                         likely_cause(text))));
 }
 
-base::Result<Fields, http::Response> Fields::read(const Call& call,
-                                                  std::initializer_list<std::string_view> known,
-                                                  std::size_t bytes_max,
-                                                  std::span<const ipam::Attribute> more) {
+Fields Fields::read(const Route& route, const Call& call) {
+  if (!call.object && is_blank(call.request.body) && !route.needs_body()) return {};
   std::unique_ptr<Memory> memory;
   if (!call.object) memory = std::make_unique_for_overwrite<Memory>();
-  auto object = call.object
-                    ? parsed_before(*call.object, bytes_max)
-                    : parse_body(call.request, known, more, bytes_max, &memory->resource);
-  if (!object) return base::fail(std::move(object.error()));
+  auto object = call.object ? parsed_before(*call.object, route.body_bytes_max)
+                            : parse_body(route, call.request, &memory->resource);
+  if (!object) return Fields(std::move(object.error()));
+  const auto more = parameters_as_fields(route, call);
   for (const auto& member : *object) {
     const std::string_view name(member.key().data(), member.key().size());
-    if (std::find(known.begin(), known.end(), name) == known.end() &&
-        std::ranges::find(more, name, &ipam::Attribute::name) == more.end())
-      return base::fail(api::problem(
-          Problem::unknown_field,
-          fmt::format("unknown field {}; known fields: {}", quoted(name), joined(known, more))));
+    if (std::ranges::find(route.body, name, &BodyField::name) == route.body.end() &&
+        std::ranges::find(more, name) == more.end())
+      return Fields(api::problem(Problem::unknown_field,
+                                 fmt::format("unknown field {}; known fields: {}", quoted(name),
+                                             joined(route.body, more))));
   }
   return Fields(std::move(memory), std::move(*object));
-}
-
-base::Result<Fields, http::Response> Fields::read_or_empty(
-    const Call& call, std::initializer_list<std::string_view> known) {
-  if (!call.object && is_blank(call.request.body)) return Fields(nullptr, {});
-  return read(call, known);
 }
 
 // Looked through, as there are no more than the known ones.

@@ -5,7 +5,6 @@
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <cstdint>
-#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,6 +21,7 @@
 namespace api {
 
 struct Call;
+struct Route;
 
 inline constexpr std::size_t json_depth_max = 16;  // bounds the parser's stack
 // The largest valid body has some 56 KiB of text, a third of it addresses to leave out.
@@ -42,21 +42,15 @@ base::Result<boost::json::value, http::Response> read_json_body(
 // it wants and asks problem() once. null is the same as leaving an optional field out.
 class Fields {
  public:
+  Fields();  // without any field
   Fields(Fields&&) noexcept;
   Fields& operator=(Fields&&) = delete;
   ~Fields();
 
-  // The body as a JSON object that has no field but the known ones. The error is the answer:
-  // 400, 413 or 415. An object that has been parsed already (Call::object) is taken as the body.
-  // The attributes in `more` are known fields, too.
-  static base::Result<Fields, http::Response> read(const Call& call,
-                                                   std::initializer_list<std::string_view> known,
-                                                   std::size_t bytes_max = json_body_bytes_max,
-                                                   std::span<const ipam::Attribute> more = {});
-
-  // The same for a route whose fields are all optional: no body at all is an empty object.
-  static base::Result<Fields, http::Response> read_or_empty(
-      const Call& call, std::initializer_list<std::string_view> known);
+  // Reads the body as a JSON object that has only the route's fields. Otherwise the result is empty
+  // and has a problem with status 400, 413 or 415. An object that has been parsed already
+  // (Call::object) is taken as the body, and may also have the route's parameters as fields.
+  static Fields read(const Route& route, const Call& call);
 
   bool has(std::string_view name) const;
   // Also where it is null: for a merge patch (RFC 7396), in which that is a wish.
@@ -89,6 +83,7 @@ class Fields {
  private:
   struct Memory;
 
+  explicit Fields(http::Response problem);
   Fields(std::unique_ptr<Memory> memory, boost::json::object object);
   const boost::json::value* member(std::string_view name) const;
   const boost::json::value* find(std::string_view name) const;  // nullptr also where it is null

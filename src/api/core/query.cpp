@@ -29,9 +29,10 @@ bool is_among(std::string_view name, std::span<const std::string_view> names) {
   return std::ranges::find(names, metadata_key_of(name) ? metadata_filter : name) != names.end();
 }
 
-base::Result<Query, http::Response> Query::parse(std::string_view raw,
-                                                 std::span<const std::string_view> known,
-                                                 std::span<const std::string_view> filters) {
+base::Result<Query, http::Response> Query::parse(
+    std::string_view raw, std::span<const std::string_view> known,
+    std::span<const std::string_view> filters,
+    const std::function<bool(std::string_view)>& is_other_filter) {
   Query query;
   auto pairs = http::parse_query(raw);
   if (!pairs)
@@ -42,6 +43,7 @@ base::Result<Query, http::Response> Query::parse(std::string_view raw,
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
     const std::string& name = query.pairs_[i].first;
+    if (is_other_filter && is_other_filter(name)) continue;
     if (!is_among(name, known)) {
       const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
       return base::fail(problem(

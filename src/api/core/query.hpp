@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,10 +38,11 @@ class Query {
   explicit Query(Pairs pairs) : pairs_(std::move(pairs)) {}
 
   // The error is a 400 that names the parameter and those that are known. Only `filters` may be
-  // given several times.
-  static base::Result<Query, http::Response> parse(std::string_view raw,
-                                                   std::span<const std::string_view> known,
-                                                   std::span<const std::string_view> filters = {});
+  // given several times. A name for which `is_other_filter` returns true is a known filter, too.
+  static base::Result<Query, http::Response> parse(
+      std::string_view raw, std::span<const std::string_view> known,
+      std::span<const std::string_view> filters = {},
+      const std::function<bool(std::string_view)>& is_other_filter = {});
 
   const Pairs& pairs() const { return pairs_; }
   // nullptr where it is not given.

@@ -9,8 +9,8 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/discovery/census.hpp"
-#include "api/discovery/discovery_routes.hpp"
 #include "api/discovery/finding.hpp"
 #include "api/query/pages.hpp"
 
@@ -192,8 +192,6 @@ class FindingSummary final : public ListReader {
   ipam::Revision revision_;
 };
 
-}  // namespace
-
 Body list_observations(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
@@ -209,6 +207,34 @@ Body summarize_observations(const Call& call) {
   std::optional<ipam::VrfReference> vrf;
   if (const std::string* const name = call.query.find("vrf")) vrf = parse_vrf(*name);
   return ReadList{call.consistency, std::make_shared<FindingSummary>(std::move(vrf), call.caller)};
+}
+
+}  // namespace
+
+Routes observation_read_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/observations/summary",
+       .handler = summarize_observations,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"vrf"},
+       .group = "observations",
+       .summary = "Count the observed addresses that differ from the address plan",
+       .returns = "ObservationSummary",
+       .problems = {vrf_not_found}},
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/observations",
+       .handler = list_observations,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"status", "from", "to", "limit", "cursor"},
+       .group = "observations",
+       .summary = "Compare the observed hosts of a network with its allocations, sorted by address",
+       .returns = "[]Observation",
+       .problems = {network_not_found, invalid_parameter}},
+  };
 }
 
 }  // namespace api

@@ -7,7 +7,7 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
-#include "api/discovery/discovery_routes.hpp"
+#include "api/core/route_table.hpp"
 #include "api/discovery/report_survey.hpp"
 #include "ipam/model/mac.hpp"
 
@@ -103,25 +103,20 @@ http::Response render_forgotten(const ipam::Outcome& outcome) {
                                         std::get<ipam::ObservationReport>(outcome).forgotten));
 }
 
-}  // namespace
-
 Body record_observations(const Call& call) {
-  auto fields = Fields::read(call, {"hosts", "vrf", "trust", "dry_run"}, report_body_bytes_max);
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ReportSurvey::Report report{.now = call.now,
-                              .is_trusted = fields->boolean("trust").value_or(false)};
-  if (fields->has("vrf")) report.vrf = parse_vrf(fields->text("vrf", ipam::vrf_name_bytes_max));
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  if (const boost::json::array* const hosts = fields->array("hosts")) {
+                              .is_trusted = fields.boolean("trust").value_or(false)};
+  if (fields.has("vrf")) report.vrf = parse_vrf(fields.text("vrf", ipam::vrf_name_bytes_max));
+  if (const boost::json::array* const hosts = fields.array("hosts")) {
     report.sightings.reserve(hosts->size());
-    for (std::size_t i = 0; i < hosts->size() && !fields->problem(); ++i)
-      report.sightings.push_back(read_reported_host(*fields, (*hosts)[i], i));
+    for (std::size_t i = 0; i < hosts->size() && !fields.problem(); ++i)
+      report.sightings.push_back(read_reported_host(fields, (*hosts)[i], i));
   } else {
-    fields->complain(Problem::invalid_field, "hosts is required");
+    fields.complain(Problem::invalid_field, "hosts is required");
   }
-  if (const auto& refusal = fields->problem()) return Answer{*refusal};
-  return write_or_dry_run(
-      dry_run, report_write(std::make_shared<ReportSurvey>(std::move(report), call.caller)));
+  if (const auto& refusal = fields.problem()) return Answer{*refusal};
+  return report_write(std::make_shared<ReportSurvey>(std::move(report), call.caller));
 }
 
 Body forget_observations(const Call& call) {
@@ -143,6 +138,37 @@ Body forget_observations(const Call& call) {
     command.vrf = parse_vrf(*vrf);
   }
   return Write{{.body = std::move(command)}, render_forgotten};
+}
+
+}  // namespace
+
+Routes observation_write_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/observations",
+       .handler = record_observations,
+       .access = for_editors,
+       .traits = Trait::repeatable | Trait::dry_run,
+       .body = {required("hosts"), "vrf", "trust"},
+       .body_bytes_max = report_body_bytes_max,
+       .group = "observations",
+       .summary = "Report hosts that were seen on the network",
+       .returns = "ObservationReport",
+       .problems = {invalid_field, unknown_field, body_too_large, vrf_not_found,
+                    too_many_observations}},
+      {.method = http::Method::delete_,
+       .pattern = "/observations",
+       .handler = forget_observations,
+       .access = for_editors,
+       .traits = Trait::keyed,
+       .parameters = {"within", "vrf"},
+       .group = "observations",
+       .summary = "Delete the observations of a CIDR or an address",
+       .required_parameter = "within",
+       .returns = "ForgetReport",
+       .problems = {invalid_parameter, invalid_cidr, vrf_not_found}},
+  };
 }
 
 }  // namespace api

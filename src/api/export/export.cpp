@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
 #include "api/export/dhcp_export.hpp"
 #include "api/export/export_rows.hpp"
 #include "api/filter/filter.hpp"
@@ -462,8 +462,6 @@ bool is_dhcp_selection(const WantedExport& wanted) {
   return !wanted.network && !wanted.within && others.is_empty() && wanted.filter.tags.size() <= 1;
 }
 
-}  // namespace
-
 Body export_rows(const Call& call) {
   WantedExport wanted;
   if (const std::string* text = call.query.find("format")) {
@@ -507,6 +505,28 @@ Body export_rows(const Call& call) {
   return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {
                 return render_export(state, caller, wanted);
               }};
+}
+
+}  // namespace
+
+Routes export_routes() {
+  using enum Problem;
+  return {
+      filtered({.method = http::Method::get,
+                .pattern = "/export",
+                .handler = export_rows,
+                .access = for_viewers,
+                .traits = Trait::reads_data,
+                .parameters = {"format", "vrf", "network_id", "within", "zone", "name_server",
+                               "domain", "raw", "at"},
+                .group = "bulk",
+                .summary = "Export data as CSV, JSON, a workbook, a hosts file, a DNS zone or a "
+                           "DHCP configuration",
+                .returns = "@text/csv application/x-ndjson text/plain text/dns "
+                           "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+                .problems = {invalid_parameter, invalid_cidr, vrf_not_found, network_not_found}},
+               {"tag", "status", "hostname", "owner", "name", "description", "reason"}),
+  };
 }
 
 }  // namespace api

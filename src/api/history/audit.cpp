@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/query/matching.hpp"
 #include "api/query/pages.hpp"
 
@@ -138,8 +138,6 @@ http::Response render_verification(const ipam::HistoryAnswer& answer) {
   return json_response(200, std::move(body));
 }
 
-}  // namespace
-
 Body list_audit(const Call& call) {
   const auto limit = call.query.whole_number("limit", audit_limit_max, audit_limit_default);
   if (!limit) return Answer{limit.error()};
@@ -165,6 +163,33 @@ Body list_audit(const Call& call) {
 
 Body verify_audit(const Call& call) {
   return ReadHistory{call.consistency, ipam::VerifyQuery{}, render_verification};
+}
+
+}  // namespace
+
+Routes audit_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/audit",
+       .handler = list_audit,
+       .access = for_viewers_of_all_vrfs,
+       .traits = Trait::reads_data,
+       .parameters = {"limit", "cursor", "resource", "actor", "action", "since", "until"},
+       .filters = {"resource", "actor", "action"},
+       .group = "changes",
+       .summary = "List audit log entries, newest first",
+       .returns = "[]AuditEntry",
+       .problems = {invalid_parameter}},
+      {.method = http::Method::get,
+       .pattern = "/audit/verify",
+       .handler = verify_audit,
+       .access = for_admins,
+       .traits = Trait::reads_data,
+       .group = "changes",
+       .summary = "Verify the integrity of this node's audit log and database",
+       .returns = "Verification"},
+  };
 }
 
 }  // namespace api

@@ -1,5 +1,4 @@
-#include "api/history/fullest.hpp"
-
+// GET /stats/fullest lists the networks with the largest used share, and when they will run out.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +6,7 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/history/forecast.hpp"
 #include "api/query/pinned_reader.hpp"
 
@@ -220,14 +220,30 @@ class FullestList : public ListReader {
   std::vector<double> changes_ = std::vector<double>(forecast_window_days);
 };
 
-}  // namespace
-
 Body list_fullest(const Call& call) {
   const auto limit = call.query.whole_number("limit", fullest_limit_max, fullest_limit_default);
   if (!limit) return Answer{limit.error()};
   std::optional<ipam::VrfReference> vrf;
   if (const std::string* const name = call.query.find("vrf")) vrf = parse_vrf(*name);
   return ReadList{call.consistency, std::make_shared<FullestList>(call.caller, vrf, *limit)};
+}
+
+}  // namespace
+
+Routes fullest_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/stats/fullest",
+       .handler = list_fullest,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"vrf", "limit"},
+       .group = "networks",
+       .summary = "List the fullest networks with an estimated exhaustion date",
+       .returns = "[]FullNetwork",
+       .problems = {vrf_not_found, invalid_parameter}},
+  };
 }
 
 }  // namespace api

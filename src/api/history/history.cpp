@@ -6,9 +6,9 @@
 #include <span>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/history/object_changes.hpp"
 #include "api/query/pages.hpp"
 #include "api/steps/reading.hpp"
@@ -238,8 +238,6 @@ base::Result<HistoryFilter, http::Response> read_history_filter(const Query& que
   return filter;
 }
 
-}  // namespace
-
 Body list_history(const Call& call) {
   const auto limit = call.query.whole_number("limit", history_page_max, history_page_default);
   if (!limit) return Answer{limit.error()};
@@ -254,6 +252,24 @@ Body list_history(const Call& call) {
   const auto page = std::make_shared<HistoryPage>(std::move(filter).value(), *limit, call);
   return ReadList{call.consistency,
                   make_reader([page, before](Steps& steps) { return page->read(steps, before); })};
+}
+
+}  // namespace
+
+Routes history_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/history",
+       .handler = list_history,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"limit", "cursor", "resource", "ip", "within", "vrf", "actor", "revision"},
+       .group = "changes",
+       .summary = "List changes with their old and new values, newest first",
+       .returns = "[]HistoryItem",
+       .problems = {invalid_parameter, invalid_cidr, vrf_not_found}},
+  };
 }
 
 }  // namespace api

@@ -10,10 +10,10 @@
 #include <memory>
 #include <span>
 
-#include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/history/object_changes.hpp"
 #include "api/history/undo_surroundings.hpp"
 #include "api/steps/reading.hpp"
@@ -363,13 +363,7 @@ http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision
   return json_response(200, std::move(body));
 }
 
-}  // namespace
-
 Body undo_revision(const Call& call) {
-  auto fields = Fields::read_or_empty(call, {"dry_run"});
-  if (!fields) return Answer{std::move(fields.error())};
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  if (const auto& refusal = fields->problem()) return Answer{*refusal};
   const auto number = parse_whole_number(call.id);
   if (!number || *number == 0 || *number > ipam::number_max)
     return Answer{problem(
@@ -378,13 +372,31 @@ Body undo_revision(const Call& call) {
   const ipam::Revision revision(*number);
   const auto survey = std::make_shared<UndoSurvey>(revision, call.caller);
   Write write{{.body = ipam::Undo{revision, 0, {}}},
-              [revision, dry_run](const ipam::Outcome& outcome) {
+              [revision, dry_run = call.is_dry_run](const ipam::Outcome& outcome) {
                 return render_undo(outcome, revision, dry_run);
               }};
   write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion version,
                            ipam::Command& command) { return survey->prepare(version, command); };
   write.survey = make_reader([survey](Steps& steps) { return survey->read(steps); });
-  return write_or_dry_run(dry_run, std::move(write));
+  return write;
+}
+
+}  // namespace
+
+Routes undo_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/revisions/{id}/undo",
+       .handler = undo_revision,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .group = "changes",
+       .summary = "Undo the write that has this revision",
+       .returns = "UndoReport",
+       .problems = {invalid_field, write_not_found, not_undoable, undo_conflict, revision_compacted,
+                    too_much_to_move}},
+  };
 }
 
 }  // namespace api

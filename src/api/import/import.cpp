@@ -7,8 +7,8 @@
 #include <memory>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
 #include "api/import/import_report.hpp"
 #include "api/import/import_rows.hpp"
@@ -179,8 +179,6 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   return problem_with_file(Problem::invalid_argument, errors, piece);
 }
 
-}  // namespace
-
 Body import_rows(const Call& call) {
   const auto format = format_of(call.query);
   if (!format) return Answer{format.error()};
@@ -190,8 +188,6 @@ Body import_rows(const Call& call) {
   if (!encoding) return Answer{encoding.error()};
   auto options = read_options_of(call);
   if (!options) return Answer{options.error()};
-  const auto dry_run = call.query.boolean("dry_run");
-  if (!dry_run) return Answer{dry_run.error()};
   const auto clears_empty = call.query.boolean("clear_empty");
   if (!clears_empty) return Answer{clears_empty.error()};
   if (*clears_empty && *on_conflict != ipam::OnConflict::update)
@@ -220,13 +216,36 @@ Body import_rows(const Call& call) {
                                       "`ipam import`, which sends it in pieces",
                                       ipam::operations_max))};
   auto piece = std::make_shared<Piece>();
-  piece->is_dry_run = *dry_run;
+  piece->is_dry_run = call.is_dry_run;
   piece->clears_empty = *clears_empty;
   piece->on_conflict = *on_conflict;
   piece->vrf = call.query.text("vrf").value_or("");
   if (auto refusal = take_file(reader, call.request.body, *piece))
     return Answer{*std::move(refusal)};
-  return write_or_dry_run(*dry_run, import_write(piece, call.caller));
+  return import_write(piece, call.caller);
+}
+
+}  // namespace
+
+Routes import_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/import",
+       .handler = import_rows,
+       .access = for_editors,
+       .traits = Trait::plan_write | Trait::own_body,
+       .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
+                      "vrf"},
+       .filters = {"column"},
+       .group = "bulk",
+       .summary = "Import networks, allocations, VLANs and other objects from a file",
+       .body_types =
+           "text/plain text/csv application/json application/x-ndjson application/octet-stream",
+       .returns = "ImportReport",
+       .problems = {invalid_parameter, invalid_argument, body_too_large, network_exists,
+                    address_in_use, child_holds_allocations, network_not_found, vrf_not_found}},
+  };
 }
 
 }  // namespace api

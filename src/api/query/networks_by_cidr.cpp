@@ -43,8 +43,8 @@ class RequestWithCidrs {
   RequestWithCidrs(const Route& route, const Call& call, HandleRequest handle)
       : request_(call.request), id_(call.id), caller_(call.caller), handle_(std::move(handle)) {
     if (has_network_in_target(route)) read_target(route, call.query);
-    if (route.handler == create_allocation || route.handler == merge_networks ||
-        route.handler == create_transaction)
+    if (route.operation.name == "allocation.create" || route.operation.name == "network.merge" ||
+        route.pattern == "/transactions")
       read_body(route);
   }
   RequestWithCidrs(const RequestWithCidrs&) = delete;
@@ -139,8 +139,8 @@ class RequestWithCidrs {
     if (!parsed || !parsed->is_object()) return;
     body_ = *std::move(parsed);
     boost::json::object& object = body_.get_object();
-    if (route.handler != create_transaction) {
-      read_field(object, route.handler == merge_networks ? "ids" : "network_id", "vrf", {});
+    if (route.pattern != "/transactions") {
+      read_field(object, route.pattern == "/networks/merge" ? "ids" : "network_id", "vrf", {});
       return;
     }
     boost::json::value* const operations = object.if_contains("operations");

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/discovery/finding.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
@@ -279,8 +279,6 @@ class AddressNow {
   bool is_crowded_ = false;  // so many in all VRFs that some of this one may be missing
 };
 
-}  // namespace
-
 Body get_address(const Call& call) {
   const auto address = ipam::parse_address(call.id);
   if (!address)
@@ -305,6 +303,24 @@ Body get_address(const Call& call) {
       [now](const ipam::StateMachine& state, ipam::HistoryQuery& query) {
         now->look(state, query);
       }};
+}
+
+}  // namespace
+
+Routes address_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/addresses/{id}",
+       .handler = get_address,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"limit", "vrf", "at"},
+       .group = "allocations",
+       .summary = "Get the current and previous holders of an address",
+       .returns = "AddressInfo",
+       .problems = {invalid_parameter, vrf_not_found, revision_compacted}},
+  };
 }
 
 }  // namespace api

@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/query/allocation_list.hpp"
 #include "api/query/object_at.hpp"
 
@@ -17,6 +17,8 @@ http::Response allocation_not_found(std::string_view id) {
   return problem(Problem::allocation_not_found,
                  "allocation not found: " + std::string(id.substr(0, quoted_bytes_max)));
 }
+
+namespace {
 
 Body list_allocations(const Call& call) {
   const auto all = call.query.boolean("all");
@@ -49,8 +51,6 @@ Body list_allocations(const Call& call) {
                                                                *page, *moment)};
 }
 
-namespace {
-
 // Who is limited sees the active ones alone: memory knows whose they are.
 void show_limited(ipam::AllocationId id, const Caller& caller, ReadHistory& read) {
   const auto is_seen = std::make_shared<bool>(false);
@@ -62,8 +62,6 @@ void show_limited(ipam::AllocationId id, const Caller& caller, ReadHistory& read
     return *is_seen ? render(answer) : std::optional(allocation_not_found(ipam::to_string(id)));
   };
 }
-
-}  // namespace
 
 Body get_allocation(const Call& call) {
   const auto id = ipam::parse_allocation_id(call.id);
@@ -84,6 +82,44 @@ Body get_allocation(const Call& call) {
   };
   if (call.caller.is_limited()) show_limited(*id, call.caller, read);
   return read;
+}
+
+}  // namespace
+
+Routes allocation_list_routes() {
+  using enum Problem;
+  return {
+      filtered(
+          {.method = http::Method::get,
+           .pattern = "/allocations",
+           .handler = list_allocations,
+           .access = for_viewers,
+           .traits = Trait::reads_data,
+           .parameters = {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within",
+                          "q", "limit", "cursor", "sort", "at", "from", "count"},
+           .filters = {"network_id", "ip", "hostname", "owner", "tag", "status", "within", "q"},
+           .group = "allocations",
+           .summary = "List active allocations, optionally including ended ones",
+           .returns = "[]Allocation",
+           .problems = {network_not_found, invalid_cidr, invalid_parameter, revision_compacted}},
+          {"vrf", "name", "description", "owner_prefix"}),
+  };
+}
+
+Routes allocation_read_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/allocations/{id}",
+       .handler = get_allocation,
+       .access = for_viewers,
+       .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
+       .parameters = {"at"},
+       .group = "allocations",
+       .summary = "Get an active or ended allocation",
+       .returns = "Allocation",
+       .problems = {allocation_not_found, invalid_parameter, revision_compacted}},
+  };
 }
 
 }  // namespace api

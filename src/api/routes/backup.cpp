@@ -1,10 +1,10 @@
 // POST /cluster/backup and /cluster/snapshot: of the files of the node that is asked.
 #include <fmt/format.h>
 
-#include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 
 namespace api {
 
@@ -47,18 +47,37 @@ http::Response render_cut(const LogCut& cut) {
   return json_response(200, std::move(body));
 }
 
-}  // namespace
-
 Body create_backup(const Call& call) {
-  const auto fields = Fields::read_or_empty(call, {});
-  if (!fields) return Answer{fields.error()};
   return MakeBackup{call.consistency, render_backup};
 }
 
-Body create_snapshot(const Call& call) {
-  const auto fields = Fields::read_or_empty(call, {});
-  if (!fields) return Answer{fields.error()};
+Body create_snapshot(const Call&) {
   return CutLog{render_cut};
+}
+
+}  // namespace
+
+Routes backup_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/cluster/backup",
+       .handler = create_backup,
+       .access = for_backups,
+       .traits = Trait::reads_data,
+       .group = "cluster",
+       .summary = "Download a backup of this node's state as one SQLite database",
+       .returns = "@application/vnd.sqlite3",
+       .problems = {invalid_parameter, insufficient_storage, overloaded}},
+      {.method = http::Method::post,
+       .pattern = "/cluster/snapshot",
+       .handler = create_snapshot,
+       .access = for_admins,
+       .group = "cluster",
+       .summary = "Write the applied state to disk and compact the Raft log",
+       .returns = "LogCut",
+       .problems = {shutting_down}},
+  };
 }
 
 }  // namespace api

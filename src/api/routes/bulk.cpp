@@ -150,20 +150,21 @@ struct BulkType {
   std::string_view id_prefix;
   ipam::Table table;
   Problem not_found;
-  Handler* list;  // `where` has the filters of this route. It is null if ids are required.
+  // `where` has the filters of the list with this pattern. It is empty if ids are required.
+  std::string_view list;
   decltype(&make_bulk_survey<ipam::Network>) survey;
   decltype(&add_bulk_operations<ipam::Network>) add_operations;
 };
 
 constexpr BulkType bulk_types[] = {
-    {"network", "delete", "net-", ipam::Table::networks, Problem::network_not_found, list_networks,
+    {"network", "delete", "net-", ipam::Table::networks, Problem::network_not_found, "/networks",
      make_bulk_survey<ipam::Network>, add_bulk_operations<ipam::Network>},
     {"allocation", "release", "alloc-", ipam::Table::allocations, Problem::allocation_not_found,
-     list_allocations, make_bulk_survey<ipam::Allocation>, add_bulk_operations<ipam::Allocation>},
+     "/allocations", make_bulk_survey<ipam::Allocation>, add_bulk_operations<ipam::Allocation>},
     {"reservation", "delete", "res-", ipam::Table::reservations, Problem::reservation_not_found,
-     list_reservations, make_bulk_survey<ipam::Reservation>,
+     "/networks/{id}/reservations", make_bulk_survey<ipam::Reservation>,
      add_bulk_operations<ipam::Reservation>},
-    {"vlan", "delete", "vlan-", ipam::Table::vlans, Problem::vlan_not_found, nullptr, nullptr,
+    {"vlan", "delete", "vlan-", ipam::Table::vlans, Problem::vlan_not_found, "", nullptr,
      add_bulk_operations<ipam::Vlan>},
 };
 
@@ -199,8 +200,8 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
   std::vector<std::string_view> known;
   if (type.table == ipam::Table::reservations) known = {"network_id", "vrf", "within"};
   for (const Route& route : route_table())
-    for (const std::string_view name : route.filters)
-      if (route.handler == type.list && !name.empty()) known.push_back(name);
+    if (route.method == http::Method::get && route.pattern == type.list)
+      known.insert(known.end(), route.filters.begin(), route.filters.end());
   const Query query(read_where(fields, known));
   if (fields.problem()) return fields.problem();
   if (type.table == ipam::Table::networks) {
@@ -227,7 +228,7 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   change.removed_tags = fields.tags("remove_tags");
   const boost::json::object* const set = fields.object("set");
   boost::json::object object = set != nullptr ? *set : boost::json::object();
-  for (const char* const name : {"op", "id", "fence", "cidr", "vrf", "where"})
+  for (const char* const name : {"op", "id", "fence", "cidr", "vrf", "where", "dry_run"})
     if (object.contains(name))
       fields.complain(Problem::invalid_field,
                       fmt::format("{} cannot be set in a bulk change", name));
@@ -322,32 +323,49 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
   return write;
 }
 
-}  // namespace
-
 Body change_in_bulk(const Call& call) {
-  auto fields = Fields::read(call, {"op", "where", "ids", "set", "add_tags", "remove_tags",
-                                    "expected_count", "dry_run"}, bulk_body_bytes_max);
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   const auto change = std::make_shared<BulkChange>();
   change->caller = call.caller;
-  change->expected_count = fields->whole_number("expected_count", ipam::operations_max);
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  const std::string op = fields->unchecked_text("op").value_or("");
-  const BulkType* const type = read_bulk_type(*fields, op);
-  if (fields->has("where") == fields->has("ids"))
-    fields->complain(Problem::invalid_field, "give either where or ids to select the objects");
-  if (type != nullptr && type->list == nullptr) {
-    if (fields->has("where")) fields->complain(Problem::invalid_field, "select VLANs with ids");
+  change->expected_count = fields.whole_number("expected_count", ipam::operations_max);
+  const std::string op = fields.unchecked_text("op").value_or("");
+  const BulkType* const type = read_bulk_type(fields, op);
+  if (fields.has("where") == fields.has("ids"))
+    fields.complain(Problem::invalid_field, "give either where or ids to select the objects");
+  if (type != nullptr && type->list.empty()) {
+    if (fields.has("where")) fields.complain(Problem::invalid_field, "select VLANs with ids");
     if (call.caller.is_limited())
-      fields->complain(Problem::forbidden, "a token that is limited to VRFs cannot change VLANs");
+      fields.complain(Problem::forbidden, "a token that is limited to VRFs cannot change VLANs");
   }
-  if (const auto& refusal = fields->problem()) return Answer{*refusal};
+  if (const auto& refusal = fields.problem()) return Answer{*refusal};
   ASSERT(type != nullptr);
-  if (fields->has("ids")) read_bulk_ids(*fields, *type, *change);
-  else if (auto refusal = read_bulk_filter(*fields, *type, *change)) return Answer{*refusal};
-  if (auto refusal = read_bulk_operation(*fields, op, *type, *change)) return Answer{*refusal};
+  if (fields.has("ids")) read_bulk_ids(fields, *type, *change);
+  else if (auto refusal = read_bulk_filter(fields, *type, *change)) return Answer{*refusal};
+  if (auto refusal = read_bulk_operation(fields, op, *type, *change)) return Answer{*refusal};
   change->networks.caller = call.caller;
-  return write_or_dry_run(dry_run, bulk_write(change, type, dry_run));
+  return bulk_write(change, type, call.is_dry_run);
+}
+
+}  // namespace
+
+Routes bulk_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/bulk",
+       .handler = change_in_bulk,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
+                "remove_tags", "expected_count"},
+       .body_bytes_max = bulk_body_bytes_max,
+       .group = "bulk",
+       .summary = "Update, release or delete everything that matches a filter",
+       .returns = "BulkReport",
+       .problems = {invalid_field, unknown_field, invalid_parameter, invalid_argument,
+                    network_not_found, allocation_not_found, reservation_not_found, vlan_not_found,
+                    too_much_to_move, precondition_failed}},
+  };
 }
 
 }  // namespace api

@@ -6,9 +6,9 @@
 
 #include "api/catalog/metadata_fields.hpp"
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/filter/where.hpp"
 
 namespace api {
@@ -132,30 +132,66 @@ ipam::AllocateOptions read_options(Fields& fields) {
   return options;
 }
 
+Body create_allocation(const Call& call) {
+  Fields& fields = call.fields();
+  ipam::Allocate command;
+  command.count = fields.whole_number("count", count_max).value_or(1);
+  command.hostname = fields.hostname("hostname");
+  command.description = fields.text("description", ipam::description_bytes_max);
+  command.tags = fields.tags("tags");
+  command.ttl_seconds = read_ttl(fields);
+  command.options = read_options(fields);
+  refuse_mac_on_block(fields, command);
+  if (command.ttl_seconds && command.options && command.options->expires_at)
+    fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
+  read_network(fields, command);
+  if (fields.problem()) return Answer{*fields.problem()};
+  Write write{{.body = std::move(command)}, render_created_allocation};
+  return warning_of_duplicate_mac(fields, std::move(write));
+}
+
 }  // namespace
 
-Body create_allocation(const Call& call) {
-  auto fields = Fields::read(
-      call, {"network_id", "cidr", "count", "hostname", "description", "tags", "ttl",
-             "ttl_hours", "ip", "force", "range_start", "range_end", "exclude", "align",
-             "contiguous", "strategy", "unique_hostname", "metadata", "mac", "vrf", "expires_at",
-             "where", "override", "dry_run"}, json_body_bytes_max, ipam::attributes);
-  if (!fields) return Answer{std::move(fields.error())};
-  ipam::Allocate command;
-  command.count = fields->whole_number("count", count_max).value_or(1);
-  command.hostname = fields->hostname("hostname");
-  command.description = fields->text("description", ipam::description_bytes_max);
-  command.tags = fields->tags("tags");
-  command.ttl_seconds = read_ttl(*fields);
-  command.options = read_options(*fields);
-  refuse_mac_on_block(*fields, command);
-  if (command.ttl_seconds && command.options && command.options->expires_at)
-    fields->complain(Problem::invalid_field, "give ttl or expires_at, not both");
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  read_network(*fields, command);
-  if (fields->problem()) return Answer{*fields->problem()};
-  Write write{{.body = std::move(command)}, render_created_allocation};
-  return write_or_dry_run(dry_run, warning_of_duplicate_mac(*fields, std::move(write)));
+Routes allocation_creation_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/allocations",
+       .handler = create_allocation,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = with_attribute_fields({in_example("network_id"),
+                                      "cidr",
+                                      "count",
+                                      "hostname",
+                                      "description",
+                                      "tags",
+                                      "ttl",
+                                      "ttl_hours",
+                                      "ip",
+                                      "force",
+                                      "range_start",
+                                      "range_end",
+                                      "exclude",
+                                      "align",
+                                      "contiguous",
+                                      "strategy",
+                                      "unique_hostname",
+                                      "metadata",
+                                      "mac",
+                                      "vrf",
+                                      "expires_at",
+                                      "where",
+                                      "override"}),
+       .operation = {"allocation.create"},
+       .group = "allocations",
+       .summary = "Allocate an address or a block of addresses",
+       .status = 201,
+       .returns = "Allocations",
+       .problems = {invalid_field, network_not_found, vrf_not_found, network_not_active,
+                    network_full, address_in_use, address_not_usable, address_in_quarantine,
+                    address_reserved, hostname_in_use}},
+  };
 }
 
 }  // namespace api

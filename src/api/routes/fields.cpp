@@ -6,6 +6,7 @@
 #include <map>
 
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "base/ascii.hpp"
@@ -198,8 +199,6 @@ class FieldCounter : public PinnedReader {
   std::map<std::string, FieldUse> keys_;
 };
 
-}  // namespace
-
 Body list_fields(const Call& call) {
   WantedFields wanted{call.caller};
   const std::string type = call.query.text("type").value_or("network");
@@ -219,6 +218,24 @@ Body list_fields(const Call& call) {
   if (!limit) return Answer{limit.error()};
   wanted.limit = *limit;
   return ReadList{call.consistency, std::make_shared<FieldCounter>(std::move(wanted))};
+}
+
+}  // namespace
+
+Routes field_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/fields",
+       .handler = list_fields,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"type", "key", "prefix", "limit"},
+       .group = "search",
+       .summary = "List the tags, metadata keys and values in use, with counts",
+       .returns = "FieldsInUse",
+       .problems = {invalid_parameter}},
+  };
 }
 
 }  // namespace api

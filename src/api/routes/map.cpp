@@ -2,9 +2,9 @@
 // the response for a /8 is no larger than for a /24.
 #include <algorithm>
 
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "ipam/index/occupancy.hpp"
 
 namespace api {
@@ -79,8 +79,6 @@ http::Response render_map(const ipam::StateMachine& state, const Caller& caller,
   return json_response(200, std::move(body));
 }
 
-}  // namespace
-
 Body get_network_map(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
@@ -101,6 +99,24 @@ Body get_network_map(const Call& call) {
               [id = *id, caller = call.caller, wanted](const ipam::StateMachine& state) {
                 return render_map(state, caller, id, wanted);
               }};
+}
+
+}  // namespace
+
+Routes network_map_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/map",
+       .handler = get_network_map,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"first", "last", "cells"},
+       .group = "networks",
+       .summary = "Get a usage map of a network, divided into equal cells",
+       .returns = "NetworkMap",
+       .problems = {network_not_found, invalid_parameter}},
+  };
 }
 
 }  // namespace api

@@ -6,9 +6,9 @@
 #include "api/catalog/metadata_fields.hpp"
 #include "api/core/conditions.hpp"
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/query/level_list.hpp"
 #include "api/query/object_at.hpp"
 #include "api/query/pinned_reader.hpp"
@@ -149,8 +149,6 @@ Body list_outermost(const Call& call) {
   return list_level(call, {{}, vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default)});
 }
 
-}  // namespace
-
 Body list_networks(const Call& call) {
   if (call.query.find("parent")) return list_outermost(call);
   if (call.query.find("from"))
@@ -170,28 +168,23 @@ Body list_networks(const Call& call) {
 }
 
 Body create_network(const Call& call) {
-  auto fields = Fields::read(
-      call, {"cidr", "description", "tags", "vrf", "status", "strategy", "gateway",
-             "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
-             "dry_run"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::CreateNetwork command;
-  const std::string cidr = fields->unchecked_text("cidr").value_or("");
-  command.description = fields->text("description", ipam::description_bytes_max);
-  command.tags = fields->tags("tags");
+  const std::string cidr = fields.unchecked_text("cidr").value_or("");
+  command.description = fields.text("description", ipam::description_bytes_max);
+  command.tags = fields.tags("tags");
   command.quarantine_seconds =
-      read_small(*fields, "quarantine_seconds", ipam::quarantine_seconds_max);
-  ipam::NetworkExtras extras = read_extras(*fields);
-  command.vlan = read_vlan_link(*fields, extras.metadata);
+      read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);
+  ipam::NetworkExtras extras = read_extras(fields);
+  command.vlan = read_vlan_link(fields, extras.metadata);
   command.extras = std::move(extras);
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  if (const auto vrf = fields->unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
-  if (cidr.empty()) fields->complain(Problem::invalid_field, "cidr is required");
+  if (const auto vrf = fields.unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
+  if (cidr.empty()) fields.complain(Problem::invalid_field, "cidr is required");
   const auto prefix = parse_cidr(cidr);
-  if (!prefix) fields->complain(Problem::invalid_cidr, prefix.error());
-  if (fields->problem()) return Answer{*fields->problem()};
+  if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
+  if (fields.problem()) return Answer{*fields.problem()};
   command.prefix = *prefix;
-  return write_or_dry_run(dry_run, {{.body = std::move(command)}, render_created_network});
+  return Write{{.body = std::move(command)}, render_created_network};
 }
 
 Body get_network(const Call& call) {
@@ -216,55 +209,56 @@ Body get_network(const Call& call) {
 Body update_network(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  auto fields = Fields::read(
-      call, {"cidr", "description", "tags", "vrf", "status", "strategy", "gateway",
-             "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::UpdateNetwork command{.id = *id};
-  if (fields->given("cidr")) {
-    const auto prefix = parse_cidr(fields->unchecked_text("cidr").value_or(""));
-    if (!prefix) fields->complain(Problem::invalid_cidr, prefix.error());
+  if (fields.given("cidr")) {
+    const auto prefix = parse_cidr(fields.unchecked_text("cidr").value_or(""));
+    if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
     else command.prefix = *prefix;
   }
-  if (fields->given("description"))
-    command.description = fields->text("description", ipam::description_bytes_max);
-  if (fields->given("tags")) command.tags = fields->tags("tags");
-  if (fields->given("status"))
-    command.status = read_status(*fields).value_or(ipam::NetworkStatus::active);
-  if (fields->given("strategy"))
-    command.strategy = read_strategy(*fields).value_or(ipam::Strategy::first);
-  if (fields->given("gateway")) command.gateway = read_address(*fields, "gateway");
-  if (fields->given("quarantine_seconds"))
+  if (fields.given("description"))
+    command.description = fields.text("description", ipam::description_bytes_max);
+  if (fields.given("tags")) command.tags = fields.tags("tags");
+  if (fields.given("status"))
+    command.status = read_status(fields).value_or(ipam::NetworkStatus::active);
+  if (fields.given("strategy"))
+    command.strategy = read_strategy(fields).value_or(ipam::Strategy::first);
+  if (fields.given("gateway")) command.gateway = read_address(fields, "gateway");
+  if (fields.given("quarantine_seconds"))
     command.quarantine_seconds =
-        read_small(*fields, "quarantine_seconds", ipam::quarantine_seconds_max);
-  if (fields->given("threshold_percent"))
-    command.threshold_percent = read_small(*fields, "threshold_percent", 100);
-  if (fields->given("metadata")) command.metadata = fields->metadata_patch("metadata");
-  command.vlan = read_vlan_link(*fields, command.metadata);
-  if (fields->given("vrf")) {
-    const auto vrf = fields->unchecked_text("vrf");
+        read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);
+  if (fields.given("threshold_percent"))
+    command.threshold_percent = read_small(fields, "threshold_percent", 100);
+  if (fields.given("metadata")) command.metadata = fields.metadata_patch("metadata");
+  command.vlan = read_vlan_link(fields, command.metadata);
+  if (fields.given("vrf")) {
+    const auto vrf = fields.unchecked_text("vrf");
     command.vrf = vrf ? parse_vrf(*vrf) : ipam::VrfReference(ipam::vrf_default);
   }
-  if (fields->given("pool")) command.is_pool = fields->boolean("pool").value_or(false);
-  if (fields->given("comments"))
-    command.comments = fields->text("comments", ipam::comments_bytes_max);
-  if (fields->problem()) return Answer{*fields->problem()};
-  return keeping_vlan_name(*fields, {{.body = std::move(command)}, render_updated_network});
+  if (fields.given("pool")) command.is_pool = fields.boolean("pool").value_or(false);
+  if (fields.given("comments"))
+    command.comments = fields.text("comments", ipam::comments_bytes_max);
+  if (fields.problem()) return Answer{*fields.problem()};
+  return keeping_vlan_name(fields, {{.body = std::move(command)}, render_updated_network});
 }
 
 Body delete_network(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
   auto allocations = call.query.text("allocations");
-  if (call.object) {  // of a transaction, which has no query
-    auto fields = Fields::read(call, {"allocations"});
-    if (!fields) return Answer{std::move(fields.error())};
-    allocations = fields->unchecked_text("allocations");
-    if (fields->problem()) return Answer{*fields->problem()};
+  if (call.object) {  // An operation of a transaction has fields in place of a query.
+    allocations = call.fields().unchecked_text("allocations");
+    if (call.fields().problem()) return Answer{*call.fields().problem()};
   }
   if (allocations && *allocations != "to_parent")
     return Answer{invalid_parameter("allocations must be to_parent, not " + quoted(*allocations))};
   return Write{{.body = ipam::DeleteNetwork{*id, allocations.has_value()}}, render_deleted_network};
+}
+
+Body list_children(const Call& call) {
+  const auto id = ipam::parse_network_id(call.id);
+  if (!id) return Answer{network_not_found(call.id)};
+  return list_level(call, {*id});
 }
 
 Body get_network_stats(const Call& call) {
@@ -281,6 +275,113 @@ Body get_network_stats(const Call& call) {
 
 Body list_stats(const Call& call) {
   return ReadList{call.consistency, std::make_shared<StatsList>(call.caller)};
+}
+
+}  // namespace
+
+Routes network_routes() {
+  using enum Problem;
+  return {
+      filtered({.method = http::Method::get,
+                .pattern = "/networks",
+                .handler = list_networks,
+                .access = for_viewers,
+                .traits = Trait::reads_data,
+                .parameters = {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q",
+                               "limit", "cursor", "sort", "at", "parent", "from", "stats", "count"},
+                .filters = {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q"},
+                .group = "networks",
+                .summary = "List networks, sorted by ID",
+                .returns = "[]Network",
+                .problems = {invalid_cidr, invalid_parameter, vrf_not_found, revision_compacted}},
+               {"description"}),
+      {.method = http::Method::post,
+       .pattern = "/networks",
+       .handler = create_network,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("cidr"), "description", "tags", "vrf", "status", "strategy", "gateway",
+                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"},
+       .operation = {"network.create"},
+       .group = "networks",
+       .summary = "Create a network",
+       .status = 201,
+       .returns = "Network",
+       .problems = {invalid_cidr, invalid_field, invalid_argument, vrf_not_found, network_exists,
+                    child_holds_allocations, address_in_quarantine, address_reserved,
+                    too_much_to_move}},
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}",
+       .handler = get_network,
+       .access = for_viewers,
+       .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
+       .parameters = {"at", "vrf"},
+       .group = "networks",
+       .summary = "Get a network by ID or CIDR",
+       .returns = "Network",
+       .problems = {invalid_cidr, vrf_not_found, network_not_found, invalid_parameter,
+                    revision_compacted}},
+      {.method = http::Method::patch,
+       .pattern = "/networks/{id}",
+       .handler = update_network,
+       .access = for_editors,
+       .traits = Trait::plan_write | Trait::if_match,
+       .body = {"cidr", in_example("description"), "tags", "vrf", "status", "strategy", "gateway",
+                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"},
+       .operation = {"network.update", "net-1"},
+       .group = "networks",
+       .summary = "Update a network (JSON merge patch)",
+       .returns = "Network",
+       .problems = {invalid_cidr, invalid_field, invalid_argument, network_not_found, vrf_not_found,
+                    network_exists, child_holds_allocations, allocation_in_the_way,
+                    network_in_the_way, address_in_quarantine, address_reserved,
+                    too_many_reservations, too_much_to_move}},
+      {.method = http::Method::delete_,
+       .pattern = "/networks/{id}",
+       .handler = delete_network,
+       .access = for_editors,
+       .traits = Trait::plan_write | Trait::if_match,
+       .parameters = {"allocations"},
+       .operation = {"network.delete", "net-1"},
+       .group = "networks",
+       .summary = "Delete a network that has no active allocations, along with its reservations",
+       .status = 204,
+       .problems = {invalid_parameter, network_not_found, network_has_allocations,
+                    too_many_reservations, too_much_to_move}},
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/children",
+       .handler = list_children,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"limit", "cursor", "at", "from", "stats", "free", "count"},
+       .group = "networks",
+       .summary = "List the direct children of a network, sorted by address",
+       .returns = "[]Network",
+       .problems = {network_not_found, invalid_parameter, revision_compacted}},
+  };
+}
+
+Routes network_stats_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/stats",
+       .handler = get_network_stats,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .group = "networks",
+       .summary = "Get the utilization of a network",
+       .returns = "Stats",
+       .problems = {network_not_found}},
+      {.method = http::Method::get,
+       .pattern = "/stats",
+       .handler = list_stats,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .group = "networks",
+       .summary = "Get the utilization of all networks",
+       .returns = "[]Stats"},
+  };
 }
 
 }  // namespace api

@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/filter/filter.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/pinned_reader.hpp"
@@ -104,8 +104,6 @@ class ReservationList : public PinnedReader {
   ipam::U128 position_ = 0;
 };
 
-}  // namespace
-
 Body list_reservations(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
@@ -117,23 +115,20 @@ Body list_reservations(const Call& call) {
 Body create_reservation(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  auto fields =
-      Fields::read(call, {"start", "end", "reason", "tags", "metadata", "dry_run"});
-  if (!fields) return Answer{std::move(fields.error())};
-  const auto first = read_address(*fields, "start");
-  const auto last = read_address(*fields, "end");
-  if (!first) fields->complain(Problem::invalid_field,
+  Fields& fields = call.fields();
+  const auto first = read_address(fields, "start");
+  const auto last = read_address(fields, "end");
+  if (!first) fields.complain(Problem::invalid_field,
       "start is required: give the first IP address to reserve");
   ipam::CreateReservation command;
   command.network_id = *id;
-  command.reason = fields->text("reason", ipam::description_bytes_max);
-  command.tags = fields->tags("tags");
-  command.metadata = fields->metadata("metadata");
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  if (fields->problem()) return Answer{*fields->problem()};
+  command.reason = fields.text("reason", ipam::description_bytes_max);
+  command.tags = fields.tags("tags");
+  command.metadata = fields.metadata("metadata");
+  if (fields.problem()) return Answer{*fields.problem()};
   command.first = *first;
   command.last = last.value_or(*first);
-  return write_or_dry_run(dry_run, {{.body = std::move(command)}, render_created_reservation});
+  return Write{{.body = std::move(command)}, render_created_reservation};
 }
 
 Body get_reservation(const Call& call) {
@@ -153,19 +148,18 @@ Body get_reservation(const Call& call) {
 Body update_reservation(const Call& call) {
   const auto named = read_name(call);
   if (!named) return Answer{named.error()};
-  auto fields = Fields::read(call, {"start", "end", "reason", "tags", "metadata"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::UpdateReservation command{.id = named->id, .network_id = named->network};
-  command.first = read_address(*fields, "start");
-  command.last = read_address(*fields, "end");
-  if ((fields->given("start") && !command.first) || (fields->given("end") && !command.last))
-    fields->complain(Problem::invalid_field,
-                     "start and end cannot be cleared. To reserve one address, set both to it");
-  if (fields->given("reason"))
-    command.reason = fields->text("reason", ipam::description_bytes_max);
-  if (fields->given("tags")) command.tags = fields->tags("tags");
-  if (fields->given("metadata")) command.metadata = fields->metadata_patch("metadata");
-  if (fields->problem()) return Answer{*fields->problem()};
+  command.first = read_address(fields, "start");
+  command.last = read_address(fields, "end");
+  if ((fields.given("start") && !command.first) || (fields.given("end") && !command.last))
+    fields.complain(Problem::invalid_field,
+                    "start and end cannot be cleared. To reserve one address, set both to it");
+  if (fields.given("reason"))
+    command.reason = fields.text("reason", ipam::description_bytes_max);
+  if (fields.given("tags")) command.tags = fields.tags("tags");
+  if (fields.given("metadata")) command.metadata = fields.metadata_patch("metadata");
+  if (fields.problem()) return Answer{*fields.problem()};
   return Write{{.body = std::move(command)}, render_updated_reservation};
 }
 
@@ -174,6 +168,68 @@ Body delete_reservation(const Call& call) {
   if (!named) return Answer{named.error()};
   return Write{{.body = ipam::DeleteReservation{named->id, named->network}},
                render_deleted_reservation};
+}
+
+}  // namespace
+
+Routes reservation_routes() {
+  using enum Problem;
+  return {
+      filtered({.method = http::Method::get,
+                .pattern = "/networks/{id}/reservations",
+                .handler = list_reservations,
+                .access = for_viewers,
+                .traits = Trait::reads_data,
+                .group = "reservations",
+                .summary = "List the reservations of a network, sorted by address",
+                .returns = "[]Reservation",
+                .problems = {network_not_found}},
+               {"tag", "reason"}),
+      {.method = http::Method::post,
+       .pattern = "/networks/{id}/reservations",
+       .handler = create_reservation,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("start"), "end", "reason", "tags", "metadata"},
+       .operation = {"reservation.create", "net-1", "network_id"},
+       .group = "reservations",
+       .summary = "Reserve addresses to exclude them from automatic allocation",
+       .status = 201,
+       .returns = "Reservation",
+       .problems = {invalid_field, invalid_argument, network_not_found, address_not_usable,
+                    reservation_overlaps, too_many_reservations}},
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/reservations/{reservation_id}",
+       .handler = get_reservation,
+       .access = for_viewers,
+       .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
+       .group = "reservations",
+       .summary = "Get a reservation",
+       .returns = "Reservation",
+       .problems = {network_not_found, reservation_not_found}},
+      {.method = http::Method::patch,
+       .pattern = "/networks/{id}/reservations/{reservation_id}",
+       .handler = update_reservation,
+       .access = for_editors,
+       .traits = Trait::plan_write | Trait::if_match,
+       .body = {"start", "end", in_example("reason"), "tags", "metadata"},
+       .operation = {"reservation.update", "res-1"},
+       .group = "reservations",
+       .summary = "Update a reservation (JSON merge patch)",
+       .returns = "Reservation",
+       .problems = {invalid_field, invalid_argument, network_not_found, reservation_not_found,
+                    address_not_usable, reservation_overlaps}},
+      {.method = http::Method::delete_,
+       .pattern = "/networks/{id}/reservations/{reservation_id}",
+       .handler = delete_reservation,
+       .access = for_editors,
+       .traits = Trait::plan_write | Trait::if_match,
+       .operation = {"reservation.delete", "res-1"},
+       .group = "reservations",
+       .summary = "Delete a reservation",
+       .status = 204,
+       .problems = {network_not_found, reservation_not_found}},
+  };
 }
 
 }  // namespace api

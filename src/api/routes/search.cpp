@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "api/catalog/catalog_json.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/search_text.hpp"
 #include "api/query/pinned_reader.hpp"
@@ -257,8 +257,6 @@ ListReader::Step Search::step(const ipam::PinnedView& plan) {
   return Yield{};
 }
 
-}  // namespace
-
 Body search(const Call& call) {
   const auto invalid = [](std::string_view detail) {
     return Answer{problem(Problem::invalid_parameter, detail)};
@@ -280,6 +278,27 @@ Body search(const Call& call) {
   if (const std::string* cursor = call.query.find("cursor"); cursor && !wanted.go_on_at(*cursor))
     return invalid("cursor must be the next_cursor of an earlier response");
   return ReadList{call.consistency, std::make_shared<Search>(std::move(wanted))};
+}
+
+}  // namespace
+
+Routes search_routes() {
+  using enum Problem;
+  return {
+      filtered({.method = http::Method::get,
+                .pattern = "/search",
+                .handler = search,
+                .access = for_viewers,
+                .traits = Trait::reads_data,
+                .parameters = {"q", "limit", "cursor"},
+                .group = "search",
+                .summary = "Search VLANs, networks, reservations and active allocations by "
+                           "address, ID, text or filter",
+                .returns = "SearchResults",
+                .problems = {invalid_parameter}},
+               {"tag", "status", "hostname", "owner", "name", "description", "reason", "vrf",
+                "network_id", "within", "owner_prefix"}),
+  };
 }
 
 }  // namespace api

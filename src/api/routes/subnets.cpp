@@ -2,10 +2,10 @@
 #include <fmt/format.h>
 
 #include "api/catalog/metadata_fields.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/filter/where.hpp"
 #include "api/query/level_list.hpp"
 
@@ -60,14 +60,6 @@ std::optional<ipam::GatewayPosition> read_gateway_position(Fields& fields) {
   return ipam::GatewayPosition::first;
 }
 
-}  // namespace
-
-Body list_children(const Call& call) {
-  const auto id = ipam::parse_network_id(call.id);
-  if (!id) return Answer{network_not_found(call.id)};
-  return list_level(call, {*id});
-}
-
 Body list_free_blocks(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
@@ -89,27 +81,70 @@ Body list_free_blocks(const Call& call) {
 Body carve_networks(const Call& call) {
   const auto id = call.id.empty() ? ipam::NetworkId() : ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  auto fields = Fields::read(call, {"prefix_length", "count", "strategy", "description", "tags",
-                                    "metadata", "vlan", "gateway", "where"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::CarveNetworks command;
   command.parent = *id;
-  command.where = read_network_selector(*fields);
-  if (fields->has("where") != call.id.empty())
-    fields->complain(Problem::invalid_field,
-                     "select the parent either by its id or with where in POST /networks/subnets");
-  const auto length = fields->whole_number("prefix_length", prefix_length_max);
-  if (!length) fields->complain(Problem::invalid_field, "prefix_length is required");
-  command.count = fields->whole_number("count", ipam::subnets_max).value_or(1);
-  command.strategy = read_carve_strategy(*fields);
-  command.description = fields->text("description", ipam::description_bytes_max);
-  command.tags = fields->tags("tags");
-  command.metadata = fields->metadata("metadata");
-  command.vlan = read_vlan_link(*fields, command.metadata);
-  command.gateway = read_gateway_position(*fields);
-  if (fields->problem()) return Answer{*fields->problem()};
+  command.where = read_network_selector(fields);
+  if (fields.has("where") != call.id.empty())
+    fields.complain(Problem::invalid_field,
+                    "select the parent either by its id or with where in POST /networks/subnets");
+  const auto length = fields.whole_number("prefix_length", prefix_length_max);
+  if (!length) fields.complain(Problem::invalid_field, "prefix_length is required");
+  command.count = fields.whole_number("count", ipam::subnets_max).value_or(1);
+  command.strategy = read_carve_strategy(fields);
+  command.description = fields.text("description", ipam::description_bytes_max);
+  command.tags = fields.tags("tags");
+  command.metadata = fields.metadata("metadata");
+  command.vlan = read_vlan_link(fields, command.metadata);
+  command.gateway = read_gateway_position(fields);
+  if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(*length);
   return Write{{.body = std::move(command)}, render_created_networks};
+}
+
+}  // namespace
+
+Routes subnet_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/networks/{id}/free",
+       .handler = list_free_blocks,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"prefix_length", "limit"},
+       .group = "networks",
+       .summary = "List the free blocks of a network, sorted by address",
+       .returns = "[]FreeBlock",
+       .problems = {network_not_found, invalid_parameter}},
+      {.method = http::Method::post,
+       .pattern = "/networks/{id}/subnets",
+       .handler = carve_networks,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
+                "vlan", "gateway", "where"},
+       .operation = {"network.carve", "net-1"},
+       .group = "networks",
+       .summary = "Create subnets in the free space of a network",
+       .status = 201,
+       .returns = "[]Network",
+       .problems = {invalid_field, invalid_argument, network_not_found, network_not_active,
+                    network_full}},
+      {.method = http::Method::post,
+       .pattern = "/networks/subnets",
+       .handler = carve_networks,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
+                "vlan", "gateway", required("where")},
+       .group = "networks",
+       .summary = "Create subnets in the first network that matches a filter and has room",
+       .status = 201,
+       .returns = "[]Network",
+       .problems = {invalid_field, invalid_argument, vrf_not_found, network_not_found,
+                    network_full}},
+  };
 }
 
 }  // namespace api

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -86,8 +86,6 @@ ipam::Role read_role(Fields& fields) {
   return role.value_or(ipam::Role::viewer);
 }
 
-}  // namespace
-
 Body get_whoami(const Call& call) {
   std::string body;
   JsonWriter json(body);
@@ -114,25 +112,23 @@ Body list_tokens(const Call& call) {
 }
 
 Body create_token(const Call& call) {
-  auto fields =
-      Fields::read(call, {"name", "role", "vrfs", "ttl", "ttl_hours", "expires_at"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::CreateToken command;
-  command.name = read_token_name(*fields);
-  command.role = read_role(*fields);
-  for (const std::string& vrf : fields->texts("vrfs", ipam::token_vrfs_max))
+  command.name = read_token_name(fields);
+  command.role = read_role(fields);
+  for (const std::string& vrf : fields.texts("vrfs", ipam::token_vrfs_max))
     command.vrfs.push_back(parse_vrf(vrf));
-  command.ttl_seconds = read_ttl(*fields);
-  command.expires_at = read_expires_at(*fields);
+  command.ttl_seconds = read_ttl(fields);
+  command.expires_at = read_expires_at(fields);
   if (command.ttl_seconds && command.expires_at)
-    fields->complain(Problem::invalid_field, "give ttl or expires_at, not both");
+    fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   if (command.role == ipam::Role::admin && !command.vrfs.empty())
-    fields->complain(Problem::invalid_field, "an admin token cannot be limited to VRFs: leave out "
+    fields.complain(Problem::invalid_field, "an admin token cannot be limited to VRFs: leave out "
                                              "vrfs");
   if (command.role == ipam::Role::backup && !command.vrfs.empty())
-    fields->complain(Problem::invalid_field, "a backup token cannot be limited to VRFs, because a "
+    fields.complain(Problem::invalid_field, "a backup token cannot be limited to VRFs, because a "
                                              "backup contains the data of all VRFs");
-  if (fields->problem()) return Answer{*fields->problem()};
+  if (fields.problem()) return Answer{*fields.problem()};
   return IssueToken{{.body = std::move(command)}, render_created_token};
 }
 
@@ -150,6 +146,57 @@ Body get_token(const Call& call) {
 Body revoke_token(const Call& call) {
   if (call.id.size() > ipam::token_name_bytes_max) return Answer{token_not_found(call.id)};
   return Write{{.body = ipam::RevokeToken{parse_token(call.id)}}, render_revoked_token};
+}
+
+}  // namespace
+
+Routes token_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/tokens",
+       .handler = list_tokens,
+       .access = for_admins,
+       .traits = Trait::reads_data,
+       .group = "tokens",
+       .summary = "List tokens, sorted by ID",
+       .returns = "[]Token"},
+      {.method = http::Method::post,
+       .pattern = "/tokens",
+       .handler = create_token,
+       .access = for_admins,
+       .body = {required("name"), required("role"), "vrfs", "ttl", "ttl_hours", "expires_at"},
+       .group = "tokens",
+       .summary = "Create a token and return its secret, which is shown only once",
+       .status = 201,
+       .returns = "NewToken",
+       .problems = {invalid_field, invalid_argument, vrf_not_found, token_exists, too_many_tokens}},
+      {.method = http::Method::get,
+       .pattern = "/tokens/{id}",
+       .handler = get_token,
+       .access = for_admins,
+       .traits = Trait::reads_data,
+       .group = "tokens",
+       .summary = "Get a token by ID or name",
+       .returns = "Token",
+       .problems = {token_not_found}},
+      {.method = http::Method::delete_,
+       .pattern = "/tokens/{id}",
+       .handler = revoke_token,
+       .access = for_admins,
+       .traits = Trait::keyed,
+       .group = "tokens",
+       .summary = "Revoke a token",
+       .status = 204,
+       .problems = {token_not_found}},
+      {.method = http::Method::get,
+       .pattern = "/whoami",
+       .handler = get_whoami,
+       .access = for_viewers,
+       .group = "tokens",
+       .summary = "Get your user name and permissions",
+       .returns = "Caller"},
+  };
 }
 
 }  // namespace api

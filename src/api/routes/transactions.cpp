@@ -11,11 +11,10 @@
 #include <boost/json/value.hpp>
 
 #include "api/catalog/catalog_json.hpp"
-#include "api/catalog/catalog_routes.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 
 namespace api {
 
@@ -26,61 +25,27 @@ namespace json = boost::json;
 // 10,000 operations of some 800 bytes; http::Limits::body_bytes_max takes as much.
 constexpr std::size_t transaction_body_bytes_max = 8u << 20;
 
-struct OperationKind {
-  std::string_view op;
-  Handler* handler;
-  std::string_view example_id = {};  // where it names its object in "id", a valid one
-  bool has_fields = true;            // else "id" is all that it takes
-  // Where the route has that in the path: the field that names it in place of "id".
-  std::string_view id_field = "id";
-  bool is_inner = false;  // the id is that of the second placeholder, and the first one is left out
-};
-
-constexpr OperationKind kinds[] = {
-    {"vrf.create", create_vrf},
-    {"vrf.update", update_vrf, "vrf-2"},
-    {"vrf.delete", delete_vrf, "vrf-2", false},
-    {"network.create", create_network},
-    {"network.update", update_network, "net-1"},
-    {"network.carve", carve_networks, "net-1"},
-    {"network.split", split_network, "net-1"},
-    {"network.merge", merge_networks},
-    {"network.release", release_network, "net-1", false},
-    {"network.delete", delete_network, "net-1"},
-    {"allocation.create", create_allocation},
-    {"allocation.release", release_allocation, "alloc-1"},
-    {"allocation.update", update_allocation, "alloc-1"},
-    {"allocation.renew", renew_allocation, "alloc-1"},
-    {"reservation.create", create_reservation, "net-1", true, "network_id"},
-    {"reservation.update", update_reservation, "res-1", true, "id", true},
-    {"reservation.delete", delete_reservation, "res-1", false, "id", true},
-    {"vlan.create", create_vlan},
-    {"vlan.update", update_vlan, "vlan-1"},
-    {"vlan.delete", delete_vlan, "vlan-1", false},
-    {"label.create", create_label},
-    {"label.update", update_label, "label-1"},
-    {"label.delete", delete_label, "label-1", false},
-};
-
-const OperationKind* kind_of(std::string_view op) {
-  const auto it = std::find_if(std::begin(kinds), std::end(kinds),
-                               [&](const OperationKind& kind) { return kind.op == op; });
-  return it == std::end(kinds) ? nullptr : it;
+const Route* route_of_operation(std::string_view name) {
+  for (const Route& route : route_table())
+    if (!name.empty() && route.operation.name == name) return &route;
+  return nullptr;
 }
 
 std::string known_operations() {
   std::string names;
-  for (const OperationKind& kind : kinds) {
-    if (!names.empty()) names += ", ";
-    names += kind.op;
-  }
+  for (const Route& route : route_table())
+    if (!route.operation.name.empty())
+      names += fmt::format("{}{}", names.empty() ? "" : ", ", route.operation.name);
   return names;
 }
+
+// Whether the operation takes more than its id. Every such route has dry_run, which does not count.
+bool has_own_fields(const Route& route) { return route.body.size() + route.parameters.size() > 1; }
 
 struct ReferenceField {
   std::string_view name;
   ipam::OperationField into;
-  std::string_view stand_in;  // empty: the kind's example_id
+  std::string_view stand_in;  // empty: the route's example_id
 };
 constexpr ReferenceField reference_fields[] = {
     {"id", ipam::OperationField::id, ""},
@@ -130,45 +95,46 @@ class OperationReader {
     json::object& object = *given;
     const json::value* op = object.if_contains("op");
     const json::string* name = op ? op->if_string() : nullptr;
-    const OperationKind* kind = name ? kind_of({name->data(), name->size()}) : nullptr;
-    if (!kind)
+    const Route* const route = name ? route_of_operation({name->data(), name->size()}) : nullptr;
+    if (!route)
       return fail(Problem::invalid_field, "\"op\" must be one of: " + known_operations());
+    const RouteOperation& kind = route->operation;
     object.erase("op");
     ipam::Operation operation;
-    if (auto error = take_references(*kind, object, operation.references))
+    if (auto error = take_references(kind, object, operation.references))
       return fail(Problem::invalid_field, *error);
     std::string id;
     const bool chooses_parent =
-        kind->handler == carve_networks && object.contains("where") && !object.contains("id");
-    if (!kind->example_id.empty() && !chooses_parent) {
-      const json::value* text = object.if_contains({kind->id_field.data(), kind->id_field.size()});
+        kind.name == "network.carve" && object.contains("where") && !object.contains("id");
+    if (!kind.example_id.empty() && !chooses_parent) {
+      const json::value* text = object.if_contains({kind.id_field.data(), kind.id_field.size()});
       if (!text || !text->is_string() || text->get_string().empty())
         return fail(Problem::invalid_field,
-                    fmt::format("\"{}\" is required, as a string", kind->id_field));
+                    fmt::format("\"{}\" is required, as a string", kind.id_field));
       id = std::string(text->get_string());
-      object.erase({kind->id_field.data(), kind->id_field.size()});
+      object.erase({kind.id_field.data(), kind.id_field.size()});
     }
-    if (!kind->has_fields && !object.empty())
+    if (!has_own_fields(*route) && !object.empty())
       return fail(Problem::unknown_field,
                   fmt::format("unknown field {}; known fields: op, id",
                               quoted(std::string(object.begin()->key()))));
-    return handled(*kind, id, object, std::move(operation));
+    return handled(*route, id, object, std::move(operation));
   }
 
  private:
-  base::Result<ipam::Operation, http::Response> handled(const OperationKind& kind,
+  base::Result<ipam::Operation, http::Response> handled(const Route& route,
                                                         std::string_view id,
                                                         json::object& fields,
                                                         ipam::Operation operation) const {
     http::Request request;
     request.method = http::Method::post;
-    const auto query = Query::parse("", {});
-    ASSERT(query.ok());
+    const Query query;
     // Whose operation it is stands in the whole command.
     const Caller caller;
-    Call call{request, id, *query, Consistency::linearizable, caller, {}, &fields};
-    if (kind.is_inner) std::swap(call.id, call.inner_id);
-    Body body = kind.handler(call);
+    Call call{request, id, query, Consistency::linearizable, caller, {}, &fields};
+    // An operation gives only the id of the last placeholder.
+    if (std::ranges::count(route.pattern, '{') == 2) std::swap(call.id, call.inner_id);
+    Body body = call_handler(route, call);
     if (const auto* answer = std::get_if<Answer>(&body)) return refused(answer->response);
     auto* write = std::get_if<Write>(&body);
     if (!write) return fail(Problem::invalid_field, "dry_run can be set only for the whole "
@@ -178,7 +144,7 @@ class OperationReader {
   }
 
   // Notes the references and puts stand-ins in their place.
-  std::optional<std::string> take_references(const OperationKind& kind, json::object& object,
+  std::optional<std::string> take_references(const RouteOperation& kind, json::object& object,
                                              std::vector<ipam::Reference>& references) const {
     for (const ReferenceField& field : reference_fields) {
       json::value* value = object.if_contains({field.name.data(), field.name.size()});
@@ -259,34 +225,19 @@ base::Result<ipam::Operation, http::Response> read_operation(json::value& value)
   return OperationReader(std::nullopt).read(value);
 }
 
-Body write_or_dry_run(bool dry_run, Write write) {
-  if (!dry_run) return write;
-  return DryRun{std::move(write.command),
-                [render = std::move(write.render)](const ipam::Outcome& outcome) {
-                  http::Response response = render(outcome);
-                  if (response.status == 201) response.status = 200;
-                  std::erase_if(response.headers, [](const http::Header& header) {
-                    return header.name == "Location" || header.name == "ETag";
-                  });
-                  return response;
-                },
-                std::move(write.prepare), std::move(write.survey)};
-}
+namespace {
 
 Body create_transaction(const Call& call) {
-  auto fields =
-      Fields::read(call, {"operations", "dry_run"}, transaction_body_bytes_max);
-  if (!fields) return Answer{std::move(fields.error())};
-  const bool dry_run = fields->boolean("dry_run").value_or(false);
-  json::array* const operations = fields->array("operations");
-  if (!fields->problem() && (!operations || operations->empty()))
-    fields->complain(Problem::invalid_field, "operations is required and must have at least one "
+  Fields& fields = call.fields();
+  json::array* const operations = fields.array("operations");
+  if (!fields.problem() && (!operations || operations->empty()))
+    fields.complain(Problem::invalid_field, "operations is required and must have at least one "
                                              "element");
   if (operations && operations->size() > ipam::operations_max)
-    fields->complain(Problem::invalid_field,
-                     fmt::format("operations must have at most {} elements, not {}",
+    fields.complain(Problem::invalid_field,
+                    fmt::format("operations must have at most {} elements, not {}",
                                  ipam::operations_max, operations->size()));
-  if (fields->problem()) return Answer{*fields->problem()};
+  if (fields.problem()) return Answer{*fields.problem()};
   ipam::Transaction transaction;
   transaction.operations.reserve(operations->size());
   for (std::size_t i = 0; i < operations->size(); ++i) {
@@ -294,7 +245,27 @@ Body create_transaction(const Call& call) {
     if (!operation) return Answer{std::move(operation.error())};
     transaction.operations.push_back(*std::move(operation));
   }
-  return write_or_dry_run(dry_run, {{.body = std::move(transaction)}, render_transaction});
+  return Write{{.body = std::move(transaction)}, render_transaction};
+}
+
+}  // namespace
+
+Routes transaction_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::post,
+       .pattern = "/transactions",
+       .handler = create_transaction,
+       .access = for_editors,
+       .traits = Trait::plan_write,
+       .body = {required("operations")},
+       .body_bytes_max = transaction_body_bytes_max,
+       .group = "bulk",
+       .summary = "Apply several writes atomically",
+       .returns = "[]TransactionResult",
+       .problems = {invalid_field, unknown_field, invalid_argument, body_too_large,
+                    network_not_found, allocation_not_found, network_exists, network_full}},
+  };
 }
 
 }  // namespace api

@@ -2,9 +2,9 @@
 #include <memory>
 
 #include "api/core/field_parsers.hpp"
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "api/query/plan_list.hpp"
 
 namespace api {
@@ -62,6 +62,8 @@ http::Response vrf_not_found(const ipam::VrfReference& vrf) {
                          : std::get<std::string>(vrf).substr(0, quoted_bytes_max)));
 }
 
+namespace {
+
 Body list_vrfs(const Call& call) {
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
@@ -69,12 +71,11 @@ Body list_vrfs(const Call& call) {
 }
 
 Body create_vrf(const Call& call) {
-  auto fields = Fields::read(call, {"name", "description"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::CreateVrf command;
-  command.name = read_vrf_name(*fields);
-  command.description = fields->text("description", ipam::description_bytes_max);
-  if (fields->problem()) return Answer{*fields->problem()};
+  command.name = read_vrf_name(fields);
+  command.description = fields.text("description", ipam::description_bytes_max);
+  if (fields.problem()) return Answer{*fields.problem()};
   return Write{{.body = std::move(command)}, render_created_vrf};
 }
 
@@ -91,13 +92,12 @@ Body get_vrf(const Call& call) {
 }
 
 Body update_vrf(const Call& call) {
-  auto fields = Fields::read(call, {"name", "description"});
-  if (!fields) return Answer{std::move(fields.error())};
+  Fields& fields = call.fields();
   ipam::UpdateVrf command{parse_vrf(call.id), std::nullopt, std::nullopt};
-  if (fields->given("name")) command.name = read_vrf_name(*fields);  // null is no name
-  if (fields->given("description"))
-    command.description = fields->text("description", ipam::description_bytes_max);
-  if (fields->problem()) return Answer{*fields->problem()};
+  if (fields.given("name")) command.name = read_vrf_name(fields);  // null is no name
+  if (fields.given("description"))
+    command.description = fields.text("description", ipam::description_bytes_max);
+  if (fields.problem()) return Answer{*fields.problem()};
   return Write{{.body = std::move(command)}, render_updated_vrf};
 }
 
@@ -106,6 +106,66 @@ Body delete_vrf(const Call& call) {
   // A name that is longer than any is not found; the state machine would say that it is invalid.
   if (call.id.size() > ipam::vrf_name_bytes_max) return Answer{vrf_not_found(vrf)};
   return Write{{.body = ipam::DeleteVrf{vrf}}, render_deleted_vrf};
+}
+
+}  // namespace
+
+Routes vrf_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/vrfs",
+       .handler = list_vrfs,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"limit", "cursor", "sort", "count"},
+       .group = "vrfs",
+       .summary = "List VRFs, sorted by ID",
+       .returns = "[]Vrf",
+       .problems = {invalid_parameter, revision_compacted}},
+      {.method = http::Method::post,
+       .pattern = "/vrfs",
+       .handler = create_vrf,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write,
+       .body = {required("name"), "description"},
+       .operation = {"vrf.create"},
+       .group = "vrfs",
+       .summary = "Create a VRF",
+       .status = 201,
+       .returns = "Vrf",
+       .problems = {invalid_field, vrf_exists, too_many_vrfs}},
+      {.method = http::Method::get,
+       .pattern = "/vrfs/{id}",
+       .handler = get_vrf,
+       .access = for_viewers,
+       .traits = Trait::reads_data | Trait::if_match,
+       .group = "vrfs",
+       .summary = "Get a VRF by ID or name",
+       .returns = "Vrf",
+       .problems = {vrf_not_found}},
+      {.method = http::Method::patch,
+       .pattern = "/vrfs/{id}",
+       .handler = update_vrf,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write | Trait::if_match,
+       .body = {"name", in_example("description")},
+       .operation = {"vrf.update", "vrf-2"},
+       .group = "vrfs",
+       .summary = "Update a VRF (JSON merge patch)",
+       .returns = "Vrf",
+       .problems = {invalid_field, vrf_not_found, vrf_exists, vrf_is_default}},
+      {.method = http::Method::delete_,
+       .pattern = "/vrfs/{id}",
+       .handler = delete_vrf,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write | Trait::if_match,
+       .operation = {"vrf.delete", "vrf-2"},
+       .group = "vrfs",
+       .summary = "Delete a VRF that has no networks",
+       .status = 204,
+       .problems = {vrf_not_found, vrf_has_networks, vrf_is_default}},
+  };
 }
 
 }  // namespace api

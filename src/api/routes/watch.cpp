@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
-#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
 #include "api/watch/touched_watch.hpp"
 
 namespace api {
+
+namespace {
 
 Body watch(const Call& call) {
   Watch wanted{call.consistency, std::nullopt, {}};
@@ -35,6 +37,25 @@ Body watch(const Call& call) {
     break;
   }
   return wanted;
+}
+
+}  // namespace
+
+Routes watch_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/watch",
+       .handler = watch,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"since", "view", "interval_ms", "lastEventId", "last_event_id"},
+       .group = "changes",
+       .summary = "Stream changes as Server-Sent Events",
+       .header = "Last-Event-ID",
+       .returns = "Event",
+       .problems = {invalid_parameter, revision_compacted, overloaded}},
+  };
 }
 
 }  // namespace api

@@ -77,7 +77,7 @@ http::Request text_post(std::string_view path, std::string query, std::string_vi
 void Client::complete(http::Request& request) const {
   if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
   const api::Route* const route = is_stale_ ? api::find_route(request) : nullptr;
-  if (route != nullptr && route->reads_data)
+  if (route != nullptr && route->has(api::Trait::reads_data))
     request.query += request.query.empty() ? "consistency=stale" : "&consistency=stale";
 }
 

@@ -1,4 +1,4 @@
-// The handlers behind the table of route.cpp. Pure.
+// The handlers behind the table of route_table.cpp. Pure.
 #pragma once
 
 #include "api/core/handlers.hpp"

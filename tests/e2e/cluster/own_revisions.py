@@ -5,21 +5,31 @@ import re
 import subprocess
 
 from cli.standalone import start_server
-from harness import ROOT, Client, check, check_equal, test
+from harness import Client, check, check_equal, test
 
 LABEL_KINDS = ('sites', 'tenants', 'roles', 'vlan-groups', 'tags')
+NETBOX_SUFFIXES = ('', '{id}/', '{id}/available-ips/', '{id}/available-prefixes/',
+                   '{id}/available-vlans/')
+
+
+def netbox_routes(client):
+    """Finds the routes of NetBox's endpoints in the Allow header of a refused request."""
+    routes = []
+    for endpoint, suffix in itertools.product(client.get('/api/').json(), NETBOX_SUFFIXES):
+        pattern = f'/api/{endpoint}/{suffix}'
+        allowed = client.request('TRACE', pattern.format(id=1)).headers.get('allow', '')
+        routes += [(method, pattern) for method in allowed.split(', ') if method]
+    check(('POST', '/api/ipam/vlans/') in routes, "NetBox's routes were not found")
+    return routes
 
 
 def write_routes(client):
     """Returns the method and the full path of each write route of both APIs."""
     routes = [route.split() for route in client.get('').json()['routes']]
-    with open(os.path.join(ROOT, 'src/netbox/route.cpp'), encoding='utf-8') as file:
-        netbox = re.findall(r'\{Method::(post|put|patch|delete)_?, "([^"]+)"', file.read())
-    check(netbox, "NetBox's route table was not found")
-    routes += [(method.upper(), f'/api{path}/') for method, path in netbox]
+    routes += netbox_routes(Client(client.port, root=''))
     # The requests under /cluster do not write to the address plan.
     return [(method, path) for method, path in routes
-            if method != 'GET' and '/cluster/' not in path]
+            if method not in ('GET', 'HEAD', 'OPTIONS') and '/cluster/' not in path]
 
 
 class Walk:

@@ -4,7 +4,6 @@
 #include <doctest/doctest.h>
 
 #include "api/core/route_table.hpp"
-#include "api/openapi_text.hpp"
 #include "harness.hpp"
 
 using namespace api_test;
@@ -193,15 +192,15 @@ TEST_CASE("entity tags are read as RFC 9110 writes them") {
 }
 
 TEST_CASE("the routes that are said to answer 412 are those that do") {
-  for (const api::OperationText& text : api::operation_texts()) {
-    if (text.pattern == "/bulk") continue;  // Its precondition is expected_count, not If-Match.
-    CAPTURE(std::string(http::to_string(text.method)));
-    CAPTURE(std::string(text.pattern));
+  for (const api::Route& route : api::route_table()) {
+    if (route.pattern == "/bulk") continue;  // Its precondition is expected_count, not If-Match.
+    CAPTURE(std::string(http::to_string(route.method)));
+    CAPTURE(std::string(route.pattern));
     World world;
     fill_for_conditions(world);
     world.perform(post("networks/net-1/reservations", R"({"start":"10.0.0.9"})"));
     world.perform(post("vlans", R"({"tags":["t"]})"));
-    std::string target = "/api/v1" + std::string(text.pattern);
+    std::string target = "/api/v1" + std::string(route.pattern);
     if (const std::size_t at = target.find("{id}"); at != std::string::npos)
       target.replace(at, 4, target.starts_with("/api/v1/vrfs")          ? "vrf-2"
                             : target.starts_with("/api/v1/networks")    ? "net-1"
@@ -216,13 +215,12 @@ TEST_CASE("the routes that are said to answer 412 are those that do") {
                              : target.ends_with("/split") ? R"({"prefix_length":26})"
                                                           : "";
     const auto answer =
-        world.perform(with_header(request(text.method, target, body), "If-Match", "\"9\""));
-    if (text.method == Method::patch && answer.status == 400) {  // it wants a body
-      CHECK(world.perform(with_header(request(text.method, target, "{}"), "If-Match", "\"9\""))
+        world.perform(with_header(request(route.method, target, body), "If-Match", "\"9\""));
+    if (route.method == Method::patch && answer.status == 400) {  // it wants a body
+      CHECK(world.perform(with_header(request(route.method, target, "{}"), "If-Match", "\"9\""))
                 .status == 412);
       continue;
     }
-    CHECK((answer.status == 412) ==
-          (text.problems.find("PRECONDITION_FAILED") != std::string_view::npos));
+    CHECK((answer.status == 412) == route.has(api::Trait::if_match));
   }
 }

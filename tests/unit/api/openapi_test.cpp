@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <set>
-#include <sstream>
 
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
@@ -14,21 +13,9 @@
 
 namespace {
 
-using api::OperationText;
 using api_test::text_at;
 using api_test::World;
 namespace json = boost::json;
-
-const OperationText* text_of(const api::Route& route) {
-  for (const OperationText& text : api::operation_texts())
-    if (text.method == route.method && text.pattern == route.pattern) return &text;
-  return nullptr;
-}
-
-std::vector<std::string> words(std::string_view text) {
-  std::istringstream stream{std::string(text)};
-  return {std::istream_iterator<std::string>(stream), std::istream_iterator<std::string>()};
-}
 
 bool knows(std::span<const api::FieldText> texts, std::string_view name) {
   return std::any_of(texts.begin(), texts.end(),
@@ -135,35 +122,27 @@ json::value document() {
 
 }  // namespace
 
-TEST_CASE("every route is described, and nothing else") {
+TEST_CASE("every route is described") {
   for (const api::Route& route : api::route_table()) {
-    const OperationText* text = text_of(route);
-    REQUIRE_MESSAGE(text != nullptr, "add to src/api/openapi_text.cpp: ",
-                    std::string(http::to_string(route.method)), " ", std::string(route.pattern));
+    CAPTURE(route.pattern);
+    CHECK(!route.summary.empty());
     for (const std::string_view name : route.parameters)
-      CHECK_MESSAGE((name.empty() || knows(api::parameter_texts(), name)), std::string(name));
-    for (const std::string& reason : words(text->problems)) {
-      const auto table = api::problem_table();
-      CHECK_MESSAGE(std::any_of(table.begin(), table.end(),
-                                [&](const api::ProblemRow& row) { return row.reason == reason; }),
-                    reason);
-    }
-    std::string_view schema = text->answer;
+      CHECK_MESSAGE(knows(api::parameter_texts(), name), std::string(name));
+    std::string_view schema = route.returns;
     if (schema.starts_with("[]")) schema.remove_prefix(2);
     CHECK_MESSAGE((schema.empty() || schema.starts_with('@') || knows_schema(schema)),
                   std::string(schema));
   }
-  CHECK(api::operation_texts().size() == api::route_table().size());
 }
 
 TEST_CASE("the fields of each body are those that the handler takes") {
   for (const api::Route& route : api::route_table()) {
     if (route.method == http::Method::get) continue;
-    if (text_of(route)->fields.starts_with('@')) continue;  // the body is a text
+    if (route.has(api::Trait::own_body)) continue;
     CAPTURE(std::string(route.pattern));
     std::string described;
-    for (std::string name : words(text_of(route)->fields)) {
-      if (name.ends_with('!') || name.ends_with('+')) name.pop_back();
+    for (const api::BodyField& field : route.body) {
+      const std::string name(field.name);
       const bool is_attribute = std::ranges::count(ipam::attributes, name, &ipam::Attribute::name);
       CHECK_MESSAGE((is_attribute || knows(api::field_texts(), name)), name);
       described += (described.empty() ? "" : ", ") + name;
@@ -184,7 +163,6 @@ TEST_CASE("the fields of each body are those that the handler takes") {
 TEST_CASE("every example is answered as described") {
   const json::value described = document();
   for (const api::Route& route : api::route_table()) {
-    const OperationText& text = *text_of(route);
     std::string target = target_of(route);
     if (route.pattern == "/search") target += "?q=web";  // required
     const json::object& body = example_of(described, route);
@@ -195,43 +173,46 @@ TEST_CASE("every example is answered as described") {
     fill_for_each_route(world);
     const auto answer = world.perform(api_test::request(
         route.method, target, body.empty() ? std::string() : json::serialize(body)));
-    CHECK(answer.status == text.status);
-    if (text.answer.empty()) {
+    CHECK(answer.status == route.status);
+    if (route.returns.empty()) {
       CHECK(answer.body.empty());
       continue;
     }
-    if (text.answer == "Event") {  // watch_hub_test.cpp reads it
+    if (route.returns == "Event") {  // watch_hub_test.cpp reads it
       CHECK(answer.content_type == "text/event-stream; charset=utf-8");
       continue;
     }
-    if (text.answer.starts_with('@')) {
+    if (route.returns.starts_with('@')) {
       const auto media_type = answer.content_type.substr(0, answer.content_type.find(';'));
-      CHECK(text.answer.find(media_type) != std::string_view::npos);
+      CHECK(route.returns.find(media_type) != std::string_view::npos);
       continue;
     }
     const json::value value = api_test::parsed(answer);
-    if (!text.answer.starts_with("[]")) {
-      check_shape(described, text.answer, value);
+    if (!route.returns.starts_with("[]")) {
+      check_shape(described, route.returns, value);
       continue;
     }
     CHECK(!value.as_array().empty());
     for (const json::value& element : value.as_array())
-      check_shape(described, text.answer.substr(2), element);
+      check_shape(described, route.returns.substr(2), element);
   }
 }
 
 TEST_CASE("a dry run is answered with a status that is described") {
   const json::value described = document();
   for (const api::Route& route : api::route_table()) {
-    const std::vector<std::string> fields = words(text_of(route)->fields);
-    if (std::find(fields.begin(), fields.end(), "dry_run") == fields.end()) continue;
+    if (!route.has(api::Trait::dry_run)) continue;
     CAPTURE(std::string(route.pattern));
     World world;
     fill_for_each_route(world);
     json::object body = example_of(described, route);
-    body["dry_run"] = true;
+    std::string target = target_of(route);
+    if (route.method == http::Method::delete_ && route.pattern == "/networks/{id}")
+      target = "/api/v1/networks/net-2";  // The first one holds an allocation.
+    if (route.has_json_body()) body["dry_run"] = true;
+    else target += "?dry_run=true";
     const auto answer = world.perform(
-        api_test::request(route.method, target_of(route), json::serialize(body)));
+        api_test::request(route.method, target, body.empty() ? "" : json::serialize(body)));
     CHECK(answer.status == 200);
     std::string method(http::to_string(route.method));
     for (char& c : method) c = static_cast<char>(c - 'A' + 'a');
@@ -253,12 +234,11 @@ TEST_CASE("the routes that are said to take an Idempotency-Key are those that do
     fill_for_each_route(world);
     const auto answer = world.perform(request);
     const bool refused = answer.status == 400 && text_at(answer, "reason") == "INVALID_HEADER";
-    const std::string_view problems = text_of(route)->problems;
     if (route.method == http::Method::post && route.pattern == "/tokens") {
       CHECK(refused);  // whatever the key is: tokens_test.cpp
       continue;
     }
-    CHECK(refused == (problems.find("IDEMPOTENCY_KEY_REUSED") != std::string_view::npos));
+    CHECK(refused == route.has(api::Trait::keyed));
   }
 }
 

@@ -131,9 +131,8 @@ class EdgeRequests {
     const api::Route route =
         one_of(random_, is_netbox ? netbox::route_table() : api::route_table());
     std::string target = (is_netbox ? "/api" : "/api/v1") + path_of(route.pattern, is_netbox);
-    const auto count = std::ranges::find(route.parameters, "") - route.parameters.begin();
     for (const std::string_view name : route.parameters)
-      if (!name.empty() && random_.below(static_cast<std::uint64_t>(count) + 2) < 2)
+      if (random_.below(route.parameters.size() + 2) < 2)
         target += fmt::format("{}{}={}", target.find('?') == target.npos ? '?' : '&', name,
                               value_of(name));
     const bool has_body = route.method != Method::get && route.method != Method::delete_;
@@ -261,7 +260,7 @@ TEST_CASE("each parameter of a network's routes takes each edge value on each ed
       sweep.push_back(path);
       for (const std::string_view name : route.parameters)
         for (const Strings* edges : {&edge_numbers, &edge_lengths, &edge_addresses})
-          for (const std::string& value : name.empty() ? Strings() : *edges)
+          for (const std::string& value : *edges)
             sweep.push_back(fmt::format("{}?{}={}", path, name, value));
     }
   for (const std::string& cidr : edge_prefixes)

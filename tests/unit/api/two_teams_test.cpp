@@ -123,10 +123,10 @@ class Teams {
         continue;
       }
       if (route.pattern.starts_with("/vlans") || route.pattern.starts_with("/labels")) {
-        if (route.parameters.front() != "at") read_records(route.pattern);
+        if (!route.pattern.ends_with("{id}")) read_records(route.pattern);
         continue;
       }
-      if (!route.reads_data && routes.contains(&route)) continue;
+      if (!route.has(api::Trait::reads_data) && routes.contains(&route)) continue;
       for (const std::string& target : targets(std::string(route.pattern))) {
         std::vector<std::string> queries{""};
         for (const std::string_view parameter : route.parameters) {

@@ -110,7 +110,7 @@ TEST_CASE("every writing route of the API is known to honor the key or not") {
     request.method = route.method;
     request.path = "/api/v1" + std::string(route.pattern);
     CAPTURE(request.path);
-    const bool is_read = route.method == http::Method::get || route.reads_data;
+    const bool is_read = route.method == http::Method::get || route.has(api::Trait::reads_data);
     const bool is_report = route.method == http::Method::post && route.pattern == "/observations";
     const bool has_no_key =
         route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" || is_report;

@@ -1,0 +1,141 @@
+// The rules that apply to every route of both APIs: the required role, the query parameters, the
+// conditional headers and X-Ipam-Min-Revision.
+#include <fmt/format.h>
+
+#include <optional>
+#include <vector>
+
+#include "api/core/conditions.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
+#include "api/query/networks_by_cidr.hpp"
+#include "api/router/idempotency.hpp"
+#include "base/ascii.hpp"
+
+namespace api {
+namespace {
+
+std::optional<http::Response> refuse_without_access(const Route& route, const Caller& caller) {
+  if (!route.access.role) return std::nullopt;
+  const auto who = [&] { return caller.is_person ? caller.actor : "the token " + caller.actor; };
+  if (!ipam::includes(caller.role, *route.access.role))
+    return problem(
+        Problem::forbidden,
+        fmt::format("this request needs the role {}; {} has the role {}",
+                    ipam::to_string(*route.access.role), who(), ipam::to_string(caller.role)));
+  if (caller.is_limited() && !route.access.for_limited)
+    return problem(
+        Problem::forbidden,
+        fmt::format("{} is limited to certain VRFs, but this request requires access to all VRFs",
+                    who()));
+  return std::nullopt;
+}
+
+base::Result<std::uint64_t, http::Response> min_revision(const http::Request& request) {
+  const std::string* const header = request.header("X-Ipam-Min-Revision");
+  if (header == nullptr) return std::uint64_t{0};
+  if (const auto revision = parse_whole_number(*header)) return *revision;
+  return base::fail(
+      problem(Problem::invalid_header,
+              fmt::format("X-Ipam-Min-Revision must be a whole number, not {}", quoted(*header))));
+}
+
+// RFC 9110 §15.5.16. Unknown codings are ignored, because some clients put a charset there.
+std::optional<http::Response> refuse_compressed(const http::Request& request) {
+  if (request.body.empty()) return std::nullopt;
+  bool is_compressed = request.body.starts_with("\x1f\x8b");  // RFC 1952 §2.3.1
+  if (const std::string* const coding = request.header("Content-Encoding"))
+    for (const std::string_view known : {"gzip", "x-gzip", "deflate", "br", "zstd", "compress"})
+      is_compressed = is_compressed || base::equal_ignoring_case(*coding, known);
+  if (!is_compressed) return std::nullopt;
+  http::Response response = problem(Problem::unsupported_media_type,
+                                    "the body is compressed (gzip or the like): send it "
+                                    "uncompressed and without a Content-Encoding header");
+  response.headers.push_back({"Accept-Encoding", "identity"});
+  return response;
+}
+
+base::Result<Query, http::Response> read_query(const Route& route, const http::Request& request) {
+  if (request.query.empty()) return Query();
+  std::vector<std::string_view> known;
+  known.reserve(route.parameters.size() + 2);
+  known.assign(route.parameters.begin(), route.parameters.end());
+  if (route.has(Trait::reads_data)) known.emplace_back("consistency");
+  if (has_vrf_for_cidr(route)) known.emplace_back("vrf");
+  const auto is_other_filter = [&route](std::string_view name) {
+    return route.is_other_filter != nullptr && route.is_other_filter(route, name);
+  };
+  return Query::parse(request.query, known, route.filters, is_other_filter);
+}
+
+// Calls the handler. If networks are given by CIDR, it is called again once their ids are known.
+Body call_with_ids(const Route& route, const Call& call) {
+  Body body = call.query.find("vrf") != nullptr && has_vrf_for_cidr(route)
+                  ? Answer{invalid_parameter("vrf can be used only if the network is given by its "
+                                             "CIDR, not by its id")}
+                  : call_handler(route, call);
+  const auto* const answer = std::get_if<Answer>(&body);
+  if (answer == nullptr || (answer->response.status != 400 && answer->response.status != 404))
+    return body;
+  const auto handle = [&route, consistency = call.consistency, caller = call.caller,
+                       inner_id = std::string(call.inner_id)](const http::Request& request,
+                                                              std::string_view id) -> Body {
+    const auto query = read_query(route, request);
+    if (!query) return Answer{query.error()};
+    return call_handler(route, {request, id, *query, consistency, caller, inner_id});
+  };
+  return with_networks_by_cidr(route, call, handle).value_or(std::move(body));
+}
+
+// Gives a command the name that goes into the audit log, and the token that it depends on.
+void set_caller(const Caller& caller, Body& body) {
+  ipam::Command* command = nullptr;
+  if (auto* const write = std::get_if<Write>(&body)) command = &write->command;
+  if (auto* const dry_run = std::get_if<DryRun>(&body)) command = &dry_run->command;
+  if (auto* const issue = std::get_if<IssueToken>(&body)) command = &issue->command;
+  if (auto* const stream = std::get_if<Watch>(&body)) stream->caller = caller;
+  if (command == nullptr) return;
+  command->actor = caller.actor;
+  command->token = caller.token;
+}
+
+Body body_of_action(const Route& route, const http::Request& request, const Caller& caller,
+                    std::string_view id, std::string_view inner_id,
+                    std::optional<ipam::TimeMs> now) {
+  const auto query = read_query(route, request);
+  if (!query) return Answer{query.error()};
+  const auto consistency = query->consistency();
+  if (!consistency) return Answer{consistency.error()};
+  const auto conditions = Conditions::read(request);
+  if (!conditions) return Answer{conditions.error()};
+  if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
+  Body body =
+      call_with_ids(route, {request, id, *query, *consistency, caller, inner_id, nullptr, now});
+  set_caller(caller, body);
+  if (conditions->are_given())
+    body = route.method == http::Method::get ? with_conditions(route, *conditions, std::move(body))
+                                             : with_precondition(*conditions, std::move(body));
+  set_idempotency_key(route, request, caller, body);
+  return body;
+}
+
+}  // namespace
+
+Action action_of(const Route& route, const http::Request& request, const Caller& caller,
+                 std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now) {
+  if (auto refused = refuse_without_access(route, caller))
+    return {0, Answer{*std::move(refused)}, &route};
+  const auto revision = min_revision(request);
+  if (!revision) return {0, Answer{revision.error()}, &route};
+  return {*revision, body_of_action(route, request, caller, id, inner_id, now), &route,
+          caller.token};
+}
+
+http::Response rendered(const std::function<http::Response(const ipam::Outcome&)>& render,
+                        const ipam::Outcome& outcome, bool replayed) {
+  http::Response response = render(outcome);
+  if (replayed) response.headers.push_back({"Idempotent-Replayed", "true"});
+  return response;
+}
+
+}  // namespace api

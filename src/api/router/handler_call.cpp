@@ -1,0 +1,59 @@
+// Calls a handler with the fields of the body, and turns its write into a dry run on request.
+#include <utility>
+
+#include "api/core/json.hpp"
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
+#include "base/assert.hpp"
+
+namespace api {
+namespace {
+
+// DELETE has always ignored its body. But a client that puts dry_run there, as it does for other
+// writes, must never delete anything. Such a body is therefore checked like any other.
+bool has_fields(const Route& route, const Call& call) {
+  if (route.has(Trait::own_body)) return false;
+  return route.has_json_body() || call.object != nullptr ||
+         (route.method == http::Method::delete_ &&
+          call.request.body.find("dry_run") != std::string::npos);
+}
+
+// A successful dry run has status 200, and no headers that describe a stored object.
+http::Response as_preview(http::Response response) {
+  if (response.status == 204) return json_response(200, R"({"dry_run":true})");
+  if (response.status == 201) response.status = 200;
+  std::erase_if(response.headers, [](const http::Header& header) {
+    return header.name == "Location" || header.name == "ETag";
+  });
+  return response;
+}
+
+DryRun as_dry_run(Write write) {
+  auto render = [render_write = std::move(write.render)](const ipam::Outcome& outcome) {
+    return as_preview(render_write(outcome));
+  };
+  return {std::move(write.command), std::move(render), std::move(write.prepare),
+          std::move(write.survey)};
+}
+
+}  // namespace
+
+Body call_handler(const Route& route, Call call) {
+  // A bad body is only noted here, so that the handler can report an unknown id first.
+  Fields fields = has_fields(route, call) ? Fields::read(route, call) : Fields();
+  call.body = &fields;
+  if (route.has(Trait::dry_run)) {
+    const auto in_query = call.query.boolean("dry_run");
+    if (!in_query) return Answer{in_query.error()};
+    call.is_dry_run = fields.boolean("dry_run").value_or(false) || *in_query;
+  }
+  Body body = route.handler(call);
+  if (std::holds_alternative<Answer>(body)) return body;
+  if (fields.problem()) return Answer{*fields.problem()};
+  if (!call.is_dry_run) return body;
+  auto* const write = std::get_if<Write>(&body);
+  ASSERT(write != nullptr);
+  return as_dry_run(std::move(*write));
+}
+
+}  // namespace api

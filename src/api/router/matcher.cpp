@@ -1,0 +1,82 @@
+#include "api/router/matcher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.hpp"
+
+namespace api {
+namespace {
+
+// Whether the slash is between an address and a prefix length. Proxies pass on %2F as a slash.
+bool is_slash_of_cidr(std::string_view path, std::size_t slash) {
+  return slash != std::string_view::npos && path.find_first_of(".:") < slash &&
+         path.find_first_of("0123456789", slash) == slash + 1;
+}
+
+}  // namespace
+
+RouteMatcher::RouteMatcher(Routes routes, IsId* is_id) : routes_(std::move(routes)), is_id_(is_id) {
+  patterns_.reserve(routes_.size());
+  for (Route& route : routes_) {
+    route = with_implied_parts(std::move(route));
+    ASSERT(route.handler != nullptr);
+    ASSERT(std::ranges::count(route.pattern, '{') <= 2);
+    patterns_.push_back({route.method, split(route.pattern)});
+    ASSERT(patterns_.back().segments.count <= Segments::count_max);
+  }
+}
+
+RouteMatch RouteMatcher::find(http::Method method, std::string_view path) const {
+  if (method == http::Method::head) method = http::Method::get;
+  const Segments segments = split(path);
+  for (std::size_t i = 0; i < patterns_.size(); ++i) {
+    if (patterns_[i].method != method || patterns_[i].segments.count != segments.count) continue;
+    if (const RouteMatch found = match(i, segments); found.route != nullptr) return found;
+  }
+  return {};
+}
+
+std::string RouteMatcher::allowed_methods(std::string_view path) const {
+  const Segments segments = split(path);
+  std::string allowed;
+  for (std::size_t i = 0; i < patterns_.size(); ++i) {
+    const http::Method method = patterns_[i].method;
+    if (method == http::Method::options || match(i, segments).route == nullptr) continue;
+    allowed += http::to_string(method);
+    allowed += method == http::Method::get ? ", HEAD, " : ", ";
+  }
+  return allowed.empty() ? allowed : allowed + "OPTIONS";
+}
+
+RouteMatcher::Segments RouteMatcher::split(std::string_view path) {
+  Segments segments;
+  while (segments.count < Segments::count_max) {
+    std::size_t slash = path.find('/');
+    if (segments.count == 2 && segments.parts[1] == "networks" && is_slash_of_cidr(path, slash))
+      slash = path.find('/', slash + 1);
+    segments.parts[segments.count++] = path.substr(0, slash);
+    if (slash == std::string_view::npos) return segments;
+    path.remove_prefix(slash + 1);
+  }
+  ++segments.count;
+  return segments;
+}
+
+RouteMatch RouteMatcher::match(std::size_t index, const Segments& path) const {
+  const Segments& pattern = patterns_[index].segments;
+  if (pattern.count != path.count) return {};
+  RouteMatch found{&routes_[index]};
+  for (std::size_t i = 0; i < path.count; ++i) {
+    const std::string_view given = path.parts[i];
+    if (!pattern.parts[i].starts_with('{')) {
+      if (pattern.parts[i] != given) return {};
+      continue;
+    }
+    if (given.empty() || (is_id_ != nullptr && !is_id_(*found.route, given))) return {};
+    (found.id.empty() ? found.id : found.inner_id) = given;
+  }
+  return found;
+}
+
+}  // namespace api

@@ -1,0 +1,62 @@
+// Finds the route for a method and a path. The native API and the NetBox-compatible API each have
+// one RouteMatcher, which never changes after its construction. Pure.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/core/route_table.hpp"
+
+namespace api {
+
+struct RouteMatch {
+  const Route* route = nullptr;  // It is null if no route matches.
+  // The values of the placeholders, which are views into the path. Unused ones are empty.
+  std::string_view id = {};
+  std::string_view inner_id = {};
+};
+
+class RouteMatcher {
+ public:
+  using IsId = bool(const Route& route, std::string_view segment);
+
+  // The first matching route wins. Without `is_id`, a placeholder matches any nonempty segment.
+  explicit RouteMatcher(Routes routes, IsId* is_id = nullptr);
+  RouteMatcher(const RouteMatcher&) = delete;
+  RouteMatcher& operator=(const RouteMatcher&) = delete;
+
+  std::span<const Route> routes() const { return routes_; }
+
+  // In both functions, the path is relative to the root of the API and has no trailing slash.
+  // HEAD finds the route of GET, and the HTTP session leaves out the body of its response.
+  RouteMatch find(http::Method method, std::string_view path) const;
+  // Returns the value for an Allow header, or an empty string if no route has this path.
+  std::string allowed_methods(std::string_view path) const;
+
+ private:
+  // The parts of a path or a pattern between its slashes, including the one before the first.
+  struct Segments {
+    static constexpr std::size_t count_max = 5;  // No pattern has more.
+    std::size_t count = 0;                       // It is count_max + 1 for a longer path.
+    std::array<std::string_view, count_max> parts{};
+  };
+  // The search compares the method and the count first, so they are stored next to each other.
+  struct Pattern {
+    http::Method method;
+    Segments segments;
+  };
+
+  static Segments split(std::string_view path);
+  RouteMatch match(std::size_t index, const Segments& path) const;
+
+  Routes routes_;
+  std::vector<Pattern> patterns_;  // one for each route, with views into it
+  IsId* is_id_;
+};
+
+}  // namespace api

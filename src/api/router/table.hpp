@@ -1,0 +1,15 @@
+// The table of the native API. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "api/router/matcher.hpp"
+
+namespace api {
+
+inline constexpr std::string_view api_prefix = "/api/v1";
+
+// The patterns of these routes are below api_prefix.
+const RouteMatcher& native_routes();
+
+}  // namespace api

@@ -1,0 +1,239 @@
+#include "netbox/route_table.hpp"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/core/forwarded.hpp"
+#include "api/core/render.hpp"
+#include "ipam/model/label.hpp"
+#include "netbox/addresses/aggregates.hpp"
+#include "netbox/addresses/custom_fields.hpp"
+#include "netbox/addresses/ranges.hpp"
+#include "netbox/catalog/catalog_handlers.hpp"
+#include "netbox/core/filter.hpp"
+#include "netbox/core/handlers.hpp"
+#include "netbox/core/objects.hpp"
+#include "netbox/core/page.hpp"
+#include "netbox/core/range_fields.hpp"
+
+namespace netbox {
+namespace {
+
+using http::Method;
+using ParameterNames = std::vector<std::string_view>;
+
+api::Body get_root(const api::Call& call) {
+  json::object links;
+  for (const char* path :
+       {"status", "ipam/prefixes", "ipam/ip-addresses", "ipam/ip-ranges", "ipam/aggregates",
+        "ipam/vrfs", "ipam/vlans", "ipam/vlan-groups", "ipam/roles", "dcim/sites",
+        "tenancy/tenants", "extras/tags", "extras/custom-fields"})
+    links[path] = fmt::format("{}/api/{}/", api::base_url(call.request), path);
+  return api::Answer{answer(200, links)};
+}
+
+api::Body get_status(const api::Call&) {
+  return api::Answer{
+      answer(200, {{"netbox-version", netbox_version}, {"ipam-version", IPAM_VERSION}})};
+}
+
+// OPTIONS: Ansible looks a status or a role up there before it sends one.
+json::object described(Choices choices) {
+  json::array all;
+  for (const Choice& choice : choices)
+    all.push_back(json::object{{"value", choice.value}, {"display_name", choice.label}});
+  return {{"type", "choice"}, {"choices", all}};
+}
+
+api::Body describe(const json::object& fields) {
+  return api::Answer{answer(200, json::object{{"actions", json::object{{"POST", fields}}}})};
+}
+
+api::Body describe_prefixes(const api::Call&) {
+  return describe({{"status", described(prefix_statuses)}});
+}
+
+api::Body describe_addresses(const api::Call&) {
+  return describe({{"status", described(address_statuses)}, {"role", described(address_roles)}});
+}
+
+api::Body describe_ranges(const api::Call&) {
+  return describe({{"status", described(range_statuses)}});
+}
+
+api::Route read_route(std::string pattern, api::Handler* handler, ParameterNames parameters) {
+  return {Method::get,      std::move(pattern),     handler,
+          api::for_viewers, api::Trait::reads_data, std::move(parameters)};
+}
+
+api::Route object_route(std::string pattern, api::Handler* handler) {
+  return read_route(std::move(pattern), handler, {"brief", "fields", "omit"});
+}
+
+api::Route available_route(std::string pattern, api::Handler* handler) {
+  return read_route(std::move(pattern), handler, {"limit"});
+}
+
+api::Route list_route(std::string pattern, api::Handler* handler, const ParameterNames& filters) {
+  api::Route list = read_route(std::move(pattern), handler,
+                               {"limit", "offset", "start", "brief", "fields", "omit"});
+  list.parameters.insert(list.parameters.end(), filters.begin(), filters.end());
+  list.filters = filters;
+  return list;
+}
+
+// Recognizes filters on custom fields such as cf_rack, and lookups such as name__ic.
+bool is_lookup_or_custom_filter(const api::Route& list, std::string_view name) {
+  const std::string_view field = without_lookup(name);
+  return field.starts_with(custom_filter_prefix) || api::is_among(field, list.filters);
+}
+
+api::Route filtered_route(std::string pattern, api::Handler* handler,
+                          const ParameterNames& filters) {
+  api::Route list = list_route(std::move(pattern), handler, filters);
+  list.is_other_filter = is_lookup_or_custom_filter;
+  return list;
+}
+
+// The body of a write is one object or an array. NetBox has no dry runs.
+api::Route write_route(Method method, std::string pattern, api::Handler* handler,
+                       api::Access access = api::for_editors) {
+  return {method, std::move(pattern), handler, access, api::Trait::keyed | api::Trait::own_body};
+}
+
+// The catalog models have the same routes, and differ only in their filters.
+void add_catalog_routes(api::Routes& routes) {
+  const std::pair<std::string, ParameterNames> models[] = {
+      {"/dcim/sites",
+       {"id", "name", "description", "q", "slug", "tag", "status", "facility", "tenant",
+        "tenant_id"}},
+      {"/tenancy/tenants", {"id", "name", "description", "q", "slug", "tag"}},
+      {"/ipam/roles", {"id", "name", "description", "q", "slug", "tag", "weight"}},
+      {"/ipam/vlan-groups",
+       {"id", "name", "description", "q", "slug", "tag", "site", "site_id", "scope", "scope_type",
+        "scope_id", "tenant", "tenant_id", "contains_vid"}},
+      {"/ipam/vlans",
+       {"id", "name", "description", "q", "vid", "tag", "status", "site", "site_id", "group",
+        "group_id", "tenant", "tenant_id", "role", "role_id"}},
+      {"/extras/tags", {"id", "name", "description", "q", "slug", "color"}},
+  };
+  constexpr api::Access editors = api::for_editors_of_all_vrfs;
+  for (const auto& [list, filters] : models) {
+    routes.push_back(filtered_route(list, list_catalog, filters));
+    routes.push_back({Method::options, list, describe_catalog, api::for_viewers});
+    for (const Method method : {Method::post, Method::put, Method::patch, Method::delete_})
+      routes.push_back(write_route(method, list, write_catalog, editors));
+    const std::string object = list + "/{id}";
+    routes.push_back(object_route(object, get_from_catalog));
+    for (const Method method : {Method::put, Method::patch, Method::delete_})
+      routes.push_back(write_route(method, object, write_catalog, editors));
+    if (list != "/ipam/vlan-groups") continue;
+    const std::string available = object + "/available-vlans";
+    routes.push_back(available_route(available, list_available_vlans));
+    routes.push_back(write_route(Method::post, available, take_available_vlans, editors));
+  }
+}
+
+api::Routes all_netbox_routes() {
+  api::Routes routes = {
+      {Method::get, "", get_root, api::for_everybody},
+      {Method::get, "/status", get_status, api::for_viewers},
+      filtered_route("/ipam/prefixes", list_prefixes,
+                     {"prefix",
+                      "within",
+                      "within_include",
+                      "contains",
+                      "family",
+                      "mask_length",
+                      "vrf_id",
+                      "status",
+                      "tag",
+                      "description",
+                      "q",
+                      "id",
+                      "site",
+                      "site_id",
+                      "tenant",
+                      "tenant_id",
+                      "role",
+                      "role_id",
+                      "vlan_id",
+                      "vlan_vid",
+                      "vlan_group",
+                      "vlan_group_id",
+                      "scope_type",
+                      "scope_id",
+                      "is_pool",
+                      "mark_utilized"}),
+      {Method::options, "/ipam/prefixes", describe_prefixes, api::for_viewers},
+      write_route(Method::post, "/ipam/prefixes", create_prefixes),
+      write_route(Method::patch, "/ipam/prefixes", update_prefixes),
+      write_route(Method::delete_, "/ipam/prefixes", delete_prefixes),
+      object_route("/ipam/prefixes/{id}", get_prefix),
+      write_route(Method::put, "/ipam/prefixes/{id}", update_prefixes),
+      write_route(Method::patch, "/ipam/prefixes/{id}", update_prefixes),
+      write_route(Method::delete_, "/ipam/prefixes/{id}", delete_prefixes),
+      available_route("/ipam/prefixes/{id}/available-ips", list_available_ips),
+      write_route(Method::post, "/ipam/prefixes/{id}/available-ips", take_available_ips),
+      available_route("/ipam/prefixes/{id}/available-prefixes", list_available_prefixes),
+      write_route(Method::post, "/ipam/prefixes/{id}/available-prefixes", take_available_prefixes),
+      filtered_route("/ipam/ip-addresses", list_addresses,
+                     {"address", "parent", "family", "mask_length", "vrf_id", "dns_name", "status",
+                      "role", "tag", "description", "q", "id", "tenant", "tenant_id"}),
+      {Method::options, "/ipam/ip-addresses", describe_addresses, api::for_viewers},
+      write_route(Method::post, "/ipam/ip-addresses", create_addresses),
+      write_route(Method::patch, "/ipam/ip-addresses", update_addresses),
+      write_route(Method::delete_, "/ipam/ip-addresses", delete_addresses),
+      object_route("/ipam/ip-addresses/{id}", get_address),
+      write_route(Method::put, "/ipam/ip-addresses/{id}", update_addresses),
+      write_route(Method::patch, "/ipam/ip-addresses/{id}", update_addresses),
+      write_route(Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses),
+      filtered_route("/ipam/ip-ranges", list_ranges,
+                     {"start_address", "end_address", "contains", "parent", "family", "vrf_id",
+                      "status", "tag", "description", "q", "id", "tenant", "tenant_id", "role",
+                      "role_id", "mark_populated", "mark_utilized"}),
+      {Method::options, "/ipam/ip-ranges", describe_ranges, api::for_viewers},
+      write_route(Method::post, "/ipam/ip-ranges", create_ranges),
+      write_route(Method::patch, "/ipam/ip-ranges", update_ranges),
+      write_route(Method::delete_, "/ipam/ip-ranges", delete_ranges),
+      object_route("/ipam/ip-ranges/{id}", get_range),
+      write_route(Method::put, "/ipam/ip-ranges/{id}", update_ranges),
+      write_route(Method::patch, "/ipam/ip-ranges/{id}", update_ranges),
+      write_route(Method::delete_, "/ipam/ip-ranges/{id}", delete_ranges),
+      available_route("/ipam/ip-ranges/{id}/available-ips", list_range_ips),
+      write_route(Method::post, "/ipam/ip-ranges/{id}/available-ips", take_range_ips),
+      filtered_route("/ipam/aggregates", list_aggregates,
+                     {"prefix", "family", "tag", "description", "q", "id", "tenant", "tenant_id"}),
+      object_route("/ipam/aggregates/{id}", get_aggregate),
+      list_route("/extras/custom-fields", list_custom_fields, {"name"}),
+      object_route("/extras/custom-fields/{id}", get_custom_field),
+      filtered_route("/ipam/vrfs", list_vrfs, {"name", "description", "q", "id"}),
+      write_route(Method::post, "/ipam/vrfs", create_vrfs, api::for_editors_of_all_vrfs),
+      write_route(Method::patch, "/ipam/vrfs", update_vrfs, api::for_editors_of_all_vrfs),
+      write_route(Method::delete_, "/ipam/vrfs", delete_vrfs, api::for_editors_of_all_vrfs),
+      write_route(Method::put, "/ipam/vrfs/{id}", update_vrfs, api::for_editors_of_all_vrfs),
+      write_route(Method::patch, "/ipam/vrfs/{id}", update_vrfs, api::for_editors_of_all_vrfs),
+      write_route(Method::delete_, "/ipam/vrfs/{id}", delete_vrfs, api::for_editors_of_all_vrfs),
+      object_route("/ipam/vrfs/{id}", get_vrf),
+  };
+  add_catalog_routes(routes);
+  return routes;
+}
+
+// A tag that is not stored yet has its slug in place of an id.
+bool is_netbox_id(const api::Route& route, std::string_view segment) {
+  return api::parse_whole_number(segment) ||
+         (route.pattern.starts_with("/extras/tags/") && ipam::is_slug(segment));
+}
+
+}  // namespace
+
+const api::RouteMatcher& netbox_routes() {
+  static const api::RouteMatcher matcher(all_netbox_routes(), is_netbox_id);
+  return matcher;
+}
+
+}  // namespace netbox
