@@ -41,6 +41,21 @@ if cpp.get_id() != 'clang'
   add_project_arguments('-fpeel-loops', language: 'cpp')
 endif
 
+# Hardening, because the server parses input from the network. A packager who chooses the
+# optimization `plain` brings their own flags, and so does a project that uses the Raft library.
+hardening_arguments = []
+if not meson.is_subproject() and get_option('optimization') not in ['plain', '0']
+  hardening_arguments = ['-D_GLIBCXX_ASSERTIONS',
+    cpp.get_supported_arguments('-fstack-protector-strong', '-fstack-clash-protection')]
+  # AddressSanitizer has its own, more exact versions of these checks.
+  if get_option('b_sanitize') == 'none'
+    hardening_arguments += ['-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2']
+  endif
+  add_project_arguments(hardening_arguments, language: 'cpp')
+  add_project_link_arguments(cpp.get_supported_link_arguments('-Wl,-z,relro', '-Wl,-z,now'),
+    language: 'cpp')
+endif
+
 # Coverage of everything that a fuzzer reaches, not of its own file alone. What none of them reaches
 # compiles in three quarters of the time without.
 not_fuzzed = []

@@ -77,9 +77,9 @@ TEXT
 cat >"$doc/copyright" <<'TEXT'
 Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: ipam
-Comment: The binary is statically linked with Asio, Boost, Expat, {fmt}, FreeXL,
- gperftools, ldns, libstdc++, libgcc, minizip, OpenSSL, SQLite and zlib. Their
- copyright notices and licenses are in
+Comment: The binary is statically linked with Asio, Boost, Expat, fmt, FreeXL,
+ ldns, libgcc, libstdc++, minizip, OpenSSL, SQLite, tcmalloc and zlib. Their
+ versions, copyright notices and the licenses under which ipam uses them are in
  third-party-notices.txt.gz in this directory.
 
 Files: *
@@ -101,6 +101,7 @@ mkdir -p "$tree/DEBIAN" "$work/debian"
 printf 'Source: ipam\n\nPackage: ipam\nArchitecture: any\n' >"$work/debian/control"
 depends=$(cd "$work" && dpkg-shlibdeps -O "$tree/usr/bin/ipam" 2>/dev/null)
 depends=${depends#shlibs:Depends=}
+built_using=$(scripts/third-party-notices.sh --built-using)
 cat >"$tree/DEBIAN/control" <<TEXT
 Package: ipam
 Version: $version
@@ -108,6 +109,7 @@ Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$tree" | cut -f1)
 Depends: $depends
+Static-Built-Using: $built_using
 Suggests: nginx | haproxy, prometheus
 Section: net
 Priority: optional

@@ -1,32 +1,58 @@
 #!/usr/bin/env bash
 # Prints the copyright notices and licenses of the libraries that are linked into the binary.
 # The texts come from the Debian or Ubuntu packages with which it was built.
+# With --built-using, prints the source packages and their versions for a Debian control file.
 set -euo pipefail
 
+# The name as `ipam version --verbose` prints it, the package, and the license under which we use it.
 libraries=(
-  'Asio|libasio-dev'
-  'Boost|libboost1.*-dev'
-  'Expat|libexpat1-dev'
-  '{fmt}|libfmt-dev'
-  'FreeXL|libfreexl-dev'
-  'gperftools (tcmalloc)|libgoogle-perftools-dev'
-  'ldns|libldns-dev'
-  'libstdc++ and libgcc|libstdc++-*-dev'
-  'minizip|libminizip-dev'
-  'OpenSSL|libssl-dev'
-  'SQLite|libsqlite3-dev'
-  'zlib|zlib1g-dev'
+  'Asio|libasio-dev|Boost Software License 1.0'
+  'Boost|libboost1.*-dev|Boost Software License 1.0'
+  'Expat|libexpat1-dev|MIT License'
+  'fmt|libfmt-dev|MIT License'
+  'FreeXL|libfreexl-dev|Mozilla Public License 1.1, of the three licenses that it offers'
+  'ldns|libldns-dev|BSD 3-Clause License'
+  'libgcc|libgcc-*-dev|GNU GPL 3 with the GCC Runtime Library Exception'
+  'libstdc++|libstdc++-*-dev|GNU GPL 3 with the GCC Runtime Library Exception'
+  'minizip|libminizip-dev|zlib License'
+  'OpenSSL|libssl-dev|Apache License 2.0'
+  'SQLite|libsqlite3-dev|public domain'
+  'tcmalloc|libgoogle-perftools-dev|BSD 3-Clause License'
+  'zlib|zlib1g-dev|zlib License'
 )
 
 heading() { printf '\n======== %s ========\n\n' "$1"; }
 
-echo 'The ipam binary contains the following third-party software.'
-for library in "${libraries[@]}"; do
-  notice=$(compgen -G "/usr/share/doc/${library#*|}/copyright" | tail -n 1) || {
-    echo "third-party-notices: no notice for ${library%|*}; run scripts/setup.sh first" >&2
-    exit 1
+# Prints the path of the copyright file of the newest installed package that matches the pattern.
+notice_of() {
+  compgen -G "/usr/share/doc/$1/copyright" | sort -V | tail -n 1 || {
+    echo "third-party-notices: $1 is not installed; run scripts/setup.sh first" >&2
+    return 1
   }
-  heading "${library%|*}"
+}
+
+# Prints "SOURCE (= VERSION)" for the package whose copyright file is given.
+source_of() {
+  dpkg-query -W -f '${source:Package} (= ${source:Version})\n' "$(basename "$(dirname "$1")")" |
+    sed -n 1p
+}
+
+if [ "${1:-}" = --built-using ]; then
+  for library in "${libraries[@]}"; do
+    IFS='|' read -r _ package _ <<<"$library"
+    notice=$(notice_of "$package")
+    source_of "$notice"
+  done | LC_ALL=C sort -u | paste -sd , | sed 's/,/, /g'
+  exit
+fi
+
+echo 'The ipam binary contains the following third-party software. Each library is unchanged, and'
+echo "its source code is in the distribution's source package that is named below."
+for library in "${libraries[@]}"; do
+  IFS='|' read -r name package license <<<"$library"
+  notice=$(notice_of "$package")
+  heading "$name"
+  printf 'License: %s\nSource package: %s\n\n' "$license" "$(source_of "$notice")"
   cat "$notice"
 done
 # The notices above refer to these licenses without quoting them.

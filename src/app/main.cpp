@@ -13,8 +13,10 @@
 #include "app/backup_facts.hpp"
 #include "app/cluster_commands.hpp"
 #include "app/commit.hpp"
+#include "app/demo/demo_command.hpp"
 #include "app/embedded.hpp"
 #include "app/explain.hpp"
+#include "app/libraries.hpp"
 #include "app/recover_command.hpp"
 #include "app/restore_command.hpp"
 #include "app/unmade_database.hpp"
@@ -130,8 +132,9 @@ int main(int argc, char** argv) {
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
   hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands,
-                            cni::commands};
+                            cni::commands, server::demo_commands};
   hooks.commit = server::source_commit();
+  hooks.libraries = server::linked_libraries();
   hooks.check_backup = server::check_backup;
   hooks.read_cluster_config = read_endpoint;
   return cli::run(arguments, environment, hooks, io);

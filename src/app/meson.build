@@ -6,10 +6,38 @@ if allocator.found()
 endif
 app_sources = files(
   'backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp', 'forced_recovery.cpp',
-  'recover_command.cpp', 'restore_command.cpp', 'restore_source.cpp', 'unmade_database.cpp')
+  'recover_command.cpp', 'restore_command.cpp', 'restore_source.cpp', 'unmade_database.cpp',
+  'demo/demo_command.cpp', 'demo/demo_plan.cpp')
 
-# A library of its own, so that a new commit recompiles only this file.
-commit_lib = static_library('commit', include_directories: include,
+# scripts/third-party-notices.sh has the same names, with the packages and the licenses.
+asio_version = has_asio ? cpp.compute_int('ASIO_VERSION', prefix: '#include <asio/version.hpp>') : 0
+library_versions = {'Boost': boost_json.version(), 'OpenSSL': openssl.version(),
+  'SQLite': sqlite.version()}
+if has_asio
+  library_versions += {'Asio': '@0@.@1@.@2@'.format(asio_version / 100000,
+    asio_version / 100 % 1000, asio_version % 100)}
+endif
+if fmt_version > 0
+  library_versions += {'fmt': '@0@.@1@.@2@'.format(fmt_version / 10000, fmt_version / 100 % 100,
+    fmt_version % 100)}
+endif
+found_by_name = {'Expat': 'expat', 'FreeXL': 'freexl', 'ldns': 'ldns', 'minizip': 'minizip',
+  'zlib': 'zlib'} + (allocator.found() ? {'tcmalloc': 'libtcmalloc_minimal'} : {})
+foreach name, module : found_by_name
+  library_versions += {name: dependency(module, required: false).version()}
+endforeach
+if portable and not is_clang
+  library_versions += {'libstdc++': cpp.version(), 'libgcc': cpp.version()}
+endif
+library_lines = ''
+foreach name : library_versions.keys()
+  library_lines += '@0@ @1@\\n'.format(name, library_versions[name])
+endforeach
+
+# A library of its own, so that a new commit recompiles only these files.
+commit_lib = static_library('commit', configure_file(input: 'libraries.cpp.in',
+    output: 'libraries.cpp', configuration: {'LIBRARIES': library_lines}),
+  include_directories: include,
   sources: vcs_tag(input: 'commit.cpp.in', output: 'commit.cpp', fallback: '',
     command: ['git', '--git-dir', meson.project_source_root() / '.git', 'rev-parse', '--short',
       'HEAD']))

@@ -92,13 +92,21 @@ struct CommandTable {
   }
 };
 
+CommandSpec version_spec() {
+  return {"version",
+          "Show the version.",
+          {},
+          {{"verbose", 0, "", "also list the libraries in the binary, with their versions"}},
+          {"ipam version", "ipam version --verbose"}};
+}
+
 // What completions and man pages are made from.
 std::vector<CommandSpec> all_specs(const CommandTable& table, const Hooks& hooks) {
   std::vector<CommandSpec> specs = hooks.foreign_specs;
   for (const Command& command : table.own) specs.push_back(command.spec);
   specs.push_back(completion_spec());
   specs.push_back(man_spec());
-  specs.push_back({"version", "Show the version.", {}, {}, {"ipam version"}});
+  specs.push_back(version_spec());
   specs.push_back({"help",
                    "Show help for a command.",
                    {{"COMMAND", "command name, such as 'network add'", true, true}},
@@ -305,11 +313,13 @@ int show_help(const CommandTable& table, const std::set<std::string>& groups,
     io.out << help_text(command.spec);
     return 0;
   }
-  if (words == "version" || words == "help") {
-    io.out << fmt::format("{}\n\nUsage:\n  ipam {}\n\nExamples:\n  ipam {}\n",
-                          words == "help" ? "Show help for a command." : "Show the version.",
-                          words == "help" ? "help [COMMAND]" : "version",
-                          words == "help" ? "help network add" : "version");
+  if (words == "version") {
+    io.out << help_text(version_spec());
+    return 0;
+  }
+  if (words == "help") {
+    io.out << "Show help for a command.\n\nUsage:\n  ipam help [COMMAND]\n\n"
+              "Examples:\n  ipam help network add\n";
     return 0;
   }
   std::vector<std::string> known;
@@ -345,6 +355,7 @@ int run(const std::vector<std::string>& args, const Environment& environment, co
     // Scripts parse the output of --version, so it has only the version.
     if (words == "version" && !hooks.commit.empty()) io.out << " (commit " << hooks.commit << ')';
     io.out << '\n';
+    if (words == "version" && given("--verbose")) io.out << "\nLibraries:\n" << hooks.libraries;
     return 0;
   }
   if (words.empty() && !line.rest.empty()) {

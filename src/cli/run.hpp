@@ -66,6 +66,7 @@ enum class DataUse : unsigned char { read, write };
 // All must be set.
 struct Hooks {
   std::string commit;  // from which the binary was built; empty if it is not known
+  std::string libraries = {};  // One line for each third-party library in the binary.
   // Opens the database itself, and makes it where there is none once something is written. Errors
   // are a text for the user. Where a server or another `ipam` holds the directory it may wait a
   // while before it gives up.

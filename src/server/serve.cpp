@@ -96,7 +96,7 @@ class Process {
   // The node has lost its place, and begins anew without its data.
   bool starts_anew() const { return starts_anew_; }
 
-  int run() {
+  int run(const OnServing& on_serving) {
     std::signal(SIGPIPE, SIG_IGN);  // who reads the log may end
     if (options_.cluster) logger_.set_node_id(options_.cluster->node_id);
     limits_.connections_max = fit_connections(logger_, limits_.connections_max);
@@ -112,6 +112,7 @@ class Process {
       logger_.write_verbatim("Error: " + opened.error() + "\n");
       return 1;
     }
+    if (on_serving) on_serving(url());
     io_.run();
     if (options_.auth_required) remove_local_token(options_.data_dir);
     close_databases();
@@ -406,10 +407,10 @@ class Process {
 
 }  // namespace
 
-int serve(const ServerOptions& options) {
+int serve(const ServerOptions& options, const OnServing& on_serving) {
   while (true) {
     Process process(options);
-    const int code = process.run();
+    const int code = process.run(on_serving);
     if (!process.starts_anew() || code != 0) return code;
   }
 }

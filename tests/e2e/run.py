@@ -22,6 +22,7 @@ from harness import jobs  # noqa: E402
 MODULES = (
     'api.bad_input', 'api.garbage', 'api.idempotency', 'api.libraries', 'api.openapi',
     'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch', 'api.web',
+    'cli.demo',
     'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
     'cli.standalone', 'cli.terminal',
     'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',

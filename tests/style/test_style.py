@@ -56,6 +56,7 @@ SUBFOLDERS = {
             'export', 'import', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),
     'cli': ('common', 'client', 'lists', 'support', 'commands'),
+    'app': ('demo',),
     'syncer': ('follow', 'dns', 'dhcp'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }

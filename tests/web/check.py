@@ -5,8 +5,7 @@ Pinned versions of the tools are installed from npm into a temporary folder, and
 Debian. If a tool is unavailable, the first line of output is "skipped: " and the reason.
 
 `check.py keyboard,mouse` runs only those parts of flows.mjs. `--sign-in token` runs all parts with
-a token. `check.py picture NETBOX.json` recreates docs/page.png from a NetBox database dump. Without
-a dump, it uses networks similar to NetBox's demo data.
+a token. `check.py picture` recreates docs/page.png from the sample data of `ipam demo`.
 """
 import argparse
 import concurrent.futures
@@ -21,7 +20,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
 from api import sign_in  # noqa: E402
-from cli import standalone  # noqa: E402
+from cli import demo, standalone  # noqa: E402
 from cluster import leases  # noqa: E402
 from imports import workbook_files  # noqa: E402
 
@@ -88,13 +87,18 @@ def grow_network(env, directory):
 
 
 def start_standalone(env):
-    """Two standalone servers for the everyday tasks. The second has a week of history."""
+    """Two standalone servers for the everyday tasks. The second has a week of history.
+
+    A third server is the demo, which the picture in the README shows.
+    """
     ways = {}
     has_growth = grow_network(env, env.path('migration'))
     for name in ('alone', 'migration'):
         _, client = standalone.start_server(env, '--db', env.path(name))
         url = f'http://127.0.0.1:{client.port}'
         ways[name] = {'url': url, 'api': url, 'hasGrowth': has_growth}
+    url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
+    ways['demo'] = {'url': url, 'api': url}
     return ways
 
 
@@ -125,8 +129,6 @@ def start_guarded(env):
 def main():
     parser = argparse.ArgumentParser(description='What people do on the page, in Chromium.')
     parser.add_argument('parts', nargs='?', help='comma-separated parts of flows.mjs to run')
-    parser.add_argument('dump', nargs='?', type=os.path.abspath,
-                        help="NetBox database dump to use for the screenshot")
     parser.add_argument('--sign-in', choices=('none', 'token', 'proxy'),
                         help='authentication method for all parts (default: set by each part)')
     arguments = parser.parse_args()

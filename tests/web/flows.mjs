@@ -10,7 +10,8 @@ const ways = {keyboard: 'none', mouse: 'token', planner: 'proxy', others: 'proxy
 for (const part of servers.parts?.split(',') ?? Object.keys(ways)) {
   console.log(`${part}:`);
   // The tasks need servers of their own, whose data they know.
-  await signInBy((!part.startsWith('tasks-') && servers.sign_in) || (ways[part] ?? 'none'));
+  const way = ways[part] ?? (part === 'picture' ? 'demo' : 'none');
+  await signInBy((!part.startsWith('tasks-') && servers.sign_in) || way);
   await import(`./${part}.mjs`);
 }
 await end();

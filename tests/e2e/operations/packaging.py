@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 
+from cli.demo import start_demo
 from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
 
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
@@ -88,11 +89,15 @@ def debian_package(env):
         notices = file.read()
     for holder in b'OpenSSL Project', b'Google Inc', b'Victor Zverovich', b'Boost Software License':
         check(holder in notices, f'the third-party notices lack {holder}')
+    libraries_are_declared(env, notices.decode(errors='replace'), fields)
     for script in ('postinst', 'prerm', 'postrm'):
         env.run(['sh', '-n', os.path.join(control, script)])
     sync_units_are_opt_in(tree, control)
     links_lead_somewhere(tree)
     starts_with_its_settings(env, tree)
+    demo, client = start_demo(env, binary=os.path.join(tree, 'usr/bin/ipam'))
+    check(client.get('/networks').json(), 'the demo of the package has no networks')
+    check_equal(demo.stop(), 0, 'exit code of the demo')
     if shutil.which('lintian'):
         # The maintainer's address is whoever's builds it, in IPAM_MAINTAINER.
         tags = 'bogus-mail-host,bogus-mail-host-in-debian-changelog'
@@ -100,6 +105,18 @@ def debian_package(env):
                              seconds_max=300, expect=None).stdout
         check_equal(complaints, '', 'what lintian says')
     env.notes.append(f'{len(found)} files, {os.path.getsize(package)} bytes')
+
+
+def libraries_are_declared(env, notices, fields):
+    """Each library of the binary has a version, a license and a source package."""
+    lines = env.ipam('version', '--verbose').stdout.partition('Libraries:\n')[2].splitlines()
+    check(len(lines) >= 10, f'too few libraries: {lines}')
+    built_using = re.search(r'\nStatic-Built-Using: (.*)', fields)[1].split(', ')
+    for line in lines:
+        name, version = line.split()
+        check(re.fullmatch(r'\d+(\.\d+)+', version), f'{name} has the version {version}')
+        notice = re.search(rf'= {re.escape(name)} =+\n\nLicense: .+\nSource package: (.+)', notices)
+        check(notice and notice[1] in built_using, f'the package does not declare {name}')
 
 
 def sync_units_are_opt_in(tree, control):
@@ -174,6 +191,33 @@ def systemd_units_are_valid_and_confined(env):
         check(done.returncode == 0, f'{unit} is exposed: {line}')
         exposures.append(f'{unit} {re.search(r": ([0-9.]+)", line)[1]}')
     env.notes.append(', '.join(exposures))
+
+
+@test()
+def own_code_is_hardened(env):
+    """Debian's static libraries make any finished binary look hardened, so this reads ours."""
+    binary = os.path.realpath(env.path('ipam'))
+    build = binary.removesuffix('/src/server/ipam')
+    try:
+        with open(os.path.join(build, 'meson-info/intro-buildoptions.json'), 'rb') as file:
+            options = {option['name']: option['value'] for option in json.load(file)}
+    except OSError:
+        raise Skip('the binary is not in its build directory') from None
+    if options['optimization'] != '2' or options['b_sanitize'] not in ('none', []):
+        raise Skip('this is not a release build')
+    with open(os.path.join(build, 'compile_commands.json'), 'rb') as file:
+        for unit in json.load(file):
+            for flag in ('-fstack-protector-strong', '-fstack-clash-protection',
+                         '-D_FORTIFY_SOURCE=2', '-D_GLIBCXX_ASSERTIONS'):
+                check(flag in unit['command'], f'{unit["file"]} is compiled without {flag}')
+    imported = {name: env.run(['nm', '--undefined-only', os.path.join(build, name)]).stdout
+                for name in ('src/http/libhttp.a', 'src/api/libapi.a', 'src/transfer/libtransfer.a',
+                             'raft/transport/libraft_transport.a')}
+    for name, symbols in imported.items():
+        for symbol in ('__stack_chk_fail', '__glibcxx_assert_fail'):
+            check(symbol in symbols, f'{name} never calls {symbol}')
+    check(re.search(r'__\w+_chk$', ''.join(imported.values()), re.M), 'no call is fortified')
+    check('BIND_NOW' in env.run(['readelf', '--dynamic', binary]).stdout, 'RELRO is only partial')
 
 
 @test()

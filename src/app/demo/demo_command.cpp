@@ -1,0 +1,107 @@
+#include "app/demo/demo_command.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <string>
+#include <system_error>
+
+#include "app/demo/demo_plan.hpp"
+#include "app/embedded.hpp"
+#include "server/serve.hpp"
+
+namespace server {
+namespace {
+
+// Postpones or allows the signals that end the demo. They wait until the server handles them,
+// because the temporary directory would otherwise be left behind.
+void mask_stop_signals(int how) {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGINT);
+  sigaddset(&signals, SIGTERM);
+  pthread_sigmask(how, &signals, nullptr);
+}
+
+base::Result<std::string, cli::CommandError> make_demo_directory() {
+  std::error_code error;
+  std::string path = std::filesystem::temp_directory_path(error) / "ipam-demo-XXXXXX";
+  if (!error && ::mkdtemp(path.data()) != nullptr) return path;
+  return base::fail(cli::failed(
+      fmt::format("cannot create a temporary directory for the demo: {}. Set TMPDIR to a "
+                  "directory that you can write to",
+                  error ? error.message() : std::strerror(errno))));
+}
+
+cli::CommandResult create_demo_plan(const std::string& directory) {
+  auto database = open_embedded(directory, cli::DataUse::write, [](const std::string&) {});
+  if (!database) return base::fail(cli::failed(database.error()));
+  cli::Client client(**database, directory, "");
+  for (const DemoRequest& request : demo_requests()) {
+    if (const auto done = client.post(request.path, request.body); !done)
+      return base::fail(cli::failed("cannot create the sample data: " + done.error().message));
+  }
+  return base::Ok();
+}
+
+cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, cli::Io& io) {
+  if (auto created = create_demo_plan(directory); !created) return created;
+  // The demo reads no settings from the environment, so none can point it to real data.
+  ServerOptions options;
+  options.host = "127.0.0.1";
+  options.port = port;
+  options.data_dir = directory;
+  options.log_level = base::LogLevel::warning;
+  const int exit_code = serve(options, [&io](const std::string& url) {
+    io.out << fmt::format(
+                  "The demo is running with sample data. Open it in a browser:\n\n"
+                  "  {0}/#/vrf/default/net/{1}\n\n"
+                  "To try the command line, run these commands in another terminal:\n\n"
+                  "  export IPAM_SERVER={0}\n"
+                  "  ipam tree\n"
+                  "  ipam allocate {1} --hostname my-laptop\n\n"
+                  "Press Ctrl-C to stop the demo and delete its data.\n",
+                  url, demo_first_network)
+           << std::flush;
+    mask_stop_signals(SIG_UNBLOCK);
+  });
+  if (exit_code == 0) return base::Ok();
+  return base::fail(cli::failed("the demo stopped because of the error above"));
+}
+
+cli::CommandResult run_demo(const cli::Arguments& arguments, cli::OutputFormat, const cli::Hooks&,
+                            cli::Io& io) {
+  for (const char* const option : {"db", "server", "cluster"}) {
+    if (arguments.has(option))
+      return base::fail(cli::usage(fmt::format(
+          "--{} cannot be used here, because the demo always has its own temporary data", option)));
+  }
+  const auto port = cli::parse_number("--port", arguments.get("port").value_or("0"), 0, 65535);
+  if (!port) return base::fail(cli::usage(port.error()));
+  mask_stop_signals(SIG_BLOCK);
+  const auto directory = make_demo_directory();
+  if (!directory) return base::fail(directory.error());
+  auto result = serve_demo(*directory, static_cast<std::uint16_t>(*port), io);
+  std::error_code ignored;
+  std::filesystem::remove_all(*directory, ignored);
+  return result;
+}
+
+}  // namespace
+
+std::vector<cli::Command> demo_commands() {
+  const cli::CommandSpec spec{
+      "demo",
+      "Try ipam with temporary sample data, on a server that only this machine can reach.",
+      {},
+      {{"port", 'p', "PORT", "port to listen on (default: any free port)"}},
+      {"ipam demo", "ipam demo --port 8080"}};
+  return {{.spec = spec, .perform_alone = run_demo}};
+}
+
+}  // namespace server

@@ -1,0 +1,21 @@
+// Describes the address plan of an imaginary company as the API requests that create it. Pure.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <string>
+#include <vector>
+
+namespace server {
+
+// A POST to an empty database, or to one that has received only the earlier requests.
+struct DemoRequest {
+  std::string path;  // It follows /api/v1.
+  boost::json::object body;
+};
+
+// The network that the demo opens first. It has hosts, a DHCP pool and findings of a scan.
+inline constexpr const char* demo_first_network = "10.10.20.0/24";
+
+std::vector<DemoRequest> demo_requests();
+
+}  // namespace server

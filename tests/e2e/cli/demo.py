@@ -1,0 +1,50 @@
+"""`ipam demo`."""
+import os
+import re
+import signal
+import socket
+
+from harness import Client, check, check_equal, test, wait_until
+
+
+def start_demo(env, binary='./ipam', **variables):
+    """Returns the process and a client. The demo's data is in the directory `tmp`."""
+    os.makedirs(env.path('tmp'), exist_ok=True)
+    demo = env.start('demo', [binary, 'demo'],
+                     env={**env.variables, 'TMPDIR': env.path('tmp'), **variables})
+    port = wait_until('the demo prints its URL', lambda: re.search(
+        r'IPAM_SERVER=http://127\.0\.0\.1:(\d+)\n', demo.log()))[1]
+    return demo, Client(int(port))
+
+
+@test()
+def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
+    env.ipam('network', 'add', '192.168.0.0/24', '--db', 'real')
+    before = env.ipam('export', '--db', 'real').stdout
+    demo, client = start_demo(env, IPAM_DB_PATH='real', IPAM_HOST='0.0.0.0', IPAM_CLUSTER_MODE='1')
+    check_equal([site['name'] for site in client.get('/labels?kind=site').json()],
+                ['Frankfurt', 'London', 'Singapore'], 'sites')
+    check_equal(len(client.get('/vlans').json()), 12, 'VLANs')
+    check(client.get('/allocations?within=2001:db8::/32').json(), 'there is no IPv6 host')
+    summary = client.get('/observations/summary').json()
+    check(summary['conflict'] == 1 and summary['unknown'] >= 2, f'findings: {summary}')
+    check_equal(client.get('/history?limit=1').json()[0]['action'], 'ip_released', 'last change')
+    check_equal(client.get('/networks?cidr=192.168.0.0/24').json(), [], 'real networks')
+
+    printed = re.findall(r'^  ipam (.*)', demo.log(), re.M)
+    check(printed, demo.log())
+    for command in printed:
+        env.ipam(*command.split(), '--server', f'http://127.0.0.1:{client.port}')
+    with socket.socket() as other_address:
+        check(other_address.connect_ex(('127.0.0.2', client.port)) != 0,
+              'the demo listens on more than 127.0.0.1')
+    taken = env.ipam('demo', '--port', str(client.port), expect=1,
+                     env={**env.variables, 'TMPDIR': env.path('tmp')})
+    check('in use' in taken.stderr, taken.stderr)
+    check('temporary data' in env.ipam('demo', '--db', 'real', expect=2).stderr, '--db is accepted')
+
+    client.close()
+    demo.popen.send_signal(signal.SIGINT)
+    check_equal(demo.wait(), 0, 'exit code after Ctrl-C')
+    check_equal(os.listdir(env.path('tmp')), [], 'files left behind')
+    check_equal(env.ipam('export', '--db', 'real').stdout, before, 'the real data')
