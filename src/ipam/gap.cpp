@@ -32,10 +32,8 @@ Gap make_gap(const Counters& counters, Revision last, std::uint64_t size, std::s
                 fmt::format("Any writes after revision {} are lost because {}", last.value(),
                             cause));
   Counters& next = gap.counters;
-  for (std::uint64_t* counter : {&next.next_vrf, &next.next_network, &next.next_allocation,
-                                 &next.next_reservation, &next.next_token, &next.next_vlan,
-                                 &next.next_label})
-    *counter += size;
+  PlanKinds::for_each([&]<class Record>() { next.*id_counter<IdOfRecord<Record>> += size; });
+  next.next_token += size;
   record_in_gap(gap, gap.revision, gap_end_action,
                 fmt::format("Skipped {} revisions and {} ids of each kind", size, size));
   return gap;

@@ -1,5 +1,5 @@
 ipam_sources = files(
-  'index/address_plan.cpp', 'index/address_plan_catalog.cpp', 'index/address_plan_resize.cpp',
+  'index/address_plan.cpp', 'index/address_plan_find.cpp', 'index/address_plan_resize.cpp',
   'index/address_set.cpp', 'index/catalog.cpp', 'index/free_blocks.cpp', 'index/idempotency.cpp',
   'index/label_table.cpp', 'index/occupancy.cpp', 'index/packed_allocation.cpp',
   'index/superseded.cpp', 'index/term_index.cpp', 'index/token_table.cpp', 'index/withheld.cpp',

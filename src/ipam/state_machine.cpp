@@ -173,6 +173,10 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   return outcome;
 }
 
+std::optional<PlanObject> StateMachine::find(const ObjectId& id) const {
+  return implementation_->plan.find(id);
+}
+
 const Network* StateMachine::network(NetworkId id) const {
   const NetworkState* state = implementation_->plan.network(id);
   return state != nullptr ? &state->network : nullptr;
@@ -518,11 +522,7 @@ void StateMachine::load_label(const Label& label) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(label.id), reason));
   };
   if (!label.id || labels.find(label.id)) refuse("its id is missing or duplicated");
-  if (check_limits(CreateLabel{label.kind, label.name, label.slug, label.description,
-                               label.metadata},
-                   command_version_latest) ||
-      label.slug.empty())
-    refuse("it has an invalid value");
+  if (check_limits(PlanObject(label), command_version_latest)) refuse("it has an invalid value");
   if (labels.find_name(label.kind, label.name) || labels.find_slug(label.kind, label.slug))
     refuse("another label has its name or its slug");
   implementation_->plan.add_record(label);
@@ -537,6 +537,18 @@ void StateMachine::load_vlan(Vlan vlan) {
   if (catalog().vlan(vlan.place()) != nullptr) refuse("another VLAN has its group and VID");
   implementation_->plan.add_record(std::move(vlan));
   implementation_->provisional_records().update();
+}
+
+void StateMachine::load_record(PlanObject object) {
+  if (const auto* const label = std::get_if<Label>(&object)) return load_label(*label);
+  if (auto* const vlan = std::get_if<Vlan>(&object)) return load_vlan(std::move(*vlan));
+  const ObjectId id = object_id_of(object);
+  ASSERT(id.kind > ObjectKind::label);
+  if (id.number == 0 || find(id) || check_limits(object, command_version_latest))
+    throw std::runtime_error(to_string(id) + ": it is duplicated or has an invalid value");
+  CatalogKinds::for_each([&]<class Record>() {
+    if (auto* const one = std::get_if<Record>(&object)) implementation_->plan.add_record(*one);
+  });
 }
 
 void StateMachine::finish_loading() {
@@ -717,14 +729,16 @@ std::uint64_t StateMachine::digest() const {
   implementation_->keys.legacy.for_each([&](const StoredOutcome& stored) { digest.add(stored); });
   implementation_->keys.index.add_to(digest);
   // Provisional records are left out, so a state without saved ones has the digest of a release.
-  for (const auto& [id, vlan] : catalog().vlans())
-    if (id.value() < counters.next_vlan) digest.add(vlan);
-  catalog().labels().visit(LabelId(), [&](const Label& label) {
-    if (label.id.value() < counters.next_label) digest.add(label);
-    return true;
+  CatalogKinds::for_each([&]<class Record>() {
+    catalog().visit(IdOfRecord<Record>(), [&](const Record& record) {
+      if (existed(record.id, counters)) digest.add(record);
+      return true;
+    });
   });
-  for (const std::uint64_t next : {counters.next_vlan, counters.next_label})
-    if (next > 1) digest.add(next);
+  CatalogKinds::for_each([&]<class Record>() {
+    if (const std::uint64_t next = counters.*id_counter<IdOfRecord<Record>>; next > 1)
+      digest.add(next);
+  });
   for (const auto& [id, state] : implementation_->plan.vrfs())
     for (const Family family : {Family::ipv4, Family::ipv6})
       visit_observations(id, {family, 0}, [&digest](const Observation& observation) {

@@ -38,6 +38,8 @@ class StateMachine {
 
   // ---- queries; O(log n) where not said otherwise ----
   // Allocations are values: in memory each is a few bytes (packed_allocation.hpp).
+  // Returns a copy of a record of any kind. An allocation that has ended is not found.
+  std::optional<PlanObject> find(const ObjectId& id) const;
   const Vrf* vrf(const VrfReference& vrf) const;  // nullptr: no such VRF
   std::size_t network_count_in(VrfId vrf) const;
   void for_each_vrf(const std::function<void(const Vrf&)>& visit) const;  // by id
@@ -164,6 +166,8 @@ class StateMachine {
   void load_vrf(Vrf vrf);
   void load_label(const Label& label);
   void load_vlan(Vlan vlan);
+  // Loads a record of any of the CatalogKinds, and throws like the others.
+  void load_record(PlanObject object);
   void load_network(Network network);
   void load_allocation(Allocation allocation);
   void load_reservation(Reservation reservation);  // after the networks; throws like them

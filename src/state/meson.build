@@ -1,5 +1,4 @@
 state_sources = files(
-  'tables/catalog_rows.cpp',
   'tables/key_records.cpp',
   'tables/key_rows.cpp',
   'tables/migrations.cpp',

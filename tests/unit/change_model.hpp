@@ -71,8 +71,8 @@ class ChangeModel {
   void note(const ipam::NetworkPut& change) { put(change.network); }
   void note(const ipam::AllocationPut& change) { put(change.allocation); }
   void note(const ipam::ReservationPut& change) { put(change.reservation); }
-  void note(const ipam::VlanPut& change) { put(change.vlan); }
-  void note(const ipam::LabelPut& change) { put(change.label); }
+  void note(const ipam::VlanPut& change) { put(change.record); }
+  void note(const ipam::LabelPut& change) { put(change.record); }
   void note(const ipam::VrfDeleted& change) { remove(Kind::vrf, change.id); }
   void note(const ipam::NetworkDeleted& change) { remove(Kind::network, change.id); }
   void note(const ipam::ReservationDeleted& change) { remove(Kind::reservation, change.id); }

@@ -65,11 +65,11 @@ struct History {
       if (const auto* gone = std::get_if<ipam::ReservationDeleted>(&change))
         reservations.remove(revision, gone->id);
       if (const auto* put = std::get_if<ipam::VlanPut>(&change))
-        vlans.put(revision, put->vlan);
+        vlans.put(revision, put->record);
       if (const auto* gone = std::get_if<ipam::VlanDeleted>(&change))
         vlans.remove(revision, gone->id);
       if (const auto* put = std::get_if<ipam::LabelPut>(&change))
-        labels.put(revision, put->label);
+        labels.put(revision, put->record);
       if (const auto* gone = std::get_if<ipam::LabelDeleted>(&change))
         labels.remove(revision, gone->id);
     }

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "api/core/problems.hpp"
+#include "api/core/records/record_json.hpp"
 #include "ipam/model/mac.hpp"
 
 namespace api {
@@ -98,8 +99,8 @@ void write_extras(JsonWriter& json, const ipam::NetworkExtras& extras) {
 
 }  // namespace
 
-void write_tags(JsonWriter& json, const std::vector<std::string>& tags) {
-  json.key("tags");
+void write_tags(JsonWriter& json, const std::vector<std::string>& tags, std::string_view name) {
+  json.key(name);
   json.begin_array();
   for (const std::string& tag : tags) json.text(tag);
   json.end_array();
@@ -119,8 +120,7 @@ void write_metadata(JsonWriter& json, const ipam::Metadata& metadata) {
 void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_count) {
   json.begin_object();
   json.id("id", vrf.id);
-  json.text("name", vrf.name);
-  json.text("description", vrf.description);
+  write_table_fields(json, vrf);
   json.count("network_count", network_count);
   json.moment("created_at", vrf.created_at);
   json.moment("updated_at", vrf.updated_at);
@@ -244,10 +244,7 @@ void write_reservation(JsonWriter& json, const ipam::Reservation& reservation) {
   json.begin_object();
   json.id("id", reservation.id);
   json.id("network_id", reservation.network_id);
-  json.address("start", reservation.first);
-  json.address("end", reservation.last);
-  json.text("reason", reservation.reason);
-  write_tags(json, reservation.tags);
+  write_table_fields(json, reservation);
   json.moment("created_at", reservation.created_at);
   json.count("revision", reservation.revision.value());
   write_metadata(json, reservation.metadata);

@@ -14,7 +14,8 @@
 namespace api {
 
 // These write one field of an open object. Empty metadata is omitted.
-void write_tags(JsonWriter& json, const std::vector<std::string>& tags);
+void write_tags(JsonWriter& json, const std::vector<std::string>& tags,
+                std::string_view name = "tags");
 void write_metadata(JsonWriter& json, const ipam::Metadata& metadata);
 
 void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_count);

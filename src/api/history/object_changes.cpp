@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/records/kinds.hpp"
 
 namespace api {
 namespace {
@@ -51,13 +52,32 @@ class FieldValues {
     }
   }
   void add_tags_and_metadata(const auto& object) {
-    if (!object.tags.empty()) values_.emplace("tags", json_array(object.tags));
+    add_value("tags", object.tags);
     add_metadata(ipam::metadata_of(object));
   }
 
-  void add_fields(const ipam::Vrf& vrf) {
-    add("name", vrf.name);
-    add("description", vrf.description);
+  template <class Value>
+  void add_value(std::string_view name, const Value& value) {
+    if constexpr (std::is_same_v<Value, std::string>) {
+      add(name, value);
+    } else if constexpr (std::is_same_v<Value, ipam::Tags>) {
+      if (!value.empty()) values_.emplace(name, json_array(value));
+    } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
+      add_metadata(value);
+    } else if constexpr (std::is_integral_v<Value>) {
+      add_number(name, value);
+    } else {
+      add(name, to_string(value));
+    }
+  }
+
+  template <ipam::HasFieldTable Record>
+  void add_fields(const Record& record) {
+    ipam::RecordKind<Record>::for_each_field(
+        [&](const auto& field) { this->add_value(field.name, record.*field.member); });
+    if constexpr (requires { record.network_id; })
+      add("network_id", ipam::to_string(record.network_id));
+    if constexpr (ipam::CatalogRecord<Record>) add_flag("implicit", !ipam::is_permanent(record));
   }
   void add_fields(const ipam::Network& network) {
     const ipam::NetworkExtras extras = network.extras.value_or_default();
@@ -87,30 +107,6 @@ class FieldValues {
         add(one.name, (*allocation.extras).*one.member);
     add_tags_and_metadata(allocation);
   }
-  void add_fields(const ipam::Reservation& reservation) {
-    add("network_id", ipam::to_string(reservation.network_id));
-    add("start", to_string(reservation.first));
-    add("end", to_string(reservation.last));
-    add("reason", reservation.reason);
-    add_tags_and_metadata(reservation);
-  }
-  void add_fields(const ipam::Vlan& vlan) {
-    add("group", vlan.group);
-    add_number("vid", vlan.vid);
-    add("name", vlan.name);
-    add("status", to_string(vlan.status));
-    add("description", vlan.description);
-    add_flag("implicit", !ipam::is_permanent(vlan));
-    add_tags_and_metadata(vlan);
-  }
-  void add_fields(const ipam::Label& label) {
-    add("kind", to_string(label.kind));
-    add("name", label.name);
-    add("slug", label.slug);
-    add("description", label.description);
-    add_flag("implicit", label.is_implicit);
-    add_metadata(label.metadata);
-  }
 
   std::map<std::string, std::string> values_;
 };
@@ -118,11 +114,14 @@ class FieldValues {
 }  // namespace
 
 bool is_undoable_action(std::string_view action) {
-  constexpr std::array<std::string_view, 11> beginnings = {
-      "vrf_",         "network_",    "allocation", "reservation_",        "vlan_", "label_",
-      "ip_allocated", "ip_released", "ip_renewed", ipam::restored_action, ipam::undone_action};
-  return std::ranges::any_of(beginnings,
-                             [&](std::string_view one) { return action.starts_with(one); });
+  bool is_about_record = false;
+  ipam::PlanKinds::for_each([&]<class Record>() {
+    is_about_record = is_about_record || action.starts_with(ipam::RecordKind<Record>::name);
+  });
+  constexpr std::array<std::string_view, 5> others = {"ip_allocated", "ip_released", "ip_renewed",
+                                                      ipam::restored_action, ipam::undone_action};
+  return is_about_record ||
+         std::ranges::any_of(others, [&](std::string_view one) { return action.starts_with(one); });
 }
 
 bool is_threshold_action(std::string_view action) { return action.starts_with("threshold_"); }

@@ -29,23 +29,6 @@ constexpr std::size_t conflicts_in_detail_max = 5;
 // A log entry holds 16 MiB, of which the actor and the idempotency key need less than 4 KiB.
 constexpr std::size_t undo_bytes_max = (16U << 20) - 4096;
 
-std::optional<ipam::PlanObject> current_object(const ipam::StateMachine& state,
-                                               const ipam::ObjectId& id) {
-  const auto copy = [](const auto& found) {
-    return found ? std::optional<ipam::PlanObject>(*found) : std::nullopt;
-  };
-  using Kind = ipam::ObjectKind;
-  switch (id.kind) {
-    case Kind::vrf: return copy(state.vrf(ipam::VrfId(id.number)));
-    case Kind::network: return copy(state.network(ipam::NetworkId(id.number)));
-    case Kind::allocation: return copy(state.allocation(ipam::AllocationId(id.number)));
-    case Kind::reservation: return copy(state.reservation(ipam::ReservationId(id.number)));
-    case Kind::vlan: return copy(state.catalog().vlan(ipam::VlanId(id.number)));
-    case Kind::label: return copy(state.catalog().labels().find(ipam::LabelId(id.number)));
-  }
-  return std::nullopt;
-}
-
 bool differs_only_in_end(const ipam::PlanObject& now, ipam::PlanObject created) {
   auto* const lease = std::get_if<ipam::Allocation>(&created);
   if (lease == nullptr) return false;
@@ -278,7 +261,7 @@ class UndoSurvey {
         ipam::set_container(**version, latest_ids.at(*container).number);
     }
     ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
-    const auto now = current_object(state, reversal.id);
+    const auto now = state.find(reversal.id);
     // An implicit record may have ended with its last user, which is not a conflict.
     if (change.after && (now || !ipam::is_implied(*change.after))) {
       // If the content differs, the precondition fails and the state machine names the conflict.

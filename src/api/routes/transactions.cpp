@@ -10,9 +10,9 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include "api/catalog/catalog_json.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/records/record_json.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 
@@ -190,8 +190,7 @@ void write(JsonWriter& json, const ipam::ReleaseReport& report) {
 void write(JsonWriter& json, const ipam::Reservation& reservation) {
   write_reservation(json, reservation);
 }
-void write(JsonWriter& json, const ipam::Vlan& vlan) { write_vlan(json, vlan); }
-void write(JsonWriter& json, const ipam::Label& label) { write_label(json, label); }
+void write(JsonWriter& json, const ipam::CatalogRecord auto& record) { write_record(json, record); }
 void write(JsonWriter& json, const std::vector<ipam::NetworkView>& networks) {
   write_networks(json, networks);
 }

@@ -24,11 +24,7 @@ struct Touched {
 };
 
 bool changes_explicit_record(const ipam::Change& change) {
-  const bool is_record = std::holds_alternative<ipam::VlanPut>(change) ||
-                         std::holds_alternative<ipam::VlanDeleted>(change) ||
-                         std::holds_alternative<ipam::LabelPut>(change) ||
-                         std::holds_alternative<ipam::LabelDeleted>(change);
-  return is_record && !is_of_implicit_record(change);
+  return ipam::changes_catalog(change) && !is_of_implicit_record(change);
 }
 
 }  // namespace

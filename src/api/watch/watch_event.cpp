@@ -5,7 +5,7 @@
 #include <type_traits>
 #include <variant>
 
-#include "api/catalog/catalog_json.hpp"
+#include "api/core/records/record_json.hpp"
 #include "api/core/render.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
@@ -64,25 +64,17 @@ void write(JsonWriter& json, const ipam::ReservationDeleted& deleted) {
   json.id("network_id", deleted.network_id);
 }
 
-void write(JsonWriter& json, const ipam::VlanPut& put) {
-  begin(json, "vlan_put");
-  json.key("vlan");
-  write_vlan(json, put.vlan);
+template <class Record>
+void write(JsonWriter& json, const ipam::RecordPut<Record>& put) {
+  constexpr std::string_view name = ipam::RecordKind<Record>::name;
+  begin(json, std::string(name) + "_put");
+  json.key(name);
+  write_record(json, put.record);
 }
 
-void write(JsonWriter& json, const ipam::VlanDeleted& deleted) {
-  begin(json, "vlan_deleted");
-  json.id("id", deleted.id);
-}
-
-void write(JsonWriter& json, const ipam::LabelPut& put) {
-  begin(json, "label_put");
-  json.key("label");
-  write_label(json, put.label);
-}
-
-void write(JsonWriter& json, const ipam::LabelDeleted& deleted) {
-  begin(json, "label_deleted");
+template <class Record>
+void write(JsonWriter& json, const ipam::RecordDeleted<Record>& deleted) {
+  begin(json, std::string(ipam::RecordKind<Record>::name) + "_deleted");
   json.id("id", deleted.id);
 }
 
@@ -141,7 +133,7 @@ struct BytesBehind {
 
 bool is_of_implicit_record(const ipam::Change& change) {
   const auto* const put = std::get_if<ipam::VlanPut>(&change);
-  return put != nullptr ? !ipam::is_permanent(put->vlan) : ipam::is_implicit(change);
+  return put != nullptr ? !ipam::is_permanent(put->record) : ipam::is_implicit(change);
 }
 
 bool is_shown(const ipam::Change& change) {

@@ -97,6 +97,9 @@ class AddressPlan {
  public:
   AddressPlan();
 
+  // Returns a copy of a record of any kind. An allocation that has ended is not found.
+  std::optional<PlanObject> find(const ObjectId& id) const;
+
   const VrfState* vrf(VrfId id) const;
   const VrfState* vrf(const VrfReference& reference) const;
   const NetworkState* network(NetworkId id) const;
@@ -209,11 +212,20 @@ class AddressPlan {
 
   const Catalog& catalog() const { return catalog_; }
   // REQUIRES: the id is new, and no other record has its place, or its name or slug.
-  const Vlan& add_record(Vlan vlan);
-  void add_record(const Label& label);
+  template <CatalogRecord Record>
+  void add_record(Record record) {
+    journal_.note([id = record.id](AddressPlan& plan) { plan.remove_record(id); });
+    catalog_.add(std::move(record));
+  }
   // REQUIRES: it exists.
-  Vlan remove_record(VlanId id);
-  Label remove_record(LabelId id);
+  template <class Id>
+  RecordOf<Id> remove_record(Id id) {
+    RecordOf<Id> removed = catalog_.remove(id);
+    superseded_->keep(removed);
+    if (journal_.is_open())
+      journal_.note([removed](AddressPlan& plan) { plan.add_record(removed); });
+    return removed;
+  }
   // The caller has changed a record in a way that may call for an implicit one, or end one.
   void touch(Catalog::Name name) { catalog_.touch(std::move(name)); }
 

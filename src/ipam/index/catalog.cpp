@@ -16,8 +16,8 @@ constexpr Table table_of(const Vlan&) { return Table::vlans; }
 }  // namespace
 
 const Vlan* Catalog::vlan(VlanId id) const {
-  const auto it = vlans_.find(id);
-  return it != vlans_.end() ? &it->second : nullptr;
+  const auto it = vlans().find(id);
+  return it != vlans().end() ? &it->second : nullptr;
 }
 
 const Vlan* Catalog::vlan(const VlanPlace& place) const {
@@ -95,22 +95,19 @@ template void Catalog::remove_terms(const Allocation&);
 template void Catalog::remove_terms(const Reservation&);
 
 const Vlan& Catalog::add(Vlan vlan) {
-  const VlanId id = vlan.id;
-  const auto [it, is_new] = vlans_.try_emplace(id, std::move(vlan));
-  const bool is_free = vlans_by_place_.emplace(it->second.place(), &it->second).second;
-  ASSERT(is_new && is_free);
-  add_terms(it->second);
-  return it->second;
+  const Vlan& added = add<Vlan>(std::move(vlan));
+  const bool is_free = vlans_by_place_.emplace(added.place(), &added).second;
+  ASSERT(is_free);
+  add_terms(added);
+  return added;
 }
 
 Vlan Catalog::remove(VlanId id) {
-  auto node = vlans_.extract(id);
-  ASSERT(node);
-  vlans_by_place_.erase(node.mapped().place());
-  remove_terms(node.mapped());
-  if (has_inherited_name(node.mapped()))
-    unreferenced_.push_back({LabelKind::vlan_group, node.mapped().group});
-  return std::move(node.mapped());
+  Vlan vlan = remove<VlanId>(id);
+  vlans_by_place_.erase(vlan.place());
+  remove_terms(vlan);
+  if (has_inherited_name(vlan)) unreferenced_.push_back({LabelKind::vlan_group, vlan.group});
+  return vlan;
 }
 
 void Catalog::add(const Label& label) {

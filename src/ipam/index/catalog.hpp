@@ -1,17 +1,24 @@
-// The VLANs and labels, and the indexes that tell which objects use them. It decides nothing:
-// rules/implied_records.hpp creates and deletes the implicit records. Pure; part of AddressPlan,
-// which makes all changes to it.
+// The records of CatalogKinds, such as VLANs and labels, and the indexes that tell which objects
+// use them. It decides nothing: rules/implied_records.hpp creates and deletes the implicit records.
+// Pure; part of AddressPlan, which makes all changes to it.
+//
+// The templates keep the records of a kind in a map by id. A kind with further indexes overloads
+// add() and remove(). Labels overload all four functions, because they have a compact table.
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "base/assert.hpp"
 #include "ipam/index/label_table.hpp"
 #include "ipam/index/term_index.hpp"
 #include "ipam/model/catalog/label_references.hpp"
+#include "ipam/model/plan_object.hpp"
 
 namespace ipam {
 
@@ -25,12 +32,32 @@ constexpr bool uses_labels(Table table, LabelKind kind) {
   return table != Table::allocations || kind != LabelKind::role;
 }
 
+template <class Record>
+using RecordMap = std::map<IdOfRecord<Record>, Record>;
+
 class Catalog {
  public:
+  template <class Id>
+  std::optional<RecordOf<Id>> find(Id id) const {
+    const auto& records = std::get<RecordMap<RecordOf<Id>>>(records_);
+    const auto it = records.find(id);
+    return it != records.end() ? std::optional(it->second) : std::nullopt;
+  }
+  std::optional<Label> find(LabelId id) const { return labels_.find(id); }
+  // Visits the records of one kind from this id on, until the callback returns false.
+  template <class Id>
+  void visit(Id from, const std::function<bool(const RecordOf<Id>&)>& take) const {
+    const auto& records = std::get<RecordMap<RecordOf<Id>>>(records_);
+    for (auto it = records.lower_bound(from); it != records.end() && take(it->second);) ++it;
+  }
+  void visit(LabelId from, const std::function<bool(const Label&)>& take) const {
+    labels_.visit(from, take);
+  }
+
   const Vlan* vlan(VlanId id) const;  // nullptr if there is none
   const Vlan* vlan(const VlanPlace& place) const;
   const Vlan* vlan_of(const Network& network) const;
-  const std::map<VlanId, Vlan>& vlans() const { return vlans_; }
+  const RecordMap<Vlan>& vlans() const { return std::get<RecordMap<Vlan>>(records_); }
   const std::map<VlanPlace, const Vlan*>& vlans_by_place() const { return vlans_by_place_; }
   const LabelTable& labels() const { return labels_; }
 
@@ -59,6 +86,22 @@ class Catalog {
     add_terms(after);
   }
 
+  // REQUIRES: its id is free.
+  template <CatalogRecord Record>
+  const Record& add(Record record) {
+    const auto id = record.id;
+    const auto [it, is_new] =
+        std::get<RecordMap<Record>>(records_).try_emplace(id, std::move(record));
+    ASSERT(is_new);
+    return it->second;
+  }
+  // REQUIRES: it exists.
+  template <class Id>
+  RecordOf<Id> remove(Id id) {
+    auto node = std::get<RecordMap<RecordOf<Id>>>(records_).extract(id);
+    ASSERT(node);
+    return std::move(node.mapped());
+  }
   // REQUIRES: its id and its place are free.
   const Vlan& add(Vlan vlan);
   Vlan remove(VlanId id);
@@ -90,7 +133,7 @@ class Catalog {
   template <class Object>
   void update_terms(const Object& object, Update update);
 
-  std::map<VlanId, Vlan> vlans_;
+  CatalogKinds::Tuple<RecordMap> records_;  // The map of labels stays empty.
   std::map<VlanPlace, const Vlan*> vlans_by_place_;
   LabelTable labels_;
   std::array<TermIndex, tables.size()> terms_;

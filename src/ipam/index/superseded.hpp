@@ -12,9 +12,7 @@
 #include <tuple>
 #include <utility>
 
-#include "ipam/model/label.hpp"
-#include "ipam/model/model.hpp"
-#include "ipam/model/vlan.hpp"
+#include "ipam/model/plan_object.hpp"
 
 namespace ipam {
 
@@ -33,12 +31,11 @@ struct NetworkVersion : Network {
 // The sort key of an object among its neighbours. The first part identifies its container.
 using RangePlace = std::pair<NetworkId, U128>;
 using NetworkPlace = std::pair<VrfId, Prefix>;
-inline VrfId place_of(const Vrf& vrf) { return vrf.id; }
 inline NetworkPlace place_of(const Network& network) { return {network.vrf, network.prefix}; }
 inline RangePlace place_of(const Allocation& one) { return {one.network_id, one.first.value}; }
 inline RangePlace place_of(const Reservation& one) { return {one.network_id, one.first.value}; }
 inline VlanPlace place_of(const Vlan& vlan) { return vlan.place(); }
-inline LabelId place_of(const Label& label) { return label.id; }
+auto place_of(const PlanRecord auto& record) { return record.id; }
 
 // Each version is stored under the newest view that was open when it was replaced.
 template <class Object>
@@ -57,16 +54,10 @@ struct Versions {
 };
 
 // Whether the object had been created when the counters had these values.
-inline bool existed(VrfId id, const Counters& then) { return id.value() < then.next_vrf; }
-inline bool existed(NetworkId id, const Counters& then) { return id.value() < then.next_network; }
-inline bool existed(AllocationId id, const Counters& then) {
-  return id.value() < then.next_allocation;
+template <PrefixedId Id>
+bool existed(Id id, const Counters& then) {
+  return id.value() < then.*id_counter<Id>;
 }
-inline bool existed(ReservationId id, const Counters& then) {
-  return id.value() < then.next_reservation;
-}
-inline bool existed(VlanId id, const Counters& then) { return id.value() < then.next_vlan; }
-inline bool existed(LabelId id, const Counters& then) { return id.value() < then.next_label; }
 
 class Superseded {
  public:
@@ -83,8 +74,7 @@ class Superseded {
     const auto& [newest, counters] = *pins_.rbegin();
     return existed(id, counters) && versions<Object>().find(id, newest) == nullptr;
   }
-  // Stores the current version of an object if a view needs it. It is defined for Vrf,
-  // NetworkVersion, Allocation, Reservation, Vlan and Label.
+  // Stores the current version of an object if a view needs it.
   template <class Object>
   void keep(const Object& object) {
     if (needs<Object>(object.id)) store(object);
@@ -103,13 +93,23 @@ class Superseded {
   };
 
   template <class Object>
-  void store(const Object& object);
+  void store(const Object& object) {
+    auto& all = std::get<Versions<Object>>(versions_);
+    const Pin pin = pins_.rbegin()->first;
+    const auto by_id = all.by_id.emplace(std::pair(object.id, pin), object).first;
+    const auto by_place =
+        all.by_place.emplace(std::tuple(place_of(object), object.id, pin), &by_id->second).first;
+    const auto erase = [&all, by_id, by_place] {
+      all.by_place.erase(by_place);
+      all.by_id.erase(by_id);
+    };
+    add_stored({pin, sizeof object + TextBytes::of(object), erase});
+  }
+  void add_stored(Stored stored);
 
   std::map<Pin, Counters> pins_;  // the open views
   Pin last_pin_ = 0;
-  std::tuple<Versions<Vrf>, Versions<NetworkVersion>, Versions<Allocation>, Versions<Reservation>,
-             Versions<Vlan>, Versions<Label>>
-      versions_;
+  CatalogKinds::After<Vrf, NetworkVersion, Allocation, Reservation>::Tuple<Versions> versions_;
   std::deque<Stored> stored_;  // the oldest first
   std::size_t bytes_ = 0;
 };

@@ -13,9 +13,18 @@ bool changes_plan(const Change& change) {
          std::holds_alternative<VrfPut>(change) || std::holds_alternative<VrfDeleted>(change);
 }
 
+bool changes_catalog(const Change& change) {
+  bool is_found = false;
+  CatalogKinds::for_each([&]<class Record>() {
+    is_found = is_found || std::holds_alternative<RecordPut<Record>>(change) ||
+               std::holds_alternative<RecordDeleted<Record>>(change);
+  });
+  return is_found;
+}
+
 bool is_implicit(const Change& change) {
-  if (const auto* const put = std::get_if<VlanPut>(&change)) return put->vlan.is_implicit;
-  if (const auto* const put = std::get_if<LabelPut>(&change)) return put->label.is_implicit;
+  if (const auto* const put = std::get_if<VlanPut>(&change)) return put->record.is_implicit;
+  if (const auto* const put = std::get_if<LabelPut>(&change)) return put->record.is_implicit;
   if (const auto* const deleted = std::get_if<VlanDeleted>(&change)) return deleted->is_implicit;
   const auto* const deleted = std::get_if<LabelDeleted>(&change);
   return deleted != nullptr && deleted->is_implicit;

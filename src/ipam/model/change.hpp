@@ -124,29 +124,24 @@ struct ReservationDeleted {
   friend bool operator==(const ReservationDeleted&, const ReservationDeleted&) = default;
 };
 
-// Watchers do not see the changes of implicit VLANs and labels.
-struct VlanPut {
-  Vlan vlan;
-  static void fields(auto& it, auto visit) { visit(it.vlan); }
-  friend bool operator==(const VlanPut&, const VlanPut&) = default;
+// The changes of a CatalogRecord. Watchers do not see those of implicit VLANs and labels.
+template <class Record>
+struct RecordPut {
+  Record record;
+  static void fields(auto& it, auto visit) { visit(it.record); }
+  friend bool operator==(const RecordPut&, const RecordPut&) = default;
 };
-struct VlanDeleted {
-  VlanId id;
+template <class Record>
+struct RecordDeleted {
+  IdOfRecord<Record> id;
   bool is_implicit = false;
   static void fields(auto& it, auto visit) { visit(it.id, it.is_implicit); }
-  friend bool operator==(const VlanDeleted&, const VlanDeleted&) = default;
+  friend bool operator==(const RecordDeleted&, const RecordDeleted&) = default;
 };
-struct LabelPut {
-  Label label;
-  static void fields(auto& it, auto visit) { visit(it.label); }
-  friend bool operator==(const LabelPut&, const LabelPut&) = default;
-};
-struct LabelDeleted {
-  LabelId id;
-  bool is_implicit = false;
-  static void fields(auto& it, auto visit) { visit(it.id, it.is_implicit); }
-  friend bool operator==(const LabelDeleted&, const LabelDeleted&) = default;
-};
+using VlanPut = RecordPut<Vlan>;
+using VlanDeleted = RecordDeleted<Vlan>;
+using LabelPut = RecordPut<Label>;
+using LabelDeleted = RecordDeleted<Label>;
 
 // Watchers do not see the changes of observations.
 struct ObservationPut {
@@ -181,6 +176,7 @@ struct ClockOffsetPut {
   friend bool operator==(const ClockOffsetPut&, const ClockOffsetPut&) = default;
 };
 
+// The index of an alternative enters the digest, so add new ones at the end.
 using Change =
     std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
@@ -194,6 +190,8 @@ SharedChanges share(std::vector<Change> changes);
 
 // A VRF or a network is made, changed or deleted.
 bool changes_plan(const Change& change);
+// Whether it creates, changes or deletes a CatalogRecord.
+bool changes_catalog(const Change& change);
 // Whether it creates, changes or deletes an implicit VLAN or label.
 bool is_implicit(const Change& change);
 

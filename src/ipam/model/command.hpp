@@ -25,6 +25,7 @@ namespace ipam {
 using VrfReference = std::variant<VrfId, std::string>;
 
 struct CreateVrf {
+  using Record = Vrf;
   std::string name;
   std::string description;
 
@@ -34,6 +35,7 @@ struct CreateVrf {
 
 // What is absent stays as it is.
 struct UpdateVrf {
+  using Record = Vrf;
   VrfReference vrf;
   std::optional<std::string> name;
   std::optional<std::string> description;
@@ -44,6 +46,7 @@ struct UpdateVrf {
 
 // 409 where networks are in it.
 struct DeleteVrf {
+  using Record = Vrf;
   VrfReference vrf;
 
   static void fields(auto& it, auto visit) { visit(it.vrf); }
@@ -280,6 +283,7 @@ struct Allocate {
 
 // Withholds the addresses from next-free. REQUIRES of a client: a network.
 struct CreateReservation {
+  using Record = Reservation;
   NetworkId network_id;  // 0, in an import: the most specific one of the VRF that contains `first`
   Address first;
   Address last;
@@ -296,6 +300,7 @@ struct CreateReservation {
 
 // What is not given stays as it is.
 struct UpdateReservation {
+  using Record = Reservation;
   ReservationId id;
   NetworkId network_id = {};  // another than the reservation's is refused; 0: whichever
   std::optional<std::string> reason = {};
@@ -312,6 +317,7 @@ struct UpdateReservation {
 };
 
 struct DeleteReservation {
+  using Record = Reservation;
   ReservationId id;
   NetworkId network_id = {};  // another than the reservation's is refused; 0: whichever
 
@@ -377,6 +383,7 @@ struct VidRange {
 
 // As a row of an import, it takes over an implicit VLAN with the same place.
 struct CreateVlan {
+  using Record = Vlan;
   std::string group = {};
   std::uint32_t vid = 0;              // 0 takes the lowest free VID of `ranges`
   std::vector<VidRange> ranges = {};  // empty for all VIDs
@@ -394,6 +401,7 @@ struct CreateVlan {
 
 // Absent fields stay unchanged. The VLAN's networks follow a change of its group, VID or name.
 struct UpdateVlan {
+  using Record = Vlan;
   VlanId id;
   std::optional<std::string> group = {};
   std::optional<std::uint32_t> vid = {};
@@ -411,6 +419,7 @@ struct UpdateVlan {
 
 // It is refused while networks use the VLAN.
 struct DeleteVlan {
+  using Record = Vlan;
   VlanId id;
 
   static void fields(auto& it, auto visit) { visit(it.id); }
@@ -419,6 +428,7 @@ struct DeleteVlan {
 
 // As a row of an import, it takes over an implicit label with the same name.
 struct CreateLabel {
+  using Record = Label;
   LabelKind kind = LabelKind::site;
   std::string name = {};
   std::string slug = {};  // derived from the name if it is empty
@@ -434,6 +444,7 @@ struct CreateLabel {
 // Absent fields stay unchanged, except that a slug which was derived from the name follows it. A
 // new name is written into every object that uses the label.
 struct UpdateLabel {
+  using Record = Label;
   LabelId id;
   std::optional<std::string> name = {};
   std::optional<std::string> slug = {};  // derived from the name if it is empty
@@ -448,6 +459,7 @@ struct UpdateLabel {
 
 // It is refused while objects use the label.
 struct DeleteLabel {
+  using Record = Label;
   LabelId id;
 
   static void fields(auto& it, auto visit) { visit(it.id); }

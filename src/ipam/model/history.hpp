@@ -159,15 +159,13 @@ struct EncodedOutcome {
   std::string bytes;  // decode_outcome() accepts them.
 };
 
+// Both variants also have an AtQuery or a PieceAt for every kind of record.
 using HistoryQuery =
-    std::variant<AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, AtQuery<Vrf>,
-                  AtQuery<Network>, AtQuery<Allocation>, RevisionQuery, AtQuery<Reservation>,
-                  AtQuery<Vlan>, AtQuery<Label>, SupersededQuery, ChangesQuery, OutcomeQuery>;
+    PlanKinds::Variant<AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery,
+                       RevisionQuery, SupersededQuery, ChangesQuery, OutcomeQuery>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer =
-    std::variant<std::vector<AuditEntry>, std::vector<Allocation>, Verification, PieceAt<Vrf>,
-                  PieceAt<Network>, PieceAt<Allocation>, KnownRevision, PieceAt<Reservation>,
-                  PieceAt<Vlan>, PieceAt<Label>, std::vector<ObjectId>, ObjectChanges,
-                  EncodedOutcome>;
+    PlanKinds::Variant<PieceAt, std::vector<AuditEntry>, std::vector<Allocation>, Verification,
+                       KnownRevision, std::vector<ObjectId>, ObjectChanges, EncodedOutcome>;
 
 }  // namespace ipam

@@ -43,7 +43,6 @@ struct Label {
   }
   friend bool operator==(const Label&, const Label&) = default;
 };
-std::size_t text_bytes(const Label& label);
 
 // A slug has 1 to slug_bytes_max ASCII letters, digits, hyphens and underscores, as in NetBox.
 bool is_slug(std::string_view text);

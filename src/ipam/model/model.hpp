@@ -413,34 +413,58 @@ struct Counters {
   friend bool operator==(const Counters&, const Counters&) = default;
 };
 
-std::string to_string(VrfId id);         // vrf-1
-std::string to_string(NetworkId id);     // net-1
-std::string to_string(AllocationId id);  // alloc-1
-std::string to_string(AuditId id);       // audit-1
-std::string to_string(ReservationId id);  // res-1
-std::string to_string(TokenId id);       // token-1
-std::string to_string(VlanId id);        // vlan-1
-std::string to_string(LabelId id);       // label-1
-// The same into memory that has room for so many bytes; gives the end of what it wrote. Without
-// fmt, which took a third of the cost of applying an entry, for the texts of its audit log.
-inline constexpr std::size_t id_bytes_max = 32;  // the longest prefix, and 20 digits
-char* write(char* at, VrfId id);
-char* write(char* at, NetworkId id);
-char* write(char* at, AllocationId id);
-char* write(char* at, AuditId id);
-char* write(char* at, ReservationId id);
-char* write(char* at, TokenId id);
-char* write(char* at, VlanId id);
-char* write(char* at, LabelId id);
-// nullopt where the text is not exactly such an id (no leading zeros, no 0, fits 64 bits).
-std::optional<VrfId> parse_vrf_id(std::string_view text);
-std::optional<NetworkId> parse_network_id(std::string_view text);
-std::optional<AllocationId> parse_allocation_id(std::string_view text);
-std::optional<AuditId> parse_audit_id(std::string_view text);
-std::optional<ReservationId> parse_reservation_id(std::string_view text);
-std::optional<TokenId> parse_token_id(std::string_view text);
-std::optional<VlanId> parse_vlan_id(std::string_view text);
-std::optional<LabelId> parse_label_id(std::string_view text);
+// Describes one kind of id: how it is written, and which counter gives the next one.
+struct IdKind {
+  std::string_view prefix;
+  std::uint64_t Counters::* next;
+};
+constexpr IdKind id_kind(VrfId) { return {"vrf-", &Counters::next_vrf}; }
+constexpr IdKind id_kind(NetworkId) { return {"net-", &Counters::next_network}; }
+constexpr IdKind id_kind(AllocationId) { return {"alloc-", &Counters::next_allocation}; }
+constexpr IdKind id_kind(AuditId) { return {"audit-", &Counters::next_audit}; }
+constexpr IdKind id_kind(ReservationId) { return {"res-", &Counters::next_reservation}; }
+constexpr IdKind id_kind(TokenId) { return {"token-", &Counters::next_token}; }
+constexpr IdKind id_kind(VlanId) { return {"vlan-", &Counters::next_vlan}; }
+constexpr IdKind id_kind(LabelId) { return {"label-", &Counters::next_label}; }
+
+template <class Id>
+concept PrefixedId = requires(Id id) { id_kind(id); };
+
+// The member of Counters that holds the next id of this type.
+template <PrefixedId Id>
+inline constexpr auto id_counter = id_kind(Id()).next;
+
+// The templates below call these. They avoid fmt, which took a third of the time of an entry.
+inline constexpr std::size_t id_bytes_max = 32;  // It holds the longest prefix and 20 digits.
+char* write_id(char* at, std::string_view prefix, std::uint64_t number);
+std::string id_text(std::string_view prefix, std::uint64_t number);
+std::optional<std::uint64_t> parse_id_number(std::string_view prefix, std::string_view text);
+
+// Returns a string such as "net-1".
+template <PrefixedId Id>
+std::string to_string(Id id) {
+  return id_text(id_kind(id).prefix, id.value());
+}
+// Writes the same into memory with room for id_bytes_max bytes, and returns the end.
+template <PrefixedId Id>
+char* write(char* at, Id id) {
+  return write_id(at, id_kind(id).prefix, id.value());
+}
+// Accepts only what to_string() returns for an id other than 0.
+template <PrefixedId Id>
+std::optional<Id> parse_id(std::string_view text) {
+  const auto number = parse_id_number(id_kind(Id()).prefix, text);
+  return number ? std::optional(Id(*number)) : std::nullopt;
+}
+// These are short names for the common cases. A new kind of id needs none.
+inline constexpr auto parse_vrf_id = parse_id<VrfId>;
+inline constexpr auto parse_network_id = parse_id<NetworkId>;
+inline constexpr auto parse_allocation_id = parse_id<AllocationId>;
+inline constexpr auto parse_audit_id = parse_id<AuditId>;
+inline constexpr auto parse_reservation_id = parse_id<ReservationId>;
+inline constexpr auto parse_token_id = parse_id<TokenId>;
+inline constexpr auto parse_vlan_id = parse_id<VlanId>;
+inline constexpr auto parse_label_id = parse_id<LabelId>;
 
 // What the texts of an object take, and what comes with each of them; the same on every node.
 std::size_t text_bytes(const Network& network);

@@ -1,24 +1,10 @@
 #include "ipam/model/plan_object.hpp"
 
-#include <array>
-
 #include "base/assert.hpp"
+#include "ipam/model/records/kinds.hpp"
 
 namespace ipam {
 namespace {
-
-struct DisplayName {
-  std::string operator()(const Vrf& vrf) const { return "VRF " + vrf.name; }
-  std::string operator()(const Network& network) const { return to_string(network.prefix); }
-  std::string operator()(const Vlan& vlan) const { return to_string(vlan.place()); }
-  std::string operator()(const Label& label) const {
-    return std::string(noun_of(label.kind)) + " " + label.name;
-  }
-  std::string operator()(const auto& range) const {
-    if (range.first == range.last) return to_string(range.first);
-    return to_string(range.first) + "-" + to_string(range.last);
-  }
-};
 
 template <class Object>
 void clear_identity(Object& object) {
@@ -31,33 +17,31 @@ void clear_identity(Object& object) {
 
 }  // namespace
 
+std::string range_title(const Address& first, const Address& last) {
+  return first == last ? to_string(first) : to_string(first) + "-" + to_string(last);
+}
+
 std::string_view to_string(ObjectKind kind) {
-  constexpr std::array<std::string_view, std::variant_size_v<PlanObject>> names = {
-      "vrf", "network", "allocation", "reservation", "vlan", "label"};
-  return names.at(static_cast<std::size_t>(kind) - 1);
+  ASSERT(is_valid(kind));
+  std::string_view name;
+  with_kind(kind, [&]<class Record>() { name = RecordKind<Record>::name; });
+  return name;
 }
 
 std::string to_string(const ObjectId& id) {
-  switch (id.kind) {
-    case ObjectKind::vrf: return to_string(VrfId(id.number));
-    case ObjectKind::network: return to_string(NetworkId(id.number));
-    case ObjectKind::allocation: return to_string(AllocationId(id.number));
-    case ObjectKind::reservation: return to_string(ReservationId(id.number));
-    case ObjectKind::vlan: return to_string(VlanId(id.number));
-    case ObjectKind::label: return to_string(LabelId(id.number));
-  }
-  UNREACHABLE();
+  ASSERT(is_valid(id.kind));
+  std::string text;
+  with_kind(id.kind, [&]<class Record>() { text = to_string(IdOfRecord<Record>(id.number)); });
+  return text;
 }
 
 std::optional<ObjectId> parse_object_id(std::string_view text) {
-  using Kind = ObjectKind;
-  if (const auto id = parse_allocation_id(text)) return ObjectId{Kind::allocation, id->value()};
-  if (const auto id = parse_network_id(text)) return ObjectId{Kind::network, id->value()};
-  if (const auto id = parse_reservation_id(text)) return ObjectId{Kind::reservation, id->value()};
-  if (const auto id = parse_vrf_id(text)) return ObjectId{Kind::vrf, id->value()};
-  if (const auto id = parse_vlan_id(text)) return ObjectId{Kind::vlan, id->value()};
-  if (const auto id = parse_label_id(text)) return ObjectId{Kind::label, id->value()};
-  return std::nullopt;
+  std::optional<ObjectId> found;
+  PlanKinds::for_each([&]<class Record>() {
+    if (found) return;
+    if (const auto id = parse_id<IdOfRecord<Record>>(text)) found = object_id_of(*id);
+  });
+  return found;
 }
 
 ObjectId object_id_of(const PlanObject& object) {
@@ -88,12 +72,18 @@ void set_container(PlanObject& object, std::uint64_t number) {
     std::get<Reservation>(object).network_id = NetworkId(number);
 }
 
-std::string display_name(const PlanObject& object) { return std::visit(DisplayName(), object); }
+std::string display_name(const PlanObject& object) {
+  return std::visit([]<class Record>(const Record& one) { return RecordKind<Record>::title(one); },
+                    object);
+}
 
 bool is_implied(const PlanObject& object) {
-  if (const auto* vlan = std::get_if<Vlan>(&object)) return vlan->is_implicit;
-  const auto* const label = std::get_if<Label>(&object);
-  return label != nullptr && label->is_implicit;
+  return std::visit(
+      [](const auto& one) {
+        if constexpr (requires { one.is_implicit; }) return one.is_implicit;
+        return false;
+      },
+      object);
 }
 
 bool has_ended(const PlanObject& object) {

@@ -1,4 +1,5 @@
-// An object of the address plan of any kind, and its id. History and undo use these. Pure.
+// The kinds of records in the address plan, an object of any of these kinds, and its id. Code that
+// concerns all kinds loops over the lists below, and reads records/kinds.hpp for details. Pure.
 #pragma once
 
 #include <compare>
@@ -6,20 +7,51 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
 #include <variant>
 
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/records/kind_list.hpp"
+#include "ipam/model/records/text_bytes.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
 
-using PlanObject = std::variant<Vrf, Network, Allocation, Reservation, Vlan, Label>;
+// The records that belong to no VRF and hold no addresses. They share their storage in memory and
+// in state.db, their changes and their routes. Add a new kind at the end.
+using CatalogKinds = KindList<Vlan, Label>;
+// All records that have a history and can be undone.
+using PlanKinds = CatalogKinds::After<Vrf, Network, Allocation, Reservation>;
+using PlanObject = PlanKinds::Variant<std::type_identity_t>;
+
+template <class Type>
+concept CatalogRecord = CatalogKinds::has<Type>;
+template <class Type>
+concept PlanRecord = PlanKinds::has<Type>;
+// RecordOf<VlanId> is Vlan.
+template <class Id>
+using RecordOf = decltype(PlanKinds::record_of(std::declval<Id>()));
 
 // One more than the index in PlanObject. Values are written to the log: never reuse one.
 enum class ObjectKind : std::uint8_t { vrf = 1, network, allocation, reservation, vlan, label };
 constexpr bool is_valid(ObjectKind kind) {
-  return kind >= ObjectKind::vrf && kind <= ObjectKind::label;
+  return kind >= ObjectKind::vrf &&
+         static_cast<std::size_t>(kind) <= std::variant_size_v<PlanObject>;
+}
+template <PlanRecord Record, std::size_t index = 0>
+constexpr ObjectKind object_kind() {
+  if constexpr (std::is_same_v<Record, std::variant_alternative_t<index, PlanObject>>)
+    return static_cast<ObjectKind>(index + 1);
+  else
+    return object_kind<Record, index + 1>();
+}
+// Calls a lambda of the form `[]<class Record>() {}` for this kind.
+void with_kind(ObjectKind kind, auto visit) {
+  PlanKinds::for_each([&]<class Record>() {
+    if (kind == object_kind<Record>()) visit.template operator()<Record>();
+  });
 }
 std::string_view to_string(ObjectKind kind);
 
@@ -33,6 +65,10 @@ struct ObjectId {
 std::string to_string(const ObjectId& id);  // such as "net-1"
 std::optional<ObjectId> parse_object_id(std::string_view text);
 
+template <PrefixedId Id>
+ObjectId object_id_of(Id id) {
+  return {object_kind<RecordOf<Id>>(), id.value()};
+}
 ObjectId object_id_of(const PlanObject& object);
 Revision revision_of(const PlanObject& object);
 // The VRF of a network, or the network of an allocation or a reservation.
@@ -47,6 +83,11 @@ bool is_implied(const PlanObject& object);
 bool has_ended(const PlanObject& object);
 // Compares everything except the id, the revision and the times of creation and of the last change.
 bool has_same_content(PlanObject a, PlanObject b);
+
+template <CatalogRecord Record>
+std::size_t text_bytes(const Record& record) {
+  return TextBytes::of(record);
+}
 
 // An undo records an entry with this action for the former id of each object that it restores. The
 // details end with the new id.

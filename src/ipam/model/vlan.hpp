@@ -79,7 +79,6 @@ struct Vlan {
   friend bool operator==(const Vlan&, const Vlan&) = default;
 };
 inline const Metadata& metadata_of(const Vlan& vlan) { return vlan.metadata; }
-std::size_t text_bytes(const Vlan& vlan);
 
 // Accepts only the digits of a number from vid_min to vid_max.
 std::optional<std::uint32_t> parse_vid(std::string_view text);

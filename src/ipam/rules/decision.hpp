@@ -69,9 +69,6 @@ struct Decision {
   // Deletes it, and tells. REQUIRES: as AddressPlan::remove_network.
   void remove(const Network& network);
 
-  // Each adds the record or replaces the one with its id, and gives it the current revision.
-  const Vlan& put_vlan(Vlan vlan);
-  void put_label(Label& label);
   // Adds to `moves`, or returns an error about `subject` if that would exceed moves_max.
   std::optional<Error> count_rewrites(std::size_t count, std::string_view subject);
 
@@ -165,7 +162,6 @@ Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limi
 
 Error vrf_not_found(const VrfReference& vrf);
 Error network_not_found(NetworkId id);
-Error vlan_not_found(VlanId id);
 Error vlan_exists(const Vlan& existing);
 // Returns the networks of a VLAN by id, but at most one more than moves_max.
 std::vector<NetworkId> networks_of(const AddressPlan& plan, const VlanPlace& place);

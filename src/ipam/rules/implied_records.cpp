@@ -31,16 +31,10 @@ Counters with_provisional_ids(Counters counters, const Catalog& catalog) {
   return counters;
 }
 
-VlanId ImpliedRecords::next_vlan_id() {
-  const VlanId id(with_provisional_ids(counters_, plan_.catalog()).next_vlan);
-  if (changes_ != nullptr) counters_.next_vlan = id.value() + 1;
-  return id;
-}
-
-LabelId ImpliedRecords::next_label_id() {
-  const LabelId id(with_provisional_ids(counters_, plan_.catalog()).next_label);
-  if (changes_ != nullptr) counters_.next_label = id.value() + 1;
-  return id;
+std::uint64_t ImpliedRecords::next_number(std::uint64_t Counters::* counter) {
+  const std::uint64_t number = with_provisional_ids(counters_, plan_.catalog()).*counter;
+  if (changes_ != nullptr) counters_.*counter = number + 1;
+  return number;
 }
 
 bool ImpliedRecords::may_change(const Label& label) const {
@@ -100,7 +94,7 @@ void ImpliedRecords::create_if_missing(const LabelName& name) {
 }
 
 void ImpliedRecords::create_label(const LabelName& name) {
-  Label label{.id = next_label_id(), .kind = name.kind, .name = name.name, .is_implicit = true};
+  Label label{.id = next_id<Label>(), .kind = name.kind, .name = name.name, .is_implicit = true};
   label.slug = free_slug(label.kind, label.name, label.id);
   label.revision = revision_;
   plan_.add_record(label);
@@ -123,7 +117,7 @@ void ImpliedRecords::create_if_missing(const VlanPlace& place) {
     if (has_version_4_ || !may_change(*existing) || existing->name == vlan.name) return;
     vlan.id = plan_.remove_record(existing->id).id;
   } else {
-    vlan.id = next_vlan_id();
+    vlan.id = next_id<Vlan>();
   }
   plan_.add_record(vlan);
   if (changes_ != nullptr) changes_->push_back(VlanPut{std::move(vlan)});
@@ -158,7 +152,8 @@ void ImpliedRecords::keep_site(const VlanPlace& place) {
   Vlan kept = plan_.remove_record(vlan->id);
   kept.metadata.emplace(site_key, kept.group);
   kept.revision = revision_;
-  changes_->push_back(VlanPut{plan_.add_record(std::move(kept))});
+  plan_.add_record(kept);
+  changes_->push_back(VlanPut{std::move(kept)});
 }
 
 void ImpliedRecords::update() {

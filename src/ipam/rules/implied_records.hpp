@@ -40,12 +40,16 @@ class ImpliedRecords {
   // Returns true if anything uses or refers to the label, by the rules of the command's version.
   bool is_used(const LabelName& name) const;
 
-  VlanId next_vlan_id();
-  LabelId next_label_id();
+  // Takes the next id of a kind, which is above those of the provisional records.
+  template <CatalogRecord Record>
+  IdOfRecord<Record> next_id() {
+    return IdOfRecord<Record>(next_number(id_counter<IdOfRecord<Record>>));
+  }
   // Returns the slug of the name, with a suffix if another label of the kind has it.
   std::string free_slug(LabelKind kind, std::string_view name, LabelId id) const;
 
  private:
+  std::uint64_t next_number(std::uint64_t Counters::* counter);
   void create_label(const LabelName& name);
   void keep_site(const VlanPlace& place);
   void create_if_missing(const LabelName& name);

@@ -8,17 +8,12 @@
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 namespace {
 
-std::string title_of(const Label& label) {
-  return fmt::format("{} {}", noun_of(label.kind), label.name);
-}
-
-Error label_not_found(LabelId id) {
-  return {ErrorCode::label_not_found, "label not found: " + to_string(id)};
-}
+std::string title_of(const Label& label) { return RecordKind<Label>::title(label); }
 
 std::optional<Error> check_unique(const LabelTable& labels, const Label& label) {
   if (const auto other = labels.find_name(label.kind, label.name); other && other->id != label.id)
@@ -29,15 +24,6 @@ std::optional<Error> check_unique(const LabelTable& labels, const Label& label) 
                  fmt::format("the {} ({}) already has the slug {}; choose another slug",
                              title_of(*other), to_string(other->id), label.slug)};
   return std::nullopt;
-}
-
-std::string changed_fields(const Label& before, const Label& after) {
-  ChangedFields fields;
-  fields.add(before.name != after.name, "name");
-  fields.add(before.slug != after.slug, "slug");
-  fields.add(before.description != after.description, "description");
-  fields.add(before.metadata != after.metadata, "metadata");
-  return fields.names();
 }
 
 // Returns at most one more than moves_max, and none before command version 4.
@@ -136,7 +122,7 @@ class Renaming {
     if (moves) vlan.group = to_;
     const Vlan* const other = plan_.catalog().vlan(vlan.place());
     if (other != nullptr && other->id != vlan.id) return vlan_exists(*other);
-    const Vlan& changed = decision_.put_vlan(std::move(vlan));
+    const Vlan changed = put_record(decision_, std::move(vlan));
     const bool keeps_names = decision_.version >= command_version_with_address_rules;
     if (keeps_names ? is_permanent(changed) : !changed.is_implicit)
       decision_.audit("vlan_updated", to_string(changed.id),
@@ -191,58 +177,40 @@ std::optional<Error> Decision::count_rewrites(std::size_t count, std::string_vie
   return std::nullopt;
 }
 
-void Decision::put_label(Label& label) {
-  label.revision = revision;
-  if (plan.catalog().labels().find(label.id)) plan.remove_record(label.id);
-  plan.add_record(label);
-  changes.push_back(LabelPut{label});
-}
-
 Outcome Decision::decide(const CreateLabel& command) {
   const LabelTable& labels = plan.catalog().labels();
-  Label label{.id = {},
-              .kind = command.kind,
-              .name = command.name,
-              .slug = command.slug,
-              .description = command.description,
-              .metadata = command.metadata};
+  Label label = record_from(command);
   if (const auto existing = labels.find_name(label.kind, label.name);
       existing && existing->is_implicit && is_importing) {
     label.id = existing->id;
     if (label.slug.empty()) label.slug = existing->slug;
   }
   if (auto error = check_unique(labels, label)) return *std::move(error);
-  if (!label.id) label.id = implied.next_label_id();
+  if (!label.id) label.id = implied.next_id<Label>();
   if (label.slug.empty()) label.slug = implied.free_slug(label.kind, label.name, label.id);
-  put_label(label);
+  label = put_record(*this, label);
   audit("label_created", to_string(label.id), "Created " + title_of(label));
   return label;
 }
 
 Outcome Decision::decide(const UpdateLabel& command) {
   const auto before = plan.catalog().labels().find(command.id);
-  if (!before) return label_not_found(command.id);
+  if (!before) return record_not_found(command.id);
   Label after = *before;
   after.is_implicit = false;
-  if (command.name) after.name = *command.name;
-  if (after.kind == LabelKind::tag && after.name.size() > tag_bytes_max)
+  if (after.kind == LabelKind::tag && command.name.value_or(after.name).size() > tag_bytes_max)
     return Error{ErrorCode::invalid_argument,
                  fmt::format("a tag is longer than {} bytes", tag_bytes_max)};
+  if (auto error = apply_update(after, command)) return *std::move(error);
   // A slug that was derived from the name follows it.
   const bool is_renamed = after.name != before->name;
-  if (command.slug)
-    after.slug = *command.slug;
-  else if (is_renamed && before->slug == slug_of(before->name))
-    after.slug.clear();
+  if (!command.slug && is_renamed && before->slug == slug_of(before->name)) after.slug.clear();
   if (after.slug.empty()) after.slug = implied.free_slug(after.kind, after.name, after.id);
-  if (command.description) after.description = *command.description;
-  if (command.metadata)
-    if (auto error = patch_metadata(after.metadata, *command.metadata)) return *std::move(error);
   if (after == *before) return after;
   if (auto error = check_unique(plan.catalog().labels(), after)) return *std::move(error);
 
   Attempt attempt(*this);
-  put_label(after);
+  after = put_record(*this, after);
   const std::string fields = changed_fields(*before, after);
   audit("label_updated", to_string(after.id),
         is_renamed
@@ -260,7 +228,7 @@ Outcome Decision::decide(const UpdateLabel& command) {
 
 Outcome Decision::decide(const DeleteLabel& command) {
   const auto label = plan.catalog().labels().find(command.id);
-  if (!label) return label_not_found(command.id);
+  if (!label) return record_not_found(command.id);
   if (const std::uint64_t count = plan.catalog().use_count(label->kind, label->name); count > 0)
     return Error{ErrorCode::label_in_use,
                  fmt::format("the {} was not deleted, because {} {} it; first remove it from them",
@@ -272,9 +240,8 @@ Outcome Decision::decide(const DeleteLabel& command) {
                  fmt::format("the {} was not deleted, because {} uses it; first remove it there",
                              title_of(*label), user ? "the " + title_of(*user) : "a VLAN")};
   }
-  changes.push_back(LabelDeleted{label->id, false});
+  delete_record(*this, label->id);
   audit("label_deleted", to_string(label->id), "Deleted " + title_of(*label));
-  plan.remove_record(label->id);
   return std::monostate();
 }
 

@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "base/mutant.hpp"
+#include "ipam/model/records/kinds.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/precondition.hpp"
 
@@ -143,37 +144,83 @@ std::optional<Error> check_vid(std::uint32_t vid) {
   return invalid(fmt::format("a VID must be from {} to {}", vid_min, vid_max));
 }
 
-std::optional<Error> check_vlan_texts(std::string_view group, std::string_view name,
-                                      std::string_view description) {
-  if (auto error = check_text("group", group, label_name_bytes_max)) return error;
-  if (auto error = check_text("name", name, vlan_name_bytes_max)) return error;
-  return check_text("description", description, description_bytes_max);
+template <class Field, class Value>
+std::optional<Error> check_value(const Field& field, const Value& value) {
+  if constexpr (std::is_same_v<Value, std::string>) {
+    if (field.is_required() && value.empty())
+      return invalid(fmt::format("{} must not be empty", field.name));
+    return check_text(field.name, value, field.max);
+  } else if constexpr (std::is_same_v<Value, std::uint32_t>) {
+    if (value <= field.max) return std::nullopt;
+    return invalid(fmt::format("{} must be at most {}", field.name, field.max));
+  } else if constexpr (std::is_same_v<Value, Tags>) {
+    return check_tags(value);
+  } else if constexpr (std::is_same_v<Value, Metadata>) {
+    return check_metadata(value);
+  } else if constexpr (std::is_same_v<Value, MetadataPatch>) {
+    return check_patch(value);
+  } else {
+    static_assert(std::is_enum_v<Value> || std::is_same_v<Value, Address>);
+    return std::nullopt;  // Decoding accepts only valid ones.
+  }
 }
 
-std::optional<Error> check_label_texts(const std::optional<std::string>& name,
-                                       std::string_view slug, std::string_view description) {
-  if (name && name->empty()) return invalid("name must not be empty");
-  if (auto error = check_text("name", name.value_or(""), label_name_bytes_max)) return error;
-  if (!slug.empty() && !is_slug(slug))
-    return invalid(fmt::format("slug must have at most {} characters, and only ASCII letters, "
-                               "digits, hyphens and underscores",
-                               slug_bytes_max));
-  return check_text("description", description, description_bytes_max);
+// Checks a command against the table of fields of its record. The first error is part of the
+// decision, and released versions report an error in the tags last.
+template <class Body>
+std::optional<Error> check_fields(const Body& command) {
+  using Kind = RecordKind<typename Body::Record>;
+  std::optional<Error> error, tags_error;
+  Kind::for_each_field([&]<class Field>(const Field& field) {
+    auto& first = std::is_same_v<typename Field::Value, Tags> ? tags_error : error;
+    if (first) return;
+    if constexpr (std::is_same_v<Body, typename Kind::Create>) {
+      first = check_value(field, command.*field.in_create);
+    } else if constexpr (std::is_same_v<Body, typename Kind::Update> && Field::is_editable) {
+      if (const auto& value = command.*field.in_update) first = check_value(field, *value);
+    }
+  });
+  return error ? error : tags_error;
+}
+
+// An error in the name comes before one in the slug.
+std::optional<Error> check_label_names(const std::optional<std::string>& name,
+                                       std::string_view slug) {
+  if (auto error = check_fields(UpdateLabel{.id = {}, .name = name})) return error;
+  if (slug.empty() || is_slug(slug)) return std::nullopt;
+  return invalid(fmt::format("slug must have at most {} characters, and only ASCII letters, "
+                             "digits, hyphens and underscores",
+                             slug_bytes_max));
+}
+
+template <HasFieldTable Record>
+auto command_that_creates(const Record& record) {
+  typename RecordKind<Record>::Create command{};
+  RecordKind<Record>::for_each_field(
+      [&](const auto& field) { command.*field.in_create = record.*field.member; });
+  return command;
 }
 
 struct BodyCheck {
   CommandVersion version;
 
+  // A command about a record needs an overload below only if it has rules beyond its fields.
+  template <class Body>
+    requires HasFieldTable<typename Body::Record>
+  std::optional<Error> operator()(const Body& command) {
+    return check_fields(command);
+  }
+
   std::optional<Error> operator()(const CreateVrf& command) {
     if (auto error = check_vrf_name(command.name)) return error;
-    return check_text("description", command.description, description_bytes_max);
+    return check_fields(command);
   }
 
   std::optional<Error> operator()(const UpdateVrf& command) {
     if (auto error = check_vrf(command.vrf)) return error;
     if (command.name)
       if (auto error = check_vrf_name(*command.name)) return error;
-    return check_text("description", command.description.value_or(""), description_bytes_max);
+    return check_fields(command);
   }
 
   std::optional<Error> operator()(const DeleteVrf& command) { return check_vrf(command.vrf); }
@@ -268,38 +315,25 @@ struct BodyCheck {
       if (auto error = check_vid(range.last)) return error;
       if (range.last < range.first) return invalid("a range of VIDs ends before it begins");
     }
-    if (auto error = check_vlan_texts(command.group, command.name, command.description))
-      return error;
-    if (auto error = check_metadata(command.metadata)) return error;
-    return check_tags(command.tags);
+    return check_fields(command);
   }
 
   std::optional<Error> operator()(const UpdateVlan& command) {
     if (auto error = check_vid(command.vid.value_or(vid_min))) return error;
-    if (auto error = check_vlan_texts(command.group.value_or(""), command.name.value_or(""),
-                                      command.description.value_or("")))
-      return error;
-    if (command.metadata)
-      if (auto error = check_patch(*command.metadata)) return error;
-    return command.tags ? check_tags(*command.tags) : std::nullopt;
+    return check_fields(command);
   }
 
   std::optional<Error> operator()(const CreateLabel& command) {
-    if (auto error = check_label_texts(command.name, command.slug, command.description))
-      return error;
-    if (auto error = check_metadata(command.metadata)) return error;
+    if (auto error = check_label_names(command.name, command.slug)) return error;
+    if (auto error = check_fields(command)) return error;
     return command.kind == LabelKind::tag ? check_tags({command.name}) : std::nullopt;
   }
 
   std::optional<Error> operator()(const UpdateLabel& command) {
-    if (auto error = check_label_texts(command.name, command.slug.value_or(""),
-                                       command.description.value_or("")))
-      return error;
-    return command.metadata ? check_patch(*command.metadata) : std::nullopt;
+    if (auto error = check_label_names(command.name, command.slug.value_or(""))) return error;
+    return check_fields(command);
   }
 
-  std::optional<Error> operator()(const DeleteVlan&) { return std::nullopt; }
-  std::optional<Error> operator()(const DeleteLabel&) { return std::nullopt; }
   std::optional<Error> operator()(const SplitNetwork&) { return std::nullopt; }
 
   std::optional<Error> operator()(const MergeNetworks& command) {
@@ -351,20 +385,8 @@ struct BodyCheck {
     if (command.first.family != command.last.family)
       return invalid("start and end are not of one address family");
     if (command.last < command.first) return invalid("end is before start");
-    if (auto error = check_text("reason", command.reason, description_bytes_max)) return error;
-    if (auto error = check_metadata(command.metadata)) return error;
-    return check_tags(command.tags);
+    return check_fields(command);
   }
-
-  std::optional<Error> operator()(const UpdateReservation& command) {
-    if (auto error = check_text("reason", command.reason.value_or(""), description_bytes_max))
-      return error;
-    if (command.metadata)
-      if (auto error = check_patch(*command.metadata)) return error;
-    return command.tags ? check_tags(*command.tags) : std::nullopt;
-  }
-
-  std::optional<Error> operator()(const DeleteReservation&) { return std::nullopt; }
 
   std::optional<Error> operator()(const Release&) { return std::nullopt; }
   std::optional<Error> operator()(const ReleaseNetwork&) { return std::nullopt; }
@@ -412,8 +434,8 @@ struct BodyCheck {
   }
 
   // An earlier version must be an object that a command could have created.
-  std::optional<Error> check_earlier(const Vrf& vrf) {
-    return (*this)(CreateVrf{vrf.name, vrf.description});
+  std::optional<Error> check_earlier(const HasFieldTable auto& one) {
+    return (*this)(command_that_creates(one));
   }
   std::optional<Error> check_earlier(const Network& one) {
     if (const auto gateway = one.gateway(); gateway && !one.prefix.contains(*gateway))
@@ -430,18 +452,13 @@ struct BodyCheck {
     return (*this)(Allocate{one.network_id, 1, one.hostname, one.description, one.tags, {},
                             std::move(options)});
   }
-  std::optional<Error> check_earlier(const Reservation& one) {
-    return (*this)(CreateReservation{one.network_id, one.first, one.last, one.reason, one.tags,
-                                     one.metadata});
-  }
   std::optional<Error> check_earlier(const Vlan& one) {
     if (auto error = check_vid(one.vid)) return error;
-    return (*this)(CreateVlan{one.group, one.vid, {}, one.name, one.status, one.description,
-                              one.tags, one.metadata});
+    return (*this)(command_that_creates(one));
   }
   std::optional<Error> check_earlier(const Label& one) {
     if (one.slug.empty()) return invalid("slug must not be empty");
-    return (*this)(CreateLabel{one.kind, one.name, one.slug, one.description, one.metadata});
+    return (*this)(command_that_creates(one));
   }
 
   std::optional<Error> operator()(const Undo& command) {

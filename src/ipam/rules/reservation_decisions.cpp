@@ -3,6 +3,7 @@
 
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 
@@ -60,17 +61,6 @@ Error reservation_not_found(const AddressPlan& plan, ReservationId id, NetworkId
                       to_string(id))};
 }
 
-// The fields that have another value, for the audit log.
-std::string changed_fields(const Reservation& before, const Reservation& after) {
-  ChangedFields fields;
-  fields.add(before.first != after.first, "start");
-  fields.add(before.last != after.last, "end");
-  fields.add(before.reason != after.reason, "reason");
-  fields.add(before.tags != after.tags, "tags");
-  fields.add(before.metadata != after.metadata, "metadata");
-  return fields.names();
-}
-
 }  // namespace
 
 Error in_reservation(const Reservation& reservation, std::string_view advice) {
@@ -87,14 +77,9 @@ Outcome Decision::decide(const CreateReservation& command) {
   if (state == nullptr) return network_not_found(command.network_id);
   if (auto error = check_range(plan, *state, command.first, command.last))
     return *std::move(error);
-  Reservation reservation;
+  Reservation reservation = record_from(command);
   reservation.id = ReservationId(counters.next_reservation++);
   reservation.network_id = command.network_id;
-  reservation.first = command.first;
-  reservation.last = command.last;
-  reservation.reason = command.reason;
-  reservation.tags = command.tags;
-  reservation.metadata = command.metadata;
   reservation.created_at = counters.now;
   reservation.revision = revision;
   const Reservation& added = plan.add_reservation(std::move(reservation));
@@ -108,12 +93,7 @@ Outcome Decision::decide(const UpdateReservation& command) {
   const Reservation* before = find(plan, command.id, command.network_id);
   if (before == nullptr) return reservation_not_found(plan, command.id, command.network_id);
   Reservation after = *before;
-  if (command.reason) after.reason = *command.reason;
-  if (command.tags) after.tags = *command.tags;
-  if (command.metadata)
-    if (auto error = patch_metadata(after.metadata, *command.metadata)) return *std::move(error);
-  after.first = command.first.value_or(after.first);
-  after.last = command.last.value_or(after.last);
+  if (auto error = apply_update(after, command)) return *std::move(error);
   const bool is_resized = after.first != before->first || after.last != before->last;
   if (is_resized)
     if (auto error =

@@ -4,6 +4,7 @@
 
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 
@@ -37,13 +38,13 @@ struct ScopeCheck {
     // One that has ended was in some network: whose is not known here.
     const PackedAllocation allocation = plan.allocation(id);
     if (allocation && !in(allocation.network_id())) return std::nullopt;
-    return Error{ErrorCode::allocation_not_found, "allocation not found: " + to_string(id)};
+    return record_not_found(id);
   }
 
   Result in(ReservationId id) const {
     const Reservation* const reservation = plan.reservation(id);
     if (reservation == nullptr ? passes_missing : !in(reservation->network_id)) return std::nullopt;
-    return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
+    return record_not_found(id);
   }
 
   // The token knows a VLAN only through its own networks.
@@ -52,7 +53,7 @@ struct ScopeCheck {
     if (const Vlan* const vlan = plan.catalog().vlan(id))
       for (const NetworkId network : networks_of(plan, vlan->place()))
         if (!in(network)) return std::nullopt;
-    return vlan_not_found(id);
+    return record_not_found(id);
   }
   // select_network() considers only the token's VRFs.
   Result in(const NetworkSelector& selector) const {

@@ -11,8 +11,7 @@ namespace ipam {
 
 namespace {
 
-using Value =
-    std::variant<NetworkId, AllocationId, VrfId, ReservationId, VlanId, LabelId, Prefix, Address>;
+using Value = PlanKinds::Variant<IdOfRecord, Prefix, Address>;
 
 // Before it, nothing could refer to a network that was carved.
 constexpr CommandVersion references_to_carved = 2;
@@ -35,12 +34,9 @@ struct ValueOf {
     if (field == ResultField::id) return vrf.id;
     return std::nullopt;
   }
-  std::optional<Value> operator()(const Vlan& vlan) const {
-    if (field == ResultField::id) return vlan.id;
-    return std::nullopt;
-  }
-  std::optional<Value> operator()(const Label& label) const {
-    if (field == ResultField::id) return label.id;
+  template <CatalogRecord Record>
+  std::optional<Value> operator()(const Record& record) const {
+    if (field == ResultField::id) return record.id;
     return std::nullopt;
   }
   std::optional<Value> operator()(const Allocation& allocation) const {
@@ -173,8 +169,10 @@ struct BytesOf {
   std::size_t operator()(const AllocationPut& put) const { return text_bytes(put.allocation); }
   std::size_t operator()(const NetworkPut& put) const { return text_bytes(put.network); }
   std::size_t operator()(const ReservationPut& put) const { return text_bytes(put.reservation); }
-  std::size_t operator()(const VlanPut& put) const { return text_bytes(put.vlan); }
-  std::size_t operator()(const LabelPut& put) const { return text_bytes(put.label); }
+  template <class Record>
+  std::size_t operator()(const RecordPut<Record>& put) const {
+    return text_bytes(put.record);
+  }
   std::size_t operator()(const AuditAppended& appended) const {
     return appended.entry.details.size();
   }

@@ -6,6 +6,7 @@
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 #include "ipam/rules/vid_ranges.hpp"
 
 namespace ipam {
@@ -40,23 +41,7 @@ std::string title_of(const Vlan& vlan) {
   return to_string(vlan.place()) + (vlan.name.empty() ? "" : " (" + vlan.name + ")");
 }
 
-std::string changed_fields(const Vlan& before, const Vlan& after) {
-  ChangedFields fields;
-  fields.add(before.group != after.group, "group");
-  fields.add(before.vid != after.vid, "vid");
-  fields.add(before.name != after.name, "name");
-  fields.add(before.status != after.status, "status");
-  fields.add(before.description != after.description, "description");
-  fields.add(before.tags != after.tags, "tags");
-  fields.add(before.metadata != after.metadata, "metadata");
-  return fields.names();
-}
-
 }  // namespace
-
-Error vlan_not_found(VlanId id) {
-  return {ErrorCode::vlan_not_found, "VLAN not found: " + to_string(id)};
-}
 
 Error vlan_exists(const Vlan& existing) {
   return {ErrorCode::vlan_exists,
@@ -86,7 +71,7 @@ std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id
   if (!id) return std::nullopt;
   const AddressPlan& plan = decision.plan;
   const Vlan* const vlan = plan.catalog().vlan(id);
-  if (vlan == nullptr) return vlan_not_found(id);
+  if (vlan == nullptr) return record_not_found(id);
   // A network without a site joins the site of its VLAN.
   if (const std::string* const site = find_value(vlan->metadata, site_key))
     metadata.emplace(site_key, *site);
@@ -100,22 +85,8 @@ MetadataPatch replacing_with(const Metadata& metadata) {
   return {.clears = true, .entries = {metadata.begin(), metadata.end()}};
 }
 
-const Vlan& Decision::put_vlan(Vlan vlan) {
-  vlan.revision = revision;
-  if (plan.catalog().vlan(vlan.id) != nullptr) plan.remove_record(vlan.id);
-  changes.push_back(VlanPut{vlan});
-  return plan.add_record(std::move(vlan));
-}
-
 Outcome Decision::decide(const CreateVlan& command) {
-  Vlan vlan{.id = {},
-            .group = command.group,
-            .vid = command.vid,
-            .name = command.name,
-            .status = command.status,
-            .description = command.description,
-            .tags = command.tags,
-            .metadata = command.metadata};
+  Vlan vlan = record_from(command);
   if (vlan.vid == 0) {
     const auto ranges =
         command.ranges.empty() ? vid_ranges_of(plan.catalog(), vlan.group) : command.ranges;
@@ -131,8 +102,8 @@ Outcome Decision::decide(const CreateVlan& command) {
   const Vlan* const existing = plan.catalog().vlan(vlan.place());
   if (existing != nullptr && !(existing->is_implicit && is_importing))
     return vlan_exists(*existing);
-  vlan.id = existing != nullptr ? existing->id : implied.next_vlan_id();
-  const Vlan& added = put_vlan(std::move(vlan));
+  vlan.id = existing != nullptr ? existing->id : implied.next_id<Vlan>();
+  Vlan added = put_record(*this, std::move(vlan));
   audit("vlan_created", to_string(added.id), "Created " + title_of(added));
   return added;
 }
@@ -141,7 +112,7 @@ Outcome Decision::decide(const UpdateVlan& command) { return update_vlan(*this, 
 
 Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_name) {
   const AddressPlan& plan = decision.plan;
-  if (plan.catalog().vlan(command.id) == nullptr) return vlan_not_found(command.id);
+  if (plan.catalog().vlan(command.id) == nullptr) return record_not_found(command.id);
   const Vlan before = *plan.catalog().vlan(command.id);
   Vlan after = before;
   // Only a new name makes an inherited one visible to limited tokens.
@@ -150,14 +121,7 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
                       command.name.value_or(before.name) == before.name;
   if (before.is_implicit && is_grouped_by_site(plan, before))
     after.metadata.emplace(site_key, before.group);
-  if (command.group) after.group = *command.group;
-  if (command.vid) after.vid = *command.vid;
-  if (command.name) after.name = *command.name;
-  if (command.status) after.status = *command.status;
-  if (command.description) after.description = *command.description;
-  if (command.tags) after.tags = *command.tags;
-  if (command.metadata)
-    if (auto error = patch_metadata(after.metadata, *command.metadata)) return *std::move(error);
+  if (auto error = apply_update(after, command)) return *std::move(error);
   if (after == before) return before;
   const Vlan* const other = plan.catalog().vlan(after.place());
   if (other != nullptr && other->id != after.id) return vlan_exists(*other);
@@ -167,7 +131,7 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
   if (auto error = decision.count_rewrites(networks.size(), title_of(before)))
     return *std::move(error);
   Attempt attempt(decision);
-  after = decision.put_vlan(std::move(after));
+  after = put_record(decision, std::move(after));
   const std::string fields = changed_fields(before, after);
   decision.audit(
       "vlan_updated", to_string(after.id),
@@ -188,7 +152,7 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
 
 Outcome Decision::decide(const DeleteVlan& command) {
   const Vlan* const vlan = plan.catalog().vlan(command.id);
-  if (vlan == nullptr) return vlan_not_found(command.id);
+  if (vlan == nullptr) return record_not_found(command.id);
   if (const auto networks = networks_of(plan, vlan->place()); !networks.empty())
     return Error{ErrorCode::vlan_in_use,
                  fmt::format("{} was not deleted, because {}{} it; first move the networks to "
@@ -196,9 +160,9 @@ Outcome Decision::decide(const DeleteVlan& command) {
                              title_of(*vlan),
                              to_string(plan.network(networks.front())->network.prefix),
                              networks.size() == 1 ? " uses" : " and other networks use")};
-  changes.push_back(VlanDeleted{command.id, false});
-  audit("vlan_deleted", to_string(command.id), "Deleted " + title_of(*vlan));
-  plan.remove_record(command.id);
+  std::string details = "Deleted " + title_of(*vlan);
+  delete_record(*this, command.id);
+  audit("vlan_deleted", to_string(command.id), std::move(details));
   return std::monostate();
 }
 

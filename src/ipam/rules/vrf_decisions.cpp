@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 
@@ -29,10 +30,8 @@ Outcome Decision::decide(const CreateVrf& command) {
     return vrf_exists(command.name, *existing);
   if (plan.vrfs().size() >= vrfs_max)
     return Error{ErrorCode::too_many_vrfs, fmt::format("there are {} VRFs already", vrfs_max)};
-  Vrf vrf;
+  Vrf vrf = record_from(command);
   vrf.id = VrfId(counters.next_vrf++);
-  vrf.name = command.name;
-  vrf.description = command.description;
   vrf.created_at = counters.now;
   vrf.updated_at = counters.now;
   vrf.revision = revision;
@@ -52,9 +51,8 @@ Outcome Decision::decide(const UpdateVrf& command) {
       return Error{ErrorCode::vrf_is_default, "the VRF default cannot be renamed"};
     if (const VrfState* existing = plan.vrf(VrfReference(*command.name)))
       return vrf_exists(*command.name, *existing);
-    vrf.name = *command.name;
   }
-  if (command.description) vrf.description = *command.description;
+  if (auto error = apply_update(vrf, command)) return *std::move(error);
   const VrfId id = vrf.id;
   if (vrf == state->vrf) return view_of(plan, id);
   vrf.updated_at = counters.now;

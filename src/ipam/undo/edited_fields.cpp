@@ -6,11 +6,10 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/records/kinds.hpp"
 
 namespace ipam {
 namespace {
-
-using Tags = std::vector<std::string>;
 
 // Three versions of an object. Calling it with a member passes that field of each to the visitor.
 template <class Visit, class Object>
@@ -37,10 +36,13 @@ struct ThreeVersions {
 
 // ---- the fields that a write can change, by their names in the API ----
 
-template <class Visit>
-void list_editable(const ThreeVersions<Visit, Vrf>& field) {
-  field("name", &Vrf::name);
-  field("description", &Vrf::description);
+template <class Visit, HasFieldTable Record>
+void list_editable(const ThreeVersions<Visit, Record>& field) {
+  // A split, a merge or a new subnet moves a reservation to another network.
+  if constexpr (std::is_same_v<Record, Reservation>) field("network_id", &Record::network_id);
+  RecordKind<Record>::for_each_field([&]<class Row>(const Row& row) {
+    if constexpr (Row::is_editable) field(row.name, row.member);
+  });
 }
 
 template <class Visit>
@@ -72,35 +74,6 @@ void list_editable(const ThreeVersions<Visit, Allocation>& field) {
     extra("metadata", &AllocationExtras::metadata);
     for (const Attribute& one : attributes) extra(one.name, one.member);
   });
-}
-
-template <class Visit>
-void list_editable(const ThreeVersions<Visit, Reservation>& field) {
-  field("network_id", &Reservation::network_id);
-  field("start", &Reservation::first);
-  field("end", &Reservation::last);
-  field("reason", &Reservation::reason);
-  field("tags", &Reservation::tags);
-  field("metadata", &Reservation::metadata);
-}
-
-template <class Visit>
-void list_editable(const ThreeVersions<Visit, Vlan>& field) {
-  field("group", &Vlan::group);
-  field("vid", &Vlan::vid);
-  field("name", &Vlan::name);
-  field("status", &Vlan::status);
-  field("description", &Vlan::description);
-  field("tags", &Vlan::tags);
-  field("metadata", &Vlan::metadata);
-}
-
-template <class Visit>
-void list_editable(const ThreeVersions<Visit, Label>& field) {
-  field("name", &Label::name);
-  field("slug", &Label::slug);
-  field("description", &Label::description);
-  field("metadata", &Label::metadata);
 }
 
 // ---- the visitors ----

@@ -9,6 +9,7 @@
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/limits.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 #include "ipam/undo/edited_fields.hpp"
 #include "ipam/undo/undoing.hpp"
 
@@ -23,30 +24,6 @@ std::string sentence_about(const PlanObject& object, std::string_view text) {
 }
 
 }  // namespace
-
-std::optional<PlanObject> Undoing::find(const ObjectId& id) const {
-  switch (id.kind) {
-    case ObjectKind::vrf:
-      if (const VrfState* vrf = plan_.vrf(VrfId(id.number))) return vrf->vrf;
-      break;
-    case ObjectKind::network:
-      if (const NetworkState* state = plan_.network(NetworkId(id.number))) return state->network;
-      break;
-    case ObjectKind::allocation:
-      if (const auto held = plan_.allocation(AllocationId(id.number))) return held.unpacked();
-      break;
-    case ObjectKind::reservation:
-      if (const Reservation* one = plan_.reservation(ReservationId(id.number))) return *one;
-      break;
-    case ObjectKind::vlan:
-      if (const Vlan* vlan = plan_.catalog().vlan(VlanId(id.number))) return *vlan;
-      break;
-    case ObjectKind::label:
-      if (auto label = plan_.catalog().labels().find(LabelId(id.number))) return *std::move(label);
-      break;
-  }
-  return std::nullopt;
-}
 
 bool Undoing::may_use(VrfId vrf) const {
   return decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf);
@@ -115,7 +92,7 @@ void Undoing::check_preconditions() {
     if (!is_naming(reversal)) listed_.insert(reversal.id);
   for (const Reversal& reversal : command_.reversals) {
     if (is_naming(reversal)) continue;  // put_catalog() handles it.
-    Step step{&reversal, find(reversal.id), std::nullopt};
+    Step step{&reversal, plan_.find(reversal.id), std::nullopt};
     const auto& now = step.now;
     const bool is_visible = now && may_see(*now);
     if (!reversal.if_revision && now) {
@@ -210,7 +187,8 @@ void Undoing::remove_vrfs() {
 
 // Returns false if another record is in the way. An implicit one is replaced, unless later writes
 // have begun to use it.
-bool Undoing::make_room_for(Vlan& vlan) {
+template <>
+bool Undoing::make_room_for_record(Vlan& vlan) {
   const Vlan* const other = plan_.catalog().vlan(vlan.place());
   if (other == nullptr) return true;
   if (!other->is_implicit ||
@@ -222,7 +200,8 @@ bool Undoing::make_room_for(Vlan& vlan) {
   return true;
 }
 
-bool Undoing::make_room_for(Label& label) {
+template <>
+bool Undoing::make_room_for_record(Label& label) {
   const LabelTable& labels = plan_.catalog().labels();
   auto other = labels.find_name(label.kind, label.name);
   if (other && other->is_implicit &&
@@ -238,34 +217,28 @@ bool Undoing::make_room_for(Label& label) {
   return !other;
 }
 
-template <class Record>
-void Undoing::put_records(ObjectKind kind) {
-  constexpr bool is_vlan = std::is_same_v<Record, Vlan>;
+template <CatalogRecord Record>
+void Undoing::put_records() {
+  constexpr ObjectKind kind = object_kind<Record>();
   for (const Step& step : steps_of(kind))
     if (const Record* const now = step.current<Record>()) plan_.remove_record(now->id);
   for (const Step& step : steps_of(kind)) {
     const Record* const now = step.current<Record>();
-    using Deleted = std::conditional_t<is_vlan, VlanDeleted, LabelDeleted>;
     if (step.earlier<Record>() == nullptr) {
       if (now == nullptr) continue;
-      decision_.changes.push_back(Deleted{now->id, false});
+      decision_.changes.push_back(RecordDeleted<Record>{now->id, false});
       audit(step, *now);
       continue;
     }
     Record earlier = *step.earlier<Record>();
-    if (!make_room_for(earlier)) continue;
+    if (!make_room_for_record(earlier)) continue;
     // Watchers see only permanent records, so for them this one ends here.
     if (has_address_rules() && now != nullptr && is_permanent(*now) && !is_permanent(earlier))
-      decision_.changes.push_back(Deleted{now->id, false});
-    if constexpr (is_vlan) {
-      earlier.id = now != nullptr ? now->id : decision_.implied.next_vlan_id();
-      decision_.put_vlan(earlier);
-      plan_.touch(earlier.place());
-    } else {
-      earlier.id = now != nullptr ? now->id : decision_.implied.next_label_id();
-      decision_.put_label(earlier);
-      plan_.touch(LabelName{earlier.kind, earlier.name});
-    }
+      decision_.changes.push_back(RecordDeleted<Record>{now->id, false});
+    earlier.id = now != nullptr ? now->id : decision_.implied.next_id<Record>();
+    earlier = put_record(decision_, std::move(earlier));
+    if constexpr (std::is_same_v<Record, Vlan>) plan_.touch(earlier.place());
+    if constexpr (std::is_same_v<Record, Label>) plan_.touch(LabelName{earlier.kind, earlier.name});
     audit(step, earlier);
   }
 }
@@ -288,8 +261,11 @@ void Undoing::check_records_unused() {
 }
 
 void Undoing::put_catalog() {
-  put_records<Label>(ObjectKind::label);
-  put_records<Vlan>(ObjectKind::vlan);
+  // Labels come first, because the other records name them.
+  put_records<Label>();
+  CatalogKinds::for_each([this]<class Record>() {
+    if constexpr (!std::is_same_v<Record, Label>) this->put_records<Record>();
+  });
   if (conflict_count_ > 0) return;
   take_back_names(decision_, command_, report_.objects);
   restore_ended_vlans();

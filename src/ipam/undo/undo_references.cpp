@@ -5,6 +5,7 @@
 
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 #include "ipam/undo/undoing.hpp"
 
 namespace ipam {
@@ -134,9 +135,9 @@ void Undoing::restore_ended_vlans() {
   for (const auto& [place, before] : ended_vlans_) {
     if (plan_.catalog().vlan(place) != nullptr) continue;
     Vlan vlan = *before;
-    vlan.id = decision_.implied.next_vlan_id();
+    vlan.id = decision_.implied.next_id<Vlan>();
     vlan.group = place.group;
-    decision_.put_vlan(vlan);
+    put_record(decision_, vlan);
     plan_.touch(place);
     decision_.audit(std::string(restored_action), to_string(before->id),
                     fmt::format("Restored {} as {}", to_string(place), to_string(vlan.id)));

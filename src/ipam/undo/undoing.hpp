@@ -62,10 +62,12 @@ class Undoing {
 
   bool choose_target(Step& step);
   bool revert(Step& step, PlanObject& earlier, PlanObject later);
-  template <class Record>
-  void put_records(ObjectKind kind);
-  bool make_room_for(Vlan& vlan);
-  bool make_room_for(Label& label);
+  template <CatalogRecord Record>
+  void put_records();
+  // Reports a conflict and returns false if the record cannot come back, for example because
+  // another one has its name. There is no default, so that no kind can forget its own rule.
+  template <CatalogRecord Record>
+  bool make_room_for_record(Record& record);
   void check_no_later_subnet(const Network& network);
   void check_nothing_within(const Network& network);
   void displace(const NetworkState& state, VrfId vrf, bool is_removed);
@@ -106,7 +108,6 @@ class Undoing {
   const std::vector<Step>& steps_of(ObjectKind kind) const {
     return steps_.at(static_cast<std::size_t>(kind) - 1);
   }
-  std::optional<PlanObject> find(const ObjectId& id) const;
   bool may_use(VrfId vrf) const;
   bool may_see(const PlanObject& object) const;
   // Returns the new number if this undo has restored the object.

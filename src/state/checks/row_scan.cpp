@@ -22,7 +22,8 @@ void check_by_reading(const Row& row) {
   (void)read(row);
 }
 
-// The values of these tables are verified too. For any other table, only the checksums are.
+// The values of these tables and of the CatalogKinds are verified too. For any other table, only
+// the checksums are.
 constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck>>({
     {"allocations", check_by_reading<read_allocation>},
     {"old_allocations", check_by_reading<Versions<ipam::Allocation>::read>},
@@ -34,22 +35,32 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"last_held", check_by_reading<read_last_held>},
     {"reservations", check_by_reading<read_reservation>},
     {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
-    {"vlans", check_by_reading<read_vlan>},
-    {"old_vlans", check_by_reading<Versions<ipam::Vlan>::read>},
-    {"labels", check_by_reading<read_label>},
-    {"old_labels", check_by_reading<Versions<ipam::Label>::read>},
     {"observations", check_by_reading<read_observation>},
     {"tokens", check_by_reading<read_token>},
     {"idempotency", check_by_reading<read_outcome>},
     {"outcomes", check_key_row},
 });
 
+RowCheck value_check_of(std::string_view table) {
+  for (const auto& [name, check] : value_checks)
+    if (name == table) return check;
+  constexpr std::string_view old = "old_";
+  const bool is_old = table.starts_with(old);
+  RowCheck check = nullptr;
+  ipam::CatalogKinds::for_each([&]<class Record>() {
+    if (table.substr(is_old ? old.size() : 0) != Versioned<Record>::table) return;
+    check = check_by_reading<read_record<Record>>;
+    if (is_old) check = check_by_reading<Versions<Record>::read>;
+  });
+  return check;
+}
+
 // The reported count of an address plan stays what it was in format 8, which had none of the rows
 // that count as 0 here, and one row for each idempotency key.
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
-  if (table == "vlans") return read_vlan(row).is_implicit ? 0 : 1;
-  if (table == "labels") return read_label(row).is_implicit ? 0 : 1;
+  if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
+  if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;
   const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||
                         table == "old_reservations" || table.starts_with("audit_");
   return is_later ? 0 : 1;
@@ -95,8 +106,7 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
 
 void RowScan::check(std::string_view table, const Row& row) {
   if (table == "audit") return follow_chain(row);
-  for (const auto& [name, check_values] : value_checks)
-    if (name == table) return check_values(row);
+  if (const RowCheck check_values = value_check_of(table)) return check_values(row);
   if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
   table.remove_prefix(std::string_view("old_").size());
   check_version(table, row);

@@ -17,10 +17,12 @@ void append_gap(Database& database, Position& last, const ipam::Gap& gap) {
 
 void skip_numbers(Database& database, Position& last, std::uint64_t size, std::string_view cause) {
   ipam::Gap gap = ipam::make_gap(database.counters(), ipam::Revision(last.index), size, cause);
-  if (database.format() < format_with_catalog) {  // The file cannot hold these counters yet.
-    gap.counters.next_vlan = database.counters().next_vlan;
-    gap.counters.next_label = database.counters().next_label;
-  }
+  // A file without the table of a kind cannot hold its counter either.
+  ipam::CatalogKinds::for_each([&]<class Record>() {
+    using Id = ipam::IdOfRecord<Record>;
+    if (database.format() < format_with_table(Id()))
+      gap.counters.*ipam::id_counter<Id> = database.counters().*ipam::id_counter<Id>;
+  });
   append_gap(database, last, gap);
 }
 

@@ -175,6 +175,7 @@ void Database::prepare_statements() {
   select_cover_ = connection_.prepare(of_cover + "id < ? ORDER BY id DESC");
   select_cover_from_ = connection_.prepare(of_cover + "id >= ? ORDER BY id");
   if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
+  if (catalog_) catalog_->open(format());
   if (format() >= format_with_observations) observations_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
@@ -202,16 +203,16 @@ void Database::read_meta() {
 // ---- reading ----
 
 template <class Object>
-ipam::PieceAt<Object> Database::catalog_at(Versions<Object> CatalogTables::* table,
-                                           const ipam::AtQuery<Object>& query) {
-  constexpr bool is_reservation = std::is_same_v<Object, ipam::Reservation>;
-  ipam::PieceAt<Object> piece{{}, query.to, oldest_known_};
-  if (catalog_) {
-    piece = ((*catalog_).*table).at(query);
-    piece.oldest = std::max(oldest_known_,
-                            is_reservation ? catalog_->history_begins() : ipam::Revision());
-  } else if (is_reservation && counters_.next_reservation > 1) {
-    piece.oldest = ipam::revision_max;
+ipam::PieceAt<Object> Database::piece_at(const ipam::AtQuery<Object>& query) {
+  Versions<Object>* const versions = object_versions().of<Object>();
+  auto piece = versions ? versions->at(query) : ipam::PieceAt<Object>{{}, query.to};
+  piece.oldest = oldest_known_;
+  // Reservations are older than their history.
+  if constexpr (std::is_same_v<Object, ipam::Reservation>) {
+    if (catalog_)
+      piece.oldest = std::max(oldest_known_, catalog_->history_begins());
+    else if (counters_.next_reservation > 1)
+      piece.oldest = ipam::revision_max;
   }
   return piece;
 }
@@ -238,26 +239,17 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
     known.oldest = oldest_known_;
     return known;
   }
-  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Reservation>>(&query))
-    return catalog_at(&CatalogTables::reservations, *at);
-  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Vlan>>(&query))
-    return catalog_at(&CatalogTables::vlans, *at);
-  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Label>>(&query))
-    return catalog_at(&CatalogTables::labels, *at);
   ObjectVersions versions = object_versions();
   if (const auto* changes = std::get_if<ipam::ChangesQuery>(&query))
     return versions.query(*changes);
   if (const auto* superseded = std::get_if<ipam::SupersededQuery>(&query))
     return versions.query(*superseded);
-  const auto with_oldest = [this](auto piece) {
-    piece.oldest = oldest_known_;
-    return piece;
-  };
-  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Vrf>>(&query))
-    return with_oldest(vrf_versions_.at(*at));
-  if (const auto* at = std::get_if<ipam::AtQuery<ipam::Network>>(&query))
-    return with_oldest(network_versions_.at(*at));
-  return with_oldest(allocation_versions_.at(std::get<ipam::AtQuery<ipam::Allocation>>(query)));
+  std::optional<ipam::HistoryAnswer> piece;
+  ipam::PlanKinds::for_each([&]<class Record>() {
+    if (const auto* at = std::get_if<ipam::AtQuery<Record>>(&query)) piece = piece_at(*at);
+  });
+  ASSERT(piece);
+  return *std::move(piece);
 }
 
 std::optional<ipam::Allocation> Database::allocation_of(ipam::AllocationId id) {
@@ -354,14 +346,12 @@ bool Database::forget_history(ipam::TimeMs time, std::size_t rows_max) {
       query_revision(connection_, {time - 1}, counters_.audit_cut.id).revision;
   begin();
   oldest_known_ = std::max(oldest_known_, oldest);
-  bool has_more = vrf_versions_.forget(oldest_known_.value(), rows_max);
-  has_more = network_versions_.forget(oldest_known_.value(), rows_max) || has_more;
-  if (catalog_) {
-    has_more = catalog_->reservations.forget(oldest_known_.value(), rows_max) || has_more;
-    has_more = catalog_->vlans.forget(oldest_known_.value(), rows_max) || has_more;
-    has_more = catalog_->labels.forget(oldest_known_.value(), rows_max) || has_more;
-  }
-  return allocation_versions_.forget(oldest_known_.value(), rows_max) || has_more;
+  bool has_more = false;
+  ipam::PlanKinds::for_each([&]<class Record>() {
+    if (Versions<Record>* const versions = object_versions().of<Record>())
+      has_more = versions->forget(oldest_known_.value(), rows_max) || has_more;
+  });
+  return has_more;
 }
 
 // What is numbered from the counters on, which are as of the entry before, is new.
@@ -421,21 +411,11 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                      keep(catalog_->reservations, put_.reservation.id, counters_.next_reservation);
                    put(put_reservation_, put_.reservation);
                  },
-                 [&](const ipam::VlanPut& put_) {
-                   keep(catalog_.value().vlans, put_.vlan.id, counters_.next_vlan);
-                   catalog_->write(put_.vlan);
+                 [&]<class Record>(const ipam::RecordPut<Record>& put_) {
+                   catalog_.value().table<Record>().value().write(put_.record, revision, counters_);
                  },
-                 [&](const ipam::VlanDeleted& deleted) {
-                   keep(catalog_.value().vlans, deleted.id, counters_.next_vlan);
-                   catalog_->erase(deleted.id);
-                 },
-                 [&](const ipam::LabelPut& put_) {
-                   keep(catalog_.value().labels, put_.label.id, counters_.next_label);
-                   catalog_->write(put_.label);
-                 },
-                 [&](const ipam::LabelDeleted& deleted) {
-                   keep(catalog_.value().labels, deleted.id, counters_.next_label);
-                   catalog_->erase(deleted.id);
+                 [&]<class Record>(const ipam::RecordDeleted<Record>& gone) {
+                   catalog_.value().table<Record>().value().erase(gone.id, revision, counters_);
                  },
                  [&](const ipam::ReservationDeleted& deleted) {
                    if (catalog_)

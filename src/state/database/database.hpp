@@ -102,8 +102,7 @@ class Database {
   bool find_places(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
   void find_address(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
   template <class Object>
-  ipam::PieceAt<Object> catalog_at(Versions<Object> CatalogTables::* table,
-                                   const ipam::AtQuery<Object>& query);
+  ipam::PieceAt<Object> piece_at(const ipam::AtQuery<Object>& query);
   void write(const ipam::Change& change, std::uint64_t revision);
   void write_network(const ipam::Network& network);
   void write_allocation(const ipam::Allocation& allocation);

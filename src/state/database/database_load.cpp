@@ -64,12 +64,17 @@ base::Result<Loaded, std::string> Database::load() {
     for_each_numbered(connection_, "vrfs", counters_.next_vrf, [&](const Row& row) {
       machine.load_vrf(read_vrf(row));
     });
-    if (catalog_) {
-      for_each_numbered(connection_, "labels", counters_.next_label,
-                        [&](const Row& row) { machine.load_label(read_label(row)); });
-      for_each_numbered(connection_, "vlans", counters_.next_vlan,
-                        [&](const Row& row) { machine.load_vlan(read_vlan(row)); });
-    }
+    const auto load_records = [&]<class Record>() {
+      if (!catalog_ || !catalog_->table<Record>()) return;
+      for_each_numbered(connection_, Versioned<Record>::table,
+                        counters_.*ipam::id_counter<ipam::IdOfRecord<Record>>,
+                        [&](const Row& row) { machine.load_record(read_record<Record>(row)); });
+    };
+    // Labels come first, because the other records name them.
+    load_records.operator()<ipam::Label>();
+    ipam::CatalogKinds::for_each([&]<class Record>() {
+      if constexpr (!std::is_same_v<Record, ipam::Label>) load_records.operator()<Record>();
+    });
     if (observations_) {
       sqlite::Statement rows = connection_.prepare("SELECT * FROM observations");
       while (rows.step()) machine.load_observation(read_observation(rows));

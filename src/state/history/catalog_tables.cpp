@@ -1,17 +1,20 @@
 #include "state/history/catalog_tables.hpp"
 
+#include "state/tables/migrations.hpp"
+
 namespace state {
 
 CatalogTables::CatalogTables(sqlite::Connection& connection)
     : reservations(connection),
-      vlans(connection),
-      labels(connection),
       connection_(connection),
-      put_vlan_(connection.prepare("INSERT OR REPLACE INTO vlans VALUES(?,?,?,?,?,?,?,?,?,?,?)")),
-      put_label_(connection.prepare("INSERT OR REPLACE INTO labels VALUES(?,?,?,?,?,?,?,?,?)")),
-      delete_vlan_(connection.prepare("DELETE FROM vlans WHERE id=?")),
-      delete_label_(connection.prepare("DELETE FROM labels WHERE id=?")),
       put_meta_(connection.prepare("INSERT OR REPLACE INTO catalog_meta VALUES(?,?,?,?,?)")) {}
+
+void CatalogTables::open(std::int32_t format) {
+  ipam::CatalogKinds::for_each([&]<class Record>() {
+    if (!table<Record>() && format >= format_with_table(ipam::IdOfRecord<Record>()))
+      table<Record>().emplace(connection_);
+  });
+}
 
 void CatalogTables::read_meta(ipam::Counters& counters) {
   sqlite::Statement row = connection_.prepare("SELECT * FROM catalog_meta WHERE id=1");

@@ -1,16 +1,21 @@
-// The tables that format 9 adds: VLANs and labels with their history, the history of reservations,
-// and `catalog_meta`, which holds the new counters. Database owns it once the file has that format.
+// The tables of the CatalogKinds with their history, the history of reservations, and
+// `catalog_meta`, which holds the counters of VLANs and labels. Database owns it from format 9 on.
 #pragma once
+
+#include <optional>
 
 #include "ipam/state_machine.hpp"
 #include "sqlite/sqlite.hpp"
-#include "state/history/versions.hpp"
+#include "state/history/record_table.hpp"
 
 namespace state {
 
 class CatalogTables {
  public:
   explicit CatalogTables(sqlite::Connection& connection);  // which outlives this
+
+  // Prepares the tables that this format has. It must be called again after a migration.
+  void open(std::int32_t format);
 
   // Reads the counters of VLANs and labels into `counters`. Throws Damage.
   void read_meta(ipam::Counters& counters);
@@ -21,18 +26,21 @@ class CatalogTables {
   // Before this revision, changes of reservations left no old versions.
   ipam::Revision history_begins() const { return history_begins_; }
 
-  void write(const ipam::Vlan& vlan) { put(put_vlan_, vlan); }
-  void write(const ipam::Label& label) { put(put_label_, label); }
-  void erase(ipam::VlanId id) { delete_vlan_.run(id.value()); }
-  void erase(ipam::LabelId id) { delete_label_.run(id.value()); }
+  // The result is empty if the format of the file lacks the table.
+  template <ipam::CatalogRecord Record>
+  std::optional<RecordTable<Record>>& table() {
+    return std::get<OptionalTable<Record>>(tables_);
+  }
 
   Versions<ipam::Reservation> reservations;
-  Versions<ipam::Vlan> vlans;
-  Versions<ipam::Label> labels;
 
  private:
+  template <class Record>
+  using OptionalTable = std::optional<RecordTable<Record>>;
+
   sqlite::Connection& connection_;
-  sqlite::Statement put_vlan_, put_label_, delete_vlan_, delete_label_, put_meta_;
+  ipam::CatalogKinds::Tuple<OptionalTable> tables_;
+  sqlite::Statement put_meta_;
   ipam::Revision history_begins_;
   std::uint64_t next_vlan_ = 0, next_label_ = 0;  // as stored
 };

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
-
 namespace state {
 namespace {
 
@@ -28,19 +26,12 @@ ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
 }  // namespace
 
 std::optional<ipam::PlanObject> ObjectVersions::find(const ipam::ObjectId& id, ipam::Revision at) {
-  const auto in = [&](auto& versions) -> std::optional<ipam::PlanObject> {
-    if (auto object = versions.find(id.number, at)) return *std::move(object);
-    return std::nullopt;
-  };
-  switch (id.kind) {
-    case ipam::ObjectKind::vrf: return in(vrfs);
-    case ipam::ObjectKind::network: return in(networks);
-    case ipam::ObjectKind::allocation: return in(allocations);
-    case ipam::ObjectKind::reservation: return catalog ? in(catalog->reservations) : std::nullopt;
-    case ipam::ObjectKind::vlan: return catalog ? in(catalog->vlans) : std::nullopt;
-    case ipam::ObjectKind::label: return catalog ? in(catalog->labels) : std::nullopt;
-  }
-  return std::nullopt;
+  std::optional<ipam::PlanObject> found;
+  ipam::with_kind(id.kind, [&]<class Record>() {
+    if (Versions<Record>* const versions = of<Record>())
+      if (auto record = versions->find(id.number, at)) found = *std::move(record);
+  });
+  return found;
 }
 
 ipam::VrfId ObjectVersions::vrf_of(const std::optional<ipam::PlanObject>& object,
@@ -78,20 +69,18 @@ ipam::ObjectChanges ObjectVersions::query(const ipam::ChangesQuery& query) {
 }
 
 std::vector<ipam::ObjectId> ObjectVersions::query(const ipam::SupersededQuery& query) {
-  constexpr std::array<std::string_view, std::variant_size_v<ipam::PlanObject>> tables = {
-      "vrfs", "networks", "allocations", "reservations", "vlans", "labels"};
-  const auto last_kind = catalog ? ipam::ObjectKind::label : ipam::ObjectKind::allocation;
   std::vector<ipam::ObjectId> ids;
-  for (ipam::ObjectId after = query.after; after.kind <= last_kind && ids.size() < query.limit;) {
-    const auto number = static_cast<std::size_t>(after.kind);
+  ipam::PlanKinds::for_each([&]<class Record>() {
+    constexpr ipam::ObjectKind kind = ipam::object_kind<Record>();
+    if (kind < query.after.kind || ids.size() >= query.limit || of<Record>() == nullptr) return;
     sqlite::Statement rows = connection.prepare(
         fmt::format("SELECT id FROM old_{0} INDEXED BY old_{0}_by_until WHERE until = ? AND id > ? "
                     "ORDER BY id LIMIT ?",
-                    tables.at(number - 1)));
-    rows.start(query.revision.value(), after.number, std::uint64_t{query.limit - ids.size()});
-    while (rows.step()) ids.push_back({after.kind, rows.number(0)});
-    after = {static_cast<ipam::ObjectKind>(number + 1), 0};
-  }
+                    Versioned<Record>::table));
+    const std::uint64_t after = kind == query.after.kind ? query.after.number : 0;
+    rows.start(query.revision.value(), after, std::uint64_t{query.limit - ids.size()});
+    while (rows.step()) ids.push_back({kind, rows.number(0)});
+  });
   return ids;
 }
 

@@ -19,6 +19,21 @@ struct ObjectVersions {
   CatalogTables* catalog;  // nullptr before format 9
   ipam::Revision oldest;
 
+  // Returns nullptr if the format of the file has no history of this kind.
+  template <ipam::PlanRecord Record>
+  Versions<Record>* of() {
+    if constexpr (std::is_same_v<Record, ipam::Vrf>)
+      return &vrfs;
+    else if constexpr (std::is_same_v<Record, ipam::Network>)
+      return &networks;
+    else if constexpr (std::is_same_v<Record, ipam::Allocation>)
+      return &allocations;
+    else if constexpr (std::is_same_v<Record, ipam::Reservation>)
+      return catalog ? &catalog->reservations : nullptr;
+    else
+      return catalog && catalog->table<Record>() ? &catalog->table<Record>()->versions : nullptr;
+  }
+
   ipam::ObjectChanges query(const ipam::ChangesQuery& query);
   std::vector<ipam::ObjectId> query(const ipam::SupersededQuery& query);
   std::optional<ipam::PlanObject> find(const ipam::ObjectId& id, ipam::Revision at);

@@ -13,7 +13,7 @@
 
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
-#include "state/tables/catalog_rows.hpp"
+#include "state/tables/record_rows.hpp"
 #include "state/tables/rows.hpp"
 
 namespace state {
@@ -45,17 +45,11 @@ struct Versioned<ipam::Reservation> {
   static constexpr bool is_never_deleted = false;
   static constexpr auto read = read_reservation;
 };
-template <>
-struct Versioned<ipam::Vlan> {
-  static constexpr std::string_view table = "vlans";
+template <ipam::CatalogRecord Record>
+struct Versioned<Record> {
+  static constexpr std::string_view table = ipam::RecordKind<Record>::collection;
   static constexpr bool is_never_deleted = false;
-  static constexpr auto read = read_vlan;
-};
-template <>
-struct Versioned<ipam::Label> {
-  static constexpr std::string_view table = "labels";
-  static constexpr bool is_never_deleted = false;
-  static constexpr auto read = read_label;
+  static constexpr auto read = read_record<Record>;
 };
 
 // Throws Damage if the last checksum of this row of old_`table` is wrong.

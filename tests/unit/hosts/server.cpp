@@ -51,8 +51,8 @@ class Tables {
 
  private:
   void note(const ipam::VrfPut& put) { vrfs_[put.vrf.id] = put.vrf; }
-  void note(const ipam::LabelPut& put) { labels_[put.label.id] = put.label; }
-  void note(const ipam::VlanPut& put) { vlans_[put.vlan.id] = put.vlan; }
+  void note(const ipam::LabelPut& put) { labels_[put.record.id] = put.record; }
+  void note(const ipam::VlanPut& put) { vlans_[put.record.id] = put.record; }
   void note(const ipam::NetworkPut& put) { networks_[put.network.id] = put.network; }
   void note(const ipam::AllocationPut& put) { allocations_[put.allocation.id] = put.allocation; }
   void note(const ipam::TokenPut& put) { tokens_[put.token.id] = put.token; }

@@ -5,8 +5,7 @@
 // rejected, because command version 3 has already stored these VLANs in this form.
 #pragma once
 
-#include "ipam/model/label.hpp"
-#include "ipam/model/vlan.hpp"
+#include "ipam/model/plan_object.hpp"
 
 namespace ipam {
 
@@ -15,6 +14,7 @@ inline bool has_inherited_name(const Vlan& vlan) { return vlan.is_implicit && !v
 // Returns false if the VLAN is deleted with its last network. The API calls such a VLAN implicit.
 inline bool is_permanent(const Vlan& vlan) { return !vlan.is_implicit || !vlan.name.empty(); }
 inline bool is_permanent(const Label& label) { return !label.is_implicit; }
+bool is_permanent(const CatalogRecord auto&) { return true; }
 
 // Returns true if the VLAN holds only what its networks have supplied.
 inline bool is_unedited(const Vlan& vlan) {

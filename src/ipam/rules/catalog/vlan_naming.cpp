@@ -7,6 +7,7 @@
 
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 namespace {
@@ -42,13 +43,13 @@ void name_vlan_of(Decision& decision, const Network& network) {
   const Vlan* const existing = decision.plan.catalog().vlan(*place);
   if (existing != nullptr && is_permanent(*existing)) return;
   if (is_used_outside_scope(decision, *place)) return;
-  Vlan vlan{.id = existing != nullptr ? existing->id : decision.implied.next_vlan_id(),
+  Vlan vlan{.id = existing != nullptr ? existing->id : decision.implied.next_id<Vlan>(),
             .group = place->group,
             .vid = place->vid,
             .name = std::string(name),
             .is_implicit = true};
   if (is_grouped_by_site(decision.plan, vlan)) vlan.metadata.emplace(site_key, vlan.group);
-  const Vlan& named = decision.put_vlan(std::move(vlan));
+  const Vlan named = put_record(decision, std::move(vlan));
   decision.audit("vlan_created", to_string(named.id),
                  fmt::format("Created {} ({})", to_string(named.place()), named.name));
 }
@@ -96,7 +97,7 @@ Outcome import_vlan(Decision& decision, const CreateVlan& row, bool is_name_inhe
     auto* const created = std::get_if<Vlan>(&outcome);
     if (created == nullptr || !is_name_inherited || row.name.empty()) return outcome;
     created->is_implicit = true;
-    return decision.put_vlan(*created);
+    return put_record(decision, *created);
   }
   UpdateVlan update{.id = existing->id,
                     .status = row.status,
@@ -136,7 +137,8 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const bool stays = plan.catalog().terms(Table::networks).first(Term::link(vlan.place())) != 0;
     plan.remove_record(vlan.id);
     if (stays)
-      decision.put_vlan({.id = vlan.id, .group = vlan.group, .vid = vlan.vid, .is_implicit = true});
+      put_record(decision,
+                 Vlan{.id = vlan.id, .group = vlan.group, .vid = vlan.vid, .is_implicit = true});
     const std::string title = display_name(vlan);
     decision.audit(stays ? "vlan_updated" : "vlan_deleted", to_string(vlan.id),
                    fmt::format("{} {}", stays ? "Reverted" : "Deleted", title));

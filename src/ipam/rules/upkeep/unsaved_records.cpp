@@ -41,7 +41,8 @@ class RecordSaver {
     if (const auto* name = find_value(metadata_of(plan_.network(oldest)->network), vlan_name_key))
       vlan.name = *name;
     if (catalog.vlan(vlan.id) != nullptr) plan_.touch(plan_.remove_record(vlan.id).place());
-    decision_.changes.emplace_back(VlanPut{plan_.add_record(std::move(vlan))});
+    plan_.add_record(vlan);
+    decision_.changes.emplace_back(VlanPut{std::move(vlan)});
   }
 
  private:

@@ -1,0 +1,63 @@
+// One row of the table of fields in a RecordKind (kinds.hpp). Pure.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "ipam/model/command.hpp"
+
+namespace ipam {
+
+using Tags = std::vector<std::string>;
+
+enum class Presence : std::uint8_t { optional, required };
+
+// `Type` is std::string, Tags, Metadata, Address, std::uint32_t or an enum. The values of an enum
+// count up from 1, and it has is_valid() and to_string().
+template <class Type, class Record, class Create, class UpdateMember>
+struct RecordField {
+  using Value = Type;
+  static constexpr bool is_editable = !std::is_null_pointer_v<UpdateMember>;
+
+  // The JSON field and the name in the audit log. With hyphens, it is also the CLI option.
+  std::string_view name;
+  Type Record::*member;
+  Type Create::*in_create;
+  UpdateMember in_update;  // It is nullptr if the field cannot be changed.
+  std::string_view help;   // It is a noun phrase in lower case.
+  std::size_t max = 0;     // It limits the bytes of a string or the value of a number.
+  // A required field must be given at creation, and a required string is never empty.
+  Presence presence = Presence::optional;
+
+  bool is_required() const { return presence == Presence::required; }
+};
+
+template <class Type, class Record, class Create, class UpdateMember, class... Rest>
+RecordField(std::string_view, Type Record::*, Type Create::*, UpdateMember, Rest...)
+    -> RecordField<Type, Record, Create, UpdateMember>;
+
+// Returns the names of an enum's values, in order.
+template <class Enum>
+std::vector<std::string_view> value_names() {
+  std::vector<std::string_view> names;
+  for (std::size_t number = 1; is_valid(static_cast<Enum>(number)); ++number)
+    names.push_back(to_string(static_cast<Enum>(number)));
+  return names;
+}
+
+// Returns a list such as "active, reserved or deprecated".
+template <class Enum>
+std::string value_names_in_words() {
+  const std::vector<std::string_view> names = value_names<Enum>();
+  std::string words;
+  for (const std::string_view& name : names) {
+    if (!words.empty()) words += &name == &names.back() ? " or " : ", ";
+    words += name;
+  }
+  return words;
+}
+
+}  // namespace ipam

@@ -1,0 +1,40 @@
+// A list of record types, from which other code derives its variants, its tuples and its loops.
+// plan_object.hpp defines the lists. Pure.
+#pragma once
+
+#include <tuple>
+#include <type_traits>
+#include <variant>
+
+namespace ipam {
+
+// The function is never called. Its signature maps the type of an id to the type of its record.
+template <class Record>
+struct RecordById {
+  static Record record_of(decltype(Record::id));
+};
+
+template <class... Records>
+struct KindList : RecordById<Records>... {
+  using RecordById<Records>::record_of...;
+
+  template <class Type>
+  static constexpr bool has = (std::is_same_v<Type, Records> || ...);
+
+  // This list, after other kinds.
+  template <class... First>
+  using After = KindList<First..., Records...>;
+  // One `Each<Record>` for every kind. The variant has the types `First` before them.
+  template <template <class> class Each, class... First>
+  using Variant = std::variant<First..., Each<Records>...>;
+  template <template <class> class Each>
+  using Tuple = std::tuple<Each<Records>...>;
+
+  // Calls a lambda of the form `[]<class Record>() {}` for every kind, in order.
+  static void for_each(auto visit) { (visit.template operator()<Records>(), ...); }
+};
+
+template <class Record>
+using IdOfRecord = decltype(Record::id);
+
+}  // namespace ipam
