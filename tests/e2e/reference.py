@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""docs/cli.md and docs/api.md are what the binary says of itself.
+"""Checks that the CLI reference and the API reference match the binary.
 
-As a program, `tests/e2e/reference.py --write [BINARY]` writes them anew, docs/api.md with the texts
-of src/api/reference.md.
+`tests/e2e/reference.py --write [BINARY]` generates docs/cli.md, docs/api.md and the pages in
+docs/api/ again. The explanations of the API come from src/api/reference.md.
 """
+import glob
 import json
 import os
 import re
@@ -233,7 +234,8 @@ def read(path):
 def texts_by_hand():
     """The head of docs/api.md, and {heading: text} of what it says of single routes and shapes."""
     text = read('src/api/reference.md')
-    text = text.replace('](../../docs/api.md#', '](#').replace('](../../docs/', '](')
+    text = re.sub(r'\]\(\.\./\.\./docs/api(?:/[\w-]+)?\.md#', '](#', text)
+    text = text.replace('](../../docs/', '](')
     head, _, rest = text.partition('\n# Routes and shapes\n')
     sections = [part.partition('\n') for part in rest.split('\n## ')[1:]]
     return (head[head.index('\n## ') + 1:].strip() + '\n',
@@ -258,20 +260,28 @@ def metrics_table():
     return table(('metric', 'description'), [(code(name), text) for name, text in rows])
 
 
+# The introduction explains these once, in the section that the link names.
+COMMON_PARAMETERS = {'consistency': 'reads-and-revisions',
+                     'X-Ipam-Min-Revision': 'reads-and-revisions',
+                     'Idempotency-Key': 'idempotency-key', 'If-Match': 'etag-and-if-match'}
+COMMON_STATUSES = ('401', '403', '413', '429', 'default')
+
+
 def operation_text(method, path, operation, by_hand):
     heading = f'{method.upper()} {path}'
-    text = f'\n## {heading}\n\n{operation["summary"]}. '
-    role = role_of(operation)
-    text += (f'If authentication is enabled, this endpoint requires the {role} role.' if role else
-             'This endpoint never requires a token.')
+    text = f'\n## {heading}\n\n{operation["summary"]}.'
     text += f'\n\n{by_hand.pop(heading, "")}'.rstrip('\n') + '\n'
     if heading == 'GET /metrics':
         text += '\n' + metrics_table()
     rows = [(code(item['name']) + (' (required)' if item.get('required') else ''), item['in'],
              type_of(item['schema']), item.get('description', ''))
-            for item in operation.get('parameters', [])]
+            for item in operation.get('parameters', []) if item['name'] not in COMMON_PARAMETERS]
     if rows:
         text += '\n' + table(('parameter', 'in', 'values', 'description'), rows)
+    common = [f'[{code(item["name"])}](#{COMMON_PARAMETERS[item["name"]]})'
+              for item in operation.get('parameters', []) if item['name'] in COMMON_PARAMETERS]
+    if common:
+        text += f'\nCommon parameters and headers: {", ".join(common)}.\n'
     for kind, media in operation.get('requestBody', {}).get('content', {}).items():
         schema = media.get('schema', {})
         text += f'\nBody, `{kind}`:' + ('' if 'properties' in schema else ' ' + type_of(schema))
@@ -283,9 +293,9 @@ def operation_text(method, path, operation, by_hand):
         shapes = [f'{code(kind)}: {type_of(media["schema"])}' if 'schema' in media else code(kind)
                   for kind, media in answer.get('content', {}).items()
                   if kind != 'application/problem+json']
-        rows.append((status, answer['description'], '; '.join(shapes)))
-    rows.sort(key=lambda row: (row[0] == 'default', row[0]))
-    text += '\n' + table(('status', 'description', 'body'), rows)
+        if status not in COMMON_STATUSES:
+            rows.append((status, answer['description'], '; '.join(shapes)))
+    text += '\n' + table(('status', 'description', 'body'), sorted(rows))
     return text + f'\n```sh\n{curl(method, path, operation)}\n```\n'
 
 
@@ -294,9 +304,31 @@ def operations(document):
             for method, operation in item.items() if 'responses' in operation]
 
 
+def anchor_of(heading):
+    return heading.lower().translate(str.maketrans(' ', '-', '/{}.'))
+
+
+def with_links_resolved(pages):
+    """Takes {path below docs: text} in which links are written as if all were one page in docs."""
+    homes = {anchor_of(heading): path for path, text in pages.items()
+             for heading in re.findall(r'^##? (.*)', text, re.M)}
+    # An anchor such as `health` is both a schema and a page's title. Links mean the schema.
+    homes.update({anchor_of(heading): path for path, text in pages.items()
+                  for heading in re.findall(r'^## (.*)', text, re.M)})
+
+    def resolved(path, target):
+        page, mark, name = target.partition('#')
+        page = page or homes[name]
+        relative = '' if page == path else os.path.relpath(page, os.path.dirname(path) or '.')
+        return f']({relative}{mark}{name})'
+    return {path: re.sub(r'\]\(([^):\s]+)\)', lambda link: resolved(path, link[1]), text)
+            for path, text in pages.items()}
+
+
 def api(document):
+    """Returns {path below docs: text}: the introduction, a page per subject, and the schemas."""
     head, by_hand = texts_by_hand()
-    text = f"""# The HTTP API
+    index = f"""# The HTTP API
 
 {HOW}
 The explanations come from `src/api/reference.md`. `GET /api/v1/openapi.json` returns the endpoints
@@ -304,21 +336,29 @@ and schemas as an OpenAPI {document['openapi']} document.
 
 {document['info']['description']}
 
-All paths are relative to `/api/v1`. This page first describes the rules that apply to every
-endpoint, then the individual [routes](#routes), and finally the response [schemas](#schemas).
+All paths are relative to `/api/v1`. This page describes the rules that apply to every endpoint, and
+then lists the [routes](#routes) by subject. Another page has the [schemas](api/schemas.md).
 
 {head}
-# Routes
+## Routes
 
+If authentication is enabled, a route requires the role in its row. A route without a role never
+requires a token. Any route can also return 401, 403, 413, 429 or a server error, so the pages of
+the routes list only the other statuses.
 """
-    text += table(('route', 'role', 'description'), [
-        (f'[{code(method.upper() + " " + path)}](#'
-         f'{(method + " " + path).lower().translate(str.maketrans(" ", "-", "/{}."))})',
-         role_of(operation) or '-',
-         operation['summary']) for method, path, operation in operations(document)])
+    pages, subjects = {}, {}
     for method, path, operation in operations(document):
-        text += operation_text(method, path, operation, by_hand)
-    text += '\n# Schemas\n'
+        subjects.setdefault(operation['tags'][0], []).append((method, path, operation))
+    for subject, routes in subjects.items():
+        title = {'vrfs': 'VRFs', 'vlans': 'VLANs'}.get(subject, subject.capitalize())
+        page = f'api/{subject.replace(" ", "-")}.md'
+        index += f'\n### [{title}]({page})\n\n' + table(('route', 'role', 'description'), [
+            (f'[{code(f"{method.upper()} {path}")}](#{anchor_of(f"{method} {path}")})',
+             role_of(operation) or '-', operation['summary']) for method, path, operation in routes])
+        pages[page] = (f'# HTTP API: {title}\n\n{HOW}\nThe [introduction](api.md) has the rules '
+                       'that apply to every route, and the role that each one requires.\n' +
+                       ''.join(operation_text(*route, by_hand) for route in routes))
+    text = f'# HTTP API: Schemas\n\n{HOW}\nThe [introduction](api.md) lists the routes.\n'
     for name, schema in document['components']['schemas'].items():
         text += f'\n## {name}\n\n{by_hand.pop(name, "")}'
         if schema.get('description'):
@@ -328,12 +368,12 @@ endpoint, then the individual [routes](#routes), and finally the response [schem
         if name == 'Problem':
             text += '\n' + reasons_table()
     check(not by_hand, f'src/api/reference.md: there is no route or shape {list(by_hand)}')
-    return text
+    return with_links_resolved({'api.md': index, **pages, 'api/schemas.md': text})
 
 
 # ---- all of them ----
 def made(env):
-    """{path: text} of the two documents, by what the binary says."""
+    """{path: text} of all generated pages."""
     port = free_port()
     server = env.start('server', ['./ipam', 'server', '-a', f'127.0.0.1:{port}'])
     client = Client(port)
@@ -344,12 +384,19 @@ def made(env):
     settings = json.loads(env.ipam('server', '--explain-config', '--output', 'json').stdout)
     commands = json.loads(env.ipam('man', '--output', 'json').stdout)
     return {os.path.join(ROOT, 'docs/cli.md'): command_line(commands, settings['settings']),
-            os.path.join(ROOT, 'docs/api.md'): api(document)}
+            **{os.path.join(ROOT, 'docs', page): text for page, text in api(document).items()}}
+
+
+def api_pages():
+    return sorted(glob.glob(os.path.join(ROOT, 'docs/api/*.md')))
 
 
 @test()
 def reference_is_what_the_binary_says(env):
-    for path, text in made(env).items():
+    pages = made(env)
+    check_equal(api_pages(), sorted(path for path in pages if '/docs/api/' in path),
+                'the pages in docs/api, which tests/e2e/reference.py --write generates')
+    for path, text in pages.items():
         with open(path, encoding='utf-8') as file:
             written = file.read()
         name = os.path.relpath(path, ROOT)
@@ -365,7 +412,10 @@ def main():
     binary = arguments[1] if len(arguments) == 2 else os.path.join(ROOT, 'build/src/server/ipam')
     env = harness.Environment('reference', os.path.abspath(binary), False)
     try:
-        for path, text in made(env).items():
+        pages = made(env)
+        for path in api_pages():
+            os.remove(path)
+        for path, text in pages.items():
             with open(path, 'w', encoding='utf-8') as file:
                 file.write(text)
     finally:

@@ -9,6 +9,7 @@ import shlex
 from harness import ROOT, Client, check, check_equal, test
 from operations.drills import drill_cluster
 from operations.guide import curl, need_ports, start_server, wait_healthy
+from reference import api_pages
 
 # What a server alone, with what prepare() has made, cannot do: there is no cluster.
 NO_CLUSTER = ('/cluster/nodes', '/cluster/transfer-leader')
@@ -180,7 +181,8 @@ def prepare(env):
 def api_examples(env):
     """Each on a server of its own, so that none depends on another."""
     need_ports(8080)
-    commands = commands_in('docs/api.md')
+    commands = [command for page in ['docs/api.md', *api_pages()]
+                if '```sh' in read_document(page) for command in commands_in(page)]
     refused = []
     for number, command in enumerate(commands):
         server = env.start('server', ['./ipam', 'server', '--db', f'data{number}',
