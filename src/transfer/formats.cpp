@@ -6,7 +6,7 @@
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/documents/document_reader.hpp"
 #include "transfer/plan_formats.hpp"
-#include "transfer/syntax/list_reader.hpp"
+#include "transfer/syntax/line_reader.hpp"
 #include "transfer/tables/markdown_reader.hpp"
 #include "transfer/tables/table_reader.hpp"
 #include "transfer/workbook/workbook_reader.hpp"

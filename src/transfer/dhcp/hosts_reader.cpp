@@ -9,7 +9,7 @@
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
-#include "transfer/syntax/list_reader.hpp"
+#include "transfer/syntax/line_reader.hpp"
 
 namespace transfer::dhcp {
 namespace {
@@ -45,7 +45,7 @@ std::optional<std::string> pasted_mac(std::string_view word) {
   return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
 }
 
-class HostsReader final : public ListReader {
+class HostsReader final : public LineReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,
             Findings& findings) override {

@@ -10,7 +10,7 @@
 
 #include "transfer/export/zone.hpp"
 #include "transfer/rows/fields.hpp"
-#include "transfer/text/spreadsheet.hpp"
+#include "transfer/text/formula_escaping.hpp"
 
 namespace transfer {
 

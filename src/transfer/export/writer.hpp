@@ -37,7 +37,8 @@ std::string_view media_type(ExportFormat format);
 std::vector<std::string> table_header(bool has_catalog_columns);
 std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns);
 
-// Of a CSV: people open it in a spreadsheet, which would calculate some texts (spreadsheet.hpp).
+// Of a CSV: people open it in a spreadsheet, which would calculate some texts
+// (formula_escaping.hpp).
 enum class ForWhom : std::uint8_t { people, programs };
 
 class Writer {

@@ -10,8 +10,8 @@
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_words.hpp"
+#include "transfer/text/formula_escaping.hpp"
 #include "transfer/text/limits.hpp"
-#include "transfer/text/spreadsheet.hpp"
 
 namespace transfer {
 namespace {

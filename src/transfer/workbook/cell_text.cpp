@@ -8,7 +8,7 @@
 #include <cmath>
 
 #include "base/ascii.hpp"
-#include "transfer/text/spreadsheet.hpp"
+#include "transfer/text/formula_escaping.hpp"
 
 namespace transfer::workbook {
 

@@ -1,5 +1,5 @@
 test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_reader_test.cpp',
-  'plan_test.cpp', 'reader_test.cpp', 'spreadsheet_test.cpp', 'table_reader_test.cpp',
+  'plan_test.cpp', 'reader_test.cpp', 'formula_escaping_test.cpp', 'table_reader_test.cpp',
   'text_reader_test.cpp', 'detection_test.cpp',
   'values_test.cpp', 'writer_test.cpp', 'zone_test.cpp', 'vlan_rows_test.cpp',
   'dhcp_grammar_test.cpp',

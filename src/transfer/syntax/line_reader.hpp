@@ -11,7 +11,7 @@
 
 namespace transfer {
 
-class ListReader : public FormatReader {
+class LineReader : public FormatReader {
  public:
   void feed(std::string_view text, Findings& findings) final;
   void finish(Findings& findings) final;
@@ -30,7 +30,7 @@ class ListReader : public FormatReader {
 };
 
 // A network a line; what follows it is its description.
-class PrefixReader final : public ListReader {
+class PrefixReader final : public LineReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,
             Findings& findings) override;

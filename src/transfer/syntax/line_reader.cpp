@@ -1,4 +1,4 @@
-#include "transfer/syntax/list_reader.hpp"
+#include "transfer/syntax/line_reader.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 
 namespace transfer {
 
-void ListReader::feed(std::string_view text, Findings& findings) {
+void LineReader::feed(std::string_view text, Findings& findings) {
   while (!text.empty() && !findings.is_over()) {
     const std::size_t end = text.find('\n');
     unfinished_ += text.substr(0, end);
@@ -24,12 +24,12 @@ void ListReader::feed(std::string_view text, Findings& findings) {
   }
 }
 
-void ListReader::finish(Findings& findings) {
+void LineReader::finish(Findings& findings) {
   if (!unfinished_.empty()) take(std::exchange(unfinished_, {}), findings);
   if (!findings.is_over()) end(findings);
 }
 
-void ListReader::take(std::string_view text, Findings& findings) {
+void LineReader::take(std::string_view text, Findings& findings) {
   ++number_;
   text = trimmed(text);
   if (text.starts_with(';') || text.starts_with("//")) return;

@@ -1,4 +1,4 @@
-#include "transfer/text/spreadsheet.hpp"
+#include "transfer/text/formula_escaping.hpp"
 
 #include <doctest/doctest.h>
 
