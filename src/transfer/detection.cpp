@@ -6,8 +6,8 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace transfer {
@@ -186,7 +186,7 @@ bool has_content(std::string_view text) {
   };
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
+    const std::string_view line = base::trim(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
     // A semicolon that is followed by others begins a table row with an empty first cell.
     const bool is_comment = line.starts_with('#') || line.starts_with("//") ||

@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "base/text.hpp"
 #include "transfer/documents/netbox_reader.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
@@ -31,7 +32,7 @@ bool is_commented_header(std::string_view line) {
   if (line.find_first_of(separators) == std::string_view::npos) return false;
   while (!line.empty()) {
     const std::size_t end = std::min(line.find_first_of(separators), line.size());
-    if (is_place(field_of(trimmed(line.substr(0, end))))) return true;
+    if (is_place(field_of(base::trim(line.substr(0, end))))) return true;
     line.remove_prefix(std::min(end + 1, line.size()));
   }
   return false;
@@ -112,14 +113,14 @@ Match match_prefix_list(std::string_view head) {
   bool has_header = false;
   while (!head.empty() && lines < sampled_prefix_lines) {
     const std::size_t end = std::min(head.find('\n'), head.size());
-    const std::string_view line = trimmed(head.substr(0, end));
+    const std::string_view line = base::trim(head.substr(0, end));
     head.remove_prefix(std::min(end + 1, head.size()));
     if (line.empty() || line.starts_with("//")) continue;
     if (line.starts_with('#') || line.starts_with(';')) {
       has_header = has_header || (lines == 0 && is_commented_header(line));
       continue;
     }
-    if (begins_with_network(trimmed(line.substr(0, line.find('#'))))) ++networks;
+    if (begins_with_network(base::trim(line.substr(0, line.find('#'))))) ++networks;
     if (++lines == 1) is_first_a_network = networks == 1;
   }
   if (networks > 0 && networks == lines && !has_header) return Match::certain;

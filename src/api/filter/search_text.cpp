@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/invisible.hpp"
 
@@ -38,7 +39,7 @@ std::optional<std::string> pasted_address(std::string_view text) {
 std::string normalized_search(std::string_view text) {
   const std::string visible = transfer::without_invisible(text);
   if (auto address = pasted_address(visible)) return *std::move(address);
-  return std::string(visible.empty() ? text : transfer::trimmed(text));
+  return std::string(visible.empty() ? text : base::trim(text));
 }
 
 }  // namespace api

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/decisions.hpp"
 #include "syncer/dhcp/installer.hpp"
 #include "syncer/dhcp/kea_base.hpp"
 #include "syncer/follow/follower.hpp"
-#include "transfer/dhcp/syntax.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
@@ -109,10 +109,11 @@ class Synchronizer {
     });
     if (!response) return base::fail(response.error());
     const std::string* const header = response->header("X-Ipam-Revision");
-    const auto revision = header != nullptr ? transfer::dhcp::decimal_of(*header) : std::nullopt;
+    const auto revision =
+        header != nullptr ? base::parse_integer<std::uint64_t>(*header) : std::nullopt;
     if (!revision || text.empty())
       return base::fail(cli::failed("the response is not an ipam export. Check --server"));
-    revision_ = static_cast<std::uint64_t>(*revision);
+    revision_ = *revision;
     return text;
   }
 

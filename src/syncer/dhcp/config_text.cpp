@@ -2,10 +2,9 @@
 
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
-#include "transfer/dhcp/syntax.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
@@ -59,7 +58,7 @@ std::vector<std::string> hosts_in(std::string_view text) {
 std::vector<std::string> left_out_in(std::string_view text) {
   using transfer::dhcp::left_out_comment;
   std::vector<std::string> comments;
-  for (const std::string_view line : transfer::dhcp::parts_of(text, "\n"))
+  for (const std::string_view line : base::split_list(text, "\n"))
     if (line.starts_with(left_out_comment))
       comments.emplace_back(line.substr(left_out_comment.size()));
   return comments;

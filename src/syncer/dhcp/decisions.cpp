@@ -6,8 +6,8 @@
 #include <iterator>
 #include <vector>
 
+#include "base/text.hpp"
 #include "syncer/dhcp/config_text.hpp"
-#include "transfer/dhcp/syntax.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -54,10 +54,10 @@ std::string metrics_text(const Gauges& gauges) {
 }
 
 std::int64_t last_success_in(std::string_view metrics) {
-  for (const std::string_view line : transfer::dhcp::parts_of(metrics, "\n")) {
-    const auto words = transfer::dhcp::parts_of(line, " ");
+  for (const std::string_view line : base::split_list(metrics, "\n")) {
+    const auto words = base::split_list(line, " ");
     if (words.size() == 2 && words[0] == last_success_gauge)
-      return transfer::dhcp::decimal_of(words[1]).value_or(0);
+      return base::parse_integer<std::int64_t>(words[1]).value_or(0);
   }
   return 0;
 }

@@ -9,9 +9,9 @@
 #include <set>
 #include <vector>
 
+#include "base/text.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
-#include "transfer/dhcp/syntax.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
@@ -56,10 +56,10 @@ class SubnetList {
 // Kea also accepts a subnet with host bits, such as 10.0.0.1/24.
 std::optional<ipam::Prefix> prefix_of(const KeaNode& subnet) {
   const std::string text = subnet.text_of("subnet");
-  const auto parts = transfer::dhcp::parts_of(text, "/");
+  const auto parts = base::split_list(text, "/");
   if (parts.size() != 2) return std::nullopt;
   const auto address = ipam::parse_address(parts[0]);
-  const auto length = transfer::dhcp::decimal_of(parts[1]);
+  const auto length = base::parse_integer<std::int64_t>(parts[1]);
   if (!address || !length || *length < 0 || *length > ipam::bits_of(address->family))
     return std::nullopt;
   ipam::Prefix prefix{*address, static_cast<int>(*length)};

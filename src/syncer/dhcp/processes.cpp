@@ -17,8 +17,8 @@
 #include <system_error>
 #include <thread>
 
+#include "base/text.hpp"
 #include "cli/common/output.hpp"
-#include "transfer/dhcp/syntax.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -103,7 +103,7 @@ std::string indented_tail(int output) {
   std::string tail(static_cast<std::size_t>(count), ' ');
   if (::pread(output, tail.data(), tail.size(), size - count) < 0) return {};
   std::string lines;
-  for (const std::string_view line : transfer::dhcp::parts_of(tail, "\n"))
+  for (const std::string_view line : base::split_list(tail, "\n"))
     lines += "\n  " + cli::printable(line);
   return lines;
 }

@@ -8,8 +8,8 @@
 #include <span>
 #include <utility>
 
-#include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
+#include "base/text.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
@@ -44,7 +44,7 @@ std::span<const Json> json_items(const Json& value) {
 
 // Returns the part of a resource path that follows "/key/".
 std::string path_part(std::string_view path, std::string_view key) {
-  const std::vector<std::string_view> parts = words_in(path, "/");
+  const std::vector<std::string_view> parts = base::split_list(path, "/");
   for (std::size_t i = parts.size(); i-- > 1;)
     if (base::equal_ignoring_case(parts[i - 1], key)) return std::string(parts[i]);
   return {};
@@ -346,7 +346,7 @@ class GcpReader final : public CloudReader {
 std::size_t json_key_at(std::string_view head, std::string_view name) {
   const std::string quoted = fmt::format("\"{}\"", name);
   for (std::size_t at = 0; (at = head.find(quoted, at)) != head.npos; at += quoted.size())
-    if (trimmed(head.substr(at + quoted.size())).starts_with(':')) return at;
+    if (base::trim(head.substr(at + quoted.size())).starts_with(':')) return at;
   return head.npos;
 }
 

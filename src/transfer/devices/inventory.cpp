@@ -6,8 +6,8 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
+#include "base/text.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 #include "transfer/rows/fields.hpp"
@@ -83,7 +83,7 @@ std::string description_from(std::string_view text) {
   while (size > 0 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;
   std::string result(text.substr(0, size));
   std::ranges::replace_if(result, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
-  return std::string(trimmed(result));
+  return std::string(base::trim(result));
 }
 
 void put_metadata(ipam::Metadata& metadata, std::string_view key, std::string_view value,
@@ -175,7 +175,7 @@ void Inventory::add_router(std::uint64_t line, const ipam::Address& router, Rout
 
 void Inventory::add_dhcp_routers(std::uint64_t line, std::string_view routers,
                                  const std::optional<ipam::Prefix>& subnet, Router kind) {
-  for (const std::string_view word : words_in(routers, ", \t\n")) {
+  for (const std::string_view word : base::split_list(routers, ", \t\n")) {
     const auto router = address(line, "the router", word);
     if (!router || is_outside_plans(*router)) continue;
     const bool is_foreign = subnet && !subnet->contains(*router);
@@ -219,7 +219,7 @@ void Inventory::add_host(std::uint64_t line, const ipam::Address& at, const Host
   if (!base::equal_ignoring_case(name, entry.name)) extend_list(entry.aliases, " ", name);
 
   const bool had_mac = !entry.mac.empty();
-  for (const std::string_view word : words_in(host.mac, ", \t\n")) {
+  for (const std::string_view word : base::split_list(host.mac, ", \t\n")) {
     std::string mac = read_mac(word).value_or(description_from(word));
     if (entry.mac.empty())
       entry.mac = std::move(mac);

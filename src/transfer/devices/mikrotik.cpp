@@ -1,7 +1,7 @@
 // Reads the output of `/export` on MikroTik RouterOS 6 and 7, including `/export terse`.
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
@@ -43,10 +43,8 @@ std::string router_string(std::string_view text) {
     char c = text[at];
     if (c == '\\' && at + 1 < text.size()) {
       const std::string_view hex = text.substr(at + 1, 2);
-      unsigned byte = 0;
       if (hex.size() == 2 && hex.find_first_not_of("0123456789ABCDEF") == hex.npos) {
-        std::from_chars(hex.data(), hex.data() + hex.size(), byte, 16);
-        decoded += static_cast<char>(byte);
+        decoded += static_cast<char>(*base::parse_integer<unsigned>(hex, 16));
         escaped += text.substr(at, 3);
         at += 2;
         continue;
@@ -64,7 +62,7 @@ class RouterProperties {
  public:
   // Returns false if a quote is misplaced. A value could then include another one's password.
   bool parse(std::string_view text) {
-    while (!(text = trimmed(text)).empty()) {
+    while (!(text = base::trim(text)).empty()) {
       const std::string_view key = text.substr(0, text.find_first_of("= \t"));
       text.remove_prefix(key.size());
       if (!text.starts_with('=')) return false;
@@ -172,7 +170,7 @@ class RouterExport {
 
   void add_pool(const RouterProperties& item, std::uint64_t line) {
     const std::string reason = "Pool " + description_from(item["name"]);
-    for (const std::string_view text : words_in(item["ranges"], ","))
+    for (const std::string_view text : base::split_list(item["ranges"], ","))
       if (const auto pool = inventory_.range(line, "ranges", text))
         inventory_.add_pool(line, *pool, reason);
   }
@@ -213,10 +211,10 @@ class RouterExport {
 // Any part of an export must be recognized, because other readers quote the lines that they refuse.
 Match match_mikrotik(std::string_view head) {
   for (Lines lines(head); lines.next();) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (line.starts_with("# ") && has_text(line, " by RouterOS ")) return Match::certain;
     const RouterCommand command = router_command(line);
-    const std::string_view arguments = trimmed(command.arguments);
+    const std::string_view arguments = base::trim(command.arguments);
     const std::size_t key_end = arguments.find_first_not_of("abcdefghijklmnopqrstuvwxyz-");
     const bool has_property = key_end != arguments.npos && key_end > 0 && arguments[key_end] == '=';
     if (command.verb == "add" && has_property) return Match::certain;
@@ -235,7 +233,7 @@ void read_mikrotik(std::string_view text, Inventory& inventory) {
   std::string statement;
   std::uint64_t first_line = 0;  // 0 between statements
   for (Lines lines(text); lines.next(findings);) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (first_line == 0 && (line.empty() || line.starts_with('#'))) continue;
     if (first_line == 0) first_line = lines.number();
     statement += line;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/syntax/lines.hpp"
@@ -73,7 +74,7 @@ std::vector<std::string_view> uci_path(std::string_view line) {
   constexpr std::string_view allowed =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.@[]";
   if (path.size() == line.size() || path.find_first_not_of(allowed) != path.npos) return {};
-  std::vector<std::string_view> parts = words_in(path, ".");
+  std::vector<std::string_view> parts = base::split_list(path, ".");
   if (parts.size() != 2 && parts.size() != 3) parts.clear();
   return parts;
 }
@@ -211,7 +212,7 @@ class OpenWrtConfig {
         {"vlan", vid == vids_.end() ? vid_in_name(device) : std::string(vid->second)}};
     const std::string netmask = description_from(port["netmask"]);
     for (const std::string_view option : {"ipaddr", "ip6addr", "addresses"})
-      for (const std::string_view text : words_in(port[option])) {
+      for (const std::string_view text : base::split_list(port[option], base::blanks)) {
         const auto own =
             inventory_.interface(port.line, option, text, option == "ipaddr" ? netmask : "");
         if (!own) continue;
@@ -236,17 +237,18 @@ class OpenWrtConfig {
                                       "`uci export network; uci export dhcp` as one file");
     }
     const ipam::Prefix& network = found->second;
-    for (const std::string_view option : words_in(pool["dhcp_option"]))
+    for (const std::string_view option : base::split_list(pool["dhcp_option"], base::blanks))
       for (const std::string_view start : {"3,", "option:router,"})
         if (option.starts_with(start))
           inventory_.add_dhcp_routers(pool.line, option.substr(start.size()), network);
     if (pool.is_off("dynamicdhcp")) return;
 
     // The start is an offset in the network, and the limit is a number of addresses.
-    auto offset = decimal_of(pool["start"].empty() ? "100" : pool["start"]);
+    auto offset = base::parse_integer<std::uint32_t>(pool["start"].empty() ? "100" : pool["start"]);
     if (const auto dotted = ipam::parse_address(pool["start"]))
       offset = static_cast<std::uint32_t>(dotted->value & ~network.mask());
-    const auto limit = decimal_of(pool["limit"].empty() ? "150" : pool["limit"]);
+    const auto limit =
+        base::parse_integer<std::uint32_t>(pool["limit"].empty() ? "150" : pool["limit"]);
     if (!offset || !limit) return findings.refuse(pool.line, "start and limit must be numbers");
     const ipam::UsableRange usable = ipam::usable_range(network);
     Range range{usable.first, usable.last};
@@ -262,7 +264,7 @@ class OpenWrtConfig {
     if (is_one_of(host["ip"], {"", "ignore"}))
       return inventory_.findings().ignore("host without a fixed address");
     const std::string id = description_from(host[host["mac"].empty() ? "duid" : "mac"]);
-    for (const std::string_view text : words_in(host["ip"]))
+    for (const std::string_view text : base::split_list(host["ip"], base::blanks))
       if (const auto address = inventory_.address(host.line, "ip", text))
         inventory_.add_host(host.line, *address, {host["name"], id});
   }
@@ -278,9 +280,9 @@ class OpenWrtConfig {
 Match match_openwrt(std::string_view head) {
   bool is_after_config = false;
   for (Lines lines(head); lines.next();) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (line.empty() || line.starts_with('#')) continue;
-    const std::vector<std::string_view> words = words_in(line);
+    const std::vector<std::string_view> words = base::split_list(line, base::blanks);
     // The options of dhcpd.conf end with a semicolon, and do not use single quotes.
     const bool is_option = words.size() > 2 && (words[0] == "option" || words[0] == "list");
     if (is_option && (is_after_config || words[2].starts_with('\''))) return Match::certain;

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/syntax/lines.hpp"
@@ -188,8 +189,8 @@ class FirewallConfig {
       inventory_.add_dhcp_routers(subnet.line, subnet["option_data"]["routers"].text,
                                   block->network);
       const XmlElement& pools = subnet["pools"];
-      for (const std::string_view text : words_in(pools.text, ",\r\n"))
-        if (const auto pool = inventory_.range(pools.line, "pools", trimmed(text)))
+      for (const std::string_view text : base::split_list(pools.text, ",\r\n"))
+        if (const auto pool = inventory_.range(pools.line, "pools", text))
           inventory_.add_pool(pools.line, *pool);
     }
     for (const XmlElement& host : server["reservations"].children) {
@@ -225,7 +226,7 @@ class FirewallConfig {
       name += (name.empty() ? "" : ".") + domain;
     const std::string description = description_from(firewall_description(host));
     const std::string macs = description_from(host["hwaddr"].text);
-    for (const std::string_view text : words_in(host[address_field].text, ", "))
+    for (const std::string_view text : base::split_list(host[address_field].text, ", "))
       if (const auto address = resolve(host, text, {}))
         inventory_.add_host(host.line, *address, {name, macs, description});
   }
@@ -244,7 +245,7 @@ Match match_pfsense(std::string_view head) {
   if (is_one_of(xml_root_name(head), {"pfsense", "opnsense", "dhcpd", "dhcpdv6"}))
     return Match::certain;
   for (Lines lines(head); lines.next();) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (line == encrypted_backup ||
         is_one_of(line.substr(0, line.find('>')),
                   {"<pfsense", "</pfsense", "<opnsense", "</opnsense", "<bcrypt-hash", "<staticmap",

@@ -2,7 +2,7 @@
 // `netsh dhcp server dump` writes.
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/syntax/lines.hpp"
@@ -42,7 +42,7 @@ bool is_export_element(std::string_view /*parent*/, std::string_view name) {
 void read_export_options(const XmlElement& level, const std::optional<ipam::Prefix>& scope,
                          Inventory& inventory) {
   for (const XmlElement& option : level["OptionValues"].children) {
-    if (decimal_of(option["OptionId"].text) != router_option ||
+    if (base::parse_integer<std::uint32_t>(option["OptionId"].text) != router_option ||
         !option["VendorClass"].text.empty()) {
       inventory.findings().ignore("DHCP option");
       continue;
@@ -140,7 +140,7 @@ struct NetshCommand {
 // netsh has no escapes, so only a quote before a space or the end of the line closes a string.
 std::vector<std::string_view> netsh_words(std::string_view line) {
   std::vector<std::string_view> words;
-  while (!(line = trimmed(line)).empty()) {
+  while (!(line = base::trim(line)).empty()) {
     const bool is_quoted = line.starts_with('"');
     if (is_quoted) line.remove_prefix(1);
     const std::size_t end = is_quoted ? line.find("\" ") : line.find_first_of(" \t");
@@ -182,7 +182,7 @@ class NetshScript {
     const std::string& action = command.action;
     if (action == "add scope") return define_scope(command, line);
     if (action == "set optionvalue" && !command.is_ipv6 &&
-        decimal_of(command.argument(0)) == router_option)
+        base::parse_integer<std::uint32_t>(command.argument(0)) == router_option)
       return set_routers(command, line);
     if (command.scope.empty()) return inventory_.findings().ignore("server setting");
     if (action == "add iprange" || action == "add excluderange") {
@@ -214,7 +214,8 @@ class NetshScript {
 
   void define_scope(const NetshCommand& command, std::uint64_t line) {
     // The name follows the mask, or the optional preference of an IPv6 scope.
-    const std::size_t name = command.is_ipv6 && !decimal_of(command.argument(1)) ? 1 : 2;
+    const std::size_t name =
+        command.is_ipv6 && !base::parse_integer<std::uint32_t>(command.argument(1)) ? 1 : 2;
     const auto prefix =
         add_scope(line, command.argument(0), command.argument(1), command.argument(name),
                   {{"scope_description", std::string(command.argument(name + 1))}}, inventory_);
@@ -256,7 +257,7 @@ void read_windows_dhcp(std::string_view text, Inventory& inventory) {
   if (!xml_root_name(text).empty()) return read_export(text, inventory);
   NetshScript script(inventory);
   for (Lines lines(text); lines.next(inventory.findings());) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (const auto command = netsh_command(line))
       script.run(*command, lines.number());
     else if (!line.empty() && !line.starts_with('#'))

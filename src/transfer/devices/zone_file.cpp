@@ -11,7 +11,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/export/zone_record.hpp"
@@ -80,9 +80,9 @@ class ZoneEntries {
 
 // Returns the index of the type, after the TTL, the class and the timestamp of Windows DNS.
 std::size_t type_index(const std::vector<std::string_view>& words, std::size_t at) {
-  while (at < words.size() &&
-         (decimal_of(words[at].substr(0, 1)) || words[at].starts_with("[AGE:") ||
-          is_one_of(base::lower_case(words[at]), {"in", "ch", "hs"})))
+  while (at < words.size() && (base::parse_integer<std::uint32_t>(words[at].substr(0, 1)) ||
+                               words[at].starts_with("[AGE:") ||
+                               is_one_of(base::lower_case(words[at]), {"in", "ch", "hs"})))
     ++at;
   return at;
 }
@@ -101,12 +101,12 @@ std::string field_text(const ldns_rdf* field) {
 
 // Formats the "offset,width,base" of a $GENERATE substitution.
 std::optional<std::string> generated_number(std::string_view modifiers, std::int64_t value) {
-  const std::vector<std::string_view> parts = words_in(modifiers, ",");
+  const std::vector<std::string_view> parts = base::split_list(modifiers, ",");
   std::string_view offset_text = parts.empty() ? "0" : parts[0];
   const bool is_negative = offset_text.starts_with('-');
   if (is_negative || offset_text.starts_with('+')) offset_text.remove_prefix(1);
-  const auto offset = decimal_of(offset_text);
-  const auto width = decimal_of(parts.size() > 1 ? parts[1] : "0");
+  const auto offset = base::parse_integer<std::uint32_t>(offset_text);
+  const auto width = base::parse_integer<std::uint32_t>(parts.size() > 1 ? parts[1] : "0");
   constexpr std::uint32_t width_max = 63;
   if (!offset || !width || *width > width_max) return std::nullopt;
   value += is_negative ? -std::int64_t{*offset} : std::int64_t{*offset};
@@ -158,7 +158,7 @@ std::optional<std::string> generated(std::string_view pattern, std::uint32_t val
 std::string origin_in_comment(std::string_view text) {
   constexpr std::size_t comment_bytes_max = 1024;
   for (Lines lines(text.substr(0, comment_bytes_max)); lines.next();) {
-    const std::vector<std::string_view> words = words_in(lines.text());
+    const std::vector<std::string_view> words = base::split_list(lines.text(), base::blanks);
     if (words.size() > 3 && words[0] == ";" && words[1] == "Database" && words[2] == "file" &&
         words[3].ends_with(".dns"))
       return std::string(words.size() == 7 ? words[5] : words[3].substr(0, words[3].size() - 4)) +
@@ -269,10 +269,11 @@ class ZoneFile {
     const ldns_rr_type type = record_type(words[at]);
     if (type != LDNS_RR_TYPE_A && type != LDNS_RR_TYPE_AAAA && type != LDNS_RR_TYPE_PTR)
       return findings_.ignore("$GENERATE without addresses");
-    const std::vector<std::string_view> range = words_in(words[1], "-/");
+    const std::vector<std::string_view> range = base::split_list(words[1], "-/");
     if (range.size() != 2 && range.size() != 3) return refuse();
-    const auto start = decimal_of(range[0]), stop = decimal_of(range[1]);
-    const auto step = decimal_of(range.size() == 3 ? range[2] : "1");
+    const auto start = base::parse_integer<std::uint32_t>(range[0]);
+    const auto stop = base::parse_integer<std::uint32_t>(range[1]);
+    const auto step = base::parse_integer<std::uint32_t>(range.size() == 3 ? range[2] : "1");
     if (!start || !stop || !step || *step == 0 || *stop < *start) return refuse();
     generated_count_ += std::uint64_t{*stop - *start} / *step + 1;
     if (generated_count_ > entries_max)
@@ -337,7 +338,8 @@ Match match_zone(std::string_view head) {
     const std::size_t at = type_index(words, entry->has_owner ? 1 : 0);
     const std::string type = at + 1 < words.size() ? base::lower_case(words[at]) : "";
     constexpr std::size_t soa_fields = 7;
-    if (type == "soa" && words.size() == at + 1 + soa_fields && decimal_of(words[at + 3]))
+    if (type == "soa" && words.size() == at + 1 + soa_fields &&
+        base::parse_integer<std::uint32_t>(words[at + 3]))
       return Match::certain;
     const bool is_host = at + 2 == words.size() &&
                          (type == "ptr" || (is_one_of(type, {"a", "aaaa"}) &&

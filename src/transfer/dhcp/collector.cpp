@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "ipam/model/timestamp.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
@@ -16,7 +17,7 @@ namespace {
 using ipam::Address;
 
 constexpr int usual_length = 24;  // of an IPv4 subnet
-constexpr std::int64_t end_seconds_max = 253'402'300'799;  // the end of the year 9999
+constexpr std::uint64_t end_seconds_max = 253'402'300'799;  // the end of the year 9999
 constexpr std::size_t shown_name_bytes_max = 100;
 
 ipam::Prefix block_around(const Address& address, int length) {
@@ -28,7 +29,7 @@ ipam::Prefix block_around(const Address& address, int length) {
 // Appends a word that is new. Metadata has no room for a longer list, and reports the excess.
 void add_word(std::string& words, std::string_view word, std::string_view separator = " ") {
   if (words.size() > ipam::metadata_value_bytes_max) return;
-  const auto known = parts_of(words, separator);
+  const auto known = base::split_list(words, separator);
   if (std::ranges::find(known, word) == known.end()) append(words, separator, word);
 }
 
@@ -149,9 +150,9 @@ bool Collector::merge_host(std::uint64_t line, Host& host) {
   known.range.last = std::max(known.range.last, host.range.last);
   if (known.hostname.empty()) known.hostname = host.hostname;
   for (const std::string* names : {&host.hostname, &host.label, &host.aliases})
-    for (const std::string_view name : parts_of(*names, " "))
+    for (const std::string_view name : base::split_list(*names, " "))
       if (name != known.hostname && name != known.label) add_word(known.aliases, name);
-  for (const std::string_view mac : parts_of(host.macs, " ")) add_word(known.macs, mac);
+  for (const std::string_view mac : base::split_list(host.macs, " ")) add_word(known.macs, mac);
   merge_fields(known.fields, host.fields);
   return true;
 }
@@ -258,7 +259,8 @@ void Collector::write(std::uint64_t line, const Pool& pool) {
 void Collector::write(std::uint64_t line, Host& host) {
   constexpr ipam::TimeMs second_ms = 1000;
   std::optional<ipam::TimeMs> end;
-  if (host.end_seconds && *host.end_seconds <= end_seconds_max) end = *host.end_seconds * second_ms;
+  if (host.end_seconds && *host.end_seconds <= end_seconds_max)
+    end = static_cast<ipam::TimeMs>(*host.end_seconds) * second_ms;
   const std::optional<ipam::TimeMs> now = findings_.options().now;
   if (host.kind == Host::Kind::ended || (end && now && *end <= *now))
     return findings_.ignore("lease that has ended");

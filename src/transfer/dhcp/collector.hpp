@@ -45,7 +45,7 @@ struct Host {
   std::string aliases = {};  // separated by spaces
   std::string macs = {};     // separated by spaces
   std::vector<Field> fields = {};
-  std::optional<std::int64_t> end_seconds = {};  // since 1970
+  std::optional<std::uint64_t> end_seconds = {};  // since 1970
   bool is_named_by_label = false;  // The file has no hostname, so the label is used instead.
 };
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/values.hpp"
@@ -11,11 +11,11 @@ namespace transfer::dhcp {
 
 DnsmasqLine split_dnsmasq_line(std::string_view text) {
   DnsmasqLine line;
-  text = trimmed(text);
+  text = base::trim(text);
   if (starts_with_any(text, {"#", ";", "//"})) return line;
   if (text.starts_with("--")) text.remove_prefix(2);
   const std::size_t name_end = std::min(text.find_first_of("=,#"), text.size());
-  const std::string_view name = trimmed(text.substr(0, name_end));
+  const std::string_view name = base::trim(text.substr(0, name_end));
   if (!text.substr(name_end).starts_with(',') && is_keyword(name)) {
     line.setting = base::lower_case(name);
     text.remove_prefix(name_end);
@@ -24,7 +24,7 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
   }
   std::string value;
   const auto end_value = [&] {
-    if (!trimmed(value).empty()) line.values.emplace_back(trimmed(value));
+    if (!base::trim(value).empty()) line.values.emplace_back(base::trim(value));
     value.clear();
   };
   bool in_quotes = false;
@@ -38,7 +38,7 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
       end_value();
     } else if (c == '#' && at > 0 && std::string_view(",:/").find(text[at - 1]) == text.npos) {
       // After those characters, "#" negates a tag or matches any domain.
-      line.comment = trimmed(text.substr(at + 1));
+      line.comment = base::trim(text.substr(at + 1));
       break;
     } else {
       value += c;
@@ -49,19 +49,22 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
 }
 
 std::optional<std::string> dnsmasq_mac(std::string_view value) {
-  const bool has_groups = parts_of(value, ":-").size() == 6 || parts_of(value, ".").size() == 3;
+  const bool has_groups =
+      base::split_list(value, ":-").size() == 6 || base::split_list(value, ".").size() == 3;
   return has_groups && value.find("::") == value.npos ? ipam::parse_mac(value) : std::nullopt;
 }
 
 bool is_written_as_address(std::string_view value) {
   if (value.starts_with('[')) return true;
-  const auto labels = parts_of(value, ".");
-  if (labels.size() == 4 && decimal_of(labels[0]) && decimal_of(labels[1])) return true;
+  const auto labels = base::split_list(value, ".");
+  if (labels.size() == 4 && base::parse_integer<std::uint64_t>(labels[0]) &&
+      base::parse_integer<std::uint64_t>(labels[1]))
+    return true;
   if (labels.size() > 1 && consists_of(value, "0123456789./- ")) return !dnsmasq_mac(value);
   // A hardware address of eight bytes is also a valid IPv6 address.
   const auto is_byte = [](std::string_view group) { return group.size() == 2; };
-  const bool is_hardware = value.find("::") == value.npos &&
-                           std::ranges::all_of(parts_of(value, ":"), is_byte);
+  const bool is_hardware =
+      value.find("::") == value.npos && std::ranges::all_of(base::split_list(value, ":"), is_byte);
   return !is_hardware && read_address(value).ok();
 }
 
@@ -73,9 +76,9 @@ bool is_lease_time(std::string_view value) {
 }
 
 std::vector<std::string_view> dnsmasq_lease_words(std::string_view text) {
-  text = trimmed(text);
-  if (!decimal_of(text.substr(0, text.find_first_of(" \t")))) return {};
-  std::vector<std::string_view> words = parts_of(text, " \t");
+  text = base::trim(text);
+  if (!base::parse_integer<std::uint64_t>(text.substr(0, text.find_first_of(" \t")))) return {};
+  std::vector<std::string_view> words = base::split_list(text, " \t");
   const bool is_lease = words.size() == 5 && ipam::parse_address(words[2]) &&
                         consists_of(words[1], "0123456789abcdefABCDEF:-T") &&
                         consists_of(words[4], "0123456789abcdefABCDEF:*");

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
@@ -37,9 +37,9 @@ std::string tag_name(std::string_view value) {
 // Returns the index of the option's number or name, which follows the tags.
 std::size_t option_index(const std::vector<std::string>& values) {
   const auto is_option = [](const std::string& value) {
-    return decimal_of(value) || starts_with_any(base::lower_case(value),
-                                                {"option:", "option6:", "encap:", "vi-encap:",
-                                                 "vendor:"});
+    return base::parse_integer<std::uint64_t>(value) ||
+           starts_with_any(base::lower_case(value),
+                           {"option:", "option6:", "encap:", "vi-encap:", "vendor:"});
   };
   return static_cast<std::size_t>(std::ranges::find_if(values, is_option) - values.begin());
 }
@@ -201,9 +201,10 @@ class DnsmasqParser {
     for (const std::string& value : line.values) {
       const bool is_ipv6 = !addresses.empty() && addresses[0].find(':') != std::string::npos;
       const bool is_address = is_written_as_address(value);
-      const bool is_mask = is_ipv6 ? decimal_of(value).value_or(INT32_MAX) <= 128
-                                   : is_address && !addresses.empty() &&
-                                         (addresses.size() == 2 || value.starts_with("255."));
+      const bool is_mask =
+          is_ipv6 ? base::parse_integer<std::uint64_t>(value).value_or(INT32_MAX) <= 128
+                  : is_address && !addresses.empty() &&
+                        (addresses.size() == 2 || value.starts_with("255."));
       if (is_mask && mask.empty())
         mask = value;
       else if (is_address && mask.empty())
@@ -245,10 +246,11 @@ class DnsmasqParser {
     if (index + 1 >= values.size()) return findings_.ignore(line.setting);
     const std::string option = base::lower_case(values[index]);
     const std::string tag = index == 0 ? "" : tag_name(values[0]);
-    const bool is_router = option == "option:router" || decimal_of(option) == 3;
+    const bool is_router =
+        option == "option:router" || base::parse_integer<std::uint64_t>(option) == 3;
     if (!is_router) findings_.ignore(line.setting);
     const auto netmask = ipam::parse_address(values[index + 1]);
-    if ((option == "option:netmask" || decimal_of(option) == 1) && netmask)
+    if ((option == "option:netmask" || base::parse_integer<std::uint64_t>(option) == 1) && netmask)
       netmasks_[tag] = ipam::to_string(*netmask);
     Router::Scope scope = Router::Scope::global;
     if (index > 0)

@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 
+#include "base/text.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/fields.hpp"
@@ -49,7 +50,7 @@ class HostsReader final : public LineReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,
             Findings& findings) override {
-    const std::vector<std::string_view> words = parts_of(text, " \t");
+    const std::vector<std::string_view> words = base::split_list(text, " \t");
     if (words.empty()) return;
     const auto address = host_address(words.front());
     if (!address) return findings.refuse(number, address.error());
@@ -103,7 +104,7 @@ Match match_hosts(std::string_view head) {
   std::size_t host_count = 0, other_count = 0;
   bool has_localhost = false, begins_with_address = false;
   for (const std::string_view& line : lines) {
-    const auto words = parts_of(line.substr(0, line.find('#')), " \t");
+    const auto words = base::split_list(line.substr(0, line.find('#')), " \t");
     const bool has_address = !words.empty() && host_address(words.front());
     if (&line == lines.data()) begins_with_address = has_address;
     if (has_address && words.size() == 1) continue;

@@ -6,7 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/documents/document_reader.hpp"
@@ -90,7 +90,7 @@ std::size_t KeaParser::read_token(std::string_view text, std::uint32_t line) {
 
 std::size_t KeaParser::read_include(std::string_view text, std::uint32_t line) {
   const std::size_t end = text.find("?>", 2);
-  const auto parts = parts_of(text.substr(2, std::min(end, record_bytes_max) - 2), "\"");
+  const auto parts = base::split_list(text.substr(2, std::min(end, record_bytes_max) - 2), "\"");
   if (end > record_bytes_max || parts.size() != 2 || parts[0] != "include")
     return fail(line, "an include must be written as <?include \"file\"?>");
   bool is_read = false;

@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
-#include <charconv>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
@@ -47,14 +46,13 @@ std::vector<std::string> addresses_in_hex(std::string_view data) {
   constexpr std::size_t address_digits = 8;
   if (starts_with_any(data, {"0x", "0X"})) data.remove_prefix(2);
   std::string digits;
-  for (const std::string_view group : parts_of(data, ": "))
+  for (const std::string_view group : base::split_list(data, ": "))
     digits += (group.size() % 2 == 0 ? "" : "0") + std::string(group);
   if (digits.size() % address_digits != 0 || !consists_of(digits, "0123456789abcdefABCDEF"))
     return {};
   std::vector<std::string> addresses;
   for (std::size_t at = 0; at < digits.size(); at += address_digits) {
-    std::uint32_t value = 0;
-    std::from_chars(digits.data() + at, digits.data() + at + address_digits, value, 16);
+    const auto value = *base::parse_integer<std::uint32_t>(digits.substr(at, address_digits), 16);
     addresses.push_back(ipam::to_string(ipam::Address{ipam::Family::ipv4, value}));
   }
   return addresses;
@@ -270,7 +268,8 @@ class KeaConfiguration {
       std::vector<std::string> values;
       if (is_router && option->text_of("csv-format") == "false") values = addresses_in_hex(data);
       if (values.empty())
-        for (const std::string_view value : parts_of(data, ", ")) values.emplace_back(value);
+        for (const std::string_view value : base::split_list(data, ", "))
+          values.emplace_back(value);
       for (const std::string& value : values) {
         if (is_router)
           collector_.add(at(*option), Router{value, level.scope, level.subnet});

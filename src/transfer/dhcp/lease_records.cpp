@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
@@ -11,15 +14,16 @@ namespace transfer::dhcp {
 namespace {
 
 // Reads "ends 4 2030/01/31 12:00:00", which is in UTC, or "ends epoch 1896091200".
-std::optional<std::int64_t> lease_end_seconds(const Statement& statement) {
-  if (statement.keyword(1) == "epoch") return decimal_of(statement.text(2));
-  const auto date = parts_of(statement.text(2), "/");
-  const auto clock = parts_of(statement.text(3), ":");
+std::optional<std::uint64_t> lease_end_seconds(const Statement& statement) {
+  if (statement.keyword(1) == "epoch") return base::parse_integer<std::uint64_t>(statement.text(2));
+  const auto date = base::split_list(statement.text(2), "/");
+  const auto clock = base::split_list(statement.text(3), ":");
   if (date.size() != 3 || clock.size() != 3) return std::nullopt;
   const auto end_ms = ipam::parse_rfc3339(fmt::format(
       "{}-{:0>2}-{:0>2}T{:0>2}:{:0>2}:{:0>2}Z", date[0], date[1], date[2], clock[0], clock[1],
       clock[2]));
-  return end_ms ? std::optional(*end_ms / 1000) : std::nullopt;
+  if (!end_ms) return std::nullopt;
+  return static_cast<std::uint64_t>(std::max<ipam::TimeMs>(*end_ms, 0)) / 1000;
 }
 
 }  // namespace
@@ -41,7 +45,7 @@ void read_lease_statement(const Statement& statement, Host& lease, Findings& fin
 
 Host dnsmasq_lease(const Range& range, const std::vector<std::string_view>& words) {
   Host lease{.range = range, .kind = Host::Kind::lease};
-  if (words[0] != "0") lease.end_seconds = decimal_of(words[0]);
+  if (words[0] != "0") lease.end_seconds = base::parse_integer<std::uint64_t>(words[0]);
   lease.macs = dnsmasq_mac(words[1]).value_or("");
   if (words[3] != "*") lease.hostname = words[3];
   if (words[4] != "*") lease.fields.push_back({"", std::string(words[4]), "client-id"});

@@ -1,7 +1,6 @@
 // Small pieces of syntax that the readers in this folder share. Pure.
 #pragma once
 
-#include <cstdint>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -12,11 +11,8 @@
 
 namespace transfer::dhcp {
 
-// Returns the trimmed parts that are not empty.
-std::vector<std::string_view> parts_of(std::string_view text, std::string_view separators);
 bool consists_of(std::string_view text, std::string_view characters);  // false if it is empty
 bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes);
-std::optional<std::int64_t> decimal_of(std::string_view text);
 // Appends `more`, with the separator if both strings have content.
 void append(std::string& text, std::string_view separator, std::string_view more);
 

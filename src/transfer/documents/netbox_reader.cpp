@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.hpp"
 #include "transfer/documents/netbox_records.hpp"
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
@@ -282,7 +283,7 @@ class Converter {
   }
 
   std::string description() {
-    return cut(std::string(trimmed(cleaned(text("description")))), "description",
+    return cut(std::string(base::trim(cleaned(text("description")))), "description",
                ipam::description_bytes_max);
   }
   std::string comments() {

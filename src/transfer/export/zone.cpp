@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/export/zone_record.hpp"
 
 namespace transfer {
@@ -27,28 +26,16 @@ std::string canonical_name(std::string_view text) {
   return name;
 }
 
-// The labels of "a.b.c"; the name is not empty.
-std::vector<std::string_view> labels_of(std::string_view name) {
-  std::vector<std::string_view> labels;
-  while (true) {
-    const std::size_t dot = name.find('.');
-    labels.push_back(name.substr(0, dot));
-    if (dot == std::string_view::npos) return labels;
-    name.remove_prefix(dot + 1);
-  }
-}
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter_or_digit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_digit(c);
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::is_digit(c);
 }
 
 // A name of RFC 1123 §2.1, without a dot at its end. One name of another kind, and a name server
 // refuses the whole zone.
 bool is_host_name(std::string_view text) {
   if (!is_domain_name(text) || text.find('_') != std::string_view::npos) return false;
-  const auto labels = labels_of(text);
-  return !std::all_of(labels.back().begin(), labels.back().end(), is_digit) &&
+  const auto labels = base::split(text, ".");
+  return !std::all_of(labels.back().begin(), labels.back().end(), base::is_digit) &&
          std::all_of(labels.begin(), labels.end(), [](std::string_view label) {
            return label.front() != '-' && label.back() != '-';
          });
@@ -65,39 +52,29 @@ std::optional<std::string_view> without_suffix(std::string_view name, std::strin
 
 // Each label, the last one first, is one digit group of the address: `bits` of it.
 std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family family, int bits,
-                                             int base) {
+                                             int radix) {
   ipam::Prefix prefix{{family, 0}, 0};
   if (name.empty()) return prefix;
-  auto labels = labels_of(name);
+  auto labels = base::split(name, ".");
   std::reverse(labels.begin(), labels.end());
   const int width = ipam::bits_of(family);
   for (const std::string_view label : labels) {
-    unsigned value = 0;
-    const auto [end, ec] =
-        std::from_chars(label.data(), label.data() + label.size(), value, base);
-    const bool is_group = ec == std::errc() && end == label.data() + label.size() &&
-                          value < (1u << bits) && (label.size() == 1 || label[0] != '0') &&
-                          prefix.length + bits <= width;
+    const auto value = base::parse_integer<unsigned>(label, radix);
+    const bool is_group = value && *value < (1u << bits) &&
+                          (label.size() == 1 || label[0] != '0') && prefix.length + bits <= width;
     if (!is_group) return std::nullopt;
     prefix.length += bits;
-    prefix.base.value |= static_cast<ipam::U128>(value) << (width - prefix.length);
+    prefix.base.value |= static_cast<ipam::U128>(*value) << (width - prefix.length);
   }
   return prefix;
-}
-
-std::optional<unsigned> number_of(std::string_view text) {
-  unsigned number = 0;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (ec != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 // Of the first label of such a zone, "64/26", "64-26" or "64-127": its part of the /24.
 std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view label) {
   const std::size_t mark = label.find_first_of("/-");
   if (whole.length != 24 || mark == std::string_view::npos) return std::nullopt;
-  const auto first = number_of(label.substr(0, mark));
-  const auto second = number_of(label.substr(mark + 1));
+  const auto first = base::parse_integer<unsigned>(label.substr(0, mark));
+  const auto second = base::parse_integer<unsigned>(label.substr(mark + 1));
   if (!first || !second || *first > 255 || *second > 255) return std::nullopt;
   for (int length = 25; length <= 32; ++length) {
     const unsigned size = 1u << (32 - length);
@@ -116,7 +93,7 @@ std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view 
 bool is_domain_name(std::string_view text) {
   if (text.ends_with('.')) text.remove_suffix(1);
   if (text.size() > name_bytes_max) return false;
-  const auto labels = labels_of(text);
+  const auto labels = base::split(text, ".");
   return std::all_of(labels.begin(), labels.end(), [](std::string_view label) {
     return !label.empty() && label.size() <= label_bytes_max &&
            std::all_of(label.begin(), label.end(), [](char c) {

@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/attributes.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -121,7 +121,7 @@ bool is_place(std::string_view field) {
 std::string metadata_key(std::string_view column) {
   constexpr std::string_view prefix = "metadata.";
   if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));
-  return base::lower_case(trimmed(cleaned(column)));
+  return base::lower_case(base::trim(cleaned(column)));
 }
 
 }  // namespace transfer

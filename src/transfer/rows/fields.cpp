@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
@@ -58,7 +58,7 @@ class Record {
     for (const std::string_view name : names)
       for (const auto& [index, known] : other_columns_)
         if (known == name && !says_nothing(fields_[index].value))
-          return cleaned(trimmed(fields_[index].value));
+          return cleaned(base::trim(fields_[index].value));
     return {};
   }
   std::string take_column(Names names) {
@@ -81,10 +81,10 @@ class Record {
     const std::string value = column({name});
     if (value.empty()) return;
     const std::string* const stored = ipam::find_value(metadata, key);
-    if (stored != nullptr && trimmed(*stored) != value) return;
+    if (stored != nullptr && base::trim(*stored) != value) return;
     for (const auto& [index, known] : other_columns_) {
       const Field& field = fields_[index];
-      if (known == name && cleaned(trimmed(field.value)) == value) metadata.erase(key_of(field));
+      if (known == name && cleaned(base::trim(field.value)) == value) metadata.erase(key_of(field));
     }
     fill(metadata, key, value);
   }
@@ -102,12 +102,12 @@ class Record {
   // of "10.0.0.0" and "10.0.0.0/24" it is the second, which says more.
   std::string take(std::string_view name) {
     const std::string_view first = value_of(name);
-    std::string value = first.empty() ? std::string() : cleaned(trimmed(first));
+    std::string value = first.empty() ? std::string() : cleaned(base::trim(first));
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       if (fields_[i].name != name) continue;
       is_taken_[i] = true;
       if (fields_[i].value == first) continue;
-      std::string other = cleaned(trimmed(fields_[i].value));
+      std::string other = cleaned(base::trim(fields_[i].value));
       if (!value.empty() && other.starts_with(value + "/"))
         value = std::move(other);
       else if (!says_nothing(other) && other != value && !value.starts_with(other + "/") &&
@@ -135,10 +135,9 @@ class Record {
   }
   std::uint32_t take_number(std::string_view name) {
     const std::string text = without_point(take(name));
-    std::uint32_t number = 0;
-    const char* const end = text.data() + text.size();
-    const auto [at, ec] = std::from_chars(text.data(), end, number);
-    if (!text.empty() && (ec != std::errc() || at != end))
+    const auto parsed = base::parse_integer<std::uint32_t>(text);
+    const std::uint32_t number = parsed.value_or(0);
+    if (!text.empty() && !parsed)
       refuse(name, fmt::format("this must be a whole number, not {:?}", text));
     if (!text.empty() && number == 0) reading_.resets.emplace_back(name);
     return number;
@@ -562,22 +561,22 @@ std::string_view row_type_named(std::string_view text) {
 }
 
 std::optional<std::uint32_t> read_vid(std::string_view text) {
-  return ipam::parse_vid(without_point(std::string(trimmed(text))));
+  return ipam::parse_vid(without_point(std::string(base::trim(text))));
 }
 
 void add_routers(std::string_view routers, std::vector<Field>& fields) {
   const std::size_t end = routers.find(',');
-  const std::string_view first = trimmed(routers.substr(0, end));
+  const std::string_view first = base::trim(routers.substr(0, end));
   if (!read_address(first)) return fields.push_back({"", std::string(routers), "routers"});
   fields.push_back({"gateway", std::string(first), {}});
   if (end != std::string_view::npos)
-    fields.push_back({"", std::string(trimmed(routers.substr(end + 1))), "more routers"});
+    fields.push_back({"", std::string(base::trim(routers.substr(end + 1))), "more routers"});
 }
 
 std::string join_tags(const std::vector<std::string>& tags) {
   const bool is_plain = std::none_of(tags.begin(), tags.end(), [](std::string_view tag) {
     return tag.find_first_of(",;") != std::string_view::npos || tag.starts_with('[') ||
-           trimmed(tag) != tag;
+           base::trim(tag) != tag;
   });
   if (is_plain) return fmt::format("{}", fmt::join(tags, ";"));
   boost::json::array array;
@@ -603,7 +602,7 @@ std::vector<std::string> split_tags(std::string_view text) {
   }
   while (!text.empty()) {
     const std::size_t end = text.find_first_of(",;");
-    const bool goes_on = add_tag(tags, trimmed(text.substr(0, end)));
+    const bool goes_on = add_tag(tags, base::trim(text.substr(0, end)));
     if (!goes_on || end == std::string_view::npos) break;
     text.remove_prefix(end + 1);
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -43,8 +44,8 @@ std::size_t string_bytes(const AnyRow& row) {
 base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
   const std::size_t equals = text.rfind('=');
   if (equals != std::string_view::npos) {
-    ColumnUse use{std::string(trimmed(text.substr(0, equals))),
-                  std::string(trimmed(text.substr(equals + 1)))};
+    ColumnUse use{std::string(base::trim(text.substr(0, equals))),
+                  std::string(base::trim(text.substr(equals + 1)))};
     if (!use.header.empty() && !use.field.empty()) return use;
   }
   return base::fail(fmt::format("must be a column name and a field, such as Notes=description, "

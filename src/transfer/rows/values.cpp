@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
 #include <vector>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/text/invisible.hpp"
@@ -56,30 +55,17 @@ std::string plain(std::string_view text) {
     }
     result += text[at++];
   }
-  return std::string(trimmed(cleaned(result)));
+  return std::string(base::trim(cleaned(result)));
 }
 
-std::optional<unsigned> read_number(std::string_view text, unsigned max, int base = 10) {
-  unsigned value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [at, ec] = std::from_chars(text.data(), end, value, base);
-  if (text.empty() || ec != std::errc() || at != end || value > max) return std::nullopt;
-  return value;
-}
-
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const std::size_t end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
+std::optional<unsigned> read_number(std::string_view text, unsigned max, int radix = 10) {
+  const auto value = base::parse_integer<unsigned>(text, radix);
+  return value && *value <= max ? value : std::nullopt;
 }
 
 // Four numbers, some with zeros before them: where they are not the same in octal, nobody knows.
 base::Result<Address, std::string> read_padded(std::string_view text) {
-  const auto parts = split(text, '.');
+  const auto parts = base::split(text, ".");
   const auto no_address = base::fail(shown(text) + " is not an IP address");
   if (parts.size() != 4) return no_address;
   Address decimal{Family::ipv4, 0}, octal{Family::ipv4, 0};
@@ -108,12 +94,12 @@ Parts parts_of(std::string_view text) {
   std::size_t end = text.find('/');
   if (end == std::string_view::npos) end = text.find(' ');
   if (end == std::string_view::npos) return {text, {}};
-  return {trimmed(text.substr(0, end)), trimmed(text.substr(end + 1))};
+  return {base::trim(text.substr(0, end)), base::trim(text.substr(end + 1))};
 }
 
 // The lengths that a mask may stand for: a net mask has its ones first, a wildcard mask last.
 std::vector<int> lengths_of(std::string_view mask, Family family) {
-  if (mask.starts_with('/')) mask = trimmed(mask.substr(1));
+  if (mask.starts_with('/')) mask = base::trim(mask.substr(1));
   if (mask.ends_with(".0") && mask.find('.') == mask.size() - 2) mask.remove_suffix(2);
   const auto bits = static_cast<unsigned>(ipam::bits_of(family));
   if (const auto length = read_number(mask, bits)) return {static_cast<int>(*length)};
@@ -159,13 +145,6 @@ std::string with_plain_dashes(std::string_view text) {
 }
 
 }  // namespace
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t";
-  const std::size_t first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
 
 std::string cleaned(std::string_view text) {
   while (text.ends_with('\0')) text.remove_suffix(1);
@@ -277,18 +256,18 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
   std::string_view first_part = first_plain;
   if (const std::size_t dash = first_plain.find('-');
       last_plain.empty() && dash != std::string::npos) {
-    last_plain = trimmed(std::string_view(first_plain).substr(dash + 1));
-    first_part = trimmed(std::string_view(first_plain).substr(0, dash));
+    last_plain = base::trim(std::string_view(first_plain).substr(dash + 1));
+    first_part = base::trim(std::string_view(first_plain).substr(0, dash));
   }
   const auto first = read_interface(first_part);
   if (!first) return base::fail(first.error());
   if (last_plain.empty()) return Range{first->address, first->address};
   // "10.0.0.10-20": the end of the address alone.
-  const auto given = split(last_plain, '.');
+  const auto given = base::split(last_plain, ".");
   if (first->address.family == Family::ipv4 && given.size() < 4 &&
       last_plain.find_first_not_of("0123456789.") == std::string::npos) {
     const std::string whole = ipam::to_string(first->address);
-    const auto parts = split(whole, '.');
+    const auto parts = base::split(whole, ".");
     std::string last;
     for (std::size_t i = 0; i + given.size() < 4; ++i) last += fmt::format("{}.", parts[i]);
     last_plain = last + last_plain;

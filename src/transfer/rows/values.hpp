@@ -13,8 +13,6 @@
 
 namespace transfer {
 
-std::string_view trimmed(std::string_view text);  // without spaces and tabs at its ends
-
 // A text without what programs leave in it: colours of a terminal, NULs at its end, no-break spaces
 // for spaces.
 std::string cleaned(std::string_view text);

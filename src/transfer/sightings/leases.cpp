@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/lease_records.hpp"
@@ -24,7 +25,8 @@ class LeaseLog {
     if (!address) return findings_.refuse(line, "the lease has no valid IP address");
     if (address->family != ipam::Family::ipv4) return findings_.ignore("IPv6 lease");
     const std::optional<ipam::TimeMs> now = findings_.options().now;
-    const bool has_expired = now && lease.end_seconds && *lease.end_seconds <= *now / 1000;
+    const bool has_expired =
+        now && lease.end_seconds && std::cmp_less_equal(*lease.end_seconds, *now / 1000);
     SeenHost host{*address, ipam::parse_mac(lease.macs).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
@@ -56,11 +58,11 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
                      Findings& findings) {
   const auto cell = [&](std::string_view name) {
     const auto at = static_cast<std::size_t>(std::ranges::find(header, name) - header.begin());
-    return at < header.size() && at < record.cells.size() ? trimmed(record.cells[at])
+    return at < header.size() && at < record.cells.size() ? base::trim(record.cells[at])
                                                           : std::string_view();
   };
   dhcp::Host lease;
-  lease.end_seconds = dhcp::decimal_of(cell("expire"));
+  lease.end_seconds = base::parse_integer<std::uint64_t>(cell("expire"));
   if (!record.error.empty() || record.cells.size() < header.size() || !lease.end_seconds)
     return findings.refuse(record.line, "this line is not a complete lease of Kea");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
@@ -80,8 +82,8 @@ bool begins_dhcpd_lease(const dhcp::Statement& statement) {
 
 bool is_kea_lease_file(std::string_view text) {
   for (devices::Lines lines(text); lines.next();) {
-    if (trimmed(lines.text()).empty()) continue;
-    const std::vector<std::string_view> names = devices::words_in(lines.text(), ", \"");
+    if (base::trim(lines.text()).empty()) continue;
+    const std::vector<std::string_view> names = base::split_list(lines.text(), ", \"");
     return names.size() > 2 && names[0] == "address" &&
            std::ranges::count(names, "valid_lifetime") > 0 &&
            std::ranges::count(names, "expire") > 0;
@@ -117,7 +119,7 @@ bool is_dnsmasq_lease_file(std::string_view text) {
 void parse_dnsmasq_leases(std::string_view text, Findings& findings, const TakeHost& take) {
   LeaseLog log(findings);
   for (devices::Lines lines(text); lines.next(findings);) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (line.empty() || dhcp::starts_with_any(line, {"#", "duid ", "vendorclass ", "agent-info "}))
       continue;
     const std::vector<std::string_view> words = dhcp::dnsmasq_lease_words(line);

@@ -1,5 +1,6 @@
 // Reads ARP and IPv6 neighbor tables: `ip neigh`, `arp -a` and `arp -n` on Unix and Windows, and
 // `show ip arp` on routers. In all of them, an entry is a line with an IP and a MAC address.
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/sightings/parsers.hpp"
@@ -10,7 +11,6 @@ namespace {
 
 using devices::has_text;
 using devices::Lines;
-using devices::words_in;
 
 // Windows prints "Interface: 192.0.2.5 --- 0x4" above each table, with its own address.
 bool is_interface_heading(std::string_view line) { return has_text(line, " --- 0x"); }
@@ -24,7 +24,7 @@ bool is_neighbor_heading(std::string_view line) {
 }
 
 bool is_neighbor_entry(std::string_view line) {
-  const std::vector<std::string_view> words = words_in(line);
+  const std::vector<std::string_view> words = base::split_list(line, base::blanks);
   if (words.size() < 3) return false;
   if (ipam::parse_address(words[0]))
     return words[1] == "lladdr" ||
@@ -43,7 +43,7 @@ struct NeighborLine {
 };
 
 NeighborLine split_neighbor(std::string_view line) {
-  const std::vector<std::string_view> words = words_in(line, " \t()");
+  const std::vector<std::string_view> words = base::split_list(line, " \t()");
   NeighborLine entry;
   for (const std::string_view word : words) {
     // The IP address is tried first, because 192.168.100.200 also has the digits of a MAC address.
@@ -84,7 +84,7 @@ void read_neighbor(std::string_view line, std::uint64_t number, Findings& findin
 
 bool has_neighbor_signature(std::string_view text) {
   for (Lines lines(text); lines.next();) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (!line.starts_with('#') && (is_neighbor_heading(line) || is_neighbor_entry(line)))
       return true;
   }
@@ -93,7 +93,7 @@ bool has_neighbor_signature(std::string_view text) {
 
 bool is_neighbor_table(std::string_view text) {
   for (Lines lines(text); lines.next();) {
-    if (trimmed(lines.text()).starts_with('#')) continue;
+    if (base::trim(lines.text()).starts_with('#')) continue;
     if (const NeighborLine entry = split_neighbor(lines.text()); entry.address && entry.mac)
       return true;
   }
@@ -102,9 +102,9 @@ bool is_neighbor_table(std::string_view text) {
 
 void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take) {
   for (Lines lines(text); lines.next(findings);) {
-    const std::string_view line = trimmed(lines.text());
+    const std::string_view line = base::trim(lines.text());
     if (is_interface_heading(line)) {
-      for (const std::string_view word : words_in(line))
+      for (const std::string_view word : base::split_list(line, base::blanks))
         if (const auto own = ipam::parse_address(word)) take(lines.number(), {*own});
     } else if (!line.empty() && !line.starts_with('#') && !is_neighbor_heading(line)) {
       read_neighbor(line, lines.number(), findings, take);

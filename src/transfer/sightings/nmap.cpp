@@ -1,9 +1,9 @@
 // Reads the XML output of nmap (-oX).
 #include <utility>
 
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
-#include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/sightings/parsers.hpp"
 #include "transfer/syntax/xml_tree.hpp"
@@ -69,7 +69,7 @@ class NmapHandler final : public XmlHandler {
 
   void read_start_time(std::string_view start_text) {
     if (start_text.empty()) return;
-    const auto seconds = dhcp::decimal_of(start_text);
+    const auto seconds = base::parse_integer<ipam::TimeMs>(start_text);
     if (!seconds || *seconds < 0 || *seconds > ipam::time_ms_max / 1000)
       return findings_.refuse(line(), "the start of the scan is not a valid Unix time");
     started_at_ = *seconds * 1000;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -45,7 +46,7 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
       state_ = State::quoted;
     } else if (state_ == State::quote_in_quoted) {
       if (c != ' ' && c != '\t') fail("unexpected text follows the closing quote of a value");
-    } else if (c == '"' && state_ == State::value_start && trimmed(cell_).empty()) {
+    } else if (c == '"' && state_ == State::value_start && base::trim(cell_).empty()) {
       cell_.clear();
       state_ = State::quoted;
     } else {
@@ -67,7 +68,7 @@ bool CsvRecords::finish(CsvRecord& record) {
 void CsvRecords::end_cell() {
   const bool is_quoted = state_ == State::quote_in_quoted || state_ == State::quoted;
   if (record_.cells.size() < columns_max)
-    record_.cells.push_back(is_quoted ? cell_ : std::string(trimmed(cell_)));
+    record_.cells.push_back(is_quoted ? cell_ : std::string(base::trim(cell_)));
   else
     fail("the row has more than 256 columns");
   cell_.clear();

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/limits.hpp"
@@ -31,11 +32,11 @@ void LineReader::finish(Findings& findings) {
 
 void LineReader::take(std::string_view text, Findings& findings) {
   ++number_;
-  text = trimmed(text);
+  text = base::trim(text);
   if (text.starts_with(';') || text.starts_with("//")) return;
   const std::size_t mark = text.find('#');
-  const std::string_view comment = mark == text.npos ? "" : trimmed(text.substr(mark + 1));
-  text = trimmed(text.substr(0, mark));
+  const std::string_view comment = mark == text.npos ? "" : base::trim(text.substr(mark + 1));
+  text = base::trim(text.substr(0, mark));
   if (!text.empty()) line(text, comment, number_, findings);
 }
 

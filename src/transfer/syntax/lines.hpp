@@ -1,10 +1,8 @@
-// Splits a text into lines and words. Pure.
+// Splits a text into numbered lines. Pure.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
-#include <vector>
 
 #include "transfer/rows/findings.hpp"
 
@@ -33,14 +31,8 @@ class Lines {
 // Returns false, and stops reading, if a statement has more than statement_bytes_max.
 bool check_statement_size(std::size_t bytes, std::uint64_t line, Findings& findings);
 
-// Returns the parts between the separators, except empty ones.
-std::vector<std::string_view> words_in(std::string_view text, std::string_view separators = " \t");
-
 inline bool has_text(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
-
-// Parses a decimal number without a sign.
-std::optional<std::uint32_t> decimal_of(std::string_view text);
 
 }  // namespace transfer::devices

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace transfer {
@@ -159,7 +159,7 @@ void InfobloxTable::finish(Findings& findings) {
     std::string_view rest = host.addresses;
     while (!rest.empty()) {
       const std::size_t end = std::min(rest.find(','), rest.size());
-      const std::string_view address = trimmed(rest.substr(0, end));
+      const std::string_view address = base::trim(rest.substr(0, end));
       rest.remove_prefix(std::min(end + 1, rest.size()));
       const bool is_ipv6 = address.find(':') != std::string_view::npos;
       if (is_ipv6 ? host.has_ipv6_records : host.has_ipv4_records) continue;

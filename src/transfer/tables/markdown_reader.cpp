@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_stack.hpp"
@@ -44,7 +45,7 @@ std::string without_markup(std::string_view text) {
     }
     text.remove_prefix(size);
   }
-  std::string_view inner = trimmed(plain);
+  std::string_view inner = base::trim(plain);
   if (inner.size() > 2 && inner.front() == inner.back() && (inner[0] == '*' || inner[0] == '_'))
     inner = inner.substr(1, inner.size() - 2);
   return std::string(inner);
@@ -128,7 +129,7 @@ bool MarkdownReader::skips_line(std::string_view line) {
 
 void MarkdownReader::read_line(std::string_view line, Findings& findings) {
   if (++line_ == 1) check_column_corrections(findings);
-  line = trimmed(line.substr(std::min(line.find_first_not_of("> \t"), line.size())));
+  line = base::trim(line.substr(std::min(line.find_first_not_of("> \t"), line.size())));
   if (skips_line(line)) {
     read_previous(findings);
     return warn_of_running_text(line_, line, findings);

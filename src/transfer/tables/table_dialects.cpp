@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
@@ -147,9 +147,8 @@ bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   if (lifetime == dhcp::kea_infinite_lifetime)
     std::erase_if(fields, [](const Field& field) { return field.name == "expires_at"; });
   if (Field* const end = filled_field(fields, "expires_at")) {
-    ipam::TimeMs seconds = 0;
-    const char* const last = end->value.data() + end->value.size();
-    if (std::from_chars(end->value.data(), last, seconds).ptr == last && seconds > 0)
+    const ipam::TimeMs seconds = base::parse_integer<ipam::TimeMs>(end->value).value_or(0);
+    if (seconds > 0)
       end->value = ipam::to_rfc3339(std::min(seconds, ipam::time_ms_max / 1000) * 1000);
   }
   Field* const address = filled_field(fields, "ip");

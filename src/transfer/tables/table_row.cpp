@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -31,7 +31,7 @@ std::string with_leading_dot(const std::string& text) {
 void split_cell(Field& field, std::vector<Field>& more) {
   const std::size_t open = field.value.find('(');
   if (open != std::string::npos && open > 0 && field.value.ends_with(')')) {
-    std::string value(trimmed(std::string_view(field.value).substr(0, open)));
+    std::string value(base::trim(std::string_view(field.value).substr(0, open)));
     if (kind_of_cell(value) != CellKind::text || says_no_address(value)) {
       more.push_back({"", field.value.substr(open + 1, field.value.size() - open - 2),
                       field.label + " note"});
@@ -62,11 +62,11 @@ void split_vlan_cell(Field& field, std::vector<Field>& more) {
   std::string_view number = field.value;
   std::string_view name;
   if (const std::size_t open = number.rfind('('); open != number.npos && number.ends_with(')')) {
-    name = trimmed(number.substr(open + 1, number.size() - open - 2));
-    number = trimmed(number.substr(0, open));
+    name = base::trim(number.substr(open + 1, number.size() - open - 2));
+    number = base::trim(number.substr(0, open));
     if (is_whole_number(name)) std::swap(name, number);
   }
-  if (base::equal_ignoring_case(number.substr(0, 4), "vlan")) number = trimmed(number.substr(4));
+  if (base::equal_ignoring_case(number.substr(0, 4), "vlan")) number = base::trim(number.substr(4));
   if (number.size() == field.value.size() || !read_vid(number) || is_whole_number(name)) return;
   if (!name.empty()) more.push_back({"", std::string(name), "vlan_name"});
   field.value = std::string(number);
@@ -195,7 +195,7 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
     return true;
   Field* const end = filled_field(fields, "expires_at");
   if (end == nullptr) return false;
-  auto time = ipam::parse_rfc3339(trimmed(end->value));
+  auto time = ipam::parse_rfc3339(base::trim(end->value));
   const bool is_local = !time;
   // Another column about an expiry may be about a warranty or a certificate.
   if (is_local && !squeezed(end->label).starts_with("lease") && end->label != "expire") {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -30,7 +30,7 @@ std::optional<NetworkRow> phpipam_heading_of(std::string_view text) {
   if (!prefix || text.find('/') == text.npos) return std::nullopt;
   NetworkRow row{.prefix = *prefix, .is_implied = true};
   if (end == text.npos) return row;
-  text = trimmed(text.substr(end + 2));
+  text = base::trim(text.substr(end + 2));
   constexpr std::string_view vlan_mark = " (vlan: ";
   if (const std::size_t vlan = text.rfind(vlan_mark); vlan != text.npos && text.ends_with(')')) {
     std::string_view number = text.substr(vlan + vlan_mark.size());
@@ -42,7 +42,7 @@ std::optional<NetworkRow> phpipam_heading_of(std::string_view text) {
     row.metadata.emplace("vlan", number);
     text = text.substr(0, vlan);
   }
-  row.description = trimmed(text);
+  row.description = base::trim(text);
   return row;
 }
 

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <cmath>
 
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
 namespace transfer::workbook {
@@ -22,22 +22,13 @@ constexpr std::string_view placeholders = "\1\2";
 constexpr std::size_t format_code_bytes_max = 255;  // as in Excel
 constexpr double exact_integer_max = 1e15;          // Spreadsheets keep 15 digits.
 constexpr std::int64_t day_seconds = 86'400;
-constexpr std::string_view white_space = " \t\r\n";
 constexpr std::size_t escape_bytes = 7;  // _x000D_
 
-template <class Number, class... Base>
-std::optional<Number> parse_all(std::string_view text, Base... base) {
-  Number number{};
+std::optional<double> parse_decimal_fraction(std::string_view text) {
+  double number = 0;
   const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number, base...);
+  const auto [stop, error] = std::from_chars(text.data(), end, number);
   return error == std::errc() && stop == end ? std::optional(number) : std::nullopt;
-}
-
-// Removes and returns the text up to `end`, and removes `end` too.
-std::string_view take_until(std::string_view& text, char end) {
-  const std::string_view taken = text.substr(0, text.find(end));
-  text.remove_prefix(std::min(taken.size() + 1, text.size()));
-  return taken;
 }
 
 std::string fill_pattern(std::string_view pattern, std::string digits) {
@@ -82,7 +73,7 @@ std::string date_text(std::int64_t seconds, bool is_1904) {
 std::optional<std::uint32_t> escape_at(std::string_view text) {
   if (text.size() < escape_bytes || !text.starts_with("_x") || text[escape_bytes - 1] != '_')
     return std::nullopt;
-  return parse_all<std::uint32_t>(text.substr(2, 4), 16);
+  return base::parse_integer<std::uint32_t>(text.substr(2, 4), 16);
 }
 
 void append_code_point(std::string& out, std::uint32_t code) {
@@ -121,9 +112,9 @@ NumberFormat parse_number_format(std::string_view code) {
     const char c = base::lower_case(original);
     code.remove_prefix(1);
     if (c == '"') {
-      format.pattern += take_until(code, '"');
+      format.pattern += base::take_until(code, '"');
     } else if (c == '[') {  // a color, a condition, a locale or elapsed time
-      const std::string_view inside = take_until(code, ']');
+      const std::string_view inside = base::take_until(code, ']');
       if (!inside.empty() && inside.find_first_not_of("hmsHMS") == inside.npos)
         return {.kind = Kind::duration};
     } else if (c == '\\' || c == '_' || c == '*') {  // a literal character, or padding
@@ -160,12 +151,12 @@ NumberFormat built_in_number_format(std::uint32_t id) {
 }
 
 std::optional<double> parse_number(std::string_view text) {
-  const auto number = parse_all<double>(stripped(text));
+  const auto number = parse_decimal_fraction(stripped(text));
   return number && std::isfinite(*number) ? number : std::nullopt;
 }
 
 std::optional<std::uint32_t> parse_index(std::string_view text) {
-  return parse_all<std::uint32_t>(text);
+  return base::parse_integer<std::uint32_t>(text);
 }
 
 std::string number_text(double number, const NumberFormat& format, bool is_1904) {
@@ -207,21 +198,17 @@ std::string iso_date_text(std::string_view date) {
   return fmt::format("{} {}", day, time.substr(0, time.find('.')));
 }
 
-std::string_view stripped(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(white_space), text.size()));
-  return text.substr(0, text.find_last_not_of(white_space) + 1);
-}
-
 std::string escaped(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     const std::string_view rest = text.substr(i);
-    const bool is_space = white_space.find(c) != white_space.npos;
+    const bool is_space = base::white_space.find(c) != base::white_space.npos;
     const bool is_control = static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t';
     // The character after four digits may itself become an escape, which begins with "_".
-    const bool is_like_escape = rest.starts_with("_x") && rest.size() >= escape_bytes &&
-                                parse_all<std::uint32_t>(rest.substr(2, 4), 16).has_value();
+    const bool is_like_escape =
+        rest.starts_with("_x") && rest.size() >= escape_bytes &&
+        base::parse_integer<std::uint32_t>(rest.substr(2, 4), 16).has_value();
     if (is_control || is_like_escape || (is_space && (i == 0 || rest.size() == 1)) ||
         (i == 0 && without_text_mark(text) != text)) {
       // Lower case keeps a carriage return apart from Excel's _x000D_, which is a line break.
@@ -254,7 +241,7 @@ std::string unescaped(std::string_view text) {
     const char c = unit ? '\n' : text.front();
     text.remove_prefix(unit ? escape_bytes : 1);
     if (unit && text.starts_with('\n')) continue;
-    const bool is_space = white_space.find(c) != white_space.npos;
+    const bool is_space = base::white_space.find(c) != base::white_space.npos;
     if (!is_space || !out.empty()) out += c;
     if (!is_space) kept_bytes = out.size();
   }

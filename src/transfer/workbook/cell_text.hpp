@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
+
 namespace transfer::workbook {
 
 // The parts of a number format (ECMA-376 Part 1 §18.8.31) that change what a number means.
@@ -33,7 +35,9 @@ std::optional<std::string> address_in_number(double number);
 std::string iso_date_text(std::string_view date);
 
 // Removes white space, including line breaks, from both ends.
-std::string_view stripped(std::string_view text);
+inline std::string_view stripped(std::string_view text) {
+  return base::trim(text, base::white_space);
+}
 
 // Strings in .xlsx write characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). An escape has the role
 // of quotes in CSV: it keeps white space at the ends of a value, and a leading apostrophe.
