@@ -9,6 +9,8 @@ transfer_sources = files(
   'rows/fields.cpp',
   'rows/findings.cpp',
   'rows/plan.cpp',
+  'rows/row_values.cpp',
+  'rows/tag_lists.cpp',
   'rows/values.cpp',
   'syntax/csv_records.cpp',
   'syntax/lines.cpp',

@@ -11,8 +11,8 @@
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
-#include "transfer/rows/fields.hpp"
 #include "transfer/rows/plan.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace api {
 

@@ -9,7 +9,7 @@
 #include "base/ascii.hpp"
 #include "ipam/index/catalog.hpp"
 #include "netbox/core/references.hpp"
-#include "transfer/rows/fields.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace netbox {
 namespace {

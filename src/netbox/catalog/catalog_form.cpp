@@ -9,7 +9,7 @@
 #include "api/core/problems.hpp"
 #include "ipam/index/catalog.hpp"
 #include "netbox/catalog/catalog_display.hpp"
-#include "transfer/rows/fields.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace netbox {
 namespace {

@@ -11,6 +11,7 @@
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 #include "transfer/rows/fields.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {

@@ -10,6 +10,7 @@
 
 #include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/invisible.hpp"
 
 namespace transfer {

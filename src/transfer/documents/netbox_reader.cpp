@@ -8,7 +8,8 @@
 
 #include "base/text.hpp"
 #include "transfer/documents/netbox_records.hpp"
-#include "transfer/rows/fields.hpp"
+#include "transfer/rows/row_values.hpp"
+#include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace transfer {

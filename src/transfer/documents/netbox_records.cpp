@@ -6,7 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "transfer/documents/document_reader.hpp"
-#include "transfer/rows/fields.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace transfer {
 

@@ -9,7 +9,7 @@
 #include <boost/json/value.hpp>
 
 #include "transfer/export/zone.hpp"
-#include "transfer/rows/fields.hpp"
+#include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
 namespace transfer {
@@ -79,7 +79,7 @@ constexpr Column catalog_columns[] = {
     {"vid", &Texts::vid}, {"group", &Texts::group}, {"kind", &Texts::kind}, {"slug", &Texts::slug}};
 
 // Nothing of 0, which is what is read where a field is missing.
-std::string text_of(std::uint32_t number) { return number > 0 ? std::to_string(number) : ""; }
+std::string number_text(std::uint32_t number) { return number > 0 ? std::to_string(number) : ""; }
 
 void fill_texts(Texts& texts, const VrfRow& row) {
   texts.type = "vrf";
@@ -91,8 +91,8 @@ void fill_texts(Texts& texts, const NetworkRow& row) {
   texts.status = row.status;
   texts.strategy = row.strategy;
   if (row.gateway) texts.gateway = ipam::to_string(*row.gateway);
-  texts.quarantine_seconds = text_of(row.quarantine_seconds);
-  texts.threshold_percent = text_of(row.threshold_percent);
+  texts.quarantine_seconds = number_text(row.quarantine_seconds);
+  texts.threshold_percent = number_text(row.threshold_percent);
   if (row.is_pool) texts.pool = "true";
   texts.comments = row.comments;
   texts.metadata = row.metadata;
@@ -116,7 +116,7 @@ void fill_texts(Texts& texts, const ReservationRow& row) {
 }
 void fill_texts(Texts& texts, const VlanRow& row) {
   texts.type = "vlan";
-  texts.vid = text_of(row.vid);
+  texts.vid = number_text(row.vid);
   texts.group = row.group;
   if (row.is_name_inherited) texts.kind = inherited_name_kind;
   texts.name = row.name;

@@ -1,17 +1,15 @@
 #include "transfer/rows/fields.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 
 #include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/row_values.hpp"
+#include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/values.hpp"
-#include "transfer/text/json_text.hpp"
 
 namespace transfer {
 
@@ -342,23 +340,6 @@ Use use_of(std::string_view status) {
   return Use::other;
 }
 
-// What people call a host may be what DNS does, too.
-void take_name(Record& record, AllocationRow& row, std::vector<std::string>& ignored) {
-  const std::string hostname = record.take("hostname");
-  row.name = record.take("name");
-  if (auto read = read_hostname(hostname))
-    row.hostname = *std::move(read);
-  else if (row.name.empty() || row.name == hostname)
-    row.name = hostname;
-  else
-    keep(row.metadata, "hostname", hostname, ignored);
-  if (!row.hostname.empty() || row.name.empty()) return;
-  if (auto read = read_hostname(row.name)) {
-    row.hostname = *std::move(read);
-    row.name.clear();
-  }
-}
-
 std::optional<Object> allocation_of(Record& record, Reading& reading) {
   const std::string_view status = record.value_of("status");
   const Use use = use_of(status);
@@ -402,13 +383,14 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
   if (reading.errors.empty() && row.has_network &&
       !(row.network.contains(row.first) && row.network.contains(row.last)))
     record.refuse("ip", fmt::format("{} is not in {}", ip, ipam::to_string(row.network)));
-  take_name(record, row, reading.ignored);
+  const std::string hostname = record.take("hostname");
+  set_names(row, hostname, record.take("name"), reading.ignored);
   row.description = record.take_text("description");
   row.tags = split_tags(record.take_text("tags"));
   row.expires_at = record.take_time("expires_at");
   record.clear({"hostname", "name", "description", "tags"});
   for (const ipam::Attribute& one : ipam::attributes) {
-    if (one.name == "name") continue;  // take_name() has read it.
+    if (one.name == "name") continue;  // set_names() has stored it.
     row.*one.member = record.take_text(one.name);
     record.clear({one.name});
   }
@@ -536,20 +518,6 @@ Type guessed_type(const Record& record) {
 
 }  // namespace
 
-void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value,
-          std::vector<std::string>& ignored) {
-  if (key.empty() || value.empty()) return;
-  if (metadata.size() >= ipam::metadata_entries_max || key.size() > ipam::metadata_key_bytes_max) {
-    ignored.push_back(fmt::format("{}, for which metadata has no room", key));
-    return;
-  }
-  std::size_t size = std::min(value.size(), ipam::metadata_value_bytes_max);
-  while (size < value.size() && (value[size] & 0xc0) == 0x80) --size;
-  if (size < value.size())
-    ignored.push_back(fmt::format("{} beyond {} bytes", key, ipam::metadata_value_bytes_max));
-  metadata.emplace(key, value.substr(0, size));
-}
-
 std::string_view row_type_named(std::string_view text) {
   const std::string word = word_of(text);
   if (word == "vrf") return "vrf";
@@ -571,42 +539,6 @@ void add_routers(std::string_view routers, std::vector<Field>& fields) {
   fields.push_back({"gateway", std::string(first), {}});
   if (end != std::string_view::npos)
     fields.push_back({"", std::string(base::trim(routers.substr(end + 1))), "more routers"});
-}
-
-std::string join_tags(const std::vector<std::string>& tags) {
-  const bool is_plain = std::none_of(tags.begin(), tags.end(), [](std::string_view tag) {
-    return tag.find_first_of(",;") != std::string_view::npos || tag.starts_with('[') ||
-           base::trim(tag) != tag;
-  });
-  if (is_plain) return fmt::format("{}", fmt::join(tags, ";"));
-  boost::json::array array;
-  for (const std::string& tag : tags) array.emplace_back(boost::json::string_view(tag));
-  return boost::json::serialize(array);
-}
-
-bool add_tag(std::vector<std::string>& tags, std::string_view tag) {
-  if (!tag.empty() && std::find(tags.begin(), tags.end(), tag) == tags.end())
-    tags.emplace_back(tag);
-  return tags.size() <= ipam::tags_max;
-}
-
-std::vector<std::string> split_tags(std::string_view text) {
-  std::vector<std::string> tags;
-  if (text.starts_with('[')) {
-    const auto document = parse_document(text);
-    if (document && document->is_array()) {
-      for (const boost::json::value& element : document->get_array())
-        if (!add_tag(tags, text_of(element))) break;
-      return tags;
-    }
-  }
-  while (!text.empty()) {
-    const std::size_t end = text.find_first_of(",;");
-    const bool goes_on = add_tag(tags, base::trim(text.substr(0, end)));
-    if (!goes_on || end == std::string_view::npos) break;
-    text.remove_prefix(end + 1);
-  }
-  return tags;
 }
 
 Field derived_field(const std::vector<std::string>& names) {

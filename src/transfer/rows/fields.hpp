@@ -50,16 +50,4 @@ std::string_view row_type_named(std::string_view text);
 // "10.0.0.1, 10.0.0.2": the first is the gateway of a network, where it is an address.
 void add_routers(std::string_view routers, std::vector<Field>& fields);
 
-// Tags as one text: by semicolons, or as a JSON array where one of them could be misread then.
-std::string join_tags(const std::vector<std::string>& tags);
-// Where it is new and not empty. False: there are more than an object may have, which is refused,
-// and more of them would only take time.
-bool add_tag(std::vector<std::string>& tags, std::string_view tag);
-// Also by commas.
-std::vector<std::string> split_tags(std::string_view text);
-
-// Adds a value to metadata as far as it may be there; counts in `ignored` what had to be left out.
-void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value,
-          std::vector<std::string>& ignored);
-
 }  // namespace transfer

@@ -6,8 +6,8 @@
 #include "read.hpp"
 #include "tests/unit/rounds.hpp"
 #include "transfer/documents/document_reader.hpp"
-#include "transfer/rows/fields.hpp"
 #include "transfer/rows/plan.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace {
 
