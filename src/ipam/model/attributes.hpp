@@ -18,6 +18,17 @@ namespace ipam {
 // A client's own key-value pairs, sorted by key.
 using Metadata = std::map<std::string, std::string>;
 
+// What becomes of metadata (RFC 7396): first nothing is left of it where it is cleared, then each
+// entry is put, or goes where it has no value.
+struct MetadataPatch {
+  bool clears = false;
+  std::map<std::string, std::optional<std::string>> entries;
+
+  static void fields(auto& it, auto visit) { visit(it.clears, it.entries); }
+  friend bool operator==(const MetadataPatch&, const MetadataPatch&) = default;
+};
+Metadata patched(Metadata metadata, const MetadataPatch& patch);
+
 // The fields that few allocations have. They take no memory in the others.
 struct AllocationExtras {
   std::string owner = {};

@@ -102,17 +102,6 @@ struct CreateNetwork {
   friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
 };
 
-// What becomes of metadata (RFC 7396): first nothing is left of it where it is cleared, then each
-// entry is put, or goes where it has no value.
-struct MetadataPatch {
-  bool clears = false;
-  std::map<std::string, std::optional<std::string>> entries;
-
-  static void fields(auto& it, auto visit) { visit(it.clears, it.entries); }
-  friend bool operator==(const MetadataPatch&, const MetadataPatch&) = default;
-};
-Metadata patched(Metadata metadata, const MetadataPatch& patch);
-
 // Few updates have either: one byte says the status and whether there is a prefix.
 template <class Status, class NewPrefix>
 struct StatusAndPrefix {
