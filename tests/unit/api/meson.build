@@ -10,6 +10,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'vlans_test.cpp',
   'fullest_test.cpp', 'networks_by_cidr_test.cpp',
   'filters_test.cpp',
+  'write_routes_test.cpp',
   'dhcp_export_test.cpp', 'observations_test.cpp',
   dependencies: [calm, unit, api]), timeout: 120, priority: 1)
 
