@@ -24,7 +24,7 @@ MODULES = (
     'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch', 'api.web',
     'cli.demo',
     'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
-    'cli.standalone', 'cli.terminal',
+    'cli.dry_runs', 'cli.standalone', 'cli.terminal',
     'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',
     'cluster.conditions', 'cluster.contest', 'cluster.diagnosis', 'cluster.disks',
     'cluster.grace_period', 'cluster.histories', 'cluster.large_writes', 'cluster.leases',

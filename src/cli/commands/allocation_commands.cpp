@@ -3,6 +3,7 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -84,8 +85,9 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
 CommandResult print_scattered(Context& context, const std::string& answer) {
   auto allocations = context.client.list(answer);
   if (!allocations) return base::fail(allocations.error());
+  const std::string message = std::to_string(allocations->size()) + " IPs allocated successfully";
   if (context.format == OutputFormat::table)
-    context.io.out << allocations->size() << " IPs allocated successfully\n";
+    context.io.out << result_heading(context.arguments, message) << '\n';
   print_rows(context, allocation_columns(), *allocations);
   return base::Ok{};
 }
@@ -93,7 +95,7 @@ CommandResult print_scattered(Context& context, const std::string& answer) {
 CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
   if (!body) return base::fail(body.error());
-  auto answer = context.client.post("/allocations", *body);
+  auto answer = context.client.post("/allocations", with_dry_run(context.arguments, *body));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
@@ -107,7 +109,8 @@ CommandResult allocate(Context& context) {
     return base::Ok{};
   }
   const bool block = !text_of(*allocation, "end_ip").empty();
-  context.io.out << (block ? "IP range allocated successfully\n" : "IP allocated successfully\n");
+  const char* message = block ? "IP range allocated successfully" : "IP allocated successfully";
+  context.io.out << result_heading(context.arguments, message) << '\n';
   print_field(context.io, block ? "IP range" : "IP", address_text(*allocation));
   print_field(context.io, "ID", text_of(*allocation, "id"));
   print_field(context.io, "Network", text_of(*allocation, "network_id"));
@@ -149,7 +152,7 @@ std::vector<Command> allocation_commands() {
       {{"allocate",
         "Allocate the next free address in a network, or a block of consecutive addresses.",
         {network_argument()},
-        with_attribute_options({
+        with_dry_run_option(with_attribute_options({
          {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
@@ -178,7 +181,7 @@ std::vector<Command> allocation_commands() {
           "range) or sticky (the address that the same --owner last released)",
           {"first", "last", "random", "sparse", "sticky"}},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
-         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}}),
+         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),
         {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate --where site=London --where role=servers -H web-02",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",

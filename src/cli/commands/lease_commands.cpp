@@ -4,6 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 
@@ -39,11 +40,14 @@ CommandResult release(Context& context) {
                     ipam::to_string(*address), address_text(holder), id, text_of(holder, "ip"))));
   }
   auto released =
-      context.client.post("/allocations/" + id + "/release", fence_body(context.arguments));
+      context.client.post("/allocations/" + id + "/release",
+                          with_dry_run(context.arguments, fence_body(context.arguments)));
   if (!released) return base::fail(released.error());
   if (context.format != OutputFormat::table) return base::Ok{};
   const bool block = !text_of(holder, "end_ip").empty();
-  context.io.out << "IP released successfully\n";
+  context.io.out << (context.arguments.has("dry-run")
+                         ? "Nothing was changed; this allocation would be released:\n"
+                         : "IP released successfully\n");
   print_field(context.io, block ? "IP range" : "IP", address_text(holder));
   print_field(context.io, "ID", id);
   return base::Ok{};
@@ -75,14 +79,27 @@ base::Result<bool, CommandError> ask(Context& context, const std::string& questi
   return answer == "y" || answer == "Y" || answer == "yes";
 }
 
+CommandResult print_released(Context& context, const std::string& id, std::uint64_t count) {
+  const std::string allocations = fmt::format("{} allocation{}", count, count == 1 ? "" : "s");
+  if (context.format == OutputFormat::json)
+    print_json(context.io, fmt::format(R"({{"id":"{}","released":{}}})", id, count));
+  else if (context.format == OutputFormat::table && context.arguments.has("dry-run"))
+    context.io.out << "Nothing was changed; " << allocations << " would be released\n";
+  else if (context.format == OutputFormat::table)
+    context.io.out << allocations << " released successfully\n";
+  return base::Ok{};
+}
+
 CommandResult release_network(Context& context) {
   const std::string& name = context.arguments.positional(0);
   auto id = find_network(context, name);
   if (!id) return base::fail(id.error());
-  if (!context.arguments.has("yes")) {
+  const bool is_dry_run = context.arguments.has("dry-run");
+  if (is_dry_run || !context.arguments.has("yes")) {
     auto found = release_all(context, *id, true);
     if (!found) return base::fail(found.error());
     const std::uint64_t count = count_of(*found, "released") + count_of(*found, "remaining");
+    if (is_dry_run) return print_released(context, *id, count);
     auto agrees = ask(context, fmt::format("Release {} allocation{} of {}?", count,
                                            count == 1 ? "" : "s", name));
     if (!agrees) return base::fail(agrees.error());
@@ -95,12 +112,7 @@ CommandResult release_network(Context& context) {
     released += count_of(*report, "released");
     if (count_of(*report, "remaining") == 0 || count_of(*report, "released") == 0) break;
   }
-  if (context.format == OutputFormat::json)
-    print_json(context.io, fmt::format(R"({{"id":"{}","released":{}}})", *id, released));
-  else if (context.format == OutputFormat::table)
-    context.io.out << fmt::format("{} allocation{} released successfully\n", released,
-                                  released == 1 ? "" : "s");
-  return base::Ok{};
+  return print_released(context, *id, released);
 }
 
 // The id of the allocation that the user named by alloc-N or by an address that it holds.
@@ -153,10 +165,10 @@ CommandResult edit(Context& context) {
   auto id = find_allocation(context);
   if (!id) return base::fail(id.error());
   if (changes_tags(arguments)) return change_tags(context, "allocation.update", *id, body);
-  auto answer = context.client.patch("/allocations/" + *id, body);
+  auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
-    context.io.out << "Allocation changed successfully\n";
+    context.io.out << result_heading(context.arguments, "Allocation changed successfully") << '\n';
   return print_allocation(context, *answer);
 }
 
@@ -171,9 +183,11 @@ CommandResult renew(Context& context) {
   if (!id) return base::fail(id.error());
   boost::json::object body = fence_body(context.arguments);
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
-  auto answer = context.client.post("/allocations/" + *id + "/renew", body);
+  auto answer =
+      context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "Lease renewed successfully\n";
+  if (context.format == OutputFormat::table)
+    context.io.out << result_heading(context.arguments, "Lease renewed successfully") << '\n';
   return print_allocation(context, *answer);
 }
 
@@ -196,7 +210,7 @@ std::vector<Command> lease_commands() {
       {{"network release",
         "Release all allocations in a network, except those in its child networks.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"yes", 'y', "", "do not ask for confirmation"}},
+        with_dry_run_option({{"yes", 'y', "", "do not ask for confirmation"}}),
         {"ipam network release 10.0.5.0/24 --yes"}},
        nullptr,
        release_network},
@@ -225,8 +239,9 @@ std::vector<Command> lease_commands() {
       {{"lease renew",
         "Renew a lease so that it expires after --ttl, counted from now.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
-        {{"ttl", 'T', "SECONDS", "time until the lease expires, such as 90, 15m, 2h or 30d"},
-         network, fence},
+        with_dry_run_option(
+            {{"ttl", 'T', "SECONDS", "time until the lease expires, such as 90, 15m, 2h or 30d"},
+             network, fence}),
         {"ipam lease renew alloc-7 -T 3600", "ipam lease renew 192.168.1.1 -T 60 --fence 7"}},
        check_renew,
        renew},

@@ -7,6 +7,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -157,9 +158,10 @@ CommandResult network_add(Context& context) {
   body["cidr"] = context.arguments.positional(0);
   for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
-  auto answer = context.client.post("/networks", body);
+  auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer, "Network added successfully");
+  return print_network(context, *answer,
+                       result_heading(context.arguments, "Network added successfully"));
 }
 
 ListLayout network_layout(const Context& context) {
@@ -205,9 +207,10 @@ CommandResult network_edit(Context& context) {
   auto id = find_network(context, context.arguments.positional(0), "from-vrf");
   if (!id) return base::fail(id.error());
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
-  auto answer = context.client.patch("/networks/" + *id, body);
+  auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer, "Network updated successfully");
+  return print_network(context, *answer,
+                       result_heading(context.arguments, "Network updated successfully"));
 }
 
 // Numbers, checked before any connection is made.
@@ -256,15 +259,11 @@ CommandResult network_carve(Context& context) {
     if (!id) return base::fail(id.error());
     path = "/networks/" + *id + "/subnets";
   }
-  auto answer = context.client.post(path, body);
+  auto answer = context.client.post(path, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "Networks added successfully\n";
+  if (context.format == OutputFormat::table)
+    context.io.out << result_heading(context.arguments, "Networks added successfully") << '\n';
   return print_returned_list(context, *answer, network_layout(context));
-}
-
-// What happens, or would happen.
-std::string_view done(const Context& context, std::string_view message) {
-  return context.arguments.has("dry-run") ? "Nothing was changed; the result would be:" : message;
 }
 
 CommandResult check_split(const Arguments& arguments) {
@@ -276,13 +275,13 @@ CommandResult check_split(const Arguments& arguments) {
 CommandResult network_split(Context& context) {
   boost::json::object body;
   body["prefix_length"] = std::stoull(*context.arguments.get("prefix-length"));
-  if (context.arguments.has("dry-run")) body["dry_run"] = true;
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  auto answer = context.client.post("/networks/" + *id + "/split", body);
+  auto answer =
+      context.client.post("/networks/" + *id + "/split", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
-    context.io.out << done(context, "Network split successfully") << '\n';
+    context.io.out << result_heading(context.arguments, "Network split successfully") << '\n';
   return print_returned_list(context, *answer, network_layout(context));
 }
 
@@ -295,10 +294,10 @@ CommandResult network_merge(Context& context) {
   }
   boost::json::object body;
   body["ids"] = std::move(ids);
-  if (context.arguments.has("dry-run")) body["dry_run"] = true;
-  auto answer = context.client.post("/networks/merge", body);
+  auto answer = context.client.post("/networks/merge", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer, done(context, "Networks merged successfully"));
+  return print_network(context, *answer,
+                       result_heading(context.arguments, "Networks merged successfully"));
 }
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
@@ -339,11 +338,14 @@ CommandResult network_delete(Context& context) {
   }
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  Query query;
+  Query query = dry_run_query(context.arguments);
   if (context.arguments.has("keep-allocations")) query.emplace_back("allocations", "to_parent");
   auto answer = context.client.remove("/networks/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "Network deleted successfully\n";
+  if (context.format == OutputFormat::table)
+    context.io.out << (context.arguments.has("dry-run")
+                           ? "Nothing was changed; the network would be deleted\n"
+                           : "Network deleted successfully\n");
   return base::Ok{};
 }
 
@@ -383,7 +385,7 @@ std::vector<Command> network_commands() {
       {{"network add",
         "Add a network.",
         {{"CIDR", "the network, such as 10.0.0.0/16 or 2001:db8::/48"}},
-        with_vrf(attribute_options()),
+        with_dry_run_option(with_vrf(attribute_options())),
         {"ipam network add 192.168.1.0/24 -d \"Office network\" -t production,office",
          "ipam network add 2001:db8::/64"}},
        check_network_add,
@@ -445,7 +447,7 @@ std::vector<Command> network_commands() {
       {{"network carve",
         "Create subnets in the free space of a network.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        with_place_options({
+        with_dry_run_option(with_place_options({
          {"prefix-length", 'p', "N", "prefix length of the new subnets"},
          parent,
          {"count", 'k', "N", "number of subnets to create (default 1)"},
@@ -457,7 +459,7 @@ std::vector<Command> network_commands() {
          {"tags", 't', "A,B", "tags, separated by commas"},
          {"gateway", 0, "first|last", "make the first or last usable address the gateway",
           {"first", "last"}},
-         {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the subnets"}}),
+         {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the subnets"}})),
         {"ipam network carve 10.0.0.0/8 -p 24 -k 4",
          "ipam network carve 10.0.0.0/8 -p 24 --site London --vlan 120 --gateway first"}},
        check_carve,
@@ -465,8 +467,8 @@ std::vector<Command> network_commands() {
       {{"network split",
         "Replace a network with equal-sized subnets, keeping its allocations.",
         {{"ID", "the network's id (net-1) or CIDR"}},
-        {{"prefix-length", 'p', "N", "prefix length of the resulting subnets"},
-         {"dry-run", 0, "", "show the result without changing anything"}},
+        with_dry_run_option(
+            {{"prefix-length", 'p', "N", "prefix length of the resulting subnets"}}),
         {"ipam network split 10.0.0.0/24 -p 26 --dry-run"}},
        check_split,
        network_split},
@@ -477,7 +479,7 @@ std::vector<Command> network_commands() {
          {.name = "ID",
           .help = "ids or CIDRs of the networks to merge with the first network",
           .repeats = true}},
-        {{"dry-run", 0, "", "show the result without changing anything"}},
+        with_dry_run_option({}),
         {"ipam network merge 10.0.0.0/25 10.0.0.128/25", "ipam network merge net-3 net-4 net-5"}},
        nullptr,
        network_merge},

@@ -1,6 +1,7 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -88,9 +89,10 @@ CommandResult reservation_add(Context& context) {
   for (auto& [name, value] : texts_of(context.arguments, false)) body[name] = value;
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
-  auto answer = context.client.post(*path, body);
+  auto answer = context.client.post(*path, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_reservation(context, *answer, "Reservation added successfully");
+  return print_reservation(context, *answer,
+                           result_heading(context.arguments, "Reservation added successfully"));
 }
 
 CommandResult reservation_list(Context& context) {
@@ -122,19 +124,23 @@ CommandResult reservation_edit(Context& context) {
                        texts_of(arguments, true));
   }
   auto answer = context.client.patch(*path + "/" + context.arguments.positional(1),
-                                     texts_of(context.arguments, true));
+                                     with_dry_run(arguments, texts_of(arguments, true)));
   if (!answer) return base::fail(answer.error());
-  return print_reservation(context, *answer, "Reservation updated successfully");
+  return print_reservation(context, *answer,
+                           result_heading(context.arguments, "Reservation updated successfully"));
 }
 
 CommandResult reservation_delete(Context& context) {
   if (context.arguments.has("where")) return change_matching(context, "reservation.delete", {});
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
-  auto answer = context.client.remove(*path + "/" + context.arguments.positional(1));
+  auto answer = context.client.remove(*path + "/" + context.arguments.positional(1),
+                                      dry_run_query(context.arguments));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
-    context.io.out << "Reservation deleted successfully\n";
+    context.io.out << (context.arguments.has("dry-run")
+                           ? "Nothing was changed; the reservation would be deleted\n"
+                           : "Reservation deleted successfully\n");
   return base::Ok{};
 }
 
@@ -149,7 +155,7 @@ std::vector<Command> reservation_commands() {
         {network,
          {"START", "first address to reserve"},
          {"END", "last address to reserve (default: reserve only START)", true}},
-        text_options(),
+        with_dry_run_option(text_options()),
         {"ipam reservation add 192.168.1.0/24 192.168.1.200 192.168.1.220 -r \"DHCP pool\"",
          "ipam reservation add net-1 192.168.1.5 -r printer"}},
        check_reservation_add,

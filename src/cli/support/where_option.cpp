@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/filter/filter_names.hpp"
+#include "cli/support/dry_run.hpp"
 
 namespace cli {
 namespace {
@@ -134,9 +135,7 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
                                           std::string_view purpose) {
   options.push_back(where_option(purpose));
   options.back().replaces_positionals = true;
-  options.push_back({.name = "dry-run",
-                     .help = "with --where: show what matches without changing anything",
-                     .needs = "where"});
+  options = with_dry_run_option(std::move(options));
   options.push_back({.name = "yes",
                      .short_name = 'y',
                      .help = "with --where: do not ask for confirmation",
@@ -168,9 +167,8 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
     if (!body["where"].as_object().emplace("network_id", *id).second)
       return base::fail(usage("--network-id and --where network_id cannot be combined"));
   }
-  if (arguments.has("dry-run")) body["dry_run"] = true;
   if (arguments.has("dry-run") || arguments.has("yes"))
-    return send_bulk(context, BulkWords(op), body);
+    return send_bulk(context, BulkWords(op), with_dry_run(context.arguments, body));
   return confirm_and_send(context, BulkWords(op), std::move(body));
 }
 
@@ -182,7 +180,7 @@ CommandResult change_tags(Context& context, std::string_view op, const std::stri
           usage(fmt::format("--{} cannot be combined with --add-tag or --remove-tag", option)));
   boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
   body["ids"].emplace_array().emplace_back(id);
-  return send_bulk(context, BulkWords(op), body);
+  return send_bulk(context, BulkWords(op), with_dry_run(context.arguments, body));
 }
 
 }  // namespace cli

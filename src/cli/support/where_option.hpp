@@ -16,7 +16,8 @@ CommandResult add_where(const Arguments& arguments, Query& query);
 // Puts the filters of --where, and --vrf if it is given, into the body as `where`.
 CommandResult put_where(const Arguments& arguments, boost::json::object& body);
 
-// Appends --where, which replaces the command's arguments, --dry-run and --yes.
+// Appends --where, which replaces the command's arguments, --dry-run and --yes. The command must
+// honor --dry-run also without --where.
 std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
                                           std::string_view purpose);
 // The same for an edit command, which also gets --add-tag and --remove-tag.

@@ -38,7 +38,7 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
 
 TEST_CASE("the options of a bulk change are not ignored for one object") {
   World world;
-  CHECK(world.run({"release", "10.0.0.1", "--dry-run"}) == 2);
+  CHECK(world.run({"release", "10.0.0.1", "--yes"}) == 2);
   CHECK(world.run({"network", "delete", "net-1", "--where", "site=London"}) == 2);
   CHECK(world.requests.empty());
   world.answer(200, R"({"count":1,"revision":9})");

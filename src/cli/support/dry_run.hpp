@@ -1,0 +1,24 @@
+// The option --dry-run of the commands that write to the address plan.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <string_view>
+#include <vector>
+
+#include "cli/client/client.hpp"
+#include "cli/common/arguments.hpp"
+
+namespace cli {
+
+// Appends --dry-run. The command must then pass its request through one of the next functions.
+std::vector<OptionSpec> with_dry_run_option(std::vector<OptionSpec> options);
+
+// These add dry_run if the option is given: to the body of a POST or PATCH, or to the query of a
+// DELETE. An older server that lacks the dry run refuses the request and changes nothing.
+boost::json::object with_dry_run(const Arguments& arguments, boost::json::object body);
+Query dry_run_query(const Arguments& arguments);
+
+// Returns the line that introduces the result. In a dry run, it says that nothing was changed.
+std::string_view result_heading(const Arguments& arguments, std::string_view on_success);
+
+}  // namespace cli
