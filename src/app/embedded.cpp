@@ -107,7 +107,9 @@ class EmbeddedConnection : public client::Connection {
 
  private:
   static client::ConnectionError no_answer(std::string message) {
-    return {client::ConnectionError::Kind::no_answer, std::move(message)};
+    return {.kind = client::ConnectionError::Kind::no_answer,
+            .message = std::move(message),
+            .is_final = true};
   }
 
   asio::io_context io_{1};
@@ -130,7 +132,8 @@ std::unique_ptr<client::Connection> connect_to_holder(const cli::RunningServer& 
     if (!made.ok()) return nullptr;
     context = std::move(*made);
   }
-  return std::make_unique<client::HttpConnection>(*parsed, std::move(context));
+  return std::make_unique<client::HttpConnection>(*parsed, std::move(context), client::Timeouts{},
+                                                  cli::tls_option_names);
 }
 
 // Makes the database where there is none.

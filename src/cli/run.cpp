@@ -287,6 +287,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (!target) return fail_with(io, target.error());
   if (token->empty()) *token = std::move(target->token);
   Client client(*target->connection, target->name, std::move(*token));
+  client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();
   Context context{*arguments, client, *format, io, hooks};
   const auto done = command.perform(context);

@@ -20,11 +20,15 @@
 #include "cli/common/running_server.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
+#include "client/failover_connection.hpp"
 #include "client/http_connection.hpp"
 
 namespace cli {
 
 inline constexpr auto retry_pause = std::chrono::milliseconds(500);
+
+inline constexpr client::TlsSettingNames tls_option_names{
+    "--ca-cert FILE", "--client-cert FILE and --client-key FILE", "--client-cert"};
 
 struct Io {
   std::ostream& out;
@@ -32,7 +36,7 @@ struct Io {
   // Lines are cut to this many characters; 0: not at all (main: where stdout is no terminal).
   std::size_t width = 80;
   std::istream* in = &std::cin;  // where a file is called "-"
-  // Before something is tried again.
+  // It is called before `ipam watch` resumes a stream that made no progress.
   std::function<void()> pause = [] { std::this_thread::sleep_for(retry_pause); };
   bool has_colors = false;  // drawings may have some
   bool has_user = false;    // who can be asked: a terminal for both `in` and `err`
@@ -106,8 +110,10 @@ struct Hooks {
                                                     net::TlsContext::Pointer tls)>
       connect = [](const client::ServerUrl& url,
                    net::TlsContext::Pointer tls) -> std::unique_ptr<client::Connection> {
-    return std::make_unique<client::HttpConnection>(url, std::move(tls));
+    return std::make_unique<client::HttpConnection>(url, std::move(tls), client::Timeouts{},
+                                                    tls_option_names);
   };
+  client::RetryClock retry_clock = {};
 };
 
 // `args` is the command line without the program's name. Never throws for anything a user can do.

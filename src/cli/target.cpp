@@ -6,13 +6,22 @@
 #include <optional>
 #include <vector>
 
-#include "cli/client/failover_connection.hpp"
+#include "client/failover_connection.hpp"
 
 namespace cli {
 
 namespace {
 
 using TargetResult = base::Result<Target, CommandError>;
+
+using Nodes = std::vector<client::FailoverConnection::Node>;
+
+// Every request passes through this connection, which adds idempotency keys and retries.
+Target target_of(const Hooks& hooks, Nodes nodes, std::string name) {
+  return {std::make_unique<client::FailoverConnection>(
+              std::move(nodes), client::FailoverOptions{.clock = hooks.retry_clock}),
+          std::move(name)};
+}
 
 TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
                         const std::string& text) {
@@ -30,12 +39,12 @@ TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::stri
     if (!made) return base::fail(failed(made.error()));
     context = std::move(*made);
   }
-  std::vector<FailoverConnection::Node> nodes;
+  Nodes nodes;
   nodes.reserve(urls.size());
   for (const client::ServerUrl& url : urls)
     nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
-  if (nodes.size() == 1) return Target{std::move(nodes[0].connection), nodes[0].name};
-  return Target{std::make_unique<FailoverConnection>(std::move(nodes)), text};
+  std::string name = nodes.size() == 1 ? nodes[0].name : text;
+  return target_of(hooks, std::move(nodes), std::move(name));
 }
 
 // A server of this machine: it knows whoever can read its local token, and we know its certificate,
@@ -81,8 +90,13 @@ TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
   }
   auto embedded = hooks.open_embedded(data_dir, use);
   // A server may have taken the directory between the two questions: what was opened may be that.
-  if (embedded)
-    return Target{std::move(*embedded), data_dir, hooks.local_token_of(data_dir).value_or("")};
+  if (embedded) {
+    Nodes nodes;
+    nodes.push_back({data_dir, std::move(*embedded)});
+    Target target = target_of(hooks, std::move(nodes), data_dir);
+    target.token = hooks.local_token_of(data_dir).value_or("");
+    return target;
+  }
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);
   return base::fail(failed(embedded.error()));
 }

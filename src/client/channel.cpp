@@ -100,11 +100,12 @@ std::string names_text(const std::vector<std::string>& names) {
 
 base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
                                                  net::TlsContext::Pointer tls, Timeout timeout,
-                                                 WaitLimits limits) {
+                                                 WaitLimits limits, TlsSettingNames names) {
   auto socket = connect_to(endpoint, SocketWait{timeout, limits});
   if (!socket) return base::fail(socket.error());
   Channel channel(std::move(*socket), endpoint, limits);
   if (!tls) return channel;
+  channel.names_ = names;
   channel.tls_ = std::make_unique<net::TlsEngine>(std::move(tls), endpoint.host);
   if (auto reason = channel.handshake(timeout)) return base::fail(*reason);
   return channel;
@@ -129,9 +130,8 @@ std::string Channel::advice() {
   switch (tls_->distrust()) {
     case Distrust::unknown_issuer:
       return fmt::format(
-          "the certificate of {} is not trusted ({}); pass the certificate of its CA with "
-          "--ca-cert FILE",
-          endpoint_.host, tls_->distrust_text());
+          "the certificate of {} is not trusted ({}); pass the certificate of its CA with {}",
+          endpoint_.host, tls_->distrust_text(), names_.authority);
     case Distrust::other_host:
       return fmt::format(
           "the certificate of {} is valid only for {}; use one of those names in the URL, or issue "
@@ -145,11 +145,11 @@ std::string Channel::advice() {
       };
       // What OpenSSL calls an alert, and what it calls bytes that are none of TLS.
       if (has("certificate required") || has("sslv3 alert handshake failure"))
-        return "the server requires a client certificate; pass one with --client-cert FILE and "
-               "--client-key FILE (" + failure + ")";
+        return fmt::format("the server requires a client certificate; pass one with {} ({})",
+                           names_.certificate_and_key, failure);
       if (has("unknown ca") || has("bad certificate") || has("certificate expired"))
-        return fmt::format("the server does not trust the certificate of --client-cert "
-                           "({})", failure);
+        return fmt::format("the server does not trust the certificate of {} ({})",
+                           names_.certificate, failure);
       if (has("wrong version number") || has("packet length too long"))
         return "the server does not use TLS on this port; use http:// in the URL";
       return "TLS failed: " + failure;

@@ -15,6 +15,7 @@
 
 #include "base/result.hpp"
 #include "client/endpoint.hpp"
+#include "client/tls_setting_names.hpp"
 #include "client/wait_limits.hpp"
 #include "net/tls_engine.hpp"
 
@@ -44,7 +45,8 @@ class Channel {
   // the channel.
   static base::Result<Channel, std::string> open(const Endpoint& endpoint,
                                                  net::TlsContext::Pointer tls, Timeout timeout,
-                                                 WaitLimits limits = {});
+                                                 WaitLimits limits = {},
+                                                 TlsSettingNames names = {});
 
   // Sends all of it, or says why not; a server may answer and close before it has read everything.
   // `timeout` is for each wait.
@@ -67,6 +69,7 @@ class Channel {
   Socket socket_;
   Endpoint endpoint_;
   WaitLimits limits_;
+  TlsSettingNames names_;
   std::unique_ptr<net::TlsEngine> tls_;
   bool has_received_ = false;
   bool refused_ = false;

@@ -1,5 +1,7 @@
 #include "client/connection.hpp"
 
+#include <fmt/format.h>
+
 namespace client {
 
 namespace {
@@ -16,6 +18,20 @@ class CompleteBodyReader : public BodyReader {
 };
 
 }  // namespace
+
+std::string describe(const ConnectionError& error,
+                     const std::function<std::string(const Problem&)>& reword) {
+  if (error.failures.empty()) return error.message;
+  std::string text;
+  for (const NodeFailure& failure : error.failures) {
+    if (!text.empty()) text += "; ";
+    text += failure.message;
+    if (!failure.problem) continue;
+    text += fmt::format("{} returned {}", failure.node, failure.problem->status);
+    if (!failure.problem->detail.empty()) text += fmt::format(" ({})", reword(*failure.problem));
+  }
+  return text;
+}
 
 base::Result<OpenResponse, ConnectionError> Connection::open(const http::Request& request) {
   auto response = perform(request);

@@ -1,31 +1,48 @@
-// The one thing that a command needs: someone who answers requests. A server behind a socket
-// (http_connection.hpp) or the database that this process has opened itself (server/); a command
-// cannot tell which. Used from one thread.
+// The interface of everything that responds to requests: a server behind a socket
+// (http_connection.hpp), several nodes (failover_connection.hpp) or a database that this process
+// has opened itself (app/embedded.hpp). A connection blocks, and it is used from one thread.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.hpp"
+#include "client/problem.hpp"
+#include "client/retry_policy.hpp"
 #include "client/wait_limits.hpp"
 #include "http/message.hpp"
 
 namespace client {
 
+// Describes why one node did not serve a request.
+struct NodeFailure {
+  std::string node;
+  std::string message;                  // It is set if the node did not respond.
+  std::optional<Problem> problem = {};  // It is set if the node responded with an error.
+};
+
 struct ConnectionError {
   enum class Kind : unsigned char {
     not_reachable,  // nothing was sent: the request was certainly not performed
     no_answer,      // sent, but the answer did not come or was broken: a write may have happened
-    unavailable,    // Several nodes were tried. None served the request, and nothing was changed.
+    unavailable,    // A node received the request but did not serve it. Nothing was changed.
   };
   Kind kind = Kind::not_reachable;
   std::string message;  // names the server and the reason: "cannot reach http://…: …"
-  bool is_final = false;  // The connection has already retried for as long as that is useful.
+  bool is_final = false;      // Sending the request again cannot help.
   bool lacks_leader = false;  // A node refused a read that it could have served as a stale read.
+  std::vector<NodeFailure> failures = {};  // A FailoverConnection lists the nodes that it tried.
 };
+
+// Returns the error's message with each server's explanation as `reword` gives it. A program uses
+// this to replace advice that only a user of the API can follow.
+std::string describe(const ConnectionError& error,
+                     const std::function<std::string(const Problem&)>& reword);
 
 // The body of a long response, for a caller that does other work between its reads.
 class BodyReader {
@@ -68,6 +85,8 @@ class Connection {
 
   // Applies `limits` to all later requests, if this connection waits for a network.
   virtual void limit_waits(WaitLimits /*limits*/) {}
+  // Applies `policy` to all later requests, if this connection repeats requests.
+  virtual void set_retry_policy(RetryPolicy /*policy*/) {}
   // Prefers another node than the one that served the latest stream. Returns false if there is no
   // other node.
   virtual bool leave_streaming_node() { return false; }

@@ -25,9 +25,10 @@ class HttpExchange : public BodyReader {
 
   static base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(
       const ServerUrl& url, const net::TlsContext::Pointer& tls, const Timeouts& timeouts,
-      WaitLimits wait_limits, const http::Request& request, bool is_streamed) {
+      WaitLimits wait_limits, TlsSettingNames names, const http::Request& request,
+      bool is_streamed) {
     auto channel =
-        Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect, wait_limits);
+        Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect, wait_limits, names);
     if (!channel) {
       return base::fail(
           ConnectionError{ConnectionError::Kind::not_reachable,
@@ -113,7 +114,8 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
 
 base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     const http::Request& request, Wait wait, const TakeBytes& take) {
-  const auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, request, take != nullptr);
+  const auto begun =
+      HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, request, take != nullptr);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
@@ -125,7 +127,7 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
 }
 
 base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
-  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, request, true);
+  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, request, true);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   while (!current.is_complete() && !current.has_head_of_200()) {

@@ -7,6 +7,7 @@
 
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
+#include "client/tls_setting_names.hpp"
 #include "net/tls_context.hpp"
 
 namespace client {
@@ -26,8 +27,8 @@ class HttpConnection : public Connection {
  public:
   // REQUIRES: `tls`, a client's, where the URL is https.
   explicit HttpConnection(ServerUrl url, net::TlsContext::Pointer tls = nullptr,
-                          Timeouts timeouts = {})
-      : url_(std::move(url)), tls_(std::move(tls)), timeouts_(timeouts) {}
+                          Timeouts timeouts = {}, TlsSettingNames names = {})
+      : url_(std::move(url)), tls_(std::move(tls)), timeouts_(timeouts), names_(names) {}
 
   base::Result<http::Response, ConnectionError> perform(const http::Request& request) override {
     return exchange(request, Wait::usual, nullptr);
@@ -46,6 +47,7 @@ class HttpConnection : public Connection {
   const ServerUrl url_;
   const net::TlsContext::Pointer tls_;
   const Timeouts timeouts_;
+  const TlsSettingNames names_;
   WaitLimits limits_;
 };
 

@@ -1,35 +1,31 @@
 #include "client/resend.hpp"
 
-#include <algorithm>
-#include <array>
-#include <string_view>
+#include <string>
+
+#include "api/core/route_table.hpp"
 
 namespace client {
 
+namespace {
+
+bool route_has(const http::Request& request, api::Trait trait) {
+  const api::Route* const route = api::find_route(request.method, request.path);
+  return route != nullptr && route->has(trait);
+}
+
+}  // namespace
+
 bool is_read_only(const http::Request& request) {
   return request.method == http::Method::get || request.method == http::Method::head ||
-         (request.method == http::Method::post && request.path == "/api/v1/cluster/backup");
+         route_has(request, api::Trait::reads_data);
 }
 
 bool honors_idempotency_key(const http::Request& request) {
-  constexpr std::string_view prefix = "/api/v1/";
-  constexpr std::array<std::string_view, 9> collections{
-      "allocations", "bulk",         "import", "labels", "networks",
-      "revisions",   "transactions", "vlans",  "vrfs"};
-  std::string_view path = request.path;
-  if (is_read_only(request) || !path.starts_with(prefix)) return false;
-  path.remove_prefix(prefix.size());
-  const std::string_view collection = path.substr(0, path.find('/'));
-  if (collection == "tokens" || collection == "observations")
-    return request.method == http::Method::delete_;
-  return std::ranges::count(collections, collection) > 0;
+  return route_has(request, api::Trait::keyed);
 }
 
 bool is_safe_to_resend(const http::Request& request) {
-  // A repeated report of observed hosts changes nothing.
-  const bool is_report =
-      request.method == http::Method::post && request.path == "/api/v1/observations";
-  return is_read_only(request) || is_report ||
+  return is_read_only(request) || route_has(request, api::Trait::repeatable) ||
          (honors_idempotency_key(request) && request.header("Idempotency-Key") != nullptr);
 }
 

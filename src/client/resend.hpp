@@ -1,4 +1,5 @@
-// The rules for sending a request again. These functions are pure.
+// The rules for sending a request again. What holds for a route comes from its traits in the API's
+// route table. These functions are pure.
 #pragma once
 
 #include "http/message.hpp"
@@ -9,7 +10,7 @@ namespace client {
 bool is_read_only(const http::Request& request);
 
 // Whether the route applies a write only once for each Idempotency-Key. POST /tokens and the routes
-// below /cluster do not. A route that this function does not know is assumed not to.
+// below /cluster do not. A route that is not in the table is assumed not to.
 bool honors_idempotency_key(const http::Request& request);
 
 // Whether the request may be sent again although an earlier attempt may have been applied.

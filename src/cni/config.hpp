@@ -9,11 +9,17 @@
 #include <vector>
 
 #include "client/endpoint.hpp"
+#include "client/json.hpp"
 #include "cni/error.hpp"
-#include "cni/json.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cni {
+
+namespace json = boost::json;
+using client::elements_of;
+using client::member;
+using client::parse_or_null;
+using client::string_of;
 
 inline constexpr std::string_view plugin_name = "ipam-cni";
 inline constexpr std::size_t networks_max = 16;

@@ -11,7 +11,7 @@
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/client/failover_connection.hpp"
+#include "client/failover_connection.hpp"
 
 namespace cni {
 namespace {
@@ -90,11 +90,14 @@ Result<std::unique_ptr<client::Connection>> connect(const Config& config,
   // A server that does not respond must leave time for the others.
   const auto attempt =
       std::min(attempt_timeout_max, timeout / static_cast<int>(config.servers.size()));
-  return std::unique_ptr<client::Connection>(std::make_unique<cli::FailoverConnection>(
-      config.servers, tls, client::Timeouts{.connect = attempt, .idle = attempt},
-      cli::FailoverOptions{client::WaitLimits::Clock::now() + timeout,
-                           std::min<std::chrono::milliseconds>(timeout, config.timeout),
-                           round_pause}));
+  const client::FailoverOptions options{
+      .deadline = client::WaitLimits::Clock::now() + timeout,
+      .retry = {.time = std::min<std::chrono::milliseconds>(timeout, config.timeout),
+                .pause = round_pause}};
+  const client::TlsSettingNames names{"ipam.ca_cert", "ipam.client_cert and ipam.client_key",
+                                      "ipam.client_cert"};
+  return std::unique_ptr<client::Connection>(std::make_unique<client::FailoverConnection>(
+      config.servers, tls, client::Timeouts{.connect = attempt, .idle = attempt}, options, names));
 }
 
 }  // namespace cni

@@ -20,17 +20,20 @@ Error unexpected_response() {
           "Check the URLs in ipam.server."};
 }
 
-// Removes the advice to send `force` or `override`, because a runtime cannot follow it.
-std::string without_api_advice(std::string detail) {
-  const std::size_t advice = std::min(detail.find("force: true"), detail.find("override"));
+// Removes advice about fields, parameters and headers, because a runtime cannot follow it.
+std::string without_api_advice(const client::Problem& problem) {
+  const std::string& detail = problem.detail;
+  const std::size_t advice =
+      std::min({detail.find("force: true"), detail.find("override"),
+                detail.find("consistency=stale"), detail.find("Idempotency-Key")});
   if (advice == std::string::npos) return detail;
   return detail.substr(0, detail.find_last_of(";.", advice));
 }
 
-Error refusal_of(const http::Response& response, const json::value& problem) {
-  const std::string reason = string_of(member(problem, "reason"));
-  const std::string detail = without_api_advice(string_of(member(problem, "detail")));
-  const int status = response.status;
+Error refusal_of(const client::Problem& problem) {
+  const std::string& reason = problem.reason;
+  const std::string detail = without_api_advice(problem);
+  const int status = problem.status;
   Error error{Code::invalid_configuration,
               fmt::format("ipam returned {}{}{}", status, detail.empty() ? "" : ": ", detail),
               "Check ipam.server and the network configuration.", reason};
@@ -85,12 +88,13 @@ Result<std::vector<Allocation>> read_allocations(const json::value& list, std::i
   return allocations;
 }
 
-cli::Query vrf_query(const NetworkConfig& config) {
-  return config.vrf.empty() ? cli::Query() : cli::Query{{"vrf", config.vrf}};
+client::Query vrf_query(const NetworkConfig& config) {
+  return config.vrf.empty() ? client::Query() : client::Query{{"vrf", config.vrf}};
 }
 
 http::Request json_post(const std::string& path, const json::object& body) {
-  return cli::text_post(path, "", "application/json", json::serialize(body));
+  return client::with_body(client::api_request(http::Method::post, path), "application/json",
+                           json::serialize(body));
 }
 
 http::Request release_request(const Allocation& allocation) {
@@ -121,25 +125,20 @@ bool has_ended(const Error& error) {
 }
 
 Result<json::value> PlanClient::send(http::Request request) {
-  if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
+  client::add_token(request, token_);
   const auto response = connection_.perform(request);
   if (!response)
-    return base::fail(Error{Code::try_again_later,
-                            "no ipam server completed the request: " + response.error().message,
-                            "Check that the servers in ipam.server are running, and try again."});
-  json::value body = parse_or_null(response->body);
-  if (response->status >= 300) return base::fail(refusal_of(*response, body));
+    return base::fail(Error{
+        Code::try_again_later,
+        "no ipam server completed the request: " + describe(response.error(), without_api_advice),
+        "Check that the servers in ipam.server are running, and try again."});
+  if (response->status >= 300) return base::fail(refusal_of(client::read_problem(*response)));
   server_time_ms_ = time_of(*response);
-  return body;
+  return parse_or_null(response->body);
 }
 
-Result<json::value> PlanClient::get(const std::string& path, const cli::Query& query) {
-  http::Request request;
-  request.path = "/api/v1" + path;
-  for (const auto& [name, value] : query)
-    request.query +=
-        (request.query.empty() ? "" : "&") + name + "=" + client::percent_encode(value);
-  return send(std::move(request));
+Result<json::value> PlanClient::get(const std::string& path, const client::Query& query) {
+  return send(client::api_request(http::Method::get, path, query));
 }
 
 Result<Network> PlanClient::network(const NetworkConfig& config) {
@@ -153,7 +152,7 @@ Result<Network> PlanClient::network(const NetworkConfig& config) {
 }
 
 Result<bool> PlanClient::is_full(const NetworkConfig& config) {
-  cli::Query query = vrf_query(config);
+  client::Query query = vrf_query(config);
   query.emplace_back("consistency", "stale");
   const auto reply = get("/networks/" + config.name + "/stats", query);
   if (!reply) return base::fail(reply.error());
@@ -164,7 +163,7 @@ Result<bool> PlanClient::is_full(const NetworkConfig& config) {
 
 Result<std::vector<Allocation>> PlanClient::allocations_in(const std::vector<Network>& networks,
                                                            const std::string& owner) {
-  cli::Query query = {{"owner", owner}, {"sort", "id"}};
+  client::Query query = {{"owner", owner}, {"sort", "id"}};
   for (const Network& network : networks) query.emplace_back("network_id", network.id);
   const auto reply = get("/allocations", query);
   if (!reply) return base::fail(reply.error());
@@ -177,7 +176,7 @@ Result<std::vector<Allocation>> PlanClient::search(const std::string& filter,
   json::array found;
   std::string cursor;
   do {
-    cli::Query query = {{filter, value}, {"limit", std::string(search_page_size)}};
+    client::Query query = {{filter, value}, {"limit", std::string(search_page_size)}};
     if (!cursor.empty()) query.emplace_back("cursor", cursor);
     const auto reply = get("/search", query);
     if (!reply) return base::fail(reply.error());

@@ -8,7 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/client/client.hpp"
+#include "client/connection.hpp"
+#include "client/request.hpp"
 #include "cni/config.hpp"
 
 namespace cni {
@@ -70,7 +71,7 @@ class PlanClient {
 
  private:
   Result<std::vector<Allocation>> search(const std::string& filter, const std::string& value);
-  Result<json::value> get(const std::string& path, const cli::Query& query);
+  Result<json::value> get(const std::string& path, const client::Query& query);
   Result<json::value> send(http::Request request);
 
   client::Connection& connection_;

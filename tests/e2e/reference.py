@@ -119,10 +119,16 @@ upgrades a database that an earlier version wrote.
 **Outages.** If the cluster has no leader, add `--stale` to a command that shows or saves data. The
 node then responds with its local data, which may lack recent writes.
 
+**Retries.** Every write carries an idempotency key, so the command can send it again without
+applying it twice. This also holds for a single URL. If a response is lost or the server is
+temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations
+and the `cluster` commands are the exceptions, and use no key. See
+[retries of the CLI](cluster-concepts.md#retries-of-the-cli).
+
 **Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
 command line was invalid and no request was sent. Exit code 3 means that the command could not
-connect to the server. If a write was sent but no response arrived, the command exits with code 1
-and reports that the write may have been applied.
+connect to the server. If a write was sent but no attempt got a response, the command exits with
+code 1 and reports that the write may have been applied.
 
 **Output.** `--output json` prints the API response unchanged. `--output csv` prints the table as
 CSV with a header row and never truncates values. On a terminal, tables are truncated to fit the

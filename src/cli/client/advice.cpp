@@ -1,10 +1,9 @@
 #include "cli/client/advice.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <utility>
-
-#include "cli/common/output.hpp"
 
 namespace cli {
 
@@ -30,7 +29,9 @@ constexpr std::array advice_phrases{
     Translation{" or POST /api/v1/cluster/nodes", ""},
 };
 
-// These fields are translated only in validation errors, because other errors quote user data.
+// A detail may mention these fields besides the refused one, and older servers do not say which
+// field they refused. They are translated only in validation errors, because other errors contain
+// user data without quotes.
 constexpr std::array field_options{
     Translation{"contiguous: false", "--scattered"},
     Translation{"contiguous is false", "--scattered is used"},
@@ -44,12 +45,20 @@ constexpr std::array field_options{
     Translation{"vid_ranges", "--range"},
 };
 
+// These options are not named after their field with dashes for underscores.
+constexpr std::array renamed_options{
+    Translation{"expires_at", "expires"},
+    Translation{"quarantine_seconds", "quarantine"},
+    Translation{"threshold_percent", "threshold"},
+    Translation{"vid_ranges", "range"},
+};
+
 bool continues_name(char c) {
   return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
 // Replaces each occurrence of `from` that is not part of a longer name, so net-1 spares net-12.
-void replace_phrase(std::string& text, std::string_view from, std::string_view to) {
+void replace_words(std::string& text, std::string_view from, std::string_view to) {
   if (from.empty()) return;
   std::size_t at = text.find(from);
   while (at != std::string::npos) {
@@ -60,6 +69,73 @@ void replace_phrase(std::string& text, std::string_view from, std::string_view t
     if (is_separate) text.replace(at, from.size(), to);
     at = text.find(from, is_separate ? at + to.size() : end);
   }
+}
+
+// Returns the position of the first quotation mark that is not an apostrophe inside a word.
+std::size_t opening_quote(std::string_view text) {
+  for (std::size_t at = 0; at < text.size(); ++at)
+    if (text[at] == '"' || (text[at] == '\'' && (at == 0 || !continues_name(text[at - 1]))))
+      return at;
+  return std::string_view::npos;
+}
+
+// Works like replace_words(), but spares quoted input. The server does not escape quotation marks
+// in the input, so everything from the first quotation mark to the last one counts as quoted.
+void replace_phrase(std::string& text, std::string_view from, std::string_view to) {
+  const std::size_t begin = opening_quote(text);
+  if (begin == std::string::npos) return replace_words(text, from, to);
+  const std::size_t last = text.find_last_of("\"'");
+  const std::size_t end = last == begin ? text.size() : last + 1;
+  std::string before = text.substr(0, begin);
+  std::string after = text.substr(end);
+  replace_words(before, from, to);
+  replace_words(after, from, to);
+  text = before + text.substr(begin, end - begin) + after;
+}
+
+// The words with which a detail names the field that it is about.
+struct Subject {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  std::string field = {};  // It is empty if the detail does not begin with such words.
+};
+
+// Recognizes `"ip" must`, `an element of "exclude" must`, `the at parameter must` and `ttl must`.
+Subject subject_of(std::string_view detail) {
+  const std::size_t end = detail.find(" must ");
+  if (end == std::string_view::npos) return {};
+  const std::size_t quote = opening_quote(detail.substr(0, end));
+  const std::size_t begin = quote == std::string_view::npos ? 0 : quote;
+  if (begin > 0 && !detail.substr(0, begin).ends_with(" of ")) return {};
+  std::string_view name = detail.substr(begin, end - begin);
+  const auto unwrap = [&name](std::string_view left, std::string_view right) {
+    if (name.size() > left.size() + right.size() && name.starts_with(left) && name.ends_with(right))
+      name = name.substr(left.size(), name.size() - left.size() - right.size());
+  };
+  unwrap("\"", "\"");
+  unwrap("the ", " parameter");
+  if (!std::ranges::all_of(name, continues_name)) return {};
+  return {begin, end, std::string(name)};
+}
+
+std::string option_of(std::string field) {
+  for (const Translation& renamed : renamed_options)
+    if (renamed.api == field) return std::string(renamed.command_line);
+  std::ranges::replace(field, '_', '-');
+  return field;
+}
+
+// A field may also come from an argument or from --where, so only a given option is named.
+void name_option(std::string& detail, const std::string& refused_field,
+                 const std::function<bool(const std::string&)>& is_given) {
+  const Subject subject = subject_of(detail);
+  const std::string& field = refused_field.empty() ? subject.field : refused_field;
+  const std::string option = option_of(field);
+  if (field.empty() || !is_given(option)) return;
+  if (subject.field == field)
+    detail.replace(subject.begin, subject.end - subject.begin, "--" + option);
+  else
+    detail += " (check --" + option + ")";
 }
 
 // Keeps the statement of the problem, which ends at the first semicolon or sentence end.
@@ -75,7 +151,12 @@ std::string with_advice(std::string detail, std::string_view advice) {
 
 }  // namespace
 
-std::string in_cli_terms(std::string_view reason, std::string detail) {
+std::string in_cli_terms(const client::Problem& problem,
+                         const std::function<bool(const std::string&)>& is_given) {
+  const std::string& reason = problem.reason;
+  std::string detail = problem.detail;
+  // An error in a transaction or an import is about fields of the user's file, not options.
+  if (problem.is_about_item) return detail;
   if (reason == "STALE_FENCE")
     return with_advice(std::move(detail), "check the allocation with `ipam allocation show` first");
   if (reason == "READ_TIMEOUT" && detail.find("consistency=stale") != std::string::npos)
@@ -85,9 +166,12 @@ std::string in_cli_terms(std::string_view reason, std::string detail) {
                        "check `ipam audit` before you try again, because repeating an allocation "
                        "can allocate a second address");
   }
+  const bool is_invalid =
+      reason == "INVALID_ARGUMENT" || reason == "INVALID_FIELD" || reason == "INVALID_PARAMETER";
+  if (is_invalid || !problem.field.empty()) name_option(detail, problem.field, is_given);
   for (const Translation& phrase : advice_phrases)
     replace_phrase(detail, phrase.api, phrase.command_line);
-  if (reason == "INVALID_ARGUMENT" || reason == "INVALID_FIELD" || reason == "INVALID_PARAMETER") {
+  if (is_invalid) {
     for (const Translation& name : field_options)
       replace_phrase(detail, name.api, name.command_line);
   }
@@ -97,14 +181,6 @@ std::string in_cli_terms(std::string_view reason, std::string detail) {
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr) {
   if (message.find(cidr) == std::string::npos) replace_phrase(message, id, cidr);
   return message;
-}
-
-std::string reason_of_error_event(const std::string& data) {
-  boost::system::error_code error;
-  const boost::json::value problem = boost::json::parse(data, error);
-  const std::string detail =
-      error || !problem.is_object() ? std::string() : text_of(problem.as_object(), "detail");
-  return detail.empty() ? "the server ended the watch" : printable(detail);
 }
 
 }  // namespace cli

@@ -1,20 +1,23 @@
 // Translates the server's error details into the terms of the CLI: options instead of JSON fields,
-// commands instead of routes, and CIDRs instead of network ids. These functions are pure.
+// commands instead of routes, and CIDRs instead of network ids. Input that a detail quotes is never
+// changed. These functions are pure.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "client/problem.hpp"
+
 namespace cli {
 
-// Returns `detail` with its advice rewritten for the CLI. `reason` is the problem's stable reason,
-// such as ADDRESS_RESERVED. The detail of a problem that needs no translation is unchanged.
-std::string in_cli_terms(std::string_view reason, std::string detail);
+// Returns the problem's detail with its advice rewritten for the CLI. If a field was refused and
+// the user gave the option that sets it, the result names that option. `is_given` receives an
+// option's name without its dashes.
+std::string in_cli_terms(const client::Problem& problem,
+                         const std::function<bool(const std::string&)>& is_given);
 
 // Returns `message` with the network `id` replaced by `cidr`, unless it already has that CIDR.
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr);
-
-// Returns the explanation in the data of an `error` event.
-std::string reason_of_error_event(const std::string& data);
 
 }  // namespace cli

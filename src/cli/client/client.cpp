@@ -8,15 +8,11 @@
 #include "base/ascii.hpp"
 #include "cli/client/advice.hpp"
 #include "cli/common/output.hpp"
-#include "client/endpoint.hpp"
 #include "client/resend.hpp"
 
 namespace cli {
 
 namespace {
-
-// With half a second between them: an election takes less than a second, a restart a few.
-constexpr int attempts_max = 40;
 
 // Of one request for a list: few of them, none of which takes long.
 constexpr std::uint64_t page_size = 1000;
@@ -24,99 +20,24 @@ constexpr std::uint64_t page_size = 1000;
 // Limits how often a list is requested if nodes fail while they send it.
 constexpr int list_attempts_max = 5;
 
-// Of the Link to the next page; empty where there is none.
-std::string cursor_of(const http::Response& response) {
-  constexpr std::string_view name = "cursor=";
-  const std::string* const link = response.header("Link");
-  const std::size_t at = link ? link->rfind(name) : std::string::npos;
-  if (at == std::string::npos) return {};
-  const std::size_t begin = at + name.size();
-  return link->substr(begin, link->find_first_of("&>", begin) - begin);
-}
-
-http::Request make_request(http::Method method, std::string_view path) {
-  http::Request request;
-  request.method = method;
-  request.path = fmt::format("/api/v1{}", path);
-  request.headers.push_back({"Accept", "application/json"});
-  return request;
-}
-
 http::Request make_get(std::string_view path, const Query& query) {
-  http::Request request = make_request(http::Method::get, path);
-  for (const auto& [name, value] : query) {
-    if (!request.query.empty()) request.query += "&";
-    request.query += client::percent_encode(name) + "=" + client::percent_encode(value);
-  }
-  return request;
-}
-
-// `doubt` is appended if the request may have been applied.
-CommandError error_of_connection(const client::ConnectionError& error,
-                                 std::string_view doubt = {}) {
-  if (error.kind == client::ConnectionError::Kind::not_reachable) {
-    return {ExitCode::not_reachable,
-            error.message +
-                " (is `ipam server` running at that address, and is --server correct?)"};
-  }
-  if (error.kind == client::ConnectionError::Kind::unavailable) return failed(error.message);
-  return failed(fmt::format("{}{}", error.message, doubt));
+  return client::api_request(http::Method::get, path, query);
 }
 
 }  // namespace
 
-http::Request text_post(std::string_view path, std::string query, std::string_view content_type,
-                        std::string body) {
-  http::Request request = make_request(http::Method::post, path);
-  request.query = std::move(query);
-  request.headers.push_back({"Content-Type", std::string(content_type)});
-  request.body = std::move(body);
-  return request;
-}
-
 void Client::complete(http::Request& request) const {
-  if (!token_.empty()) request.headers.push_back({"Authorization", "Bearer " + token_});
+  client::add_token(request, token_);
   const api::Route* const route = is_stale_ ? api::find_route(request) : nullptr;
   if (route != nullptr && route->has(api::Trait::reads_data))
     request.query += request.query.empty() ? "consistency=stale" : "&consistency=stale";
 }
 
-base::Result<http::Response, CommandError> Client::post_exactly_once(
-    http::Request request, const std::string& key, const std::function<void()>& pause) {
+base::Result<http::Response, CommandError> Client::perform(http::Request request) {
   complete(request);
-  request.headers.push_back({"Idempotency-Key", key});
-  ASSERT(client::is_safe_to_resend(request));
-  bool is_unknown = false;  // an attempt may have been carried out
-  for (int attempt = 1;; ++attempt) {
-    auto answer = connection_.perform(request);
-    is_unknown =
-        is_unknown || (answer ? client::is_in_doubt(*answer)
-                              : answer.error().kind == client::ConnectionError::Kind::no_answer);
-    if (answer) {
-      note_write(request, *answer);
-      note_warning(*answer);
-    }
-    const bool is_known = answer && answer->status != 503 && !client::is_in_doubt(*answer);
-    const bool is_last =
-        answer ? is_known && !client::is_held_up(*answer) : answer.error().is_final;
-    if (answer && is_last && !(is_unknown && client::is_about_sender(*answer)))
-      return std::move(*answer);
-    if (!is_last && attempt < attempts_max) {
-      pause();
-      continue;
-    }
-    CommandError error = answer ? refused(*answer)
-                                : CommandError{ExitCode::not_reachable, answer.error().message};
-    if (!answer && answer.error().kind == client::ConnectionError::Kind::unavailable)
-      error.code = ExitCode::failed;
-    if (is_unknown) {
-      error.code = ExitCode::failed;
-      error.message +=
-          "; the change may or may not have been made, so check the current state before you try "
-          "again";
-    }
-    return base::fail(std::move(error));
-  }
+  auto response = take_result(request, connection_.perform(request));
+  if (response) note_warning(*response);
+  return response;
 }
 
 base::Result<std::string, CommandError> Client::get(std::string_view path, const Query& query) {
@@ -144,41 +65,33 @@ base::Result<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std
   http::Request request = make_get(path, query);
   complete(request);
   auto opened = connection_.open(request);
-  if (!opened) return base::fail(error_of_connection(opened.error()));
+  if (!opened) return base::fail(error_of(request, opened.error()));
   if (!opened->body) return base::fail(refused(opened->head));
   return std::move(opened->body);
 }
 
 base::Result<http::Response, CommandError> Client::stream_post(
     std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
-  http::Request request = make_get(path, query);
-  request.method = http::Method::post;
-  return exchange(std::move(request), take, Wait::long_work);
+  return exchange(client::api_request(http::Method::post, path, query), take, Wait::long_work);
 }
 
 base::Result<std::string, CommandError> Client::post(std::string_view path,
                                                      const boost::json::object& body) {
-  http::Request request = make_request(http::Method::post, path);
-  if (!body.empty()) {
-    request.headers.push_back({"Content-Type", "application/json"});
-    request.body = boost::json::serialize(body);
-  }
-  return send(std::move(request));
+  http::Request request = client::api_request(http::Method::post, path);
+  if (body.empty()) return send(std::move(request));
+  return send(
+      client::with_body(std::move(request), "application/json", boost::json::serialize(body)));
 }
 
 base::Result<std::string, CommandError> Client::patch(std::string_view path,
                                                       const boost::json::object& body) {
-  http::Request request = make_request(http::Method::patch, path);
-  request.headers.push_back({"Content-Type", "application/merge-patch+json"});
-  request.body = boost::json::serialize(body);
-  return send(std::move(request));
+  return send(client::with_body(client::api_request(http::Method::patch, path),
+                                "application/merge-patch+json", boost::json::serialize(body)));
 }
 
 base::Result<std::string, CommandError> Client::remove(std::string_view path,
                                                        const Query& query) {
-  http::Request request = make_get(path, query);
-  request.method = http::Method::delete_;
-  return send(std::move(request));
+  return send(client::api_request(http::Method::delete_, path, query));
 }
 
 base::Result<std::string, CommandError> Client::get_first(std::string_view path,
@@ -211,7 +124,7 @@ base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& reque
     if (!objects.empty() && !(take(is_empty ? "[" : ",") && take(objects))) return base::Ok{};
     is_empty = is_empty && objects.empty();
     limit -= count;
-    cursor = cursor_of(*answer);
+    cursor = client::next_cursor(*answer);
   } while (limit > 0 && !cursor.empty());
   take(is_empty ? "[]" : "]");
   return base::Ok{};
@@ -258,21 +171,18 @@ void Client::note_warning(const http::Response& response) {
 base::Result<http::Response, CommandError> Client::exchange(
     http::Request request, const client::Connection::TakeBytes& take, Wait wait) {
   complete(request);
-  auto answer = take ? connection_.stream(request, wait, take) : connection_.perform(request);
-  lacks_leader_ = answer ? client::is_unconfirmed_read(*answer) : answer.error().lacks_leader;
-  const bool is_write = !client::is_read_only(request);
-  const std::string_view doubt =
-      is_write ? "; the change may or may not have been made, so check the current state before "
-                 "you try again" : "";
-  if (!answer) return base::fail(error_of_connection(answer.error(), doubt));
-  note_write(request, *answer);
-  if (answer->status >= 200 && answer->status <= 299) return std::move(*answer);
-  CommandError error = refused(*answer);
-  error.status = answer->status;
-  // ipam's own 504 says what to do.
-  if (client::is_in_doubt(*answer) && !answer->content_type.starts_with("application/problem+json"))
-    error.message += doubt;
-  return base::fail(std::move(error));
+  auto response = take_result(
+      request, take ? connection_.stream(request, wait, take) : connection_.perform(request));
+  if (!response || (response->status >= 200 && response->status <= 299)) return response;
+  return base::fail(refused(*response));
+}
+
+base::Result<http::Response, CommandError> Client::take_result(
+    const http::Request& request, base::Result<http::Response, client::ConnectionError> result) {
+  lacks_leader_ = !result && result.error().lacks_leader;
+  if (!result) return base::fail(error_of(request, result.error()));
+  note_write(request, *result);
+  return std::move(*result);
 }
 
 // The header is missing if there is nothing to undo. X-Ipam-Revision is no substitute, because
@@ -284,24 +194,47 @@ void Client::note_write(const http::Request& request, const http::Response& resp
 }
 
 CommandError Client::refused(const http::Response& response) const {
-  boost::system::error_code error;
-  const boost::json::value problem = boost::json::parse(response.body, error);
-  if (!error && problem.is_object()) {
-    for (const std::string_view key : {"error", "detail", "title"}) {
-      const boost::json::object& fields = problem.as_object();
-      std::string text = text_of(fields, key);
-      if (text.empty()) continue;
-      // An error in a transaction or an import is about fields of the user's file, not options.
-      if (!fields.contains("operation") && !fields.contains("position") &&
-          !text.starts_with("operations["))
-        text = in_cli_terms(text_of(fields, "reason"), std::move(text));
-      for (const auto& [id, cidr] : networks_) text = with_cidr(std::move(text), id, cidr);
-      return failed(printable(text));
-    }
+  return error_of(client::read_problem(response));
+}
+
+CommandError Client::error_of(const http::Request& request,
+                              const client::ConnectionError& error) const {
+  using Kind = client::ConnectionError::Kind;
+  // If there is only one server, the user needs its explanation but not its name.
+  const bool is_one_refusal = connection_.node_in_use().empty() && error.failures.size() == 1 &&
+                              error.failures[0].problem.has_value();
+  const auto reword = [this](const client::Problem& problem) { return reworded(problem); };
+  CommandError result = is_one_refusal ? error_of(*error.failures[0].problem)
+                                       : failed(printable(describe(error, reword)));
+  if (error.kind == Kind::not_reachable) {
+    result.code = ExitCode::not_reachable;
+    result.message += " (is `ipam server` running at that address, and is --server correct?)";
   }
-  const std::string_view phrase = http::reason_phrase(response.status);  // may be empty
-  return failed(fmt::format("{} returned {}{}{}", server_name(), response.status,
-                            phrase.empty() ? "" : " ", phrase));
+  const bool states_doubt =
+      is_one_refusal && error.failures[0].problem->reason == "OUTCOME_UNKNOWN";
+  if (error.kind == Kind::no_answer && !client::is_read_only(request) && !states_doubt)
+    result.message +=
+        "; the change may or may not have been made, so check the current state "
+        "before you try again";
+  return result;
+}
+
+CommandError Client::error_of(const client::Problem& problem) const {
+  if (!problem.detail.empty())
+    return {ExitCode::failed, printable(reworded(problem)), problem.status};
+  const std::string_view phrase = http::reason_phrase(problem.status);  // may be empty
+  return {ExitCode::failed,
+          fmt::format("{} returned {}{}{}", server_name(), problem.status,
+                      phrase.empty() ? "" : " ", phrase),
+          problem.status};
+}
+
+std::string Client::reworded(const client::Problem& problem) const {
+  std::string text = in_cli_terms(problem, [this](const std::string& option) {
+    return arguments_ != nullptr && arguments_->has(option);
+  });
+  for (const auto& [id, cidr] : networks_) text = with_cidr(std::move(text), id, cidr);
+  return text;
 }
 
 std::string Client::server_name() const {
@@ -316,9 +249,8 @@ CommandError Client::not_ipam() const {
 }
 
 base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {
-  boost::system::error_code error;
-  boost::json::value value = boost::json::parse(body, error);
-  if (error || !value.is_array()) return base::fail(not_ipam());
+  boost::json::value value = client::parse_or_null(body);
+  if (!value.is_array()) return base::fail(not_ipam());
   const boost::json::array& items = value.as_array();
   const bool objects = std::all_of(items.begin(), items.end(),
                                    [](const boost::json::value& item) { return item.is_object(); });
@@ -327,9 +259,8 @@ base::Result<boost::json::array, CommandError> Client::list(std::string_view bod
 }
 
 base::Result<boost::json::object, CommandError> Client::object(std::string_view body) const {
-  boost::system::error_code error;
-  boost::json::value value = boost::json::parse(body, error);
-  if (error || !value.is_object()) return base::fail(not_ipam());
+  boost::json::value value = client::parse_or_null(body);
+  if (!value.is_object()) return base::fail(not_ipam());
   return std::move(value.as_object());
 }
 

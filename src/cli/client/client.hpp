@@ -15,14 +15,11 @@
 #include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "client/connection.hpp"
+#include "client/request.hpp"
 
 namespace cli {
 
-// A POST of `path`, which is what follows /api/v1.
-http::Request text_post(std::string_view path, std::string query, std::string_view content_type,
-                        std::string body);
-
-using Query = std::vector<std::pair<std::string, std::string>>;
+using client::Query;
 
 struct ListRequest {
   std::string path;
@@ -70,15 +67,14 @@ class Client {
   base::Result<boost::json::array, CommandError> list(std::string_view body) const;
   base::Result<boost::json::object, CommandError> object(std::string_view body) const;
 
-  // A write that may be sent again, with the same key, until its outcome is known. Every answer
-  // that is about the request counts as one; refused() makes an error of it.
-  base::Result<http::Response, CommandError> post_exactly_once(http::Request request,
-                                                               const std::string& key,
-                                                               const std::function<void()>& pause);
+  // Returns the response whatever its status is. refused() makes an error of it.
+  base::Result<http::Response, CommandError> perform(http::Request request);
   CommandError refused(const http::Response& response) const;
   // The error for a response that does not have the expected form.
   CommandError not_ipam() const;
 
+  // Lets errors name the options that the user gave. `arguments` outlives the client.
+  void name_options_of(const Arguments& arguments) { arguments_ = &arguments; }
   // Adds consistency=stale to all later requests whose route accepts it.
   void read_stale() { is_stale_ = true; }
   // Returns true if the latest request failed because no leader confirmed a read.
@@ -101,6 +97,11 @@ class Client {
   base::Result<http::Response, CommandError> exchange(
       http::Request request, const client::Connection::TakeBytes& take = nullptr,
       Wait wait = Wait::usual);
+  base::Result<http::Response, CommandError> take_result(
+      const http::Request& request, base::Result<http::Response, client::ConnectionError> result);
+  CommandError error_of(const http::Request& request, const client::ConnectionError& error) const;
+  CommandError error_of(const client::Problem& problem) const;
+  std::string reworded(const client::Problem& problem) const;
   // Adds the token and the consistency.
   void complete(http::Request& request) const;
   base::Result<std::string, CommandError> send(http::Request request);
@@ -113,6 +114,7 @@ class Client {
   client::Connection& connection_;
   const std::string server_;
   const std::string token_;
+  const Arguments* arguments_ = nullptr;
   bool is_stale_ = false;
   bool lacks_leader_ = false;
   std::vector<std::string> warnings_;

@@ -10,7 +10,6 @@
 #include <chrono>
 #include <deque>
 #include <functional>
-#include <random>
 
 #include "api/import/import_rows.hpp"
 #include "base/stable_sort.hpp"
@@ -34,6 +33,10 @@ constexpr std::size_t piece_bytes_max = 4u << 20;
 constexpr std::size_t read_bytes = 64u << 10;  // their rows take twenty times that
 constexpr std::uint64_t progress_rows = 100'000;
 
+// An import is expensive to start again, so it also waits for a server that is restarting.
+constexpr client::RetryPolicy import_retries{
+    .pause = std::chrono::milliseconds(500), .attempts_min = 40, .is_patient = true};
+
 class Importer {
  public:
   Importer(Context& context, transfer::Format format, const transfer::Encoding* encoding)
@@ -42,10 +45,10 @@ class Importer {
         reader_(format, std::vector<transfer::Row>().max_size(), encoding, clears_empty_),
         includes_(context.arguments.positional(0), encoding),
         is_dry_run_(context.arguments.has("dry-run")),
-        on_conflict_(context.arguments.get("on-conflict").value_or("fail")),
-        key_(fmt::format("import-{:08x}{:08x}", device_(), device_())) {}
+        on_conflict_(context.arguments.get("on-conflict").value_or("fail")) {}
 
   CommandResult import(Input& input) {
+    context_.client.connection().set_retry_policy(import_retries);
     set_options();
     if (auto read = read_file(input); !read) return read;
     for (const transfer::Ignored& ignored : reader_.findings().ignored())
@@ -222,9 +225,8 @@ class Importer {
       if (!is_whole_) answer.error().message += so_far();
       return base::fail(answer.error());
     }
-    boost::system::error_code error;
-    const boost::json::value value = boost::json::parse(answer->body, error);
-    const boost::json::object* report = error ? nullptr : value.if_object();
+    const boost::json::value value = client::parse_or_null(answer->body);
+    const boost::json::object* report = value.if_object();
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
     if (!report) return base::fail(failed("the import stopped because the server sent an "
                                           "unexpected response" + so_far()));
@@ -244,24 +246,20 @@ class Importer {
 
   base::Result<http::Response, CommandError> post(const std::string& body,
                                                   std::string_view on_conflict, bool is_dry_run) {
-    std::string query =
-        fmt::format("format=json&on_conflict={}{}{}", on_conflict,
-                    is_dry_run ? "&dry_run=true" : "",
-                    clears_empty_ && on_conflict == "update" ? "&clear_empty=true" : "");
-    if (const auto vrf = context_.arguments.get("vrf"))
-      query += "&vrf=" + client::percent_encode(*vrf);
-    return context_.client.post_exactly_once(
-        text_post("/import", query, "application/x-ndjson", body),
-        fmt::format("{}-{}", key_, ++pieces_), context_.io.pause);
+    Query query{{"format", "json"}, {"on_conflict", std::string(on_conflict)}};
+    if (is_dry_run) query.emplace_back("dry_run", "true");
+    if (clears_empty_ && on_conflict == "update") query.emplace_back("clear_empty", "true");
+    if (const auto vrf = context_.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+    return context_.client.perform(client::with_body(
+        client::api_request(http::Method::post, "/import", query), "application/x-ndjson", body));
   }
 
   // The report of a dry run, if there is one.
   std::optional<boost::json::object> tried(const std::string& body, std::string_view on_conflict) {
     const auto answer = post(body, on_conflict, true);
     if (!answer || answer->status != 200) return std::nullopt;
-    boost::system::error_code ec;
-    boost::json::value value = boost::json::parse(answer->body, ec);
-    if (ec || !value.is_object()) return std::nullopt;
+    boost::json::value value = client::parse_or_null(answer->body);
+    if (!value.is_object()) return std::nullopt;
     return std::move(value.as_object());
   }
 
@@ -354,8 +352,7 @@ class Importer {
   }
 
   static std::uint64_t number_of(const boost::json::object& object, std::string_view name) {
-    const boost::json::value* value = object.if_contains({name.data(), name.size()});
-    return value && value->is_int64() ? static_cast<std::uint64_t>(value->as_int64()) : 0;
+    return client::whole_number_of(client::member(object, name)).value_or(0);
   }
 
   Context& context_;
@@ -364,13 +361,10 @@ class Importer {
   ImportIncludes includes_;
   const bool is_dry_run_;
   const std::string on_conflict_;
-  std::random_device device_;
-  const std::string key_;  // of this run: the same file may be imported again later
   ImportSpool spool_{whole_rows_max, whole_bytes_max};
   std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
   bool is_whole_ = true;                  // The file is sent as one request.
   std::vector<transfer::ReadError> errors_;
-  std::uint64_t pieces_ = 0;
   std::vector<Place> positions_;  // in the file, of the rows of the piece
   ImportTotals totals_;
 };

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include "cli/client/advice.hpp"
 #include "cli/commands.hpp"
 #include "client/event_stream.hpp"
 
@@ -60,7 +59,7 @@ class Printer {
       if (!event->id.empty()) seen_id_ = event->id;
       has_id_ = !event->id.empty();
       if (event->type == "error") {
-        server_error_ = reason_of_error_event(event->data);
+        server_error_ = printable(client::reason_of_error_event(event->data));
         return false;
       }
       if (event->data.empty()) {
@@ -86,12 +85,9 @@ class Printer {
       return false;
     }
     boost::json::array rows;
-    if (const auto* changes = event->if_contains("changes"); changes && changes->is_array())
-      for (const boost::json::value& change : changes->as_array())
-        if (change.is_object())
-          if (const auto* entry = change.as_object().if_contains("entry");
-              entry && entry->is_object())
-            rows.push_back(*entry);
+    for (const boost::json::value& change : client::elements_of(client::member(*event, "changes")))
+      if (const boost::json::value& entry = client::member(change, "entry"); entry.is_object())
+        rows.push_back(entry);
     if (rows.empty()) return true;
     const std::vector<Column> columns{{"Revision", field("revision")},
                                       {"Time", field("timestamp")},

@@ -53,13 +53,6 @@ void append_csv_line(std::string& out, const std::vector<Column>& columns, const
   out += "\r\n";
 }
 
-std::string scalar_text(const boost::json::value& value) {
-  if (value.is_null()) return "";
-  if (const auto* text = value.if_string()) return std::string(*text);
-  if (const auto* number = value.if_double()) return fmt::format("{}", *number);
-  return boost::json::serialize(value);
-}
-
 }  // namespace
 
 TableLayout::TableLayout(const std::vector<Column>& columns) {
@@ -152,19 +145,6 @@ std::string render_csv(const std::vector<Column>& columns, const boost::json::ar
   append_csv_header(out, columns);
   for (const boost::json::value& row : rows) append_csv_row(out, columns, row.as_object());
   return out;
-}
-
-std::string text_of(const boost::json::object& object, std::string_view key) {
-  const boost::json::value* value = object.if_contains(key);
-  if (value == nullptr) return "";
-  const auto* list = value->if_array();
-  if (list == nullptr) return scalar_text(*value);
-  std::string joined;
-  for (const boost::json::value& item : *list) {
-    if (!joined.empty()) joined.push_back(',');
-    joined += scalar_text(item);
-  }
-  return joined;
 }
 
 std::function<std::string(const boost::json::object&)> field(std::string key) {

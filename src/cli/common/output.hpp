@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "client/json.hpp"
+
 namespace cli {
 
 enum class OutputFormat : std::uint8_t { table, json, csv };
@@ -59,9 +61,8 @@ void append_csv_header(std::string& out, const std::vector<Column>& columns);
 void append_csv_row(std::string& out, const std::vector<Column>& columns,
                     const boost::json::object& row);
 
-// The field as users read it: null or missing is empty, a list is joined with commas.
-std::string text_of(const boost::json::object& object, std::string_view key);
-// The same as a column, read by `key`.
+using client::text_of;
+// Returns a column that shows text_of() of the member `key`.
 std::function<std::string(const boost::json::object&)> field(std::string key);
 
 std::string printable(std::string_view text);

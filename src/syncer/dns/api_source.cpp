@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "cli/common/arguments.hpp"
+#include "client/json.hpp"
 #include "syncer/dns/plan_json.hpp"
 
 namespace syncer::dns {
@@ -46,12 +47,7 @@ base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
     if (!revision) return base::fail(malformed_response());
     page.revision = *revision;
   }
-  if (const std::string* const link = response->header("Link")) {
-    constexpr std::string_view key = "cursor=";
-    const std::size_t found = link->rfind(key);
-    if (found != std::string::npos) page.cursor = link->substr(found + key.size());
-    page.cursor = page.cursor.substr(0, page.cursor.find_first_of("&>"));
-  }
+  page.cursor = client::next_cursor(*response);
   return page;
 }
 
@@ -98,8 +94,7 @@ base::Result<Plan, SourceError> ApiSource::current() {
   const auto caller = get("/whoami", {});
   if (!caller) return base::fail(caller.error());
   if (!caller->body.is_object()) return base::fail(malformed_response());
-  const auto* const limits = caller->body.get_object().if_contains("vrfs");
-  if (limits != nullptr && limits->is_array() && !limits->get_array().empty())
+  if (!client::elements_of(client::member(caller->body, "vrfs")).empty())
     return base::fail(SourceError{SourceError::Kind::failed,
                                   "the token is limited to some VRFs. Create one without --vrf: "
                                   "ipam token create dns --role viewer"});

@@ -1,25 +1,19 @@
 #include "syncer/dns/plan_json.hpp"
 
-#include <charconv>
-
-#include "base/ascii.hpp"
+#include "base/text.hpp"
+#include "client/json.hpp"
 
 namespace syncer::dns {
 namespace {
 
-const boost::json::value& json_member(const boost::json::value& object, std::string_view key) {
-  static const boost::json::value null;
-  const auto* const found = object.is_object() ? object.get_object().if_contains(key) : nullptr;
-  return found != nullptr ? *found : null;
-}
+using client::member;
 
 std::string_view json_string(const boost::json::value& object, std::string_view key) {
-  const auto* const text = json_member(object, key).if_string();
-  return text != nullptr ? std::string_view(*text) : std::string_view();
+  return client::view_of(member(object, key));
 }
 
 Settings read_settings(const boost::json::value& object) {
-  const boost::json::value& metadata = json_member(object, "metadata");
+  const boost::json::value& metadata = member(object, "metadata");
   Settings settings{std::string(json_string(metadata, "dns.domain"))};
   if (const std::string_view sync = json_string(metadata, "dns.sync"); !sync.empty())
     settings.is_synced = !base::equal_ignoring_case(sync, "off");
@@ -29,11 +23,11 @@ Settings read_settings(const boost::json::value& object) {
 bool add_to_event(const boost::json::value& change, Event& event) {
   const std::string_view type = json_string(change, "type");
   if (type == "allocation_put") {
-    auto allocation = read_allocation(json_member(change, "allocation"));
+    auto allocation = read_allocation(member(change, "allocation"));
     if (!allocation) return false;
     event.allocations.push_back(*std::move(allocation));
   } else if (type == "network_put") {
-    auto network = read_network(json_member(change, "network"));
+    auto network = read_network(member(change, "network"));
     if (!network || network->vrf == 0) return false;
     event.networks.push_back(*std::move(network));
   } else if (type == "network_deleted") {
@@ -50,11 +44,7 @@ std::optional<std::uint64_t> read_id(const boost::json::value& object, std::stri
   const std::string_view text = json_string(object, key);
   const std::size_t dash = text.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
-  std::uint64_t id = 0;
-  const char* const end = text.data() + text.size();
-  const auto result = std::from_chars(text.data() + dash + 1, end, id);
-  if (result.ec != std::errc() || result.ptr != end) return std::nullopt;
-  return id;
+  return base::parse_integer<std::uint64_t>(text.substr(dash + 1));
 }
 
 std::optional<Network> read_network(const boost::json::value& object) {
@@ -74,17 +64,16 @@ std::optional<Allocation> read_allocation(const boost::json::value& object) {
                     *network,
                     *address,
                     std::string(status == "allocated" ? json_string(object, "hostname") : ""),
-                    !json_member(object, "expires_at").is_null(),
+                    !member(object, "expires_at").is_null(),
                     read_settings(object)};
 }
 
 std::optional<Event> read_event(std::string_view json) {
-  boost::system::error_code error;
-  const boost::json::value parsed = boost::json::parse(json, error);
-  const auto* const revision = json_member(parsed, "revision").if_int64();
-  const auto* const changes = json_member(parsed, "changes").if_array();
-  if (error || revision == nullptr || *revision < 0 || changes == nullptr) return std::nullopt;
-  Event event{static_cast<std::uint64_t>(*revision)};
+  const boost::json::value parsed = client::parse_or_null(json);
+  const auto revision = client::whole_number_of(member(parsed, "revision"));
+  const auto* const changes = member(parsed, "changes").if_array();
+  if (!revision || changes == nullptr) return std::nullopt;
+  Event event{*revision};
   for (const boost::json::value& change : *changes)
     if (!add_to_event(change, event)) return std::nullopt;
   return event;

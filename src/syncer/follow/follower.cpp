@@ -1,12 +1,12 @@
 #include "syncer/follow/follower.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
 
-#include "cli/client/advice.hpp"
+#include "base/text.hpp"
+#include "cli/common/output.hpp"
 #include "client/event_stream.hpp"
 #include "syncer/follow/stop_signals.hpp"
 
@@ -33,13 +33,13 @@ struct Follower::State {
   void take(std::string_view bytes, Wakeup& wakeup) {
     parser.feed(bytes);
     while (auto event = parser.next()) {
-      if (event->type == "error") return lose(cli::reason_of_error_event(event->data));
+      if (event->type == "error")
+        return lose(cli::printable(client::reason_of_error_event(event->data)));
       // With view=touched, the opening id is ahead of the event that reports the missed changes.
       const bool is_opening = std::exchange(is_new, false) && event->data.empty();
       if (is_opening) opening_id = event->id;
       if (event->data.empty() && event->id == opening_id) continue;
-      std::uint64_t id = 0;
-      std::from_chars(event->id.data(), event->id.data() + event->id.size(), id);
+      const auto id = base::parse_integer<std::uint64_t>(event->id).value_or(0);
       wakeup.revision = std::max(wakeup.revision, id);
       if (!event->data.empty()) wakeup.events.push_back(std::move(event->data));
     }

@@ -1,8 +1,14 @@
-"""The command line with several URLs in --server, while the node in use is killed."""
+"""The command line retries its requests if a response is lost or the node in use is killed."""
 import concurrent.futures
 import json
+import os
 import socket
+import socketserver
+import threading
 
+from cli.standalone import start_server
+from compat.promises import for_each_release
+from compat.rolling_update import install, released_program
 from harness import Cluster, check, check_equal, test, wait_until
 
 CIDR = '10.0.0.0/24'
@@ -12,17 +18,86 @@ def url_of(node):
     return f'http://{node.host}:{node.http_port}'
 
 
+def read_request(reader):
+    head = b''.join(iter(reader.readline, b'\r\n')) + b'\r\n'
+    _, has_body, rest = head.partition(b'Content-Length: ')
+    return head + reader.read(int(rest.split()[0]) if has_body else 0)
+
+
 def kill_before_the_response(listener, node):
     """Forwards one request, and kills the node when it has responded. Returns the status line."""
     client, _ = listener.accept()
     with client, client.makefile('rb') as reader, \
             socket.create_connection((node.host, node.http_port), 30) as server:
-        head = b''.join(iter(reader.readline, b'\r\n')) + b'\r\n'
-        length = int(head.split(b'Content-Length: ')[1].split()[0])
-        server.sendall(head + reader.read(length))
+        server.sendall(read_request(reader))
         status = server.recv(12)
         node.kill()
     return status
+
+
+def start_lossy_proxy(env, port):
+    """Forwards all requests, but drops the first response to each write.
+
+    Returns the proxy's URL and a dictionary from each write to the response that was dropped.
+    """
+    dropped = {}
+
+    class Handler(socketserver.StreamRequestHandler):
+        def handle(self):
+            request = read_request(self.rfile)
+            with socket.create_connection(('127.0.0.1', port), 30) as server:
+                server.sendall(request)
+                response = b''.join(iter(lambda: server.recv(65536), b''))
+            if request.startswith(b'GET ') or request in dropped:
+                self.wfile.write(response)
+            else:
+                dropped[request] = response
+
+    proxy = socketserver.TCPServer(('127.0.0.1', 0), Handler)
+    threading.Thread(target=proxy.serve_forever, args=(0.02,), daemon=True).start()
+    env.closers += [proxy.shutdown, proxy.server_close]
+    return f'http://127.0.0.1:{proxy.server_address[1]}', dropped
+
+
+def write_through_a_lossy_proxy(env, server):
+    url, dropped = start_lossy_proxy(env, server.port)
+
+    def write(line):
+        count = len(dropped)
+        done = env.ipam(*line.split(), '--server', url)
+        check_equal(len(dropped), count + 1, f'the number of lost responses after {line}')
+        return done.stdout
+
+    write(f'network add {CIDR}')
+    printed = json.loads(write(f'allocate -c {CIDR} -H web --output json'))
+    check(list(dropped.values())[-1].startswith(b'HTTP/1.1 201'), 'the first attempt allocated')
+    listed = server.get('/allocations').json
+    check_equal([row['id'] for row in listed], [printed['id']], 'the allocations')
+
+    # Each of these commands would fail if the server applied it twice.
+    with open(env.path('plan.txt'), 'w', encoding='ascii') as file:
+        file.write('10.1.0.0/24\n')
+    for line in ('import -f prefixes plan.txt', f'release {printed["ip"]}', 'vrf add blue',
+                 'vrf delete blue', 'reservation add net-1 10.0.0.200', 'network delete net-2'):
+        write(line)
+
+    error = env.ipam('token', 'create', 'robot', '--role', 'viewer', '--server', url,
+                     expect=1).stderr
+    check('may or may not have been made' in error, f'a token is not requested twice: {error}')
+
+
+@test()
+def cli_with_one_url_writes_once_if_the_first_response_is_lost(env):
+    write_through_a_lossy_proxy(env, start_server(env)[1])
+
+
+@for_each_release()
+def cli_retries_safely_with_a_server(env, release):
+    current = os.path.realpath(env.path('ipam'))
+    install(env, released_program(env, release))
+    _, server = start_server(env)
+    install(env, current)
+    write_through_a_lossy_proxy(env, server)
 
 
 @test()

@@ -85,6 +85,7 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   World cut;
   cut.answers.push_back(base::fail(client::ConnectionError{
       client::ConnectionError::Kind::no_answer, "no answer from h: the connection was closed"}));
+  cut.repeats_last_answer = true;
   fails(cut, "the connection was closed\n");  // and nothing of a change that may have been made
   World damaged;
   answer_backup(damaged);

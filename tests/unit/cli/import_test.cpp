@@ -71,8 +71,8 @@ TEST_CASE("import sends a file as one command, and a larger one in pieces") {
   CHECK(world.run(import_prefixes) == 0);
   CHECK(world.out == "10500 created, 0 skipped, 0 refused\nformat: prefixes\n");
   REQUIRE(world.raw_requests.size() == 6);
-  CHECK(key_of(world.raw_requests[0]).ends_with("-1"));
-  CHECK(key_of(world.raw_requests[5]).ends_with("-6"));
+  CHECK_FALSE(key_of(world.raw_requests[0]).empty());
+  CHECK(key_of(world.raw_requests[5]) != key_of(world.raw_requests[0]));
 }
 
 TEST_CASE("import sends smaller pieces after a 413") {
@@ -161,7 +161,8 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
 
   for (int i = 0; i < 40; ++i) world.answers.push_back(base::fail(away));
   CHECK(world.run(import_prefixes) == 3);
-  CHECK(world.err == "Error: cannot reach h\n");
+  CHECK(world.err.starts_with("Error: cannot reach h (is `ipam server` running"));
+  CHECK(world.answers.empty());
 }
 
 TEST_CASE("a piece that was one request too many is sent again, not so with a wrong token") {

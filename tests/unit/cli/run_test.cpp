@@ -138,17 +138,17 @@ TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
   CHECK(world.err ==
         "Error: cannot reach http://h:1: Connection refused (is `ipam server` running at that "
             "address, and is --server correct?)\n");
+  CHECK(world.requests.size() == 1);
+  CHECK(world.pauses == 0);
   CHECK(world.out.empty());
 }
 
 TEST_CASE("a write without an answer says that it may have happened") {
   World world;
-  const client::ConnectionError lost{client::ConnectionError::Kind::no_answer,
-                                     "no answer from X: closed"};
-  world.answers.push_back(base::fail(lost));
+  world.fail_to_answer(client::ConnectionError::Kind::no_answer, "no answer from X: closed");
+  world.repeats_last_answer = true;
   CHECK(world.run({"list"}) == 1);
   CHECK(world.err == "Error: no answer from X: closed\n");
-  world.answers.push_back(base::fail(lost));
   CHECK(world.run({"network", "add", "10.0.0.0/8"}) == 1);
   CHECK(contains(world.err, "the change may or may not have been made"));
 }
@@ -168,6 +168,7 @@ TEST_CASE("problems are printed by their error, detail or title, others by their
     CAPTURE(status);
     World world;
     world.answer(status, body);
+    world.repeats_last_answer = true;
     CHECK(world.run({"network", "list", "--server", "h:1"}) == 1);
     CHECK(world.err == "Error: " + message + "\n");
     CHECK(world.out.empty());

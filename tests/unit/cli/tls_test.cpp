@@ -27,7 +27,8 @@ http::Request get_over_tls(std::string path) {
 }
 
 ConnectionError failure(const client::ServerUrl& url, TlsContext::Pointer tls) {
-  const auto response = HttpConnection(url, std::move(tls)).perform(get_over_tls("/"));
+  const auto response =
+      HttpConnection(url, std::move(tls), {}, cli::tls_option_names).perform(get_over_tls("/"));
   REQUIRE_FALSE(response);
   return response.error();
 }

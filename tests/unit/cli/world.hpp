@@ -35,8 +35,10 @@ struct World {
   std::string err;
   std::string in;  // standard input
   bool has_user = false;  // who answers questions there
+  bool repeats_last_answer = false;  // The server keeps failing in the same way.
   bool is_output_full = false;
   int pauses = 0;
+  client::RetryClock::TimePoint now;  // Only the pauses between retries advance it.
 
   void answer(int status, std::string body, std::string type = "application/json") {
     http::Response response;
@@ -44,6 +46,9 @@ struct World {
     response.content_type = std::move(type);
     response.body = std::move(body);
     answers.push_back(std::move(response));
+  }
+  void fail_to_answer(client::ConnectionError::Kind kind, std::string message) {
+    answers.push_back(base::fail(client::ConnectionError{kind, std::move(message)}));
   }
   void answer_problem(int status, const std::string& text) {
     answer(status, "{\"title\":\"T\",\"detail\":\"" + text + "\",\"error\":\"" + text + "\"}",
@@ -79,6 +84,7 @@ struct World {
       world_.requests.push_back(line);
       world_.raw_requests.push_back(request);
       if (world_.answers.empty()) return http::Response{500, "", {}, "no answer was prepared", {}};
+      if (world_.repeats_last_answer && world_.answers.size() == 1) return world_.answers.front();
       Answer answer = std::move(world_.answers.front());
       world_.answers.pop_front();
       return answer;
@@ -98,6 +104,13 @@ struct World {
       };
     };
     cli::Hooks hooks;
+    hooks.retry_clock.now = [this] { return now; };
+    hooks.retry_clock.wait_until = [this](const client::WaitLimits&,
+                                          client::RetryClock::TimePoint until) {
+      ++pauses;
+      now = until;
+      return true;
+    };
     hooks.open_embedded =
         [this](const std::string& data_dir,
                cli::DataUse) -> base::Result<std::unique_ptr<client::Connection>, std::string> {

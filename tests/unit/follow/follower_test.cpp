@@ -10,8 +10,8 @@
 #include <future>
 #include <optional>
 
-#include "cli/client/failover_connection.hpp"
 #include "client/channel.hpp"
+#include "client/failover_connection.hpp"
 
 using namespace std::chrono_literals;
 using namespace syncer;
@@ -78,7 +78,7 @@ struct Following {
 
   ScriptedNode first;
   ScriptedNode second;
-  cli::FailoverConnection connection;
+  client::FailoverConnection connection;
   cli::Client client{connection, "the nodes", "secret"};
   Follower follower{client};
 };
@@ -187,8 +187,9 @@ TEST_CASE("a signal ends a request to a node that does not respond") {
 
 TEST_CASE("the overall deadline ends a write to a node that does not respond") {
   const ScriptedNode node;
-  cli::FailoverConnection connection({node.url()}, nullptr, {}, {.deadline = Clock::now() + 500ms});
-  const auto answer = connection.perform(cli::text_post("/allocations", "", "text/plain", ""));
+  client::FailoverConnection connection({node.url()}, nullptr, {},
+                                        {.deadline = Clock::now() + 500ms});
+  const auto answer = connection.perform(client::api_request(http::Method::post, "/allocations"));
   REQUIRE_FALSE(answer.ok());
   CHECK(answer.error().kind == client::ConnectionError::Kind::no_answer);
   CHECK(answer.error().message.ends_with("the deadline for the request has passed"));

@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
 #include "api/core/route_table.hpp"
-#include "cli/client/failover_connection.hpp"
 #include "cli/target.hpp"
+#include "client/failover_connection.hpp"
 #include "client/resend.hpp"
 #include "world.hpp"
 
@@ -43,10 +43,10 @@ struct ScriptedCluster {
   };
 
   explicit ScriptedCluster(std::deque<int> results, std::chrono::seconds retry_time = {})
-      : script(std::move(results)), connection(members(), {.retry_time = retry_time, .pause = {}}) {
-  }
-  std::vector<cli::FailoverConnection::Node> members() {
-    std::vector<cli::FailoverConnection::Node> nodes;
+      : script(std::move(results)),
+        connection(members(), {.retry = {.time = retry_time, .pause = {}}}) {}
+  std::vector<client::FailoverConnection::Node> members() {
+    std::vector<client::FailoverConnection::Node> nodes;
     for (const char* name : {"a", "b", "c"})
       nodes.push_back({name, std::make_unique<Member>(*this, name)});
     return nodes;
@@ -55,7 +55,7 @@ struct ScriptedCluster {
   std::deque<int> script;
   std::string tried;
   std::vector<std::string> keys;
-  cli::FailoverConnection connection;
+  client::FailoverConnection connection;
   cli::Client client{connection, "a,b,c", ""};
 };
 
@@ -132,7 +132,7 @@ TEST_CASE("the error names every node and tells whether the write may have been 
   CHECK(error.message == "a failed; b returned 503; c returned 503");
 
   for (const int later : {refuses, 401, 429, 500, 503}) {
-    ScriptedCluster cluster({breaks, later, later});
+    ScriptedCluster cluster({breaks, later, later, later, later, later});
     error = cluster.client.post("/allocations", {}).error();
     CHECK(error.code == cli::ExitCode::failed);
     CHECK(warns_of_doubt(error));
@@ -141,12 +141,39 @@ TEST_CASE("the error names every node and tells whether the write may have been 
   CHECK_FALSE(warns_of_doubt(full.client.post("/allocations", {}).error()));
 }
 
-TEST_CASE("an import keeps its own key and does not repeat an exhausted failover") {
-  ScriptedCluster cluster({breaks, 503, 503});
-  const auto answer =
-      cluster.client.post_exactly_once(cli::text_post("/import", "", "text/csv", ""), "k", [] {});
-  CHECK(warns_of_doubt(answer.error()));
-  CHECK(cluster.keys == std::vector<std::string>{"k", "k", "k"});
+TEST_CASE("a write to a single server is sent again with its key") {
+  World world;
+  world.fail_to_answer(FailureKind::no_answer, "the connection broke");
+  world.fail_to_answer(FailureKind::not_reachable, "the server is restarting");
+  world.answer_problem(503, "no leader");
+  world.answer(201, R"({"id":"vrf-2","name":"blue"})");
+  CHECK(world.run({"vrf", "add", "blue", "--server", "h:1"}) == 0);
+  REQUIRE(world.raw_requests.size() == 4);
+  const std::string* const key = world.raw_requests[0].header("Idempotency-Key");
+  REQUIRE(key != nullptr);
+  for (const http::Request& request : world.raw_requests) {
+    REQUIRE(request.header("Idempotency-Key") != nullptr);
+    CHECK(*request.header("Idempotency-Key") == *key);
+  }
+}
+
+TEST_CASE("a single server that stays unavailable is reported in its own words") {
+  World world;
+  world.answer_problem(503, "no leader");
+  world.repeats_last_answer = true;
+  CHECK(world.run({"vrf", "add", "blue", "--server", "h:1"}) == 1);
+  CHECK(world.err == "Error: no leader\n");
+  CHECK(world.now.time_since_epoch() > std::chrono::seconds(14));
+  CHECK(world.now.time_since_epoch() <= std::chrono::seconds(15));
+}
+
+TEST_CASE("a token is not requested again from a single server that did not respond") {
+  World world;
+  world.fail_to_answer(FailureKind::no_answer, "the connection broke");
+  CHECK(world.run({"token", "create", "robot", "--role", "viewer", "--server", "h:1"}) == 1);
+  CHECK(world.err.find("may or may not") != std::string::npos);
+  REQUIRE(world.raw_requests.size() == 1);
+  CHECK(world.raw_requests[0].header("Idempotency-Key") == nullptr);
 }
 
 TEST_CASE("a stream is not restarted after its first bytes") {

@@ -1,0 +1,119 @@
+#include "client/failover_connection.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "client/attempts.hpp"
+#include "client/resend.hpp"
+
+namespace client {
+
+namespace {
+
+std::string random_idempotency_key() {
+  std::random_device device;
+  return fmt::format("{:08x}{:08x}{:08x}{:08x}", device(), device(), device(), device());
+}
+
+std::vector<FailoverConnection::Node> http_nodes(const std::vector<ServerUrl>& urls,
+                                                 const net::TlsContext::Pointer& tls,
+                                                 Timeouts timeouts, TlsSettingNames names) {
+  std::vector<FailoverConnection::Node> nodes;
+  nodes.reserve(urls.size());
+  for (const ServerUrl& url : urls)
+    nodes.push_back({to_string(url), std::make_unique<HttpConnection>(url, tls, timeouts, names)});
+  return nodes;
+}
+
+}  // namespace
+
+FailoverConnection::FailoverConnection(const std::vector<ServerUrl>& urls,
+                                       const net::TlsContext::Pointer& tls, Timeouts timeouts,
+                                       FailoverOptions options, TlsSettingNames names)
+    : FailoverConnection(http_nodes(urls, tls, timeouts, names), std::move(options)) {}
+
+FailoverConnection::FailoverConnection(std::vector<Node> nodes, FailoverOptions options)
+    : nodes_(std::move(nodes)), options_(std::move(options)) {
+  ASSERT(!nodes_.empty());
+  FailoverConnection::limit_waits({});
+}
+
+FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
+                                                         const Attempt& attempt,
+                                                         const bool& has_delivered) {
+  if (honors_idempotency_key(request) && request.header("Idempotency-Key") == nullptr)
+    request.headers.push_back({"Idempotency-Key", random_idempotency_key()});
+  Attempts attempts(request, nodes_.size(), options_.retry);
+  const RetryClock& clock = options_.clock;
+  const RetryClock::TimePoint start = clock.now();
+  do {
+    for (std::size_t tried = 0; tried < nodes_.size(); ++tried) {
+      if (limits_.are_reached()) return base::fail(attempts.error());
+      const Node& node = nodes_[current_];
+      const Attempts::Duration began = clock.now() - start;
+      Answer answer = attempt(*node.connection, request);
+      const Attempts::Next next = attempts.note(current_, node.name, began, answer);
+      if (next == Attempts::Next::accept) return answer;
+      current_ = (current_ + 1) % nodes_.size();
+      if (next == Attempts::Next::give_up || has_delivered) return base::fail(attempts.error());
+    }
+  } while (attempts.end_round(clock.now() - start) &&
+           clock.wait_until(limits_, clock.now() + options_.retry.pause));
+  return base::fail(attempts.error());
+}
+
+base::Result<http::Response, ConnectionError> FailoverConnection::perform(
+    const http::Request& request) {
+  const auto attempt = [](Connection& node, const http::Request& sent) {
+    return node.perform(sent);
+  };
+  return try_nodes(request, attempt, false);
+}
+
+base::Result<http::Response, ConnectionError> FailoverConnection::stream(
+    const http::Request& request, Wait wait, const TakeBytes& take) {
+  bool has_delivered = false;
+  const TakeBytes deliver = [&](std::string_view bytes) {
+    has_delivered = has_delivered || !bytes.empty();
+    return take(bytes);
+  };
+  const auto attempt = [&](Connection& node, const http::Request& sent) {
+    streaming_ = current_;
+    return node.stream(sent, wait, deliver);
+  };
+  return try_nodes(request, attempt, has_delivered);
+}
+
+base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http::Request& request) {
+  std::unique_ptr<BodyReader> body;
+  const auto attempt = [&](Connection& node, const http::Request& sent) -> Answer {
+    streaming_ = current_;
+    auto opened = node.open(sent);
+    if (!opened) return base::fail(opened.error());
+    body = std::move(opened->body);
+    return std::move(opened->head);
+  };
+  auto head = try_nodes(request, attempt, false);
+  if (!head) return base::fail(head.error());
+  return OpenResponse{std::move(*head), std::move(body)};
+}
+
+void FailoverConnection::limit_waits(WaitLimits limits) {
+  limits_ = {std::min(limits.deadline, options_.deadline), limits.interrupt};
+  for (const Node& node : nodes_) node.connection->limit_waits(limits_);
+}
+
+bool FailoverConnection::leave_streaming_node() {
+  if (current_ == streaming_) current_ = (current_ + 1) % nodes_.size();
+  return nodes_.size() > 1;
+}
+
+std::string FailoverConnection::node_in_use() const {
+  return nodes_.size() > 1 ? nodes_[current_].name : std::string();
+}
+
+}  // namespace client

@@ -1,0 +1,77 @@
+// A Connection to one ipam server or to several nodes of one cluster. It contains the only loop
+// that repeats a request. It sends each request to the node that last worked, and tries the nodes
+// in turn if that node is unreachable, does not respond, or returns 502, 503 or 504. It blocks, and
+// it is used from one thread.
+//
+// A write gets a random Idempotency-Key if its route honors one and the caller has set none. Any
+// other write is sent again only if it was certainly not applied. A response whose first bytes have
+// been delivered is never restarted.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "client/connection.hpp"
+#include "client/http_connection.hpp"
+
+namespace client {
+
+// Tests replace these functions, so that retries take no time.
+struct RetryClock {
+  using TimePoint = WaitLimits::Clock::time_point;
+  std::function<TimePoint()> now = [] { return WaitLimits::Clock::now(); };
+  // It returns false if the limits ended the wait.
+  std::function<bool(const WaitLimits&, TimePoint)> wait_until = &WaitLimits::sleep_until;
+};
+
+struct FailoverOptions {
+  // All requests of the connection fail from this time on, including one that is in flight. Only
+  // the lookup of a host name can take longer.
+  WaitLimits::Clock::time_point deadline = WaitLimits::Clock::time_point::max();
+  RetryPolicy retry = {};
+  RetryClock clock = {};
+};
+
+class FailoverConnection : public Connection {
+ public:
+  struct Node {
+    std::string name;
+    std::unique_ptr<Connection> connection;
+  };
+
+  // `timeouts` apply to each attempt. REQUIRES: at least one URL, and `tls` if any URL is https.
+  FailoverConnection(const std::vector<ServerUrl>& urls, const net::TlsContext::Pointer& tls,
+                     Timeouts timeouts, FailoverOptions options = {}, TlsSettingNames names = {});
+  // REQUIRES: at least one node.
+  explicit FailoverConnection(std::vector<Node> nodes, FailoverOptions options = {});
+
+  // An error names every node that was tried. Its kind is no_answer if a write may have been
+  // applied, and not_reachable if no node received the request.
+  base::Result<http::Response, ConnectionError> perform(const http::Request& request) override;
+  base::Result<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
+                                                       const TakeBytes& take) override;
+  base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
+
+  void limit_waits(WaitLimits limits) override;
+  void set_retry_policy(RetryPolicy policy) override { options_.retry = policy; }
+  bool leave_streaming_node() override;
+  std::string node_in_use() const override;
+
+ private:
+  using Answer = base::Result<http::Response, ConnectionError>;
+  using Attempt = std::function<Answer(Connection&, const http::Request&)>;
+  // `has_delivered` becomes true when an attempt has passed bytes to the caller.
+  Answer try_nodes(http::Request request, const Attempt& attempt, const bool& has_delivered);
+
+  std::vector<Node> nodes_;
+  FailoverOptions options_;
+  WaitLimits limits_;
+  std::size_t current_ = 0;
+  std::size_t streaming_ = 0;  // The node that was last asked for a stream.
+};
+
+}  // namespace client

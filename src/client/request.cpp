@@ -1,0 +1,43 @@
+#include "client/request.hpp"
+
+#include <fmt/format.h>
+
+#include "base/assert.hpp"
+#include "client/endpoint.hpp"
+
+namespace client {
+
+http::Request api_request(http::Method method, std::string_view path, const Query& query) {
+  ASSERT(path.starts_with('/'));
+  http::Request request;
+  request.method = method;
+  request.path = fmt::format("/api/v1{}", path);
+  request.headers.push_back({"Accept", "application/json"});
+  for (const auto& [name, value] : query) {
+    if (!request.query.empty()) request.query += '&';
+    request.query += percent_encode(name) + "=" + percent_encode(value);
+  }
+  return request;
+}
+
+http::Request with_body(http::Request request, std::string_view content_type, std::string body) {
+  ASSERT(request.header("Content-Type") == nullptr);
+  request.headers.push_back({"Content-Type", std::string(content_type)});
+  request.body = std::move(body);
+  return request;
+}
+
+void add_token(http::Request& request, std::string_view token) {
+  if (!token.empty()) request.headers.push_back({"Authorization", fmt::format("Bearer {}", token)});
+}
+
+std::string next_cursor(const http::Response& response) {
+  constexpr std::string_view name = "cursor=";
+  const std::string* const link = response.header("Link");
+  const std::size_t found = link != nullptr ? link->rfind(name) : std::string::npos;
+  if (found == std::string::npos) return {};
+  const std::size_t begin = found + name.size();
+  return link->substr(begin, link->find_first_of("&>", begin) - begin);
+}
+
+}  // namespace client

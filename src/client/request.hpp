@@ -1,0 +1,27 @@
+// Builds requests for ipam's API. These functions are pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "http/message.hpp"
+
+namespace client {
+
+// The names and values are not encoded yet. A name may occur several times.
+using Query = std::vector<std::pair<std::string, std::string>>;
+
+// `path` is the decoded part that follows /api/v1.
+http::Request api_request(http::Method method, std::string_view path, const Query& query = {});
+
+http::Request with_body(http::Request request, std::string_view content_type, std::string body);
+
+// An empty token adds nothing.
+void add_token(http::Request& request, std::string_view token);
+
+// Returns the `cursor` parameter for the next page of a list, or an empty string on the last page.
+std::string next_cursor(const http::Response& response);
+
+}  // namespace client
