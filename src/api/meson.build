@@ -29,7 +29,6 @@ api_sources = files(
   'query/matching.cpp',
   'query/network_filter.cpp',
   'query/network_name.cpp',
-  'query/networks_by_cidr.cpp',
   'query/object_at.cpp',
   'query/pages.cpp',
   'query/past_plan.cpp',
@@ -95,6 +94,7 @@ api_sources = files(
   'router/handler_call.cpp',
   'router/idempotency.cpp',
   'router/matcher.cpp',
+  'router/networks_by_cidr.cpp',
   'router/route.cpp',
   'router/table.cpp',
 )

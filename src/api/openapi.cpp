@@ -11,7 +11,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/openapi_text.hpp"
-#include "api/query/networks_by_cidr.hpp"
+#include "api/router/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
 
 namespace api {

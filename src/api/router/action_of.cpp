@@ -8,7 +8,7 @@
 #include "api/core/conditions.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
-#include "api/query/networks_by_cidr.hpp"
+#include "api/router/networks_by_cidr.hpp"
 #include "api/router/idempotency.hpp"
 #include "base/ascii.hpp"
 

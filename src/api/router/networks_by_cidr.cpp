@@ -1,4 +1,4 @@
-#include "api/query/networks_by_cidr.hpp"
+#include "api/router/networks_by_cidr.hpp"
 
 #include <fmt/format.h>
 
