@@ -11,7 +11,6 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/openapi_text.hpp"
-#include "api/router/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
 
 namespace api {
@@ -87,7 +86,7 @@ void write_parameters(JsonWriter& json, const Route& route) {
   }
   for (const std::string_view name : route.parameters)
     write_parameter(json, route, "query", name, name == route.required_parameter);
-  if (has_vrf_for_cidr(route)) write_parameter(json, route, "query", "vrf", false);
+  if (route.has_vrf_for_cidr()) write_parameter(json, route, "query", "vrf", false);
   if (route.has(Trait::reads_data)) write_parameter(json, route, "query", "consistency", false);
   constexpr std::pair<Trait, std::string_view> headers[] = {
       {Trait::reads_data, "X-Ipam-Min-Revision"},

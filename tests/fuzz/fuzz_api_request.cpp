@@ -9,6 +9,7 @@
 #include "api/auth/sign_in.hpp"
 #include "api/core/action.hpp"
 #include "api/query/past_plan.hpp"
+#include "api/steps/reading.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/assert.hpp"
 #include "netbox/route.hpp"
@@ -62,15 +63,25 @@ struct Perform {
   static constexpr ipam::CommandVersion version = ipam::command_version_latest;
   ipam::StateMachine& state;
 
+  template <class Change>
+  std::optional<http::Response> prepare(Change& change) {
+    if (!change.prepare) return std::nullopt;
+    std::optional<std::optional<http::Response>> result;
+    const auto start = [&change](api::Steps& steps) {
+      return change.prepare(steps, version, change.command);
+    };
+    (*this)(api::ReadList{{}, api::make_reader(start, result)});
+    return result.value();
+  }
+  http::Response operator()(const api::Resolve& resolve) {
+    std::optional<api::Action> action;
+    (*this)(api::ReadList{{}, api::make_reader(resolve.resolve, action)});
+    return std::visit(*this, action.value().body);
+  }
   http::Response operator()(const api::Answer& answer) { return answer.response; }
   http::Response operator()(const api::Write& asked) {
     api::Write write = asked;
-    if (write.survey) {
-      http::Response surveyed = (*this)(api::ReadList{{}, write.survey});
-      if (surveyed.status != 204) return surveyed;
-    }
-    if (write.prepare)
-      if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
+    if (auto refusal = prepare(write)) return *std::move(refusal);
     const auto decoded = ipam::decode_command(*ipam::encode(write.command, version));
     ASSERT(decoded && decoded->command == write.command);
     return write.render(state.apply(ipam::Revision(100), 2000, decoded->command).outcome);
@@ -83,13 +94,7 @@ struct Perform {
   }
   http::Response operator()(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
-    if (dry_run.survey) {
-      http::Response surveyed = (*this)(api::ReadList{{}, dry_run.survey});
-      if (surveyed.status != 204) return surveyed;
-    }
-    if (dry_run.prepare)
-      if (auto refusal = dry_run.prepare(state, version, dry_run.command))
-        return *std::move(refusal);
+    if (auto refusal = prepare(dry_run)) return *std::move(refusal);
     return dry_run.render(state.preview(ipam::Revision(100), 2000, dry_run.command));
   }
   http::Response operator()(const api::Read& read) { return read.render(state); }

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "api/core/problems.hpp"
+#include "api/steps/prepare.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/mac.hpp"
 
@@ -101,8 +102,8 @@ Write keeping_vlan_name(Fields& fields, Write write) {
   const std::string name_key(ipam::vlan_name_key);
   const auto vid = read_vlan_field(fields).vid;
   if (!vid || fields.metadata_patch("metadata").entries.contains(name_key)) return write;
-  write.prepare = [name_key, vid = *vid](const ipam::StateMachine& state, ipam::CommandVersion,
-                                         ipam::Command& command) {
+  const auto keep_name = [name_key, vid = *vid](const ipam::StateMachine& state,
+                                                ipam::CommandVersion, ipam::Command& command) {
     auto& update = std::get<ipam::UpdateNetwork>(command.body);
     const ipam::Network* const network = state.network(update.id);
     const std::string* const current =
@@ -111,6 +112,7 @@ Write keeping_vlan_name(Fields& fields, Write write) {
       update.metadata->entries.erase(name_key);
     return std::optional<http::Response>();
   };
+  write.prepare = in_one_step(keep_name);
   return write;
 }
 
@@ -133,23 +135,24 @@ void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command) {
 
 Write refusing_mac_on_block(Fields& fields, Write write) {
   if (!read_mac_field(fields)) return write;
-  write.prepare = [](const ipam::StateMachine& state, ipam::CommandVersion,
-                     ipam::Command& command) -> std::optional<http::Response> {
+  const auto refuse = [](const ipam::StateMachine& state, ipam::CommandVersion,
+                         ipam::Command& command) -> std::optional<http::Response> {
     const auto allocation = state.allocation(std::get<ipam::UpdateAllocation>(command.body).id);
     if (!allocation || allocation->first == allocation->last) return std::nullopt;
     return problem(Problem::invalid_field, mac_on_block);
   };
+  write.prepare = in_one_step(refuse);
   return write;
 }
 
 Write warning_of_duplicate_mac(const Fields& fields, Write write) {
   if (!fields.has("mac")) return write;
   const auto seen = std::make_shared<const ipam::StateMachine*>(nullptr);
-  write.prepare = [seen, prepare = std::move(write.prepare)](const ipam::StateMachine& state,
-                                                             ipam::CommandVersion version,
-                                                             ipam::Command& command) {
-    *seen = &state;
-    return prepare ? prepare(state, version, command) : std::nullopt;
+  if (!write.prepare) write.prepare = in_one_step([](auto&, auto, auto&) { return std::nullopt; });
+  write.prepare = [seen, prepare = std::move(write.prepare)](
+                      Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
+    *seen = &steps.state();
+    return prepare(steps, version, command);
   };
   write.render = [seen, render = std::move(write.render)](const ipam::Outcome& outcome) {
     http::Response response = render(outcome);

@@ -49,23 +49,25 @@ struct LogCut {
 struct Answer {
   http::Response response;
 };
-// Called with a state that is up to date, before the command is written in this version: completes
-// it by what only the plan can tell, or refuses it. It must bear that the plan changes before that
-// is applied. The state stays at its place: `render` of a Write finds it as the command left it.
-using Prepare = std::function<std::optional<http::Response>(
-    const ipam::StateMachine&, ipam::CommandVersion, ipam::Command&)>;
+// These two are defined in steps/reading.hpp.
+template <class Result>
+class Reading;
+class Steps;
+// Runs behind the read barrier, before the command is written in this version. It completes the
+// command with what only the address plan or its history can tell, or gives the response to the
+// request. It may take several steps, and the plan may change before the command is applied. The
+// function and the command outlive the coroutine. steps/prepare.hpp has the simple cases.
+// The state machine stays at its address, so `render` of a Write finds it as the command left it.
+using Preparation = Reading<std::optional<http::Response>>;
+using Prepare = std::function<Preparation(Steps&, ipam::CommandVersion, ipam::Command&)>;
 struct Write {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&)> render;
   Prepare prepare = {};  // may be empty
-  // May be none. What `prepare` needs and is too long for one step: read to its end first. An
-  // answer other than 204 is that of the request.
-  std::shared_ptr<ListReader> survey = {};
-  // May be empty. If the outcome is a replay and this returns a reader, that reader produces the
-  // response instead of `render` (first_outcome.hpp). It gets the revision of the first request.
-  std::function<std::shared_ptr<ListReader>(const ipam::Outcome&, ipam::Revision)> replay = {};
-  // May be empty. It gets the revision of the command before `replay` and `render` are called.
-  std::function<void(ipam::Revision)> on_applied = {};
+  // May be empty. It is called before `render`, with the revision of the command or, for a replay,
+  // that of the first request. If it returns a reader, that reader responds instead of `render`.
+  std::function<std::shared_ptr<ListReader>(const ipam::Outcome&, ipam::Revision, bool is_replay)>
+      on_outcome = {};
   // May be empty. It is for a request that needs several commands and is safe to repeat, so it
   // ignores Idempotency-Key. It gets each outcome, and returns true after storing the next command.
   // `render` gets only the last outcome.
@@ -82,7 +84,6 @@ struct DryRun {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&)> render;
   Prepare prepare = {};  // may be empty
-  std::shared_ptr<ListReader> survey = {};  // as in Write
 };
 struct Read {
   Consistency consistency = Consistency::linearizable;
@@ -135,9 +136,17 @@ struct CutLog {
   std::function<http::Response(const LogCut&)> render;
 };
 
+// A request that gives networks by CIDR. `resolve` looks them up behind the read barrier, calls the
+// handler with their ids and gives its action. That action is never another Resolve.
+struct Action;
+struct Resolve {
+  Consistency consistency = Consistency::linearizable;
+  std::function<Reading<Action>(Steps&)> resolve;
+};
+
 using Body =
     std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
-                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken>;
+                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve>;
 
 struct Route;
 struct Action {

@@ -344,16 +344,20 @@ Fields Fields::read(const Route& route, const Call& call) {
   auto object = call.object ? parsed_before(*call.object, route.body_bytes_max)
                             : parse_body(route, call.request, &memory->resource);
   if (!object) return Fields(std::move(object.error()));
+  return Fields(std::move(memory), std::move(*object));
+}
+
+void Fields::refuse_unknown(const Route& route, const Call& call) {
   const auto more = parameters_as_fields(route, call);
-  for (const auto& member : *object) {
+  for (const auto& member : object_) {
     const std::string_view name(member.key().data(), member.key().size());
     if (std::ranges::find(route.body, name, &BodyField::name) == route.body.end() &&
-        std::ranges::find(more, name) == more.end())
-      return Fields(api::problem(Problem::unknown_field,
-                                 fmt::format("unknown field {}; known fields: {}", quoted(name),
-                                             joined(route.body, more))));
+        std::ranges::find(more, name) == more.end()) {
+      complain(Problem::unknown_field, fmt::format("unknown field {}; known fields: {}",
+                                                   quoted(name), joined(route.body, more)));
+      return object_.clear();
+    }
   }
-  return Fields(std::move(memory), std::move(*object));
 }
 
 // Looked through, as there are no more than the known ones.

@@ -47,10 +47,14 @@ class Fields {
   Fields& operator=(Fields&&) = delete;
   ~Fields();
 
-  // Reads the body as a JSON object that has only the route's fields. Otherwise the result is empty
-  // and has a problem with status 400, 413 or 415. An object that has been parsed already
-  // (Call::object) is taken as the body, and may also have the route's parameters as fields.
+  // Reads the body as a JSON object. Otherwise the result is empty and has a problem with status
+  // 400, 413 or 415. An object that has been parsed already (Call::object) is taken as the body.
   static Fields read(const Route& route, const Call& call);
+  // If the route does not know one of the fields, this removes all fields and notes the problem.
+  // A Call::object may also have the route's parameters as fields.
+  void refuse_unknown(const Route& route, const Call& call);
+  // The router replaces CIDRs here before the handler reads the fields.
+  boost::json::object& members() { return object_; }
 
   bool has(std::string_view name) const;
   // Also where it is null: for a merge patch (RFC 7396), in which that is a wish.

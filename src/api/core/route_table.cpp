@@ -29,6 +29,10 @@ bool Route::has_json_body() const {
 
 bool Route::needs_body() const { return std::ranges::any_of(body, &BodyField::is_in_example); }
 
+bool Route::has_vrf_for_cidr() const {
+  return (networks.in_path || networks.in_query) && !is_among("vrf", parameters);
+}
+
 Route filtered(Route route, std::initializer_list<std::string_view> more) {
   const std::initializer_list<std::string_view> metadata_filters = {
       "site", "tenant", "role", "vlan", "vlan_group", "vlan_id", "mac", metadata_filter};
@@ -48,6 +52,10 @@ Route with_implied_parts(Route route) {
     route.body.emplace_back("dry_run");
   else if (route.has(Trait::dry_run) && !is_among("dry_run", route.parameters))
     route.parameters.emplace_back("dry_run");
+  route.networks.in_path = route.pattern.starts_with("/networks/{id}");
+  route.networks.in_query = is_among("network_id", route.parameters);
+  ASSERT(route.networks.in_field.empty() ||
+         std::ranges::count(route.body, route.networks.in_field, &BodyField::name) == 1);
   if (route.has(Trait::if_match)) route.problems.push_back(Problem::precondition_failed);
   if (route.has(Trait::keyed)) route.problems.push_back(Problem::idempotency_key_reused);
   return route;

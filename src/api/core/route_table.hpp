@@ -87,6 +87,17 @@ struct RouteOperation {
   std::string_view id_field = "id";  // the field of the operation that holds this id
 };
 
+// The places of a request in which a network may be given by its CIDR. The router replaces each
+// CIDR by an id before it calls the handler (router/networks_by_cidr.hpp).
+struct NetworkPlaces {
+  std::string_view in_field = {};  // a field of the body that holds one network or an array
+  bool in_where = false;           // the filter `network_id` in the field `where`
+  bool in_operations = false;      // the operations of a transaction, as their own rows define
+  // A row does not set these two. They follow from its pattern and its parameters.
+  bool in_path = false;   // /networks/{id}
+  bool in_query = false;  // network_id
+};
+
 // All string views must point to constants.
 struct Route {
   http::Method method;
@@ -105,6 +116,7 @@ struct Route {
   std::vector<BodyField> body = {};
   std::size_t body_bytes_max = json_body_bytes_max;
   RouteOperation operation = {};
+  NetworkPlaces networks = {};
 
   // ---- What only the OpenAPI document uses. ----
   std::string_view group = {};
@@ -122,6 +134,8 @@ struct Route {
   // Whether the router parses the body and passes it to the handler as Fields.
   bool has_json_body() const;
   bool needs_body() const;
+  // Whether the route accepts a `vrf` parameter whose only purpose is to qualify a CIDR.
+  bool has_vrf_for_cidr() const;
 };
 
 using Routes = std::vector<Route>;
@@ -148,7 +162,10 @@ Action action_of(const Route& route, const http::Request& request, const Caller&
                  std::string_view id, std::string_view inner_id = {},
                  std::optional<ipam::TimeMs> now = {});
 
-// Reads the fields of the body and `dry_run`, and calls the handler. Nothing else may call one.
-Body call_handler(const Route& route, Call call);
+// Parses the body if the route has fields. call_handler() checks their names.
+Fields read_fields(const Route& route, const Call& call);
+
+// Refuses unknown fields, reads `dry_run` and calls the handler. Nothing else may call one.
+Body call_handler(const Route& route, Call call, Fields fields);
 
 }  // namespace api

@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/discovery/report_survey.hpp"
+#include "api/steps/prepare.hpp"
 #include "ipam/model/mac.hpp"
 
 namespace api {
@@ -82,12 +83,10 @@ Write report_write(const std::shared_ptr<ReportSurvey>& survey) {
                                "the first hosts of the report were recorded, but the others were "
                                "refused: " + error->detail);
               }};
-  write.survey = survey;
-  write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion,
-                           ipam::Command& command) -> std::optional<http::Response> {
+  write.prepare = after_survey(survey, [survey](auto&, auto, ipam::Command& command) {
     command.body = survey->take_command();
     return std::nullopt;
-  };
+  });
   write.proceed = [survey, has_written](const ipam::Outcome& outcome, ipam::Command& command) {
     if (std::holds_alternative<ipam::Error>(outcome) || !survey->has_changes()) return false;
     *has_written = true;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <span>
@@ -50,18 +51,24 @@ class UndoSurvey {
       : caller_(std::move(caller)), undo_{revision, 0, {}}, surroundings_(revision) {}
 
   // After a refusal, the remaining parts read nothing.
-  Reading<http::Response> read(Steps& steps) {
+  Preparation prepare(Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
+    if (version < ipam::command_version_with_undo) co_return problem_too_new();
     co_await read_audit_entries(steps);
     co_await read_superseded_ids(steps);
     co_await read_versions(steps);
     co_await read_moved_leases(steps);
     co_await read_surroundings(steps);
-    co_return no_content();
+    co_return complete(version, command);
   }
 
-  // A refusal is returned here and not by the survey, so that a retry gets its first outcome.
-  std::optional<http::Response> prepare(ipam::CommandVersion version, ipam::Command& command) {
-    if (version < ipam::command_version_with_undo) return problem_too_new();
+ private:
+  // A lease that the write created, and whose end is all that has changed since.
+  struct MovedLease {
+    std::size_t reversal;
+    ipam::Revision revision;
+  };
+
+  std::optional<http::Response> complete(ipam::CommandVersion version, ipam::Command& command) {
     if (refusal_) return refusal_;
     if (!undo_.reversals.empty() || !caller_.is_limited())
       undo_.reversals.insert(undo_.reversals.end(), namings_.begin(), namings_.end());
@@ -80,13 +87,6 @@ class UndoSurvey {
     command.body = std::move(sized.body);
     return refusal_;
   }
-
- private:
-  // A lease that the write created, and whose end is all that has changed since.
-  struct MovedLease {
-    std::size_t reversal;
-    ipam::Revision revision;
-  };
 
   // This is called before each query, because the audit log may be deleted at any time.
   bool may_go_on(const ipam::StateMachine& state) {
@@ -216,7 +216,7 @@ class UndoSurvey {
       if (!add_naming(object.key(), change, object.mapped().has_value(), answer.latest_ids))
         add_reversal(state, object.key(), std::move(change), answer.latest_ids);
     }
-    // This bounds the memory. Unchanged text is left out later, so prepare() checks the size.
+    // This bounds the memory. Unchanged text is left out later, so complete() checks the size.
     if (undo_.reversals.size() > ipam::undo_objects_max || bytes_ > 2 * ipam::change_bytes_max)
       refuse_as_too_large();
   }
@@ -358,9 +358,7 @@ Body undo_revision(const Call& call) {
               [revision, dry_run = call.is_dry_run](const ipam::Outcome& outcome) {
                 return render_undo(outcome, revision, dry_run);
               }};
-  write.prepare = [survey](const ipam::StateMachine&, ipam::CommandVersion version,
-                           ipam::Command& command) { return survey->prepare(version, command); };
-  write.survey = make_reader([survey](Steps& steps) { return survey->read(steps); });
+  write.prepare = std::bind_front(&UndoSurvey::prepare, survey);
   return write;
 }
 

@@ -13,6 +13,7 @@
 #include "api/import/import_report.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/query/first_outcome.hpp"
+#include "api/steps/prepare.hpp"
 #include "base/stable_sort.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
@@ -86,12 +87,13 @@ http::Response render_replayed_import(const ipam::StateMachine& plan, const ipam
 Write import_write(const std::shared_ptr<Piece>& piece, const Caller& caller) {
   Write write{{.body = ipam::Import{{}, piece->on_conflict, {}}},
               [piece](const ipam::Outcome& outcome) { return render_import(outcome, *piece); }};
-  write.prepare = [piece, caller](const ipam::StateMachine& state, ipam::CommandVersion version,
-                                  ipam::Command& command) {
+  const auto fill_in = [piece, caller](const ipam::StateMachine& state,
+                                       ipam::CommandVersion version, ipam::Command& command) {
     piece->version = version;
     if (state.has_key(command, version)) piece->as_read = piece->plan;
     return complete(*piece, state, caller, command);
   };
+  write.prepare = in_one_step(fill_in);
   replay_with_plan(write, PlanMoment::before,
                    [piece, caller](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
                      return render_replayed_import(plan, outcome, *piece, caller);

@@ -7,8 +7,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
-#include "api/query/past_plan.hpp"
-#include "api/query/reader_at.hpp"
+#include "api/query/plan_reader.hpp"
 #include "api/steps/reading.hpp"
 #include "ipam/rules/limits.hpp"
 
@@ -50,30 +49,26 @@ struct UnrecordedRefusal {
   std::optional<ipam::Error> if_key_is_unknown;
 };
 
-// Reads the VRFs and networks of the first request, and renders its outcome with them.
-class ReplayAt : public ReaderAt {
- public:
-  using Render = std::function<http::Response(const ipam::StateMachine&)>;
-  ReplayAt(ipam::Revision revision, Render render)
-      : ReaderAt(Moment(revision)), render_(std::move(render)) {}
-
- protected:
-  Step go_on(const View& view) override {
-    const ipam::StateMachine* const plan = plan_.state(view, revision());
-    if (plan == nullptr) return plan_.step();
-    return render_(*plan);
+// Turns a refusal by `prepare` into a command.
+Preparation prepare_or_record(Steps& steps, const Prepare& prepare, ipam::CommandVersion version,
+                              ipam::Command& command, UnrecordedRefusal& unrecorded) {
+  std::optional<http::Response> refusal = co_await prepare(steps, version, command);
+  // A 503 asks the client to try again, so it must not become the outcome of the key.
+  if (!refusal || refusal->status >= 500) co_return refusal;
+  command.precondition.reset();  // A refusal is not about an object.
+  command.body = ipam::RecordRefusal{pack_refusal(*refusal)};
+  if (version < refusals_are_recorded || ipam::check_limits(command.body, version)) {
+    command.body = ipam::Transaction();
+    unrecorded = {*std::move(refusal), ipam::check_limits(command.body, version)};
   }
-  void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
+  co_return std::nullopt;
+}
 
- private:
-  const Render render_;
-  PlanAt plan_;
-};
-
-Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, ReplayAt::Render render,
+// Renders an outcome with the VRFs and networks of the first request.
+Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, PlanReader::Use render,
                                   http::Response without_history) {
   co_await steps.yield();  // The entry of the retry is still being applied.
-  ReplayAt past(revision, std::move(render));
+  PlanReader past(Moment(revision), std::move(render));
   http::Response response = co_await steps.read(past);
   if (response.status == row_of(Problem::revision_compacted).status)
     response = std::move(without_history);
@@ -83,25 +78,23 @@ Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, ReplayA
 
 }  // namespace
 
+// A retry may have no `prepare` step even though its first request had one. This happens if a CIDR
+// was not found at first. Recorded refusals are therefore recognized here, for every write.
+http::Response rendered(const std::function<http::Response(const ipam::Outcome&)>& render,
+                        const ipam::Outcome& outcome, bool replayed) {
+  const ipam::Error* const recorded = recorded_refusal(outcome);
+  http::Response response = recorded ? unpack_refusal(recorded->detail) : render(outcome);
+  if (replayed) response.headers.push_back({"Idempotent-Replayed", "true"});
+  return response;
+}
+
 void keep_refusals(Write& write) {
   const auto unrecorded = std::make_shared<UnrecordedRefusal>();
   write.prepare = [unrecorded, prepare = std::move(write.prepare)](
-                      const ipam::StateMachine& state, ipam::CommandVersion version,
-                      ipam::Command& command) -> std::optional<http::Response> {
-    std::optional<http::Response> refusal = prepare(state, version, command);
-    // A 503 asks the client to try again, so it must not become the outcome of the key.
-    if (!refusal || refusal->status >= 500) return refusal;
-    command.precondition.reset();  // A refusal is not about an object.
-    command.body = ipam::RecordRefusal{pack_refusal(*refusal)};
-    if (version < refusals_are_recorded || ipam::check_limits(command.body, version)) {
-      command.body = ipam::Transaction();
-      *unrecorded = {*std::move(refusal), ipam::check_limits(command.body, version)};
-    }
-    return std::nullopt;
+                      Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
+    return prepare_or_record(steps, prepare, version, command, *unrecorded);
   };
   write.render = [unrecorded, render = std::move(write.render)](const ipam::Outcome& outcome) {
-    if (const ipam::Error* const recorded = recorded_refusal(outcome))
-      return unpack_refusal(recorded->detail);
     const auto* const error = std::get_if<ipam::Error>(&outcome);
     if (error != nullptr && *error == unrecorded->if_key_is_unknown) return unrecorded->response;
     return render(outcome);
@@ -109,10 +102,10 @@ void keep_refusals(Write& write) {
 }
 
 void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render) {
-  write.replay = [moment, with_plan = std::move(render), without_plan = write.render](
-                     const ipam::Outcome& outcome,
-                     ipam::Revision first) -> std::shared_ptr<ListReader> {
-    if (recorded_refusal(outcome) != nullptr) return nullptr;
+  write.on_outcome = [moment, with_plan = std::move(render), without_plan = write.render](
+                         const ipam::Outcome& outcome, ipam::Revision first,
+                         bool is_replay) -> std::shared_ptr<ListReader> {
+    if (!is_replay || recorded_refusal(outcome) != nullptr) return nullptr;
     const ipam::Revision revision(first.value() - (moment == PlanMoment::before ? 1 : 0));
     const auto render_past = [with_plan, outcome](const ipam::StateMachine& plan) {
       return with_plan(plan, outcome);

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 
 namespace api {
@@ -10,17 +9,8 @@ namespace api {
 base::Result<NetworkName, http::Response> NetworkName::read(const Call& call) {
   NetworkName name;
   name.caller_ = call.caller;
-  if (const std::string* vrf = call.query.find("vrf")) name.vrf_ = parse_vrf(*vrf);
-  if (call.id.find('/') != std::string_view::npos) {
-    const auto prefix = parse_cidr(call.id);
-    if (!prefix) return base::fail(invalid_cidr(prefix.error()));
-    name.prefix_ = *prefix;
-    return name;
-  }
   name.id_ = ipam::parse_network_id(call.id);
   if (!name.id_) return base::fail(network_not_found(call.id));
-  if (name.vrf_) return base::fail(invalid_parameter("vrf can be used only if the network is given "
-                                                     "by its CIDR, not by its id"));
   return name;
 }
 

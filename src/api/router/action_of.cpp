@@ -2,14 +2,15 @@
 // conditional headers and X-Ipam-Min-Revision.
 #include <fmt/format.h>
 
+#include <functional>
 #include <optional>
 #include <vector>
 
 #include "api/core/conditions.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
-#include "api/router/networks_by_cidr.hpp"
 #include "api/router/idempotency.hpp"
+#include "api/router/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
 
 namespace api {
@@ -61,30 +62,11 @@ base::Result<Query, http::Response> read_query(const Route& route, const http::R
   known.reserve(route.parameters.size() + 2);
   known.assign(route.parameters.begin(), route.parameters.end());
   if (route.has(Trait::reads_data)) known.emplace_back("consistency");
-  if (has_vrf_for_cidr(route)) known.emplace_back("vrf");
+  if (route.has_vrf_for_cidr()) known.emplace_back("vrf");
   const auto is_other_filter = [&route](std::string_view name) {
     return route.is_other_filter != nullptr && route.is_other_filter(route, name);
   };
   return Query::parse(request.query, known, route.filters, is_other_filter);
-}
-
-// Calls the handler. If networks are given by CIDR, it is called again once their ids are known.
-Body call_with_ids(const Route& route, const Call& call) {
-  Body body = call.query.find("vrf") != nullptr && has_vrf_for_cidr(route)
-                  ? Answer{invalid_parameter("vrf can be used only if the network is given by its "
-                                             "CIDR, not by its id")}
-                  : call_handler(route, call);
-  const auto* const answer = std::get_if<Answer>(&body);
-  if (answer == nullptr || (answer->response.status != 400 && answer->response.status != 404))
-    return body;
-  const auto handle = [&route, consistency = call.consistency, caller = call.caller,
-                       inner_id = std::string(call.inner_id)](const http::Request& request,
-                                                              std::string_view id) -> Body {
-    const auto query = read_query(route, request);
-    if (!query) return Answer{query.error()};
-    return call_handler(route, {request, id, *query, consistency, caller, inner_id});
-  };
-  return with_networks_by_cidr(route, call, handle).value_or(std::move(body));
 }
 
 // Gives a command the name that goes into the audit log, and the token that it depends on.
@@ -99,6 +81,17 @@ void set_caller(const Caller& caller, Body& body) {
   command->token = caller.token;
 }
 
+// Applies the rules that concern the handler's action.
+Body finish_action(const Route& route, const Conditions& conditions, const http::Request& request,
+                   const Caller& caller, Body body) {
+  set_caller(caller, body);
+  if (conditions.are_given())
+    body = route.method == http::Method::get ? with_conditions(route, conditions, std::move(body))
+                                             : with_precondition(conditions, std::move(body));
+  set_idempotency_key(route, request, caller, body);
+  return body;
+}
+
 Body body_of_action(const Route& route, const http::Request& request, const Caller& caller,
                     std::string_view id, std::string_view inner_id,
                     std::optional<ipam::TimeMs> now) {
@@ -109,14 +102,16 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
   const auto conditions = Conditions::read(request);
   if (!conditions) return Answer{conditions.error()};
   if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
-  Body body =
-      call_with_ids(route, {request, id, *query, *consistency, caller, inner_id, nullptr, now});
-  set_caller(caller, body);
-  if (conditions->are_given())
-    body = route.method == http::Method::get ? with_conditions(route, *conditions, std::move(body))
-                                             : with_precondition(*conditions, std::move(body));
-  set_idempotency_key(route, request, caller, body);
-  return body;
+  const Call call{request, id, *query, *consistency, caller, inner_id, nullptr, now};
+  Fields fields = read_fields(route, call);
+  if (has_cidrs(route, call, fields))
+    return with_networks_by_cidr(route, call, std::move(fields),
+                                 std::bind_front(finish_action, std::cref(route), *conditions));
+  if (query->find("vrf") != nullptr && route.has_vrf_for_cidr())
+    return Answer{invalid_parameter(
+        "vrf can be used only if the network is given by its CIDR, not by its id")};
+  return finish_action(route, *conditions, request, caller,
+                       call_handler(route, call, std::move(fields)));
 }
 
 }  // namespace
@@ -129,13 +124,6 @@ Action action_of(const Route& route, const http::Request& request, const Caller&
   if (!revision) return {0, Answer{revision.error()}, &route};
   return {*revision, body_of_action(route, request, caller, id, inner_id, now), &route,
           caller.token};
-}
-
-http::Response rendered(const std::function<http::Response(const ipam::Outcome&)>& render,
-                        const ipam::Outcome& outcome, bool replayed) {
-  http::Response response = render(outcome);
-  if (replayed) response.headers.push_back({"Idempotent-Replayed", "true"});
-  return response;
 }
 
 }  // namespace api

@@ -32,15 +32,18 @@ DryRun as_dry_run(Write write) {
   auto render = [render_write = std::move(write.render)](const ipam::Outcome& outcome) {
     return as_preview(render_write(outcome));
   };
-  return {std::move(write.command), std::move(render), std::move(write.prepare),
-          std::move(write.survey)};
+  return {std::move(write.command), std::move(render), std::move(write.prepare)};
 }
 
 }  // namespace
 
-Body call_handler(const Route& route, Call call) {
+Fields read_fields(const Route& route, const Call& call) {
+  return has_fields(route, call) ? Fields::read(route, call) : Fields();
+}
+
+Body call_handler(const Route& route, Call call, Fields fields) {
   // A bad body is only noted here, so that the handler can report an unknown id first.
-  Fields fields = has_fields(route, call) ? Fields::read(route, call) : Fields();
+  fields.refuse_unknown(route, call);
   call.body = &fields;
   if (route.has(Trait::dry_run)) {
     const auto in_query = call.query.boolean("dry_run");

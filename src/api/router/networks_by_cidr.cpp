@@ -3,17 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <map>
 #include <memory>
+#include <span>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/network_name.hpp"
-#include "api/query/past_plan.hpp"
-#include "api/query/reader_at.hpp"
+#include "api/query/plan_reader.hpp"
+#include "api/steps/prepare.hpp"
 
 namespace api {
 namespace {
@@ -21,282 +22,270 @@ namespace {
 // A CIDR without a VRF is looked up in every VRF, and all lookups of a request share one step.
 constexpr std::size_t cidr_lookups_max = 200'000;
 
-bool lists_parameter(const Route& route, std::string_view name) {
-  return std::ranges::find(route.parameters, name) != route.parameters.end();
-}
-
-bool has_network_in_target(const Route& route) {
-  return route.pattern.starts_with("/networks/{id}") || lists_parameter(route, "network_id");
-}
-
 bool looks_like_cidr(std::string_view name) { return name.find('/') != std::string_view::npos; }
+
+bool is_cidr_parameter(const std::pair<std::string, std::string>& parameter) {
+  return parameter.first == "network_id" && looks_like_cidr(parameter.second);
+}
+
+// Returns an empty string if the value is not a string.
+std::string_view string_in(const boost::json::value& value) {
+  const boost::json::string* const text = value.if_string();
+  return text != nullptr ? std::string_view(text->data(), text->size()) : std::string_view();
+}
+
+// Returns the elements of a field that is an array, or else its only value, or none.
+std::span<boost::json::value> values_in(boost::json::object& object, std::string_view name) {
+  boost::json::value* const field = object.if_contains({name.data(), name.size()});
+  if (field == nullptr) return {};
+  if (boost::json::array* const array = field->if_array()) return {array->data(), array->size()};
+  return {field, 1};
+}
 
 std::optional<std::string> string_field(const boost::json::object& object, const char* name) {
   const boost::json::value* const value = object.if_contains(name);
   if (value == nullptr || !value->is_string()) return std::nullopt;
-  return std::string(value->get_string());
+  return std::string(string_in(*value));
 }
 
-// A request whose CIDRs can be replaced by ids. It points into its own body and cannot be copied.
+bool has_cidr_in(boost::json::object& object, std::string_view name) {
+  return !name.empty() && std::ranges::any_of(values_in(object, name), looks_like_cidr, string_in);
+}
+
+// Returns the field that holds the networks of an operation. It is empty if there is none.
+std::string_view network_field_of(const boost::json::object& operation) {
+  static const auto by_name = [] {
+    std::map<std::string_view, std::string_view> fields;
+    for (const Route& route : route_table())
+      if (!route.operation.name.empty())
+        fields[route.operation.name] = ipam::parse_network_id(route.operation.example_id)
+                                           ? route.operation.id_field
+                                           : route.networks.in_field;
+    return fields;
+  }();
+  const boost::json::value* const name = operation.if_contains("op");
+  const auto found = name != nullptr ? by_name.find(string_in(*name)) : by_name.end();
+  return found != by_name.end() ? found->second : std::string_view();
+}
+
+boost::json::object* where_of(boost::json::object& body) {
+  boost::json::value* const where = body.if_contains("where");
+  return where != nullptr ? where->if_object() : nullptr;
+}
+
+// A request that waits for the ids of its networks. It points into itself and cannot be copied.
 class RequestWithCidrs {
  public:
-  RequestWithCidrs(const Route& route, const Call& call, HandleRequest handle)
-      : request_(call.request), id_(call.id), caller_(call.caller), handle_(std::move(handle)) {
-    if (has_network_in_target(route)) read_target(route, call.query);
-    if (route.operation.name == "allocation.create" || route.operation.name == "network.merge" ||
-        route.pattern == "/transactions")
-      read_body(route);
+  RequestWithCidrs(const Route& route, const Call& call, Fields fields, FinishAction finish)
+      : route_(route),
+        request_(call.request),
+        id_(call.id),
+        inner_id_(call.inner_id),
+        parameters_(call.query.pairs()),
+        caller_(call.caller),
+        now_(call.now),
+        fields_(std::move(fields)),
+        finish_(std::move(finish)) {
+    find_in_target(call.query.text("vrf"));
+    find_in_field(fields_.members(), route.networks.in_field, "vrf", std::nullopt);
+    if (route.networks.in_where) find_in_where();
+    if (route.networks.in_operations) find_in_operations();
   }
   RequestWithCidrs(const RequestWithCidrs&) = delete;
   RequestWithCidrs& operator=(const RequestWithCidrs&) = delete;
 
-  bool has_cidrs() const { return has_cidrs_; }
   const std::optional<http::Response>& invalid() const { return invalid_; }
-
-  // Returns the action for the ids that were found, or for a valid placeholder before the lookup.
-  Body action() {
-    http::Request request = request_;
-    std::string id = id_;
-    if (!body_.is_null()) request.body = boost::json::serialize(body_);
-    if (other_parameters_) request.query = *other_parameters_;
-    for (const Mention& mention : mentions_) {
-      if (mention.place == Place::path) {
-        request.path.replace(request.path.find(id_), id_.size(), mention.id);
-        id = mention.id;
-      } else if (mention.place == Place::query) {
-        request.query += (request.query.empty() ? "network_id=" : "&network_id=") + mention.id;
-      }
-    }
-    return handle_(request, id);
-  }
+  bool needs_lookup() const { return !cidrs_.empty(); }
 
   // Finds the ids. Returns the response if a CIDR matches no network or several networks.
   std::optional<http::Response> look_up(const ipam::StateMachine& plan) {
     std::size_t vrf_count = 0;
     plan.for_each_vrf([&vrf_count](const ipam::Vrf&) { ++vrf_count; });
     std::size_t lookups = 0;
-    for (Mention& mention : mentions_) {
-      lookups += mention.vrf ? 1 : vrf_count;
+    for (Cidr& cidr : cidrs_) {
+      lookups += cidr.vrf ? 1 : vrf_count;
       if (lookups > std::max(cidr_lookups_max, vrf_count))
         return problem(Problem::invalid_field,
                        "too many networks are given by CIDR without a VRF; add vrf or use ids",
-                       mention.operation);
-      const NetworkName name(caller_, mention.prefix,
-                             mention.vrf ? std::optional(parse_vrf(*mention.vrf)) : std::nullopt);
-      const auto found = name.find(plan, mention.vrf_source, mention.operation);
+                       cidr.operation);
+      const NetworkName name(caller_, cidr.prefix,
+                             cidr.vrf ? std::optional(parse_vrf(*cidr.vrf)) : std::nullopt);
+      const auto found = name.find(plan, cidr.vrf_source, cidr.operation);
       if (!found) return found.error();
-      mention.id = ipam::to_string((*found)->id);
-      if (mention.value != nullptr) *mention.value = mention.id;
+      cidr.id = (*found)->id;
     }
     return std::nullopt;
   }
 
+  // Calls the handler, and must be called only once. After a failed lookup, the handler still
+  // reports invalid fields, and a retry still needs its `render` for the first outcome.
+  Body action(const std::optional<http::Response>& failure) {
+    const http::Request with_ids = insert_ids();
+    const Query query(std::move(parameters_));
+    // The lookup has passed the read barrier, so a read need not wait for it again.
+    const Call call{with_ids, id_, query, Consistency::stale, caller_, inner_id_, nullptr, now_};
+    Body body = call_handler(route_, call, std::move(fields_));
+    auto* const write = std::get_if<Write>(&body);
+    if (failure && write != nullptr)
+      write->prepare = in_one_step([failure](auto&, auto, auto&) { return failure; });
+    else if (failure && !std::holds_alternative<Answer>(body))
+      body = Answer{*failure};
+    return finish_(request_, caller_, std::move(body));
+  }
+
  private:
-  enum class Place : std::uint8_t { path, query, body };
-  struct Mention {
-    Place place = Place::body;
+  struct Cidr {
+    std::variant<std::string*, boost::json::value*> place;  // The id is written there.
     std::optional<std::string> vrf = {};
-    std::string_view vrf_source = "?vrf=";  // how the client can choose a VRF
-    boost::json::value* value = nullptr;    // in the body
+    std::string_view vrf_source = "?vrf=";  // An error names this as the way to choose a VRF.
     std::optional<std::uint32_t> operation = {};
     ipam::Prefix prefix = {};
-    std::string id = "net-1";
+    ipam::NetworkId id{1};  // It is a valid placeholder until the network has been found.
   };
 
-  void add(std::string_view cidr, Mention mention) {
-    has_cidrs_ = true;
-    const auto prefix = parse_cidr(cidr);
-    if (!prefix) {
-      if (!invalid_) invalid_ = problem(Problem::invalid_cidr, prefix.error(), mention.operation);
-      return;
-    }
-    mention.prefix = *prefix;
-    if (mention.value != nullptr) *mention.value = mention.id;
-    mentions_.push_back(std::move(mention));
-  }
-
-  void read_target(const Route& route, const Query& query) {
-    const bool is_in_path = route.pattern.starts_with("/networks/{id}") && looks_like_cidr(id_);
-    if (is_in_path) add(id_, {Place::path, query.text("vrf")});
-    const bool keeps_vrf = !is_in_path && lists_parameter(route, "vrf");
-    std::string others;
-    for (std::string_view rest = request_.query; !rest.empty();) {
-      const std::string_view piece = rest.substr(0, rest.find('&'));
-      rest.remove_prefix(std::min(rest.size(), piece.size() + 1));
-      const auto pairs = http::parse_query(piece);
-      if (!pairs || pairs->empty()) continue;
-      const auto& [name, value] = pairs->front();
-      if (name == "network_id" && looks_like_cidr(value))
-        add(value, {Place::query, query.text("vrf")});
-      else if (name != "vrf" || keeps_vrf)
-        others += fmt::format("{}{}", others.empty() ? "" : "&", piece);
-    }
-    if (has_cidrs_) other_parameters_ = std::move(others);
-  }
-
-  void read_body(const Route& route) {
-    auto parsed = parse_json(request_.body);
-    if (!parsed || !parsed->is_object()) return;
-    body_ = *std::move(parsed);
-    boost::json::object& object = body_.get_object();
-    if (route.pattern != "/transactions") {
-      read_field(object, route.pattern == "/networks/merge" ? "ids" : "network_id", "vrf", {});
-      return;
-    }
-    boost::json::value* const operations = object.if_contains("operations");
-    if (operations == nullptr || !operations->is_array()) return;
-    std::uint32_t index = 0;
-    for (boost::json::value& operation : operations->get_array()) {
-      if (operation.is_object()) read_operation(operation.get_object(), index);
-      ++index;
+  void add(std::string_view text, Cidr cidr) {
+    if (const auto prefix = parse_cidr(text)) {
+      cidr.prefix = *prefix;
+      cidrs_.push_back(std::move(cidr));
+    } else if (!invalid_) {
+      invalid_ = problem(Problem::invalid_cidr, prefix.error(), cidr.operation);
     }
   }
 
-  void read_operation(boost::json::object& operation, std::uint32_t index) {
-    const std::string op = string_field(operation, "op").value_or("");
-    if (op == "network.create") {
-      if (const auto prefix = parse_cidr(string_field(operation, "cidr").value_or("")))
-        created_[*prefix][string_field(operation, "vrf").value_or("default")] = index;
-    } else if (op == "network.merge") {
-      read_field(operation, "ids", "vrf", index);
-    } else if (op.starts_with("network.")) {
+  void add_values(std::span<boost::json::value> values, Cidr cidr) {
+    for (boost::json::value& value : values) {
+      cidr.place = &value;
+      if (looks_like_cidr(string_in(value))) add(string_in(value), cidr);
+    }
+  }
+
+  void find_in_target(const std::optional<std::string>& vrf) {
+    if (route_.has_vrf_for_cidr())
+      std::erase_if(parameters_, [](const auto& parameter) { return parameter.first == "vrf"; });
+    if (route_.networks.in_path && looks_like_cidr(id_)) add(id_, {&id_, vrf});
+    for (auto& parameter : parameters_)
+      if (is_cidr_parameter(parameter)) add(parameter.second, {&parameter.second, vrf});
+  }
+
+  // The field beside the CIDR that chooses its VRF is removed, because the handler does not take
+  // it.
+  void find_in_field(boost::json::object& object, std::string_view name, const char* vrf_field,
+                     std::optional<std::uint32_t> operation) {
+    if (!has_cidr_in(object, name)) return;
+    const std::optional<std::string> vrf = string_field(object, vrf_field);
+    if (vrf) object.erase(vrf_field);  // This moves fields, so addresses are taken later.
+    if (!refer_to_created(object.at({name.data(), name.size()}), vrf))
+      add_values(values_in(object, name), {{}, vrf, vrf_field, operation});
+  }
+
+  // As in the query of a list, the first `vrf` chooses the VRF and also remains a filter.
+  void find_in_where() {
+    boost::json::object* const where = where_of(fields_.members());
+    if (where == nullptr) return;
+    Cidr cidr{.place = {}, .vrf_source = "where.vrf"};
+    const auto vrfs = values_in(*where, "vrf");
+    if (!vrfs.empty() && vrfs.front().is_string()) cidr.vrf = string_in(vrfs.front());
+    add_values(values_in(*where, "network_id"), std::move(cidr));
+  }
+
+  void find_in_operations() {
+    const auto operations = values_in(fields_.members(), "operations");
+    for (std::uint32_t index = 0; index < operations.size(); ++index) {
+      boost::json::object* const operation = operations[index].if_object();
+      if (operation == nullptr) continue;
+      const auto op = string_field(*operation, "op");
+      if (op == "network.create")
+        if (const auto prefix = parse_cidr(string_field(*operation, "cidr").value_or("")))
+          created_[{*prefix, string_field(*operation, "vrf").value_or("default")}] = index;
       // The vrf field of an update moves the network.
-      read_field(operation, "id", op == "network.update" ? "from_vrf" : "vrf", index);
-    } else {
-      read_field(operation, "network_id", "vrf", index);
+      find_in_field(*operation, network_field_of(*operation),
+                    op == "network.update" ? "from_vrf" : "vrf", index);
     }
   }
 
-  // Reads a field that holds one network or an array of networks.
-  void read_field(boost::json::object& object, const char* name, const char* vrf_field,
-                  std::optional<std::uint32_t> operation) {
-    const auto is_cidr = [](const boost::json::value& value) {
-      return value.is_string() && looks_like_cidr(value.get_string().c_str());
-    };
-    const boost::json::value* const given = object.if_contains(name);
-    if (given == nullptr ||
-        !(given->is_array() ? std::ranges::any_of(given->get_array(), is_cidr) : is_cidr(*given)))
-      return;
-    Mention mention{Place::body, string_field(object, vrf_field), vrf_field, nullptr, operation};
-    if (mention.vrf) object.erase(vrf_field);  // This moves fields, so addresses are taken later.
-    const auto add_value = [&](boost::json::value& value) {
-      mention.value = &value;
-      if (is_cidr(value)) add(std::string(value.get_string()), mention);
-    };
-    boost::json::value& field = object.at(name);
-    if (field.is_array())
-      std::ranges::for_each(field.get_array(), add_value);
-    else if (!refer_to_created(field, mention.vrf))
-      add_value(field);
-  }
-
-  // Replaces the CIDR by a reference if an earlier operation creates that network.
-  bool refer_to_created(boost::json::value& field, const std::optional<std::string>& vrf) {
-    const auto prefix = parse_cidr(std::string(field.get_string()));
-    const auto by_vrf = prefix ? created_.find(*prefix) : created_.end();
-    if (by_vrf == created_.end()) return false;
-    const auto creator = by_vrf->second.find(vrf.value_or("default"));
-    if (creator == by_vrf->second.end()) return false;
+  // Replaces a single CIDR by a reference if an earlier operation creates that network.
+  bool refer_to_created(boost::json::value& field, const std::optional<std::string>& vrf) const {
+    const auto prefix = parse_cidr(string_in(field));
+    const auto creator =
+        prefix ? created_.find({*prefix, vrf.value_or("default")}) : created_.end();
+    if (creator == created_.end()) return false;
     field = fmt::format("${}.id", creator->second);
-    has_cidrs_ = true;
     return true;
   }
 
+  // Returns the request for the handler. A list takes the link to its next page from it, and that
+  // page must be about the same network even if the CIDR has changed by then.
+  http::Request insert_ids() {
+    const std::string given_id = id_;
+    for (const Cidr& cidr : cidrs_)
+      std::visit([&cidr](auto* place) { *place = ipam::to_string(cidr.id); }, cidr.place);
+    http::Request request = request_;
+    if (id_ != given_id) request.path.replace(request.path.find(given_id), given_id.size(), id_);
+    request.query = query_without(request.query, "network_id");
+    if (route_.has_vrf_for_cidr()) request.query = query_without(request.query, "vrf");
+    for (const auto& [name, value] : parameters_)
+      if (name == "network_id" && ipam::parse_network_id(value))
+        request.query += fmt::format("network_id={}&", value);
+    return request;
+  }
+
+  const Route& route_;
   const http::Request request_;
-  const std::string id_;
+  std::string id_;
+  const std::string inner_id_;
+  Query::Pairs parameters_;
   const Caller caller_;
-  const HandleRequest handle_;
-  boost::json::value body_;
-  std::optional<std::string> other_parameters_;  // the query without its CIDRs and their VRF
-  std::vector<Mention> mentions_;
-  std::map<ipam::Prefix, std::map<std::string, std::uint32_t>> created_;  // operations, by VRF
-  bool has_cidrs_ = false;
+  const std::optional<ipam::TimeMs> now_;
+  Fields fields_;
+  const FinishAction finish_;
+  std::vector<Cidr> cidrs_;
+  // This maps the CIDR and VRF of each network.create operation to its index.
+  std::map<std::pair<ipam::Prefix, std::string>, std::uint32_t> created_;
   std::optional<http::Response> invalid_;
 };
 
-using SharedRequest = std::shared_ptr<RequestWithCidrs>;
-
-// Looks the CIDRs up in the address plan of the requested moment, and responds with 204.
-class CidrLookup : public ReaderAt {
- public:
-  CidrLookup(SharedRequest request, std::optional<Moment> moment)
-      : ReaderAt(moment), request_(std::move(request)) {}
-
- protected:
-  Step go_on(const View& view) override {
-    const ipam::StateMachine* const plan = plan_.state(view, revision());
-    if (plan == nullptr) return plan_.step();
-    return request_->look_up(*plan).value_or(no_content());
-  }
-  void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
-
- private:
-  const SharedRequest request_;
-  PlanAt plan_;
-};
-
-class ListByCidr : public ListReader {
- public:
-  ListByCidr(const SharedRequest& request, std::optional<Moment> moment)
-      : request_(request), reader_(std::make_shared<CidrLookup>(request, moment)) {}
-
-  Step next(const View& view) override {
-    Step step = reader_->next(view);
-    const auto* const response = std::get_if<http::Response>(&step);
-    if (is_looked_up_ || response == nullptr || response->status != 204) return step;
-    is_looked_up_ = true;
-    reader_ = std::get<ReadList>(request_->action()).reader;
-    return reader_->next(view);
-  }
-  void take(const ipam::HistoryAnswer& answer) override { reader_->take(answer); }
-  ipam::Revision revision() const override { return reader_->revision(); }
-  http::Response head() const override { return reader_->head(); }
-
- private:
-  const SharedRequest request_;
-  std::shared_ptr<ListReader> reader_;
-  bool is_looked_up_ = false;
-};
-
-// The response is rendered from the outcome only, so a replay does not depend on the lookup.
-template <class Change>
-void look_up_before(Change& change, const SharedRequest& request) {
-  change.prepare = [request, then = std::move(change.prepare)](
-                       const ipam::StateMachine& plan, ipam::CommandVersion version,
-                       ipam::Command& command) -> std::optional<http::Response> {
-    if (auto refusal = request->look_up(plan)) return refusal;
-    Body action = request->action();
-    if (const auto* const answer = std::get_if<Answer>(&action)) return answer->response;
-    command.body = std::move(std::get<Change>(action).command.body);
-    return then ? then(plan, version, command) : std::nullopt;
-  };
+Reading<Action> resolve_cidrs(Steps& steps, RequestWithCidrs& request,
+                              std::optional<Moment> moment) {
+  PlanReader lookup(moment, [&request](const ipam::StateMachine& plan) {
+    return request.look_up(plan).value_or(no_content());
+  });
+  http::Response response = co_await steps.read(lookup);
+  std::optional<http::Response> failure;
+  if (response.status >= 400) failure = std::move(response);
+  Action action;
+  action.body = request.action(failure);
+  co_return action;
 }
 
 }  // namespace
 
-bool has_vrf_for_cidr(const Route& route) {
-  return has_network_in_target(route) && !lists_parameter(route, "vrf");
+bool has_cidrs(const Route& route, const Call& call, Fields& fields) {
+  const NetworkPlaces& places = route.networks;
+  if (places.in_path && looks_like_cidr(call.id)) return true;
+  if (places.in_query && std::ranges::any_of(call.query.pairs(), is_cidr_parameter)) return true;
+  boost::json::object& body = fields.members();
+  if (has_cidr_in(body, places.in_field)) return true;
+  boost::json::object* const where = places.in_where ? where_of(body) : nullptr;
+  if (where != nullptr && has_cidr_in(*where, "network_id")) return true;
+  return places.in_operations &&
+         std::ranges::any_of(values_in(body, "operations"), [](boost::json::value& value) {
+           boost::json::object* const operation = value.if_object();
+           return operation != nullptr && has_cidr_in(*operation, network_field_of(*operation));
+         });
 }
 
-std::optional<Body> with_networks_by_cidr(const Route& route, const Call& call,
-                                          const HandleRequest& handle) {
-  const auto request = std::make_shared<RequestWithCidrs>(route, call, handle);
-  if (!request->has_cidrs()) return std::nullopt;
+Body with_networks_by_cidr(const Route& route, const Call& call, Fields fields,
+                           FinishAction finish) {
+  ASSERT(!route.has(Trait::own_body));
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  const auto request =
+      std::make_shared<RequestWithCidrs>(route, call, std::move(fields), std::move(finish));
   if (const auto& invalid = request->invalid()) return Answer{*invalid};
-  Body action = request->action();
-  if (auto* const write = std::get_if<Write>(&action)) look_up_before(*write, request);
-  if (auto* const dry_run = std::get_if<DryRun>(&action)) look_up_before(*dry_run, request);
-  if (auto* const read = std::get_if<Read>(&action))
-    read->render = [request](const ipam::StateMachine& plan) {
-      if (auto refusal = request->look_up(plan)) return *std::move(refusal);
-      return std::get<Read>(request->action()).render(plan);
-    };
-  if (auto* const list = std::get_if<ReadList>(&action)) {
-    const auto moment = read_moment(call.query);
-    if (!moment) return Answer{moment.error()};
-    list->reader = std::make_shared<ListByCidr>(request, *moment);
-  }
-  return action;
+  if (!request->needs_lookup()) return request->action(std::nullopt);
+  return Resolve{call.consistency, [request, at = *moment](Steps& steps) {
+                   return resolve_cidrs(steps, *request, at);
+                 }};
 }
 
 }  // namespace api

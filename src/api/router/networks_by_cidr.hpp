@@ -1,26 +1,24 @@
-// Lets every route take a network's CIDR in place of its id: in the path, in the network_id
-// parameter, and in the bodies of allocations, merges and transactions. Handlers know only ids.
-// The CIDRs are looked up when the action is performed, and the handler is then called with a copy
-// of the request that has the ids. Pure.
+// Lets a route take a network's CIDR in place of its id. The route names the places that may hold a
+// network (Route::networks). The CIDRs in these places are looked up before the handler is called,
+// so handlers know only ids. Pure.
 #pragma once
 
 #include <functional>
-#include <optional>
-#include <string_view>
 
+#include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
 
 namespace api {
 
-// Returns true if the route accepts a `vrf` parameter whose only purpose is to qualify a CIDR.
-bool has_vrf_for_cidr(const Route& route);
+// Returns true if one of the route's places holds a CIDR. It changes nothing and copies nothing.
+bool has_cidrs(const Route& route, const Call& call, Fields& fields);
 
-// Calls the handler for a request. `id` is the value of {id} in its path.
-using HandleRequest = std::function<Body(const http::Request&, std::string_view id)>;
+// Applies the rules that follow a handler. It gets the request as the client sent it.
+using FinishAction = std::function<Body(const http::Request&, const Caller&, Body)>;
 
-// Returns the action of a request that gives networks by CIDR, or nullopt if it gives none.
-// Every handler refuses a CIDR in place of an id, so only refused requests need to be examined.
-std::optional<Body> with_networks_by_cidr(const Route& route, const Call& call,
-                                          const HandleRequest& handle);
+// Returns the action of a request with CIDRs, which is usually a Resolve. The handler is called
+// once. The action keeps a reference to the route. REQUIRES: has_cidrs().
+Body with_networks_by_cidr(const Route& route, const Call& call, Fields fields,
+                           FinishAction finish);
 
 }  // namespace api

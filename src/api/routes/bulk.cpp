@@ -19,6 +19,7 @@
 #include "api/query/network_filter.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "api/routes/transactions.hpp"
+#include "api/steps/prepare.hpp"
 
 namespace api {
 namespace {
@@ -309,15 +310,14 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
   Write write{{.body = ipam::Transaction()}, [change, dry_run](const ipam::Outcome& outcome) {
                 return render_bulk(*change, dry_run, outcome);
               }};
-  write.prepare = [change, type, dry_run](const ipam::StateMachine& state, ipam::CommandVersion,
-                                          ipam::Command& command) {
+  const auto complete = [change, type, dry_run](const ipam::StateMachine& state,
+                                                ipam::CommandVersion, ipam::Command& command) {
     return prepare_bulk(*change, *type, dry_run, state, command);
   };
-  if (!change->has_ids) write.survey = type->survey(change, type->table);
-  write.on_applied = [change](ipam::Revision revision) { change->revision = revision; };
-  write.replay = [change](const ipam::Outcome&,
-                          ipam::Revision first) -> std::shared_ptr<ListReader> {
-    change->revision = first;
+  write.prepare = change->has_ids ? in_one_step(complete)
+                                  : after_survey(type->survey(change, type->table), complete);
+  write.on_outcome = [change](const ipam::Outcome&, ipam::Revision revision, bool) {
+    change->revision = revision;
     return nullptr;
   };
   return write;
@@ -359,6 +359,7 @@ Routes bulk_routes() {
        .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
                 "remove_tags", "expected_count"},
        .body_bytes_max = bulk_body_bytes_max,
+       .networks = {.in_where = true},
        .group = "bulk",
        .summary = "Update, release or delete everything that matches a filter",
        .returns = "BulkReport",

@@ -184,6 +184,7 @@ Routes allocation_creation_routes() {
                                       "where",
                                       "override"}),
        .operation = {"allocation.create"},
+       .networks = {.in_field = "network_id"},
        .group = "allocations",
        .summary = "Allocate an address or a block of addresses",
        .status = 201,

@@ -315,7 +315,7 @@ Routes network_routes() {
        .handler = get_network,
        .access = for_viewers,
        .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
-       .parameters = {"at", "vrf"},
+       .parameters = {"at"},
        .group = "networks",
        .summary = "Get a network by ID or CIDR",
        .returns = "Network",

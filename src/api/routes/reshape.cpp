@@ -90,6 +90,7 @@ Routes reshape_routes() {
        .traits = Trait::plan_write,
        .body = {required("ids"), "vrf"},
        .operation = {"network.merge"},
+       .networks = {.in_field = "ids"},
        .group = "networks",
        .summary = "Merge adjacent networks into one network",
        .status = 201,

@@ -134,7 +134,7 @@ class OperationReader {
     Call call{request, id, query, Consistency::linearizable, caller, {}, &fields};
     // An operation gives only the id of the last placeholder.
     if (std::ranges::count(route.pattern, '{') == 2) std::swap(call.id, call.inner_id);
-    Body body = call_handler(route, call);
+    Body body = call_handler(route, call, read_fields(route, call));
     if (const auto* answer = std::get_if<Answer>(&body)) return refused(answer->response);
     auto* write = std::get_if<Write>(&body);
     if (!write) return fail(Problem::invalid_field, "dry_run can be set only for the whole "
@@ -259,6 +259,7 @@ Routes transaction_routes() {
        .traits = Trait::plan_write,
        .body = {required("operations")},
        .body_bytes_max = transaction_body_bytes_max,
+       .networks = {.in_operations = true},
        .group = "bulk",
        .summary = "Apply several writes atomically",
        .returns = "[]TransactionResult",

@@ -85,6 +85,12 @@ class Steps {
 // as long as that coroutine, which may therefore refer to its captures.
 std::shared_ptr<ListReader> make_reader(std::function<Reading<http::Response>(Steps&)> start);
 
+// This is for a coroutine whose result is not a response. It stores the result, and the reader
+// responds with 204. If the server ends the read with a response of its own, `result` stays empty.
+// REQUIRES: `result` exists whenever a step is performed.
+template <class Result, class Start>
+std::shared_ptr<ListReader> make_reader(Start start, std::optional<Result>& result);
+
 // Calls `visit` for each record that existed at a revision, in the order of the ids. Returns false
 // if the history no longer reaches that far back. Some records may have been visited by then.
 template <class Record, class Visit>
@@ -146,6 +152,23 @@ class [[nodiscard]] Reading {
 
   Handle handle_;
 };
+
+template <class Result, class Start>
+Reading<http::Response> store_result(Steps& steps, const Start& start,
+                                     std::optional<Result>& result) {
+  Result value = co_await start(steps);
+  result.emplace(std::move(value));
+  http::Response response;
+  response.status = 204;
+  co_return response;
+}
+
+template <class Result, class Start>
+std::shared_ptr<ListReader> make_reader(Start start, std::optional<Result>& result) {
+  return make_reader([start = std::move(start), &result](Steps& steps) {
+    return store_result(steps, start, result);
+  });
+}
 
 template <class Record, class Visit>
 Reading<bool> visit_at(Steps& steps, ipam::Revision at, const Visit& visit) {

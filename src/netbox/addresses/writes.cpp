@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/query/first_outcome.hpp"
+#include "api/steps/prepare.hpp"
 #include "base/ascii.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
@@ -409,10 +410,7 @@ api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody 
   if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
   api::Write write;
   if (!call.id.empty()) write.command.body = std::move(target);
-  write.prepare = [submission](const ipam::StateMachine& state, ipam::CommandVersion version,
-                               ipam::Command& command) {
-    return submission->prepare(state, version, command);
-  };
+  write.prepare = api::in_one_step(std::bind_front(&Submission::prepare, submission));
   write.render = [submission](const ipam::Outcome& outcome) { return submission->render(outcome); };
   if (call.request.method == http::Method::delete_) return write;  // Its response has no body.
   api::replay_with_plan(write, api::PlanMoment::after,

@@ -96,10 +96,10 @@ api::Reading<http::Response> replay_after_catalog(api::Steps& steps, ipam::Revis
 }  // namespace
 
 void replay_with_catalog(api::Write& write, UseCatalog use) {
-  write.replay = [use = std::move(use), replay = std::move(write.replay)](
+  write.on_outcome = [use = std::move(use), replay = std::move(write.on_outcome)](
                      const ipam::Outcome& outcome,
-                     ipam::Revision first) -> std::shared_ptr<api::ListReader> {
-    const auto reader = replay(outcome, first);
+                     ipam::Revision first, bool is_replay) -> std::shared_ptr<api::ListReader> {
+    const auto reader = replay(outcome, first, is_replay);
     if (!reader) return nullptr;
     NamedRecords named;
     named.add(outcome);

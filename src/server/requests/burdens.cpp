@@ -65,6 +65,7 @@ std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
                       const ipam::StateMachine& state) {
   if (const auto* write = std::get_if<api::Write>(&body))
     return records_of(*write, body_bytes, state);
+  if (std::holds_alternative<api::Resolve>(body)) return body_bytes / body_bytes_per_record;
   const auto* const dry_run = std::get_if<api::DryRun>(&body);
   return dry_run != nullptr ? records_of(*dry_run, body_bytes, state) : 0;
 }

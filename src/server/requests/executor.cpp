@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/history/object_changes.hpp"
+#include "api/steps/reading.hpp"
 #include "server/config/secret.hpp"
 #include "server/requests/burdens.hpp"
 
@@ -87,13 +88,17 @@ double seconds_since(std::chrono::steady_clock::time_point began) {
 Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
                        http::Client client)
     : executor_(&executor),
+      token_(action.token),
       route_(action.route),
       done_(std::move(done)),
       client_(std::move(client)) {
-  const bool is_write = std::holds_alternative<api::Write>(action.body) ||
-                        std::holds_alternative<api::IssueToken>(action.body) ||
-                        is_of_cluster(action.body);
-  if (!is_write) token_ = action.token;
+  respond_to(action.body);
+}
+
+void Executor::Reply::respond_to(const api::Body& body) {
+  const bool is_write = std::holds_alternative<api::Write>(body) ||
+                        std::holds_alternative<api::IssueToken>(body) || is_of_cluster(body);
+  if (is_write) token_ = {};
 }
 
 void Executor::Reply::operator()(http::Response response) {
@@ -255,42 +260,48 @@ void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then t
   node_.read(std::move(read));
 }
 
+template <class Result, class Start, class Then>
+void Executor::run(api::Consistency consistency, Reply&& reply, Start start, Then then) {
+  auto begin = [this, start = std::move(start), then = std::move(then)](Reply now) mutable {
+    const auto result = std::make_shared<std::optional<Result>>();
+    const http::Client client = now.client();
+    auto finished = [result, then = std::move(then),
+                     waiting = std::move(now)](http::Response failure) mutable {
+      if (!result->has_value()) return waiting(std::move(failure));
+      then(std::move(**result), std::move(waiting));
+    };
+    lists_.perform_at_once(api::make_reader(std::move(start), *result), client,
+                           shared(std::move(finished)));
+  };
+  after_barrier(consistency, std::move(reply), std::move(begin));
+}
+
 // Looks at the plan before a command that needs it, and goes on with the command.
 template <class Action>
 void Executor::prepare(Action&& action, Reply&& reply) {
-  auto then = [this, look = std::exchange(action.prepare, {}),
-               action = std::move(action)](Reply answered) mutable {
-    const ipam::CommandVersion version = replica_.deciding_version();
-    if (auto refusal = look(replica_.state_machine(), version, action.command)) {
-      if constexpr (std::is_same_v<Action, api::DryRun>) return answered(*std::move(refusal));
-      else return answer_without_command(*std::move(refusal), std::move(answered));
-    }
-    const std::size_t records = burden_of(action.command, replica_.state_machine());
-    if (records <= std::max(answered.burden(), http::burden_timed_min))
-      return perform(std::move(action), std::move(answered));
-    // More than its request showed: it lines up again as what it is.
-    auto again = [this, prepared = std::move(action)](Reply now) mutable {
-      perform(std::move(prepared), std::move(now));
-    };
-    line_up(records, std::move(answered), std::move(again));
+  api::Prepare step = std::exchange(action.prepare, {});
+  const auto held = std::make_shared<Action>(std::forward<Action>(action));
+  auto start = [this, held, step = std::move(step)](api::Steps& steps) {
+    return step(steps, replica_.deciding_version(), held->command);
   };
-  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(then));
+  auto then = [this, held](std::optional<http::Response> response, Reply now) {
+    if (!response) return perform_completed(std::move(*held), std::move(now));
+    if constexpr (std::is_same_v<Action, api::DryRun>) now(*std::move(response));
+    else if (held->proceed) answer_repeatable(*std::move(response), std::move(now));
+    else answer_without_command(*std::move(response), std::move(now));
+  };
+  run<std::optional<http::Response>>(api::Consistency::linearizable, std::move(reply),
+                                     std::move(start), std::move(then));
 }
 
-template <class Action>
-void Executor::survey(Action&& write, Reply&& reply) {
-  auto start = [this, write = std::forward<Action>(write)](Reply answered) mutable {
-    const auto reader = std::exchange(write.survey, nullptr);
-    const http::Client client = answered.client();
-    auto then = [this, write = std::move(write),
-                 answered = std::move(answered)](http::Response response) mutable {
-      if (response.status == 204) return perform(std::move(write), std::move(answered));
-      if constexpr (std::is_same_v<Action, api::DryRun>) answered(std::move(response));
-      else answer_after_survey(std::move(response), std::move(answered));
-    };
-    lists_.perform(reader, client, shared(std::move(then)));
-  };
-  after_barrier(api::Consistency::linearizable, std::move(reply), std::move(start));
+void Executor::perform_completed(api::Body&& body, Reply&& reply) {
+  const std::size_t records = burden_of(body, 0, replica_.state_machine());
+  if (records <= std::max(reply.burden(), http::burden_timed_min))
+    return perform_now(std::move(body), std::move(reply));
+  // More than its request showed: it lines up again as what it is.
+  line_up(records, std::move(reply), [this, body = std::move(body)](Reply now) mutable {
+    perform_now(std::move(body), std::move(now));
+  });
 }
 
 template <class Then>
@@ -334,9 +345,9 @@ void Executor::answer_without_command(http::Response response, Reply&& reply) {
   perform(std::move(write), std::move(reply));
 }
 
-// Only a report of observations succeeds in its survey. Scanners repeat these all day, so they get
-// no log entry as long as the latest revision has nothing that an undo would reverse.
-void Executor::answer_after_survey(http::Response response, Reply&& reply) {
+// This is for a report of observations that changes nothing. Scanners repeat these all day, so they
+// get no log entry as long as the latest revision has nothing that an undo would reverse.
+void Executor::answer_repeatable(http::Response response, Reply&& reply) {
   if (response.status >= 300) return reply(std::move(response));
   const ipam::Revision latest(replica_.applied().value());
   set_revision_header(response, "X-Ipam-Revision", latest);
@@ -356,7 +367,6 @@ void Executor::perform(api::Answer&& answer, Reply&& reply) {
 }
 
 void Executor::perform(api::Write&& write, Reply&& reply) {
-  if (write.survey) return survey(std::move(write), std::move(reply));
   if (write.prepare) return prepare(std::move(write), std::move(reply));
   if (const std::string why = status_.two_histories(); !why.empty())
     return reply(api::problem(api::Problem::not_ready, why));
@@ -369,16 +379,14 @@ void Executor::perform(api::Write&& write, Reply&& reply) {
   }
   const bool is_allocate = std::holds_alternative<ipam::Allocate>(write.command.body);
   auto finished = [this, is_allocate, began = std::chrono::steady_clock::now(),
-                   render = std::move(write.render), replay = std::move(write.replay),
-                   on_applied = std::move(write.on_applied),
+                   render = std::move(write.render), on_outcome = std::move(write.on_outcome),
                    reply = std::move(reply)](WriteResult result) mutable {
     metrics_.on_write(is_allocate, result, seconds_since(began));
     if (const auto* failure = std::get_if<WriteFailure>(&result))
       return reply(problem_of(*failure));
     const auto& decided = std::get<Decided>(result);
-    if (on_applied) on_applied(decided.revision);
-    if (auto reader = decided.replayed && replay ? replay(decided.outcome, decided.first_revision)
-                                                 : nullptr) {
+    const ipam::Revision first = decided.replayed ? decided.first_revision : decided.revision;
+    if (auto reader = on_outcome ? on_outcome(decided.outcome, first, decided.replayed) : nullptr) {
       const http::Client client = reply.client();
       auto finish = [this, decided, reply = std::move(reply)](http::Response response) mutable {
         acknowledge(std::move(response), decided, std::move(reply));
@@ -424,7 +432,6 @@ void Executor::perform(api::IssueToken&& issue, Reply&& reply) {
 }
 
 void Executor::perform(api::DryRun&& dry_run, Reply&& reply) {
-  if (dry_run.survey) return survey(std::move(dry_run), std::move(reply));
   if (dry_run.prepare) return prepare(std::move(dry_run), std::move(reply));
   auto answer = [this, dry_run = std::move(dry_run)](Reply answered) {
     answered(dry_run.render(replica_.preview(dry_run.command)));
@@ -476,6 +483,20 @@ void Executor::perform(api::ReadList&& read, Reply&& reply) {
     lists_.perform(reader, client, shared(std::move(answered)));
   };
   after_barrier(read.consistency, std::move(reply), std::move(start));
+}
+
+void Executor::perform(api::Resolve&& resolve, Reply&& reply) {
+  auto then = [this](api::Action action, Reply now) {
+    ASSERT(!std::holds_alternative<api::Resolve>(action.body));
+    now.respond_to(action.body);
+    auto* const list = std::get_if<api::ReadList>(&action.body);
+    if (list == nullptr) return perform_completed(std::move(action.body), std::move(now));
+    // The list begins in the step of the lookup, so that both see the same revision.
+    const http::Client client = now.client();
+    lists_.perform_at_once(std::move(list->reader), client, shared(std::move(now)));
+  };
+  run<api::Action>(resolve.consistency, std::move(reply), std::move(resolve.resolve),
+                   std::move(then));
 }
 
 // A watch from a revision that this node has applied needs no barrier. A later revision either

@@ -53,6 +53,8 @@ class Executor {
    public:
     Reply(Executor& executor, const api::Action& action, Done done, http::Client client);
     void operator()(http::Response response);
+    // Says which action the response belongs to.
+    void respond_to(const api::Body& body);
     const http::Client& client() const { return client_; }
     const api::Route* route() const { return route_; }
     std::size_t burden() const { return burden_->records(); }
@@ -86,7 +88,7 @@ class Executor {
   void acknowledge(http::Response response, const Decided& decided, Reply&& reply);
   // Sends the response to a write that was refused or had nothing to propose.
   void answer_without_command(http::Response response, Reply&& reply);
-  void answer_after_survey(http::Response response, Reply&& reply);
+  void answer_repeatable(http::Response response, Reply&& reply);
   // Calls `then` with the reply and with whether the revision changed anything that undo reverses.
   template <class Then>
   void ask_if_undoable(ipam::Revision revision, Reply&& reply, Then then);
@@ -97,6 +99,7 @@ class Executor {
   void ask_in_turn(api::ReadHistory&& read, Reply&& reply);
   void ask(api::ReadHistory&& read, Reply&& reply);
   void perform(api::ReadList&& read, Reply&& reply);
+  void perform(api::Resolve&& resolve, Reply&& reply);
   void perform(api::Watch&& watch, Reply&& reply);
   void perform(api::ChangeMembers&& change, Reply&& reply);
   void perform(api::MakeBackup&& backup, Reply&& reply);
@@ -109,10 +112,14 @@ class Executor {
   // The same for a request that goes on with this burden.
   template <class Then>
   static void line_up(std::size_t records, Reply&& reply, Then then);
+  // Performs a coroutine behind the read barrier. `then` gets its result and the reply in the last
+  // step. If the coroutine cannot be performed to its end, this responds with the error.
+  template <class Result, class Start, class Then>
+  void run(api::Consistency consistency, Reply&& reply, Start start, Then then);
   template <class Action>
   void prepare(Action&& action, Reply&& reply);
-  template <class Action>
-  void survey(Action&& write, Reply&& reply);
+  // Performs an action whose command has become known only now.
+  void perform_completed(api::Body&& body, Reply&& reply);
   // For a reply that waits for a lengthy job of state.db.
   std::function<void(http::Response)> limited(Reply&& reply);
   void keep_until_stored(http::Burden burden);

@@ -56,7 +56,19 @@ class ListPerformer::Stream : public http::BodySource {
 void ListPerformer::perform(Reader reader, http::Client client,
                             std::function<void(http::Response)> done) {
   const auto list = std::make_shared<List>(List{std::move(reader), std::move(client)});
-  auto finished = [this, list, done = std::move(done)](Output output) {
+  advance(list, respond_with(list, std::move(done)));
+}
+
+void ListPerformer::perform_at_once(Reader reader, http::Client client,
+                                    std::function<void(http::Response)> done) {
+  const auto list = std::make_shared<List>(List{std::move(reader), std::move(client)});
+  step(list, respond_with(list, std::move(done)));
+}
+
+// Turns the first output of a list into its response.
+ListPerformer::Done ListPerformer::respond_with(const std::shared_ptr<List>& list,
+                                                std::function<void(http::Response)> done) {
+  return [this, list, done = std::move(done)](Output output) {
     if (auto* whole = std::get_if<http::Response>(&output)) return done(std::move(*whole));
     http::Response response = list->reader->head();
     list->has_begun = true;
@@ -64,7 +76,6 @@ void ListPerformer::perform(Reader reader, http::Client client,
         *this, list, std::move(std::get<api::ListReader::Piece>(output)));
     done(std::move(response));
   };
-  advance(list, std::move(finished));
 }
 
 void ListPerformer::stop() {
@@ -89,9 +100,14 @@ void ListPerformer::advance(const std::shared_ptr<List>& list, Done done) {
 void ListPerformer::step(const std::shared_ptr<List>& list, const Done& done) {
   if (stopping_ || !list->is_wanted) return done(api::problem_shutting_down());
   if (replica_.is_replacing_state()) return done(api::problem_installing_snapshot());
-  api::ListReader::Step next = list->reader->next(
-      {replica_.state_machine(), ipam::Revision(replica_.applied().value()),
-       ipam::Revision(replica_.plan_changed().value()), past_plans_, list->client.name()});
+  api::ListReader::Step next;
+  try {
+    next = list->reader->next(
+        {replica_.state_machine(), ipam::Revision(replica_.applied().value()),
+         ipam::Revision(replica_.plan_changed().value()), past_plans_, list->client.name()});
+  } catch (const std::exception& error) {  // A step can call a handler, as the gate does.
+    return done(api::problem_for_status(500, error.what()));
+  }
   if (past_plans_.take_used()) drop_past_plans_later();
   if (auto* whole = std::get_if<http::Response>(&next)) return done(std::move(*whole));
   if (auto* piece = std::get_if<api::ListReader::Piece>(&next)) return done(std::move(*piece));

@@ -25,6 +25,9 @@ class ListPerformer {
   // `done` gets the first response, whose body may be a stream that outlives this call but not the
   // performer's io_context.
   void perform(Reader reader, http::Client client, std::function<void(http::Response)> done);
+  // Does the same, but performs the first step within this call, in the caller's turn.
+  void perform_at_once(Reader reader, http::Client client,
+                       std::function<void(http::Response)> done);
   // Ends what is under way, and lets io_context::run() end.
   void stop();
 
@@ -39,6 +42,7 @@ class ListPerformer {
     bool is_wanted = true;   // until then it may take any number of steps
   };
   using Done = std::function<void(Output)>;
+  Done respond_with(const std::shared_ptr<List>& list, std::function<void(http::Response)> done);
   void advance(const std::shared_ptr<List>& list, Done done);
   void step(const std::shared_ptr<List>& list, const Done& done);
 

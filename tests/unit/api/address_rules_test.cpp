@@ -80,7 +80,7 @@ TEST_CASE("the address of a range is chosen when the command is applied") {
   for (const std::string key : {"a", "b", "c"}) {
     const http::Request take = with_key(range_request(http::Method::post, "{}"), key);
     auto write = std::get<api::Write>(netbox::route(take, api::Caller()).body);
-    REQUIRE(!std::exchange(write.prepare, {})(world.state, world.version, write.command));
+    REQUIRE(!world.prepare(write));
     prepared.push_back(std::move(write));
   }
   const auto apply = [&](std::size_t i) {

@@ -293,15 +293,11 @@ TEST_CASE("a bulk change is refused as a whole") {
 
 TEST_CASE("a bulk change fails if an object changes after it was checked") {
   World world = two_sites();
-  api::Action action =
-      api::route(post("bulk", R"({"op":"allocation.release","where":{"vlan":120}})"));
-  auto& write = std::get<api::Write>(action.body);
-  write.prepare = [&world, prepare = write.prepare](auto& state, auto version, auto& command) {
-    auto refusal = prepare(state, version, command);
+  world.before_proposal = [&world] {
     patch(world, "allocations/alloc-3", R"({"metadata":{"vlan":"7"}})");
-    return refusal;
   };
-  CHECK(text_at(world.perform(action), "reason") == "PRECONDITION_FAILED");
+  CHECK(reason(world, post("bulk", R"({"op":"allocation.release","where":{"vlan":120}})")) ==
+        "PRECONDITION_FAILED");
   CHECK(ids_of(world, "allocations") == "alloc-1 alloc-2 alloc-3");
 }
 

@@ -17,6 +17,7 @@
 #include "api/core/action.hpp"
 #include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
+#include "api/steps/reading.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/ascii.hpp"
 #include "tests/unit/api/record.hpp"
@@ -108,6 +109,18 @@ class World {
     return response;
   }
 
+  // Performs the `prepare` step of a Write or a DryRun, and removes it. Returns the response if
+  // there is nothing to propose.
+  template <class Change>
+  std::optional<http::Response> prepare(Change& change) {
+    const api::Prepare step = std::exchange(change.prepare, {});
+    if (!step) return std::nullopt;
+    std::optional<std::optional<http::Response>> result;
+    const auto start = [&](api::Steps& steps) { return step(steps, version, change.command); };
+    const http::Response failure = run(api::ReadList{{}, api::make_reader(start, result)});
+    return result.value_or(failure);
+  }
+
   // What the node would do when a lease is due.
   void expire_leases() { apply(ipam::Command{.body = ipam::ExpireLeases{}}); }
 
@@ -152,12 +165,7 @@ class World {
   http::Response run(const api::Answer& answer) { return answer.response; }
   http::Response run(const api::Write& asked) {
     api::Write write = asked;
-    if (write.survey) {
-      http::Response surveyed = run(api::ReadList{{}, write.survey});
-      if (surveyed.status != 204) return surveyed;
-    }
-    if (write.prepare)
-      if (auto refusal = write.prepare(state, version, write.command)) return *std::move(refusal);
+    if (auto refusal = prepare(write)) return *std::move(refusal);
     if (before_proposal) std::exchange(before_proposal, nullptr)();
     return propose(write);
   }
@@ -169,9 +177,9 @@ class World {
       throw std::runtime_error("codec lost a command");
     const ipam::Applied applied = apply(decoded->command);
     if (write.proceed && write.proceed(applied.outcome, write.command)) return propose(write);
-    if (write.on_applied) write.on_applied(revision_);
-    if (applied.replayed && write.replay)
-      if (auto reader = write.replay(applied.outcome, applied.first_revision))
+    const ipam::Revision first = applied.replayed ? applied.first_revision : revision_;
+    if (write.on_outcome)
+      if (auto reader = write.on_outcome(applied.outcome, first, applied.replayed))
         return run(api::ReadList{{}, std::move(reader)});
     return api::rendered(write.render, applied.outcome, applied.replayed);
   }
@@ -183,15 +191,15 @@ class World {
   }
   http::Response run(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
-    if (dry_run.survey) {
-      http::Response surveyed = run(api::ReadList{{}, dry_run.survey});
-      if (surveyed.status != 204) return surveyed;
-    }
-    if (dry_run.prepare)
-      if (auto refusal = dry_run.prepare(state, version, dry_run.command))
-        return *std::move(refusal);
+    if (auto refusal = prepare(dry_run)) return *std::move(refusal);
     return dry_run.render(state.preview(ipam::Revision(revision_.value() + 1), now,
                                         dry_run.command, rules));
+  }
+  http::Response run(const api::Resolve& resolve) {
+    std::optional<api::Action> action;
+    const auto reader = api::make_reader(resolve.resolve, action);
+    const http::Response failure = run(api::ReadList{{}, reader});
+    return action ? perform(*action) : failure;
   }
   http::Response run(const api::Read& read) { return read.render(state); }
   http::Response run(const api::ReadHistory& read) {

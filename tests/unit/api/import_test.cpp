@@ -312,7 +312,7 @@ TEST_CASE("a network that is deleted in the moment before an import is missed") 
     for (const char* const network : {R"({"cidr":"10.0.0.0/16"})", R"({"cidr":"10.0.1.0/24"})"})
       REQUIRE(world.perform(post("networks", network)).status == 201);
     auto write = std::get<api::Write>(api::route(import("format=csv", file)).body);
-    REQUIRE_FALSE(write.prepare(world.state, world.version, write.command));
+    REQUIRE_FALSE(world.prepare(write));
     REQUIRE(world.perform(request(http::Method::delete_, "networks/net-2")).status == 204);
     const auto applied = world.state.apply(ipam::Revision(9), world.now, write.command);
     const auto answer = write.render(applied.outcome);

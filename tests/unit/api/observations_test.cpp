@@ -140,8 +140,7 @@ TEST_CASE("a report says so if the limit of observations stops it halfway") {
   api::Action action =
       api::route(post("observations", R"({"hosts":[)" + seen_hosts(2, 10'002) + "]}"));
   auto& write = std::get<api::Write>(action.body);
-  REQUIRE(world.perform(api::Action{0, api::ReadList{{}, write.survey}}).status == 204);
-  REQUIRE(!write.prepare(world.state, world.version, write.command));
+  REQUIRE(!world.prepare(write));
   const ipam::Outcome full = ipam::Error{ipam::ErrorCode::too_many_observations, "full"};
   CHECK(text_at(write.render(full), "detail") == "full");
   CHECK(!write.proceed(full, write.command));

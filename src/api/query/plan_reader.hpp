@@ -1,0 +1,32 @@
+// A reader that calls one function with the VRFs and networks of a moment. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "api/query/past_plan.hpp"
+#include "api/query/reader_at.hpp"
+
+namespace api {
+
+// It responds with the result of the function, or with an error if the moment cannot be read.
+class PlanReader final : public ReaderAt {
+ public:
+  // The plan is valid only during the call, and it may have no allocations.
+  using Use = std::function<http::Response(const ipam::StateMachine& plan)>;
+  PlanReader(std::optional<Moment> moment, Use use) : ReaderAt(moment), use_(std::move(use)) {}
+
+ private:
+  Step go_on(const View& view) override {
+    const ipam::StateMachine* const plan = plan_.state(view, revision());
+    if (plan == nullptr) return plan_.step();
+    return use_(*plan);
+  }
+  void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
+
+  const Use use_;
+  PlanAt plan_;
+};
+
+}  // namespace api

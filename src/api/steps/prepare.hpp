@@ -1,0 +1,24 @@
+// Builds the `prepare` step of a write (core/action.hpp) from a plain function, for the writes that
+// need no coroutine of their own. Pure.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "api/core/action.hpp"
+#include "api/steps/reading.hpp"
+
+namespace api {
+
+// Completes the command, or returns the response to the request.
+using CompleteCommand = std::function<std::optional<http::Response>(
+    const ipam::StateMachine&, ipam::CommandVersion, ipam::Command&)>;
+
+Prepare in_one_step(CompleteCommand complete);
+
+// Performs the steps of `survey` first. If it responds with 204, `complete` is called in its last
+// step. Any other response of the survey is the response to the request.
+Prepare after_survey(std::shared_ptr<ListReader> survey, CompleteCommand complete);
+
+}  // namespace api
