@@ -27,6 +27,7 @@ FILES = {
     'src/api/watch/watch_hub.hpp': r'\w+_max',
     'src/state/state_store.hpp': r'\w+_max',
     'src/transfer/dhcp/limits.hpp': r'\w+_max',
+    'src/transfer/inventory/rules.hpp': r'(?:dhcp_server|device)_bytes_max',
     'src/transfer/text/limits.hpp': r'\w+_max',
     'raft/node/driver.hpp': r'\w+queue_max',
     'raft/core/node.hpp': r'(?:uncommitted_bytes|reads)_max',

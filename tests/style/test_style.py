@@ -50,8 +50,8 @@ LAYERS = {
 SUBFOLDERS = {
     'ipam': ('model', 'index', 'keys', 'rules', 'undo'),
     'state': ('tables', 'history', 'checks', 'database', 'copies'),
-    'transfer': ('text', 'rows', 'syntax', 'export', 'documents', 'dhcp', 'tables', 'workbook',
-                 'sightings', 'devices'),
+    'transfer': ('text', 'rows', 'syntax', 'export', 'documents', 'inventory', 'dhcp', 'tables',
+                 'workbook', 'sightings', 'devices'),
     'api': ('core', 'steps', 'auth', 'filter', 'query', 'catalog', 'discovery', 'history', 'watch',
             'export', 'import', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),

@@ -11,13 +11,21 @@
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "ipam/model/plan_limits.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
 namespace {
+
+void put_metadata(ipam::Metadata& metadata, std::string_view key, std::string_view value,
+                  Findings& findings) {
+  if (metadata.contains(std::string(key))) return;
+  std::vector<std::string> ignored;
+  keep(metadata, description_from(key), description_from(value), ignored);
+  for (std::string& kind : ignored) findings.ignore(std::move(kind));
+}
 
 using Json = boost::json::value;
 

@@ -3,8 +3,9 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/inventory/inventory.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
@@ -118,8 +119,8 @@ class RouterExport {
   void finish() {
     for (const Port& port : ports_)
       if (const auto vid = vids_.find(port.name); vid != vids_.end())
-        inventory_.add_network(port.line, port.network, {},
-                               {{"vlan", std::to_string(vid->second)}});
+        inventory_.add_network(port.line,
+                               {port.network, {}, {{"vlan", std::to_string(vid->second)}}});
   }
 
  private:
@@ -165,14 +166,18 @@ class RouterExport {
     const std::string_view gateway = item["gateway"];
     const auto router = ipam::parse_address(gateway.substr(0, gateway.find_first_of("%@,")));
     if (!router) return inventory_.findings().ignore("other RouterOS setting");
-    inventory_.add_router(line, *router, is_default ? Router::default_route : Router::other);
+    inventory_.add_router(
+        line, {*router, is_default ? RouterRank::default_route : RouterRank::never_gateway});
   }
 
   void add_pool(const RouterProperties& item, std::uint64_t line) {
-    const std::string reason = "Pool " + description_from(item["name"]);
+    constexpr std::size_t name_bytes_max = 195;  // Each range of the pool repeats the name.
+    const std::string name = description_from(item["name"]);
+    const std::string reason = name.size() > name_bytes_max ? "Pool" : "Pool " + name;
+    // A pool may serve a VPN instead of DHCP.
     for (const std::string_view text : base::split_list(item["ranges"], ","))
       if (const auto pool = inventory_.range(line, "ranges", text))
-        inventory_.add_pool(line, *pool, reason);
+        inventory_.add_pool(line, {.range = *pool, .reason = reason, .is_leased = false});
   }
 
   void add_subnet(const RouterProperties& item, std::uint64_t line) {
@@ -181,11 +186,12 @@ class RouterExport {
     auto block = inventory_.interface(line, "address", text);
     if (!block) return;
     if (!block->has_network || block->network.length == 0)
-      return inventory_.add_dhcp_routers(line, item["gateway"], std::nullopt, Router::other);
+      return inventory_.add_dhcp_routers(line, item["gateway"], std::nullopt,
+                                         RouterRank::never_gateway);
     if (!is_one_of(item["netmask"], {"", "0", "32"}))
       block = inventory_.interface(line, "netmask", to_string(block->address), item["netmask"]);
     if (!block) return;
-    inventory_.add_network(line, block->network, item["comment"]);
+    inventory_.add_network(line, {block->network, item["comment"]});
     inventory_.add_dhcp_routers(line, item["gateway"], block->network);
   }
 

@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/inventory/inventory.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
@@ -223,7 +224,7 @@ class OpenWrtConfig {
     for (const std::string_view option : {"gateway", "ip6gw"})
       if (!port[option].empty())
         if (const auto router = inventory_.address(port.line, option, port[option]))
-          inventory_.add_router(port.line, *router, Router::default_route);
+          inventory_.add_router(port.line, {*router, RouterRank::default_route});
   }
 
   void read_pool(const UciSection& pool) {
@@ -254,7 +255,7 @@ class OpenWrtConfig {
     Range range{usable.first, usable.last};
     range.first.value = std::max(usable.first.value, network.base.value + *offset);
     range.last.value = std::min(usable.last.value, range.first.value + *limit - 1);
-    if (range.first <= range.last) return inventory_.add_pool(pool.line, range);
+    if (range.first <= range.last) return inventory_.add_pool(pool.line, {range});
     findings.warn(pool.line, fmt::format("the DHCP pool of {} was not imported, because start and "
                                          "limit select none of its addresses", to_string(network)));
   }

@@ -5,8 +5,9 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/inventory/inventory.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 #include "transfer/syntax/xml_tree.hpp"
 
@@ -104,7 +105,7 @@ class FirewallConfig {
       if (!suffix.empty()) ipv6_networks_[port.name] = own->network;
       const auto upstream = gateways_.find(port["gateway" + suffix].text);
       if (upstream != gateways_.end())
-        inventory_.add_router(address.line, upstream->second, Router::default_route);
+        inventory_.add_router(address.line, {upstream->second, RouterRank::default_route});
     }
   }
 
@@ -118,7 +119,9 @@ class FirewallConfig {
     const std::string description = firewall_description(vip);
     if (is_one_of(vip["mode"].text, {"proxyarp", "other"}) && vip["type"].text == "network" &&
         own->has_network)
-      return inventory_.add_pool(vip.line, {own->network.base, own->network.last()}, "Virtual IP");
+      return inventory_.add_pool(vip.line, {.range = {own->network.base, own->network.last()},
+                                            .reason = "Virtual IP",
+                                            .is_leased = false});
     inventory_.add_interface(vip.line, *own, {});
     inventory_.add_host(vip.line, own->address,
                         {.description = description.empty() ? "Virtual IP" : description,
@@ -149,7 +152,7 @@ class FirewallConfig {
     if (!first || !last) return;
     if (const auto pool =
             inventory_.range(from.line, "the DHCP range", to_string(*first), to_string(*last)))
-      inventory_.add_pool(from.line, *pool);
+      inventory_.add_pool(from.line, {*pool});
   }
 
   // pfSense uses this section for Kea too.
@@ -159,8 +162,9 @@ class FirewallConfig {
     for (const XmlElement* pool : pools) {
       add_range((*pool)["range"]["from"], (*pool)["range"]["to"], server.name);
       if (const XmlElement& gateway = (*pool)["gateway"]; is_address_literal(gateway.text))
-        inventory_.add_dhcp_routers(gateway.line, gateway.text, std::nullopt,
-                                    pool == &server ? Router::of_subnet : Router::other);
+        inventory_.add_dhcp_routers(
+            gateway.line, gateway.text, std::nullopt,
+            pool == &server ? RouterRank::of_subnet : RouterRank::never_gateway);
     }
     for (const XmlElement* mapping : server.all("staticmap")) {
       const XmlElement& host = *mapping;
@@ -185,13 +189,13 @@ class FirewallConfig {
     for (const XmlElement& subnet : server["subnets"].children) {
       const auto block = inventory_.interface(subnet.line, "subnet", subnet["subnet"].text);
       if (!block) continue;
-      inventory_.add_network(subnet.line, block->network, firewall_description(subnet));
+      inventory_.add_network(subnet.line, {block->network, firewall_description(subnet)});
       inventory_.add_dhcp_routers(subnet.line, subnet["option_data"]["routers"].text,
                                   block->network);
       const XmlElement& pools = subnet["pools"];
       for (const std::string_view text : base::split_list(pools.text, ",\r\n"))
         if (const auto pool = inventory_.range(pools.line, "pools", text))
-          inventory_.add_pool(pools.line, *pool);
+          inventory_.add_pool(pools.line, {*pool});
     }
     for (const XmlElement& host : server["reservations"].children) {
       if (host["ip_address"].text.empty())
@@ -206,7 +210,7 @@ class FirewallConfig {
       const XmlElement& range = *element;
       const std::string& constructor = range["constructor"].text;
       const auto start = read_interface(range["start_addr"].text, range["subnet_mask"].text);
-      if (start && start->has_network) inventory_.add_network(range.line, start->network, {});
+      if (start && start->has_network) inventory_.add_network(range.line, {start->network});
       if (!has_text(range["mode"].text, "static"))
         add_range(range["start_addr"], range["end_addr"],
                   constructor.empty() ? range["interface"].text : constructor);

@@ -8,12 +8,19 @@
 
 #include "transfer/rows/format_reader.hpp"
 
-namespace transfer::devices {
-
+namespace transfer {
 class Inventory;
+}
+
+namespace transfer::devices {
 
 // Real configurations have a few MiB, or some dozens if a pfSense backup includes its graphs.
 inline constexpr std::size_t file_bytes_max = 64 << 20;
+// Limits the entries of a reader's own tables, and the records that $GENERATE creates in a zone.
+inline constexpr std::size_t entries_max = 300'000;
+
+// Returns the VID in an interface name such as "eth0.10", or an empty string.
+std::string vid_in_name(std::string_view device);
 
 // Collects the file and reads it at once, because its sections refer to each other in any order.
 class WholeFileReader final : public FormatReader {

@@ -1,6 +1,6 @@
 // Imports the hosts of a neighbor table or of an nmap scan as allocations.
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/inventory/inventory.hpp"
 #include "transfer/sightings/parsers.hpp"
 
 namespace transfer::devices {

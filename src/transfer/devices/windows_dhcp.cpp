@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/inventory/inventory.hpp"
 #include "transfer/syntax/lines.hpp"
 #include "transfer/syntax/xml_tree.hpp"
 
@@ -23,8 +23,8 @@ std::optional<ipam::Prefix> add_scope(std::uint64_t line, std::string_view id,
     inventory.findings().refuse(line, "the scope is not valid: " + prefix.error());
     return std::nullopt;
   }
-  inventory.add_network(line, *prefix, name, metadata);
-  if (is_ipv6) inventory.add_pool(line, {ipam::usable_range(*prefix).first, prefix->last()});
+  inventory.add_network(line, {*prefix, name, metadata});
+  if (is_ipv6) inventory.add_pool(line, {{ipam::usable_range(*prefix).first, prefix->last()}});
   return *prefix;
 }
 
@@ -47,10 +47,10 @@ void read_export_options(const XmlElement& level, const std::optional<ipam::Pref
       inventory.findings().ignore("DHCP option");
       continue;
     }
-    Router kind = scope ? Router::of_subnet : Router::of_server;
-    if (!option["UserClass"].text.empty()) kind = Router::other;
+    RouterRank rank = scope ? RouterRank::of_subnet : RouterRank::of_server;
+    if (!option["UserClass"].text.empty()) rank = RouterRank::never_gateway;
     for (const XmlElement* value : option.all("Value"))
-      inventory.add_dhcp_routers(value->line, value->text, scope, kind);
+      inventory.add_dhcp_routers(value->line, value->text, scope, rank);
   }
 }
 
@@ -104,7 +104,7 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
   };
   // A scope without a range has 0.0.0.0 here.
   if (!is_one_of(scope["StartRange"].text, {"", "0.0.0.0"}))
-    if (const auto pool = range_in(scope)) inventory.add_pool(scope.line, *pool);
+    if (const auto pool = range_in(scope)) inventory.add_pool(scope.line, {*pool});
   for (const XmlElement& exclusion : scope["ExclusionRanges"].children)
     if (const auto range = range_in(exclusion))
       inventory.exclude_from_pools(exclusion.line, *range);
@@ -187,7 +187,7 @@ class NetshScript {
     if (command.scope.empty()) return inventory_.findings().ignore("server setting");
     if (action == "add iprange" || action == "add excluderange") {
       const auto range = inventory_.range(line, action, command.argument(0), command.argument(1));
-      if (range && action == "add iprange") inventory_.add_pool(line, *range);
+      if (range && action == "add iprange") inventory_.add_pool(line, {*range});
       if (range && action != "add iprange") inventory_.exclude_from_pools(line, *range);
     } else if (action == "add reservedip" || action == "add reservation") {
       const std::size_t name = command.is_ipv6 ? 3 : 2;  // An IAID follows the DUID.
@@ -197,7 +197,7 @@ class NetshScript {
             {command.argument(name), command.argument(1), command.argument(name + 1)});
     } else if (action == "set state") {
       if (const auto prefix = prefix_of(command); prefix && command.argument(0) == "0")
-        inventory_.add_network(line, *prefix, {}, {{"scope_state", "inactive"}});
+        inventory_.add_network(line, {*prefix, {}, {{"scope_state", "inactive"}}});
     } else if (action.starts_with("delete ")) {
       inventory_.findings().refuse(line, "delete commands cannot be imported: import the output "
                                          "of `netsh dhcp server dump` instead");
@@ -224,16 +224,16 @@ class NetshScript {
 
   // set optionvalue 3 IPADDRESS [user=CLASS] [vendor=CLASS] ADDRESS...
   void set_routers(const NetshCommand& command, std::uint64_t line) {
-    Router kind = command.scope.empty() ? Router::of_server : Router::of_subnet;
+    RouterRank rank = command.scope.empty() ? RouterRank::of_server : RouterRank::of_subnet;
     bool has_class = false;
     for (std::size_t i = 2; i < command.arguments.size(); ++i) {
       const std::string word = base::lower_case(command.arguments[i]);
       if (word.starts_with("vendor=")) return inventory_.findings().ignore("DHCP option");
       has_class = has_class || word.starts_with("user=");
-      if (has_class) kind = Router::other;
+      if (has_class) rank = RouterRank::never_gateway;
       // The name of a class can have several words.
       if (!has_class || read_address(word))
-        inventory_.add_dhcp_routers(line, word, prefix_of(command), kind);
+        inventory_.add_dhcp_routers(line, word, prefix_of(command), rank);
     }
   }
 

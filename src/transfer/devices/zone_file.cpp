@@ -12,9 +12,10 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "transfer/devices/inventory.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/export/zone_record.hpp"
+#include "transfer/inventory/inventory.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {

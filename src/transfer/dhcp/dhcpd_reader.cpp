@@ -7,11 +7,11 @@
 
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
-#include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
+#include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/documents/document_reader.hpp"
 
@@ -56,14 +56,14 @@ void normalize(Statement& statement) {
 class DhcpdParser {
  public:
   explicit DhcpdParser(Findings& findings)
-      : findings_(findings), collector_(findings), includes_(findings) {}
+      : findings_(findings), inventory_(findings, dhcp_server_rules), includes_(findings) {}
 
   void feed(std::string_view text) { parse(lexer_, text, 0); }
   void finish() {
     end_file(lexer_, 0);
     for (const auto& [name, block] : dynamic_hosts_) add_host(block);
-    if (!collector_.has_content()) includes_.refuse_if_unread();
-    collector_.finish();
+    if (!inventory_.has_content()) includes_.refuse_if_unread();
+    inventory_.finish();
   }
 
  private:
@@ -72,10 +72,13 @@ class DhcpdParser {
     enum class Kind : std::uint8_t { other, opaque, host, lease, association };
     Kind kind = Kind::other;
     std::uint64_t line = 0;
-    Router::Scope scope = Router::Scope::global;
+    RouterRank rank = RouterRank::of_server;
     std::optional<ipam::Prefix> subnet = {};
     std::string shared_network = {};
-    Host host = {};
+    Lease lease = {};
+    // These describe a host.
+    std::string label = {}, hostname = {}, ddns_hostname = {};
+    std::string hardware = {}, client_ids = {};  // Both are separated by spaces.
     std::vector<std::string> addresses = {};
     bool is_dynamic = false;  // a host that was created through OMAPI
   };
@@ -121,7 +124,7 @@ class DhcpdParser {
     if (statement.end == '{') return begin_block(statement);
     if (statement.words.empty() || current().kind == Kind::opaque) return;
     if (current().kind == Kind::lease)
-      return read_lease_statement(statement, blocks_.back().host, findings_);
+      return read_lease_statement(statement, blocks_.back().lease, findings_);
     if (current().kind == Kind::association) return;
     if (current().kind == Kind::host && read_host_statement(statement, blocks_.back())) return;
     read_statement(statement);
@@ -132,7 +135,9 @@ class DhcpdParser {
       return findings_.stop(header.line, fmt::format("blocks are nested more than {} levels deep",
                                                      nesting_max));
     const Block& outer = current();
-    Block block{.line = header.line, .scope = Router::Scope::client, .subnet = outer.subnet,
+    Block block{.line = header.line,
+                .rank = RouterRank::of_client,
+                .subnet = outer.subnet,
                 .shared_network = outer.shared_network};
     const std::string name = header.keyword(0);
     if (outer.kind == Kind::opaque || outer.kind == Kind::lease) {
@@ -143,17 +148,16 @@ class DhcpdParser {
     } else if (name == "subnet" || name == "subnet6") {
       begin_subnet(header, block);
     } else if (name == "pool" || name == "pool6") {
-      block.scope = Router::Scope::pool;
+      block.rank = RouterRank::of_pool;
     } else if (name == "group" || name == "shared-network") {
-      block.scope = Router::Scope::group;
+      block.rank = RouterRank::of_group;
       if (name != "group")
         block.shared_network = header.text(1).substr(0, 2 * ipam::metadata_value_bytes_max);
     } else if (name == "host") {
       block.kind = Kind::host;
-      block.host.label = header.text(1);
+      block.label = header.text(1);
     } else if (name == "lease" || name == "iaaddr") {
       block.kind = Kind::lease;
-      block.host.kind = Host::Kind::lease;
       block.addresses.emplace_back(header.text(1));
       if (header.words.size() < 2)
         findings_.stop(header.line, "this is the lease file of a DHCP client: import the lease "
@@ -165,7 +169,7 @@ class DhcpdParser {
   }
 
   void begin_subnet(const Statement& header, Block& block) {
-    block.scope = Router::Scope::subnet;
+    block.rank = RouterRank::of_subnet;
     block.subnet.reset();
     const bool has_netmask = header.keyword(2) == "netmask";
     if (has_netmask && header.text(1) == "0.0.0.0" && header.text(3) == "0.0.0.0")
@@ -174,7 +178,9 @@ class DhcpdParser {
         has_netmask ? read_network(header.text(1), header.text(3)) : read_network(header.joined(1));
     if (!prefix) return findings_.refuse(header.line, prefix.error());
     block.subnet = *prefix;
-    collector_.add(header.line, Subnet{*prefix, {{"", block.shared_network, "shared network"}}});
+    inventory_.add_network(header.line, {.prefix = *prefix,
+                                         .metadata = {{"shared network", block.shared_network}},
+                                         .is_served = true});
   }
 
   void end_block() {
@@ -183,19 +189,28 @@ class DhcpdParser {
     if (block.kind != Kind::host && block.kind != Kind::lease) return;
     if (!block.is_dynamic) return add_host(block);
     // The lease file is a log, in which the last declaration of a host is the valid one.
-    const std::string name = block.host.label;
+    const std::string name = block.label;
     if (block.addresses.empty())
       dynamic_hosts_.erase(name);
     else
       dynamic_hosts_.insert_or_assign(name, std::move(block));
   }
 
+  static Host host_of(const Block& block) {
+    // A declaration without a hostname is named by its label.
+    const bool has_hostname = !block.hostname.empty();
+    Host host{.name = has_hostname ? block.hostname : block.label,
+              .identifiers = block.hardware,
+              .origin = has_hostname ? Origin::configured : Origin::made_up,
+              .kind = Host::Kind::declaration,
+              .metadata = {{"client-id", block.client_ids}}};
+    if (block.label != host.name) host.label = block.label;
+    if (block.ddns_hostname != host.name) host.aliases = block.ddns_hostname;
+    return host;
+  }
+
+  // Adds a host or a lease.
   void add_host(const Block& block) {
-    Host host = block.host;
-    host.is_named_by_label = host.hostname.empty();
-    if (host.hostname.empty()) host.hostname = host.label;
-    if (host.label == host.hostname) host.label.clear();
-    if (host.aliases == host.hostname) host.aliases.clear();
     if (block.addresses.empty()) findings_.ignore("host without a fixed address");
     for (const std::string& text : block.addresses) {
       if (findings_.is_over()) return;
@@ -204,9 +219,11 @@ class DhcpdParser {
         findings_.warn(block.line, fmt::format("the fixed address {:?} is a name, which ipam does "
                                                "not resolve: allocate its address manually",
                                                text.substr(0, ipam::hostname_bytes_max)));
-      } else if (const auto range = collector_.range(block.line, text, text)) {
-        host.range = *range;
-        collector_.add(block.line, host);
+      } else if (const auto range = read_range_ends(block.line, text, text, findings_)) {
+        if (block.kind == Kind::lease)
+          inventory_.add_lease(block.line, range->first, block.lease);
+        else
+          inventory_.add_host(block.line, range->first, host_of(block));
       }
     }
   }
@@ -216,21 +233,19 @@ class DhcpdParser {
     const std::string name = statement.keyword(0);
     const std::string option = name == "option" ? statement.keyword(1) : "";
     const std::string& last = statement.words.back().text;
-    Host& host = block.host;
     if (name == "hardware") {
-      append(host.macs, " ", ipam::parse_mac(last).value_or(last));
+      append(block.hardware, " ", ipam::parse_mac(last).value_or(last));
     } else if (name == "fixed-address" || name == "fixed-address6") {
       for (std::size_t i = 1; i < statement.words.size(); ++i)
         block.addresses.emplace_back(statement.text(i));
       if (block.addresses.size() > columns_max)
         findings_.stop(block.line, fmt::format("the host has more than {} addresses", columns_max));
     } else if (name == "host-identifier" || name == "uid" || option == "dhcp-client-identifier") {
-      if (host.fields.empty()) host.fields.push_back({"", "", "client-id"});
-      append(host.fields.front().value, " ", last);
+      append(block.client_ids, " ", last);
     } else if (option == "host-name" && statement.words.size() == 3) {
-      host.hostname = last;
+      block.hostname = last;
     } else if (name == "ddns-hostname" && statement.words.size() == 2) {
-      host.aliases = last;
+      block.ddns_hostname = last;
     } else if (name == "dynamic" || name == "deleted") {
       block.is_dynamic = true;
     } else {
@@ -250,8 +265,8 @@ class DhcpdParser {
     if (is_one_of(option, {"routers", "dhcp.routers"}) && statement.keyword(2) != "code") {
       for (std::size_t i = 2; i < statement.words.size(); ++i)
         if (statement.text(i) != "=")
-          collector_.add(statement.line,
-                         Router{statement.words[i].text, current().scope, current().subnet});
+          add_router_option(statement.line, statement.words[i].text, current().rank,
+                            current().subnet, inventory_);
       return;
     }
     const std::string setting =
@@ -260,7 +275,7 @@ class DhcpdParser {
     if (name.starts_with("ldap-server"))
       findings_.warn(statement.line, "the subnets and hosts in LDAP were not imported");
     for (const Statement::Word& word : statement.words)
-      if (!word.is_quoted) collector_.mention(statement.line, word.text, setting);
+      if (!word.is_quoted) add_setting_value(statement.line, word.text, setting, inventory_);
   }
 
   // Reads "range [dynamic-bootp] A [B]", "range6 A B", "range6 P [temporary]" and
@@ -279,13 +294,14 @@ class DhcpdParser {
       if (!parsed) return findings_.refuse(statement.line, parsed.error());
       const Range all{parsed->network.base, parsed->network.last()};
       if (block.ends_with('/')) return findings_.refuse(statement.line, "the prefix has no length");
-      return collector_.add(statement.line, Pool{.range = all, .is_filler = is_temporary});
+      return inventory_.add_pool(statement.line, {.range = all, .is_filler = is_temporary});
     }
     if (words.size() > first + 2)
       return findings_.refuse(statement.line, "the range statement has more than two addresses: "
                                               "check for a missing semicolon");
-    if (const auto range = collector_.range(statement.line, words[first].text, words.back().text))
-      collector_.add(statement.line, Pool{*range});
+    if (const auto range =
+            read_range_ends(statement.line, words[first].text, words.back().text, findings_))
+      inventory_.add_pool(statement.line, {*range});
   }
 
   // Reads "prefix6 FIRST LAST /LENGTH" and "fixed-prefix6 PREFIX".
@@ -298,8 +314,8 @@ class DhcpdParser {
                                                               : last->address);
     const std::string start =
         is_pool ? std::string(statement.text(1)) : ipam::to_string(last->address);
-    if (const auto range = collector_.range(statement.line, start, end))
-      collector_.add(statement.line, Mention{*range, name, true});
+    if (const auto range = read_range_ends(statement.line, start, end, findings_))
+      inventory_.add_named_addresses(statement.line, {*range, name, true});
   }
 
   void include(const Statement& statement) {
@@ -312,7 +328,7 @@ class DhcpdParser {
   }
 
   Findings& findings_;
-  Collector collector_;
+  Inventory inventory_;
   Includes includes_;
   DhcpdLexer lexer_;
   Block top_;

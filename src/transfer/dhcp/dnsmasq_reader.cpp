@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/readers.hpp"
+#include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -55,7 +55,7 @@ bool is_option_line(const std::vector<std::string>& values) {
 class DnsmasqParser {
  public:
   explicit DnsmasqParser(Findings& findings)
-      : findings_(findings), collector_(findings), includes_(findings) {}
+      : findings_(findings), inventory_(findings, dhcp_server_rules), includes_(findings) {}
 
   void feed(std::string_view text) { read_lines(file_, text); }
   void finish() {
@@ -65,8 +65,8 @@ class DnsmasqParser {
       if (mask == netmasks_.end()) mask = netmasks_.find("");
       if (mask != netmasks_.end()) add_subnet(range.line, range.first, mask->second);
     }
-    if (!collector_.has_content()) includes_.refuse_if_unread();
-    collector_.finish();
+    if (!inventory_.has_content()) includes_.refuse_if_unread();
+    inventory_.finish();
   }
 
  private:
@@ -128,27 +128,27 @@ class DnsmasqParser {
       // Without a router option, dnsmasq announces its own address as the router.
       if (setting == "listen-address" && ipam::parse_address(value) &&
           value.find(':') == std::string::npos)
-        collector_.add(number, Router{value, Router::Scope::default_value});
+        add_router_option(number, value, RouterRank::listen_address, std::nullopt, inventory_);
       else if (is_one_of(setting, {"listen-address", "address", "server", "dhcp-boot"}))
-        collector_.mention(number, std::string_view(value).substr(value.rfind('/') + 1), setting);
+        add_setting_value(number, std::string_view(value).substr(value.rfind('/') + 1), setting,
+                          inventory_);
     }
   }
 
   // Reads "00:1c:c4:78:ec:46,set:printers,prt1,10.0.0.9,[2001:db8::9],12h" in any order.
   void read_host(const DnsmasqLine& line, std::uint64_t number) {
-    Host host;
     std::vector<std::string> addresses;
-    std::string settings;
+    std::string hostname, macs, settings;
     for (const std::string& value : line.values) {
       if (const auto mac = dnsmasq_mac(value))
-        append(host.macs, " ", *mac);
+        append(macs, " ", *mac);
       else if (is_written_as_address(value))
         addresses.push_back(without_brackets(value));
       else if (const auto digits = read_mac(value); digits && &value == line.values.data())
-        host.macs = *digits;
-      else if (host.hostname.empty() && value.find_first_of(":*") == std::string::npos &&
+        macs = *digits;
+      else if (hostname.empty() && value.find_first_of(":*") == std::string::npos &&
                value != "ignore" && !is_lease_time(value))
-        host.hostname = value;
+        hostname = value;
       else
         append(settings, ",", value);
     }
@@ -157,19 +157,22 @@ class DnsmasqParser {
     if (std::ranges::count(line.values, "ignore") > 0)
       findings_.warn(number, "dnsmasq ignores this host, but its address was imported: release "
                              "the address if it is not in use");
-    host.fields = {{"description", line.comment, {}}, {"", settings, "dnsmasq"}};
+    const Host host{.name = hostname,
+                    .identifiers = macs,
+                    .description = line.comment,
+                    .kind = Host::Kind::declaration,
+                    .metadata = {{"dnsmasq", settings}}};
     for (const std::string& text : addresses) add_host(host, text, number);
   }
 
-  void add_host(Host& host, const std::string& text, std::uint64_t number) {
+  void add_host(Host host, const std::string& text, std::uint64_t number) {
     const auto parsed = read_interface(text);
     if (!parsed) return findings_.refuse(number, parsed.error());
     if (is_suffix(parsed->address) || parsed->address.value == 0)
       return skip_suffix(parsed->address, number);
-    host.range = {parsed->address, parsed->address};
-    if (parsed->has_network && parsed->address.family == ipam::Family::ipv6)
-      host.range = {parsed->network.base, parsed->network.last()};
-    collector_.add(number, host);
+    const bool is_block = parsed->has_network && parsed->address.family == ipam::Family::ipv6;
+    if (is_block) host.last = parsed->network.last();
+    inventory_.add_host(number, is_block ? parsed->network.base : parsed->address, host);
   }
 
   void skip_suffix(const ipam::Address& address, std::uint64_t number) {
@@ -182,14 +185,18 @@ class DnsmasqParser {
 
   // Reads "name[,name…],address[,address][,TTL]".
   void read_host_record(const DnsmasqLine& line, std::uint64_t number) {
-    Host host{.kind = Host::Kind::dns_record, .fields = {{"description", line.comment, {}}}};
+    std::string hostname, aliases;
     for (const std::string& value : line.values) {
       if (is_written_as_address(value))
-        add_host(host, value, number);
-      else if (host.hostname.empty())
-        host.hostname = value;
+        add_host({.name = hostname,
+                  .description = line.comment,
+                  .kind = Host::Kind::dns_record,
+                  .aliases = aliases},
+                 value, number);
+      else if (hostname.empty())
+        hostname = value;
       else
-        append(host.aliases, " ", value);
+        append(aliases, " ", value);
     }
   }
 
@@ -216,7 +223,7 @@ class DnsmasqParser {
         is_dynamic = false;
     }
     if (addresses.empty()) return findings_.refuse(number, "the dhcp-range has no address");
-    const auto range = collector_.range(number, addresses.front(), addresses.back());
+    const auto range = read_range_ends(number, addresses.front(), addresses.back(), findings_);
     if (!range) return;
     if (is_suffix(range->first) || range->last.value == 0) return skip_suffix(range->last, number);
     if (mask.empty() && range->first.family == ipam::Family::ipv6) mask = "64";
@@ -226,8 +233,8 @@ class DnsmasqParser {
       add_subnet(number, range->first, mask);
     range_tags_.insert(tag);
     if (is_dynamic && addresses.size() > 1)
-      collector_.add(number, Pool{*range, {{"", settings, "dnsmasq"}},
-                                  line.comment.empty() ? "DHCP" : line.comment});
+      inventory_.add_pool(
+          number, {*range, line.comment.empty() ? "DHCP" : line.comment, {{"dnsmasq", settings}}});
     else if (mask.empty())
       findings_.ignore("dhcp-range without a pool or a netmask");
   }
@@ -236,7 +243,8 @@ class DnsmasqParser {
     const auto parsed = read_interface(ipam::to_string(address), mask);
     if (!parsed) return findings_.refuse(number, parsed.error());
     if (parsed->has_network)
-      collector_.add(number, Subnet{.prefix = parsed->network, .is_implied = true});
+      inventory_.add_network(number,
+                             {.prefix = parsed->network, .is_served = true, .is_implied = true});
   }
 
   // Reads "[tags,]option[,value…]".
@@ -252,25 +260,25 @@ class DnsmasqParser {
     const auto netmask = ipam::parse_address(values[index + 1]);
     if ((option == "option:netmask" || base::parse_integer<std::uint64_t>(option) == 1) && netmask)
       netmasks_[tag] = ipam::to_string(*netmask);
-    Router::Scope scope = Router::Scope::global;
+    RouterRank rank = RouterRank::of_server;
     if (index > 0)
-      scope = index == 1 && range_tags_.contains(tag) ? Router::Scope::subnet
-                                                      : Router::Scope::client;
+      rank =
+          index == 1 && range_tags_.contains(tag) ? RouterRank::of_subnet : RouterRank::of_client;
     for (std::size_t i = index + 1; i < values.size(); ++i) {
       if (!is_router)
-        collector_.mention(number, without_brackets(values[i]), line.setting);
+        add_setting_value(number, without_brackets(values[i]), line.setting, inventory_);
       else if (values[i] == "0.0.0.0")
         findings_.warn(number, "the router 0.0.0.0 stands for the machine that runs dnsmasq: "
                                "check the gateway of its network");
       else
-        collector_.add(number, Router{values[i], scope});
+        add_router_option(number, values[i], rank, std::nullopt, inventory_);
     }
   }
 
   void read_lease(const std::vector<std::string_view>& words, std::uint64_t number) {
-    const auto range = collector_.range(number, words[2], words[2]);
+    const auto range = read_range_ends(number, words[2], words[2], findings_);
     if (!range) return;
-    collector_.add(number, dnsmasq_lease(*range, words));
+    inventory_.add_lease(number, range->first, dnsmasq_lease(words));
   }
 
   void include(const DnsmasqLine& line, std::uint64_t number) {
@@ -304,7 +312,7 @@ class DnsmasqParser {
   }
 
   Findings& findings_;
-  Collector collector_;
+  Inventory inventory_;
   Includes includes_;
   File file_;
   std::vector<RangeWithoutMask> ranges_without_mask_;

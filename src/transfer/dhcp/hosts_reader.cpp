@@ -64,8 +64,8 @@ class HostsReader final : public LineReader {
     for (std::size_t i = 1; i < words.size(); ++i) {
       if (names.hostname.empty())
         names.hostname = words[i];
-      else if (const auto mac = pasted_mac(words[i]); mac && names.mac.empty())
-        names.mac = *mac;
+      else if (const auto mac = pasted_mac(words[i]))
+        append(names.macs, " ", *mac);
       else if (words[i] != names.hostname)
         append(names.aliases, " ", words[i]);
     }
@@ -80,7 +80,7 @@ class HostsReader final : public LineReader {
                   {"hostname", names.hostname, {}},
                   {"description", names.comment, {}},
                   {"", names.aliases, "aliases"},
-                  {"", names.mac, "mac"}},
+                  {"mac", names.macs, {}}},
                  names.first_line, findings);
     }
   }
@@ -90,7 +90,7 @@ class HostsReader final : public LineReader {
     std::uint64_t first_line = 0;
     std::string hostname = {};
     std::string aliases = {};
-    std::string mac = {};
+    std::string macs = {};
     std::string comment = {};
   };
   std::map<ipam::Address, Names> hosts_;

@@ -8,10 +8,11 @@
 
 #include "base/text.hpp"
 #include "ipam/model/mac.hpp"
-#include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/dhcp/readers.hpp"
+#include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/rows/fields.hpp"
 #include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
@@ -61,7 +62,7 @@ std::vector<std::string> addresses_in_hex(std::string_view data) {
 class KeaConfiguration {
  public:
   explicit KeaConfiguration(Findings& findings)
-      : findings_(findings), collector_(findings), includes_(findings) {}
+      : findings_(findings), inventory_(findings, dhcp_server_rules), includes_(findings) {}
 
   void feed(std::string_view text) {
     if (text_.size() + text.size() <= document_bytes_max)
@@ -78,18 +79,23 @@ class KeaConfiguration {
     text_ = std::string();
     if (!findings_.is_over()) read_document(documents);
     findings_.set_source(outer);
-    if (!collector_.has_content()) includes_.refuse_if_unread();
-    if (!collector_.has_content() && findings_.error_count() == 0)
+    if (!inventory_.has_content()) includes_.refuse_if_unread();
+    if (!inventory_.has_content() && findings_.error_count() == 0)
       findings_.refuse(0, "the file has no Kea subnets or reservations");
-    collector_.finish();
+    inventory_.finish();
   }
 
  private:
   struct Level {
-    Router::Scope scope = Router::Scope::global;
+    RouterRank rank = RouterRank::of_server;
     std::optional<ipam::Prefix> subnet = {};
     std::string shared_network = {};
     bool is_ipv4 = true;
+  };
+  // The comment becomes the description, and the members of the user context become metadata.
+  struct Notes {
+    std::string comment;
+    std::vector<Field> fields = {};
   };
 
   // Makes the node's file the source of the findings, and returns the node's line.
@@ -132,7 +138,7 @@ class KeaConfiguration {
         for (const KeaNode* network : maps_in(*member)) {
           const std::string name =
               network->text_of("name").substr(0, 2 * ipam::metadata_value_bytes_max);
-          read_level(*network, {Router::Scope::group, {}, name, level.is_ipv4}, {"name"});
+          read_level(*network, {RouterRank::of_group, {}, name, level.is_ipv4}, {"name"});
         }
       } else if (key == "subnet4" || key == "subnet6") {
         for (const KeaNode* subnet : maps_in(*member)) read_subnet(*subnet, level);
@@ -154,16 +160,17 @@ class KeaConfiguration {
   void read_other(const KeaNode& member, const Level& level) {
     const std::string& key = member.key;
     findings_.ignore(setting_name(key));
-    if (key == "next-server") collector_.mention(at(member), member.text, key);
+    if (key == "next-server") add_setting_value(at(member), member.text, key, inventory_);
     if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
         !member.children.empty())
       findings_.warn(at(member), fmt::format("the subnets or reservations in the database of {} "
                                              "were not imported", key));
     for (const KeaNode* child : member.children) {
-      if (key == "client-classes") read_options_of(*child, level, Router::Scope::client);
+      if (key == "client-classes") read_options_of(*child, level, RouterRank::of_client);
       if (key != "relay") continue;
-      collector_.mention(at(*child), child->text, key);
-      for (const KeaNode* relay : child->children) collector_.mention(at(*relay), relay->text, key);
+      add_setting_value(at(*child), child->text, key, inventory_);
+      for (const KeaNode* relay : child->children)
+        add_setting_value(at(*relay), relay->text, key, inventory_);
     }
   }
 
@@ -174,11 +181,15 @@ class KeaConfiguration {
     const auto loose = read_interface(text);
     if (!exact && !(loose && loose->has_network))
       return findings_.refuse(at(node), "subnet: " + exact.error());
-    Subnet subnet{exact ? *exact : loose->network, notes_of(node)};
-    subnet.fields.push_back({"", level.shared_network, "shared network"});
-    level.scope = Router::Scope::subnet;
-    level.subnet = subnet.prefix;
-    collector_.add(at(node), std::move(subnet));
+    Notes notes = notes_of(node);
+    notes.fields.push_back({"", level.shared_network, "shared network"});
+    level.rank = RouterRank::of_subnet;
+    level.subnet = exact ? *exact : loose->network;
+    inventory_.add_network(
+        at(node), {.prefix = *level.subnet,
+                   .description = notes.comment,
+                   .metadata = metadata_of_fields(std::move(notes.fields), true, findings_),
+                   .is_served = true});
     read_level(node, level, {"id", "subnet", "comment", "user-context"});
   }
 
@@ -189,56 +200,60 @@ class KeaConfiguration {
       const auto block = read_interface(text);
       if (!block) return findings_.refuse(at(node), "pool: " + block.error());
       const ipam::Address last = block->has_network ? block->network.last() : block->address;
-      collector_.add(at(node), Pool{{block->address, last}});
+      inventory_.add_pool(at(node), {{block->address, last}});
     } else if (const auto range = read_range(text)) {
-      collector_.add(at(node), Pool{*range});
+      inventory_.add_pool(at(node), {*range});
     } else {
       findings_.refuse(at(node), "pool: " + range.error());
     }
-    read_options_of(node, level, Router::Scope::pool);
+    read_options_of(node, level, RouterRank::of_pool);
   }
 
   void add_delegation(const KeaNode& node, const std::string& text, const std::string& setting) {
     const auto block = read_interface(text);
     if (!block) return findings_.refuse(at(node), fmt::format("{}: {}", setting, block.error()));
     const ipam::Address last = block->has_network ? block->network.last() : block->address;
-    collector_.add(at(node), Mention{{block->address, last}, setting, true});
+    inventory_.add_named_addresses(at(node), {{block->address, last}, setting, true});
   }
 
   void read_host(const KeaNode& node, Level level) {
-    Host host{.hostname = node.text_of("hostname"), .fields = notes_of(node)};
+    Notes notes = notes_of(node);
+    std::string hostname = node.text_of("hostname"), mac;
     std::vector<std::string> addresses;
-    level.scope = Router::Scope::client;
+    level.rank = RouterRank::of_client;
     for (const KeaNode* member : node.children) {
       const std::string& key = member->key;
       if (key == "ip-address" || key == "ip-addresses") {
         addresses.push_back(member->text);
         for (const KeaNode* address : member->children) addresses.push_back(address->text);
       } else if (key == "hw-address") {
-        host.macs = ipam::parse_mac(member->text).value_or(member->text);
+        mac = ipam::parse_mac(member->text).value_or(member->text);
       } else if (is_one_of(key, {"duid", "client-id", "circuit-id", "flex-id"})) {
-        if (host.fields.size() < columns_max) host.fields.push_back({"", member->text, key});
+        if (notes.fields.size() < columns_max) notes.fields.push_back({"", member->text, key});
       } else if (key == "prefixes") {
         for (const KeaNode* prefix : member->children)
           add_delegation(*prefix, prefix->text, "prefixes of a host");
       } else if (key == "option-data") {
         read_options(*member, level, "option-data of a host");
         for (const KeaNode* option : member->children)
-          if (host.hostname.empty() && is_option(*option, level, "host-name", "12"))
-            host.hostname = option->text_of("data");
+          if (hostname.empty() && is_option(*option, level, "host-name", "12"))
+            hostname = option->text_of("data");
       } else if (!is_one_of(key, {"hostname", "comment", "user-context"})) {
         findings_.ignore(setting_name(key) + " of a host");
       }
     }
     // config-get writes 0.0.0.0 for a host without an address.
     std::erase_if(addresses, [](const auto& text) { return text.empty() || text == "0.0.0.0"; });
-    if (addresses.empty()) findings_.ignore("host without a fixed address");
+    if (addresses.empty()) return findings_.ignore("host without a fixed address");
+    const Host host{.name = hostname,
+                    .identifiers = mac,
+                    .description = notes.comment,
+                    .kind = Host::Kind::declaration,
+                    .metadata = metadata_of_fields(std::move(notes.fields), false, findings_)};
     for (const std::string& text : addresses) {
       if (findings_.is_over()) return;
-      if (const auto range = collector_.range(at(node), text, text)) {
-        host.range = *range;
-        collector_.add(node.line, host);
-      }
+      if (const auto range = read_range_ends(at(node), text, text, findings_))
+        inventory_.add_host(node.line, range->first, host);
     }
   }
 
@@ -249,8 +264,8 @@ class KeaConfiguration {
            (option.text_of("name") == name || option.text_of("code") == code);
   }
 
-  void read_options_of(const KeaNode& node, Level level, Router::Scope scope) {
-    level.scope = scope;
+  void read_options_of(const KeaNode& node, Level level, RouterRank rank) {
+    level.rank = rank;
     for (const KeaNode* member : node.children)
       if (member->key == "option-data") read_options(*member, level, "option-data");
   }
@@ -272,16 +287,15 @@ class KeaConfiguration {
           values.emplace_back(value);
       for (const std::string& value : values) {
         if (is_router)
-          collector_.add(at(*option), Router{value, level.scope, level.subnet});
+          add_router_option(at(*option), value, level.rank, level.subnet, inventory_);
         else
-          collector_.mention(at(*option), value, "option-data");
+          add_setting_value(at(*option), value, "option-data", inventory_);
       }
     }
   }
 
-  // Returns the comment as the description, and the user context as metadata.
-  std::vector<Field> notes_of(const KeaNode& node) {
-    std::vector<Field> fields = {{"description", node.text_of("comment"), {}}};
+  Notes notes_of(const KeaNode& node) {
+    Notes notes{node.text_of("comment")};
     for (const KeaNode* member : node.children) {
       if (member->key != "user-context") continue;
       for (const KeaNode* note : member->children) {
@@ -289,19 +303,19 @@ class KeaConfiguration {
         std::string text = is_plain ? note->text : serialized(*note);
         if (has_secret(*note))
           findings_.ignore("user-context with a secret");
-        else if (note->key == "comment" && fields.front().value.empty())
-          fields.front().value = std::move(text);
-        else if (fields.size() < 2 * ipam::metadata_entries_max)
-          fields.push_back({"", std::move(text), note->key});
+        else if (note->key == "comment" && notes.comment.empty())
+          notes.comment = std::move(text);
+        else if (notes.fields.size() < 2 * ipam::metadata_entries_max)
+          notes.fields.push_back({"", std::move(text), note->key});
         else
           findings_.ignore("user-context, for which metadata has no room");
       }
     }
-    return fields;
+    return notes;
   }
 
   Findings& findings_;
-  Collector collector_;
+  Inventory inventory_;
   Includes includes_;
   std::string text_;
 };

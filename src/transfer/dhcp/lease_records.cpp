@@ -8,7 +8,6 @@
 #include "ipam/model/mac.hpp"
 #include "ipam/model/timestamp.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
-#include "transfer/dhcp/syntax.hpp"
 
 namespace transfer::dhcp {
 namespace {
@@ -28,14 +27,14 @@ std::optional<std::uint64_t> lease_end_seconds(const Statement& statement) {
 
 }  // namespace
 
-void read_lease_statement(const Statement& statement, Host& lease, Findings& findings) {
+void read_lease_statement(const Statement& statement, Lease& lease, Findings& findings) {
   const std::string name = statement.keyword(0);
   const std::string& last = statement.words.back().text;
-  if (name == "hardware") lease.macs = ipam::parse_mac(last).value_or(last);
+  if (name == "hardware") lease.mac = ipam::parse_mac(last).value_or(last);
   if (name == "client-hostname") lease.hostname = last;
   if (name == "abandoned" ||
       (name == "binding" && !is_one_of(statement.keyword(2), {"active", "bootp", "reserved"})))
-    lease.kind = Host::Kind::ended;
+    lease.is_cancelled = true;
   if (name != "ends" || statement.keyword(1) == "never") return;
   lease.end_seconds = lease_end_seconds(statement);
   if (!lease.end_seconds)
@@ -43,12 +42,12 @@ void read_lease_statement(const Statement& statement, Host& lease, Findings& fin
                                     "\"4 2030/01/31 12:00:00\"");
 }
 
-Host dnsmasq_lease(const Range& range, const std::vector<std::string_view>& words) {
-  Host lease{.range = range, .kind = Host::Kind::lease};
+Lease dnsmasq_lease(const std::vector<std::string_view>& words) {
+  Lease lease;
   if (words[0] != "0") lease.end_seconds = base::parse_integer<std::uint64_t>(words[0]);
-  lease.macs = dnsmasq_mac(words[1]).value_or("");
+  lease.mac = dnsmasq_mac(words[1]).value_or("");
   if (words[3] != "*") lease.hostname = words[3];
-  if (words[4] != "*") lease.fields.push_back({"", std::string(words[4]), "client-id"});
+  if (words[4] != "*") lease.client_id = words[4];
   return lease;
 }
 

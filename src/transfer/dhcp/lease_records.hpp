@@ -4,16 +4,17 @@
 #include <string_view>
 #include <vector>
 
-#include "transfer/dhcp/collector.hpp"
 #include "transfer/dhcp/dhcpd_lexer.hpp"
+#include "transfer/inventory/items.hpp"
+#include "transfer/rows/findings.hpp"
 
 namespace transfer::dhcp {
 
 // Applies one statement of a lease block of ISC DHCP. REQUIRES: the statement has words.
-void read_lease_statement(const Statement& statement, Host& lease, Findings& findings);
+void read_lease_statement(const Statement& statement, Lease& lease, Findings& findings);
 
 // REQUIRES: dnsmasq_lease_words() returned the words, and they are not empty.
-Host dnsmasq_lease(const Range& range, const std::vector<std::string_view>& words);
+Lease dnsmasq_lease(const std::vector<std::string_view>& words);
 
 // Whether the columns `state` and `valid_lifetime` of Kea show that a lease was ended. The lease
 // file has numbers for states, and a dump of the database has their names.

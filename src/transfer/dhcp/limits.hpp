@@ -10,7 +10,6 @@ namespace transfer::dhcp {
 inline constexpr std::size_t include_depth_max = 16;
 inline constexpr std::size_t included_files_max = 20'000;  // A file counts each time it is read.
 inline constexpr std::size_t included_bytes_max = 64 << 20;
-inline constexpr std::size_t configuration_bytes_max = 256 << 20;  // of subnets, ranges and hosts
 inline constexpr std::size_t kea_values_max = 2'000'000;
 
 }  // namespace transfer::dhcp

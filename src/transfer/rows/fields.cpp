@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "ipam/model/mac.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
@@ -219,11 +218,7 @@ class Record {
     if (name == "vlan")
       return transfer::keep(metadata, "vlan", without_point(cleaned(field.value)),
                             reading_.ignored);
-    if (name == "mac")
-      return transfer::keep(metadata, "mac",
-                            ipam::parse_mac(read_mac(field.value).value_or(field.value))
-                                .value_or(field.value),
-                            reading_.ignored);
+    if (name == "mac") return keep_macs(metadata, field.value, reading_.ignored);
     transfer::keep(metadata, key_of(field), cleaned(field.value), reading_.ignored);
   }
 
@@ -568,6 +563,15 @@ Reading object_of(std::vector<Field> fields) {
   }
   if (!reading.errors.empty()) reading.object.reset();
   return reading;
+}
+
+ipam::Metadata metadata_of_fields(std::vector<Field> fields, bool is_network, Findings& findings) {
+  Reading reading;
+  Record record(std::move(fields), reading);
+  ipam::Metadata metadata = take_described_metadata(record);
+  if (is_network) add_vlan_link(record, metadata);
+  for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
+  return metadata;
 }
 
 void clear_empty(std::vector<Field>& fields, const Findings& findings) {

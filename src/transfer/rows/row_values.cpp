@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
+#include "ipam/model/mac.hpp"
 #include "ipam/model/plan_limits.hpp"
+#include "ipam/model/vlan.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace transfer {
@@ -32,6 +35,20 @@ void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value
   metadata.emplace(key, beginning_within(value, ipam::metadata_value_bytes_max));
 }
 
+void keep_macs(ipam::Metadata& metadata, std::string_view text, std::vector<std::string>& ignored) {
+  if (const auto only = ipam::parse_mac(read_mac(text).value_or(std::string(text))))
+    return keep(metadata, ipam::mac_key, *only, ignored);
+  std::string first, others;
+  for (const std::string_view word : base::split_list(text, ",;/ \t\r\n")) {
+    const std::optional<std::string> mac = read_mac(word);
+    if (!mac) return keep(metadata, ipam::mac_key, text, ignored);
+    if (first.empty()) first = *mac;
+    if (*mac != first) extend_list(others, " ", *mac);
+  }
+  keep(metadata, ipam::mac_key, first.empty() ? text : first, ignored);
+  keep(metadata, more_macs_key, others, ignored);
+}
+
 void set_names(AllocationRow& row, const std::string& hostname, std::string name,
                std::vector<std::string>& ignored) {
   row.name = std::move(name);
@@ -46,6 +63,25 @@ void set_names(AllocationRow& row, const std::string& hostname, std::string name
     row.hostname = *std::move(valid);
     row.name.clear();
   }
+}
+
+std::string description_from(std::string_view text) {
+  std::string line(beginning_within(text, ipam::description_bytes_max));
+  std::ranges::replace_if(
+      line, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
+  return std::string(base::trim(line));
+}
+
+void extend_list(std::string& list, std::string_view separator, std::string_view item) {
+  if (item.empty() || list.size() > ipam::description_bytes_max) return;
+  if (!list.empty()) {
+    const auto enclosed = [separator](std::string_view text) {
+      return fmt::format("{0}{1}{0}", separator, text);
+    };
+    if (enclosed(list).find(enclosed(item)) != std::string::npos) return;
+    list += separator;
+  }
+  list += item;
 }
 
 }  // namespace transfer

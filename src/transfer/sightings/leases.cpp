@@ -20,17 +20,14 @@ class LeaseLog {
  public:
   explicit LeaseLog(Findings& findings) : findings_(findings) {}
 
-  void add(std::uint64_t line, std::string_view address_text, const dhcp::Host& lease) {
+  void add(std::uint64_t line, std::string_view address_text, const Lease& lease) {
     const auto address = ipam::parse_address(address_text);
     if (!address) return findings_.refuse(line, "the lease has no valid IP address");
     if (address->family != ipam::Family::ipv4) return findings_.ignore("IPv6 lease");
-    const std::optional<ipam::TimeMs> now = findings_.options().now;
-    const bool has_expired =
-        now && lease.end_seconds && std::cmp_less_equal(*lease.end_seconds, *now / 1000);
-    SeenHost host{*address, ipam::parse_mac(lease.macs).value_or(""), lease.hostname};
+    SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
-    const bool is_active = lease.kind != dhcp::Host::Kind::ended && !has_expired;
+    const bool is_active = !lease.has_ended(findings_.options().now);
     latest_.insert_or_assign(*address, Latest{line, is_active, std::move(host)});
   }
 
@@ -61,15 +58,15 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
     return at < header.size() && at < record.cells.size() ? base::trim(record.cells[at])
                                                           : std::string_view();
   };
-  dhcp::Host lease;
+  Lease lease;
   lease.end_seconds = base::parse_integer<std::uint64_t>(cell("expire"));
   if (!record.error.empty() || record.cells.size() < header.size() || !lease.end_seconds)
     return findings.refuse(record.line, "this line is not a complete lease of Kea");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
   if (dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime")) ||
       dhcp::is_declined_kea_lease(cell("state")))
-    lease.kind = dhcp::Host::Kind::ended;
-  lease.macs = cell("hwaddr");
+    lease.is_cancelled = true;
+  lease.mac = cell("hwaddr");
   lease.hostname = cell("hostname");
   log.add(record.line, cell("address"), lease);
 }
@@ -126,7 +123,7 @@ void parse_dnsmasq_leases(std::string_view text, Findings& findings, const TakeH
     if (words.empty())
       findings.refuse(lines.number(), "this line is not a complete lease of dnsmasq");
     else
-      log.add(lines.number(), words[2], dhcp::dnsmasq_lease({}, words));
+      log.add(lines.number(), words[2], dhcp::dnsmasq_lease(words));
   }
   log.finish(take);
 }
@@ -145,7 +142,7 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
   LeaseLog log(findings);
   dhcp::DhcpdLexer lexer;
   dhcp::Statement block;  // the beginning of the outermost open block
-  dhcp::Host lease;
+  Lease lease;
   std::size_t depth = 0;
   while (auto statement = lexer.next(text)) {
     if (statement->end == '{') {

@@ -88,3 +88,19 @@ def search_ignores_case_and_accepts_pasted_addresses(env):
         for text in texts:
             results = client.get('/search?q=' + urllib.parse.quote(text)).json()['results']
             check_equal([one['network']['cidr'] for one in results], [cidr], repr(text))
+
+
+@test()
+def host_with_several_macs_is_listed_and_exported_by_the_first(env):
+    _, client = start_server(env)
+    wired, wireless = '02:00:00:00:07:01', '02:00:00:00:07:02'
+    report = upload(client, 'format=dnsmasq', 'dhcp-range=10.7.0.0,static,255.255.255.0\n'
+                                              f'dhcp-host={wired},{wireless},notebook,10.7.0.11\n')
+    check('DHCP exports use only the first' in json.dumps(report['warnings']), f'{report}')
+    found = client.get(f'/allocations?mac={wired}').json()['allocations']
+    check_equal([(one['ip'], one['metadata']) for one in found],
+                [('10.7.0.11', {'mac': wired, 'more_macs': wireless})], 'the filter')
+    check_equal(len(client.get(f'/search?q={wireless}').json()['results']), 1, 'the search')
+    for server in ('kea', 'dnsmasq', 'dhcpd'):
+        text = client.get(f'/export?format={server}').body.decode()
+        check(wired in text and wireless not in text, f'{server}: {text}')

@@ -137,9 +137,10 @@ TEST_CASE("dhcpd: hosts keep their names, MAC addresses and client IDs") {
     host wifi { hardware ethernet 00:00:5E:00:53:02; fixed-address 10.0.0.5; }
     host b { host-identifier option dhcp6.client-id "\000\x01A"; fixed-address6 1::5; }
     host c { fixed-address c.example.com; })");
-  CHECK(all.rows == "10.0.0.5 a (nic-1) aliases=wifi mac=00:00:5e:00:53:01 00:00:5e:00:53:02\n"
+  CHECK(all.rows == "10.0.0.5 a (nic-1) aliases=wifi mac=00:00:5e:00:53:01 "
+                    "more_macs=00:00:5e:00:53:02\n"
                     "1::5 b client-id=00:01:41\n");
-  CHECK(has(all.warnings, "several hosts have the fixed address 10.0.0.5"));
+  CHECK(has(all.warnings, "several hosts have the address 10.0.0.5"));
   CHECK(has(all.warnings, "\"c.example.com\" is a name"));
 }
 
@@ -190,8 +191,8 @@ TEST_CASE("dnsmasq: ranges name networks, and only dynamic ones are reserved") {
                                  "dhcp-option=tag:x,option:netmask,255.255.254.0\n"
                                  "dhcp-range=1::2,1::500,slaac,3600\ndhcp-range=2::,ra-only\n"
                                  "dhcp-range=::1,::400,constructor:eth0") ==
-        "10.0.1.0/24\n10.0.2.0/24\n10.0.2.50-10.0.2.99 guests\n10.0.3.0/24\n"
-        "10.0.4.5-10.0.4.9 DHCP\n1::/64\n1::2-1::500 DHCP\n2::/64\n10.0.4.0/23\n");
+        "10.0.1.0/24\n10.0.2.0/24\n10.0.3.0/24\n1::/64\n2::/64\n10.0.4.0/23\n"
+        "10.0.2.50-10.0.2.99 guests\n10.0.4.5-10.0.4.9 DHCP\n1::2-1::500 DHCP\n");
 }
 
 TEST_CASE("dnsmasq: routers by tag, number and name") {
@@ -234,8 +235,8 @@ TEST_CASE("Kea: its own notation, and routers by name, code and hexadecimal data
       {"ip-address": "10.0.3.5", "option-data": [{"name": "host-name", "data": "\u0061"}]},
       {"ip-address": "0.0.0.0"}],
       "option-data": [{"name": "routers", "data": "10.0.3.1", "never-send": true}]}]}}}])") ==
-        "10.0.1.0/24 via 10.0.1.1\n10.0.2.0/24 via 10.0.2.1\n10.0.2.64-10.0.2.127 DHCP\n"
-        "10.0.3.0/24\n10.0.3.5 a\n");
+        "10.0.1.0/24 via 10.0.1.1\n10.0.2.0/24 via 10.0.2.1\n10.0.3.0/24\n"
+        "10.0.2.64-10.0.2.127 DHCP\n10.0.3.5 a\n");
   CHECK(rows_of(Format::kea, "{\"Dhcp4\":\n{\"subnet4\": {\"subnet\": \"10.0.0.0/8\"}}}") ==
         "2: subnet4 must be a list of objects\n");
   CHECK(has(rows_of(Format::kea, "{\"Dhcp4\": {"), "is not closed"));

@@ -56,8 +56,9 @@ TEST_CASE("dnsmasq: hosts in all notations; a mask of a range says which network
   CHECK(all.rows[0].object == Object(NetworkRow{.prefix = *ipam::parse_prefix("10.0.0.0/24"),
                                                 .tags = {"dhcp"},
                                                 .is_implied = true}));
-  CHECK(std::get<NetworkRow>(all.rows[2].object).prefix == *ipam::parse_prefix("2001:db8::/64"));
-  CHECK(metadata_of(all, 4) == ipam::Metadata{{"mac", "00:1c:c4:78:ec:46 00:1c:c4:78:ec:47"}});
+  CHECK(std::get<NetworkRow>(all.rows[1].object).prefix == *ipam::parse_prefix("2001:db8::/64"));
+  CHECK(metadata_of(all, 4) ==
+        ipam::Metadata{{"mac", "00:1c:c4:78:ec:46"}, {"more_macs", "00:1c:c4:78:ec:47"}});
   CHECK(metadata_of(all, 8) == ipam::Metadata{{"dnsmasq", "id:01:02:02:04"}});
   CHECK(all.ignored == std::vector<Ignored>{{"dhcp-host without an address", 1},
                                             {"domain-needed", 1},
@@ -77,11 +78,11 @@ TEST_CASE("dhcpd: groups, pools, shared networks, names where addresses are expe
   const Read all = read(Format::automatic, text);
   CHECK(hosts_of(all) == "10.5.5.7 fantasia\n10.0.29.5 printer\n10.0.28.5 printer\n");
   REQUIRE(all.rows.size() == 7);
-  const NetworkRow& named = std::get<NetworkRow>(all.rows[1].object);
+  const NetworkRow& named = std::get<NetworkRow>(all.rows[0].object);
   CHECK_FALSE(named.gateway);
   CHECK(named.metadata == ipam::Metadata{{"routers", "rtr.example.com"},
                                          {"shared network", "floor"}});
-  const NetworkRow& second = std::get<NetworkRow>(all.rows[2].object);
+  const NetworkRow& second = std::get<NetworkRow>(all.rows[1].object);
   CHECK(second.gateway == *ipam::parse_address("10.0.29.1"));
   CHECK(second.metadata == ipam::Metadata{{"more routers", "10.0.29.2"},
                                           {"shared network", "floor"}});

@@ -1,0 +1,26 @@
+// Reads the values that the statements of all DHCP servers on Unix have in common. Unlike those of
+// the inventory, these messages quote the value, because it stands where an address belongs. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "transfer/inventory/inventory.hpp"
+
+namespace transfer::dhcp {
+
+// Parses the two ends of a range, which may be in either order. It refuses invalid text.
+std::optional<Range> read_range_ends(std::uint64_t line, std::string_view first,
+                                     std::string_view last, Findings& findings);
+
+// Adds one value of the option "routers", which is an address or a name. `subnet` is the subnet
+// whose declaration contains the option.
+void add_router_option(std::uint64_t line, std::string_view value, RouterRank rank,
+                       const std::optional<ipam::Prefix>& subnet, Inventory& inventory);
+
+// Notes the value of another setting if it is an address.
+void add_setting_value(std::uint64_t line, std::string_view value, std::string_view setting,
+                       Inventory& inventory);
+
+}  // namespace transfer::dhcp

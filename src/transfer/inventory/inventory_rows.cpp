@@ -1,0 +1,305 @@
+// Turns a complete inventory into rows.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/stable_sort.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/vlan.hpp"
+#include "transfer/inventory/inventory.hpp"
+#include "transfer/rows/row_values.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr int usual_ipv4_length = 24;
+
+ipam::Prefix block_around(const ipam::Address& address, int length) {
+  ipam::Prefix prefix{address, length};
+  prefix.base.value &= prefix.mask();
+  return prefix;
+}
+
+std::string range_text(const Range& range) {
+  if (range.first == range.last) return to_string(range.first);
+  return fmt::format("{}-{}", to_string(range.first), to_string(range.last));
+}
+
+// Returns pointers to the elements of a map whose keys are addresses or prefixes.
+template <class Map>
+auto entries_in_order(Map& map, InventoryRules::Order order) {
+  std::vector<typename Map::value_type*> entries;
+  entries.reserve(map.size());
+  for (auto& entry : map) entries.push_back(&entry);
+  if (order == InventoryRules::Order::of_file)
+    std::ranges::sort(entries, {}, [](const auto* entry) { return entry->second.place.sequence; });
+  return entries;
+}
+
+}  // namespace
+
+void Inventory::finish() {
+  ASSERT(!is_finished_);
+  if (findings_.is_over()) return;
+  const std::string outer_source = findings_.source();
+  const bool reserves_routers = rules_.other_routers == InventoryRules::OtherRouters::reserve;
+
+  for (const auto& [place, single] : singles_)
+    if (network_of(single) == nullptr)
+      add_network(go_to(place), {{single, ipam::bits_of(single.family)}});
+  choose_gateways();
+  if (!reserves_routers)
+    for (const auto& [place, router] : routers_) allocate_router(go_to(place), router);
+  for (const auto& [place, pool] : pools_)
+    if (NetworkEntry* const network = network_of(pool.range.first); network && pool.is_leased)
+      network->row.tags = {std::string(ipam::dhcp_pool_tag)};
+  if (rules_.overlapping_pools == InventoryRules::Overlaps::join) join_pools();
+  is_finished_ = true;
+
+  // Each of these steps depends on the addresses that the earlier ones have recorded.
+  for (auto* const network : entries_in_order(networks_, rules_.order))
+    write_network(go_to(network->second.place), network->second);
+  for (const bool are_fillers : {false, true})
+    for (const auto& [place, pool] : pools_)
+      if (pool.is_filler == are_fillers) write_pool(go_to(place), pool);
+  for (auto* const host : entries_in_order(hosts_, rules_.order)) {
+    const std::uint64_t line = go_to(host->second.place);
+    write_host(line, host->first, std::move(host->second));
+  }
+  if (reserves_routers)
+    for (const auto& [place, router] : routers_) reserve_router(go_to(place), router);
+  for (const auto& [place, named] : named_) write_named_addresses(go_to(place), named);
+  findings_.set_source(outer_source);
+}
+
+// Makes the file of the place the source of the findings, and returns the line.
+std::uint64_t Inventory::go_to(const Place& place) {
+  ASSERT(place.source != nullptr);
+  if (*place.source != findings_.source()) findings_.set_source(*place.source);
+  return place.line;
+}
+
+// Returns the smallest network that contains the address.
+Inventory::NetworkEntry* Inventory::network_of(const ipam::Address& member) {
+  for (const int length : network_lengths_) {
+    if (length > ipam::bits_of(member.family)) continue;
+    const auto found = networks_.find(block_around(member, length));
+    if (found != networks_.end()) return &found->second;
+  }
+  return nullptr;
+}
+
+Inventory::NetworkEntry* Inventory::network_of(const Router& router) {
+  if (!router.address) return nullptr;
+  const bool is_at_home = router.subnet && router.subnet->contains(*router.address);
+  return is_at_home ? &networks_.at(*router.subnet) : network_of(*router.address);
+}
+
+bool Inventory::is_recorded(const ipam::Address& address) {
+  const NetworkEntry* const network = network_of(address);
+  return hosts_.contains(address) || taken_.contains(address) ||
+         (network != nullptr && network->row.gateway == address);
+}
+
+bool Inventory::skips_outside() const {
+  return rules_.outside_networks == InventoryRules::Outside::skip_with_warning &&
+         !networks_.empty();
+}
+
+void Inventory::note_if_outside(const ipam::Address& address) {
+  if (address.family == ipam::Family::ipv4 && network_of(address) == nullptr)
+    outside_blocks_.insert(block_around(address, usual_ipv4_length));
+}
+
+void Inventory::leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses) {
+  findings_.ignore(fmt::format("{} outside the networks of the file", kind));
+  findings_.warn(line, fmt::format("the {} {} was not imported, because it is in none of the "
+                                   "networks of the file",
+                                   kind, addresses));
+}
+
+void Inventory::keep_all(const ipam::Metadata& values, ipam::Metadata& metadata) {
+  std::vector<std::string> ignored;
+  for (const auto& [key, value] : values) {
+    const std::string* const stored = ipam::find_value(metadata, key);
+    if (stored == nullptr)
+      keep(metadata, key, value, ignored);
+    else if (!value.empty() && value != *stored)
+      ignored.push_back(fmt::format("second value of {}", key));
+  }
+  for (std::string& kind : ignored) findings_.ignore(std::move(kind));
+}
+
+void Inventory::choose_gateways() {
+  for (const auto& [place, router] : routers_) {
+    NetworkEntry* const network = network_of(router);
+    if (network == nullptr) continue;
+    const bool is_foreign = router.subnet && *router.subnet != network->row.prefix;
+    const RouterRank rank = is_foreign ? RouterRank::of_client : router.rank;
+    if (rank >= network->gateway_rank) continue;
+    ASSERT(network->row.prefix.contains(*router.address));
+    network->row.gateway = router.address;
+    network->gateway_rank = rank;
+  }
+  for (const auto& [place, router] : routers_) {
+    if (!router.subnet) continue;
+    NetworkEntry& network = networks_.at(*router.subnet);
+    if (!router.address || router.address != network.row.gateway)
+      extend_list(network.other_routers, ", ",
+                  router.address ? to_string(*router.address) : text_from(router.name));
+  }
+}
+
+void Inventory::allocate_router(std::uint64_t line, const Router& router) {
+  if (!router.address) return;
+  const NetworkEntry* const network = network_of(router);
+  if (network == nullptr && skips_outside())
+    return leave_out(line, "router", to_string(*router.address));
+  const bool is_gateway = network != nullptr && network->row.gateway == router.address;
+  if (!is_gateway && !hosts_.contains(*router.address))
+    add_host(line, *router.address, {.description = "Router", .origin = Origin::made_up});
+}
+
+void Inventory::reserve_router(std::uint64_t line, const Router& router) {
+  if (!router.address) return;
+  const ipam::Address& at = *router.address;
+  if (router.rank == RouterRank::listen_address)
+    return write_named_addresses(line, {{at, at}, "listen-address"});
+  const NetworkEntry* const network = network_of(router);
+  if (network != nullptr && network->row.gateway == at) return;
+  // If pools or hosts are nearby, the import needs an existing network there anyway.
+  const bool has_network =
+      network != nullptr || outside_blocks_.contains(block_around(at, usual_ipv4_length));
+  if (has_network && !is_recorded(at))
+    write_pool(line, {.range = {at, at}, .reason = "router", .is_leased = false});
+  if (network != nullptr) return;
+  findings_.warn(line, fmt::format("the router {} is in no subnet that the file declares, so it "
+                                   "was {}: set the gateway of its network manually",
+                                   to_string(at),
+                                   has_network ? "only reserved" : "not imported as a gateway"));
+}
+
+// Sorts the pools, and lets the first of those that overlap cover all of them.
+void Inventory::join_pools() {
+  base::stable_sort(pools_, [](const Placed<Pool>& a, const Placed<Pool>& b) {
+    return a.item.range.first < b.item.range.first;
+  });
+  std::vector<Placed<Pool>> joined;
+  for (Placed<Pool>& pool : pools_) {
+    Range* const previous = joined.empty() ? nullptr : &joined.back().item.range;
+    if (previous != nullptr && pool.item.range.first <= previous->last)
+      previous->last = std::max(previous->last, pool.item.range.last);
+    else
+      joined.push_back(std::move(pool));
+  }
+  pools_ = std::move(joined);
+}
+
+void Inventory::write_network(std::uint64_t line, const NetworkEntry& network) {
+  NetworkRow row = network.row;
+  covered_.add({row.prefix.base, row.prefix.last()});
+  row.metadata.clear();
+  keep_all(network.row.metadata, row.metadata);
+  keep_all({{row.gateway ? "more routers" : "routers", network.other_routers}}, row.metadata);
+  const std::string* const device = ipam::find_value(row.metadata, "interface");
+  const bool has_only_device = network.is_attached && row.description.empty() && device != nullptr;
+  row.description = text_from(has_only_device ? *device : row.description);
+  std::vector<std::string> derived;
+  if (!network.is_described && !row.description.empty()) derived = {"description"};
+  findings_.add(line, std::move(row), {}, std::move(derived));
+}
+
+// Pools may overlap, for example if they serve different classes, but reservations may not.
+void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
+  if (findings_.is_over()) return;
+  note_if_outside(pool.range.first);
+  note_if_outside(pool.range.last);
+  const std::vector<Range> parts = taken_.add(pool.range);
+  if (parts.empty() && rules_.overlapping_pools == InventoryRules::Overlaps::split)
+    findings_.ignore("range within another range");
+  for (const Range& part : parts) {
+    // Only the first part has the texts, so that a range in many parts does not multiply them.
+    const bool is_first = &part == parts.data();
+    ReservationRow row{{}, {}, {}, is_first ? pool.reason : std::string(Pool::usual_reason)};
+    if (is_first) keep_all(pool.metadata, row.metadata);
+    if (pool.is_leased) row.tags = {std::string(ipam::dhcp_pool_tag)};
+    std::vector<Range> pieces = {part};
+    if (skips_outside()) {
+      for (const Range& outside : covered_.parts_outside(part))
+        leave_out(line, "range", range_text(outside));
+      pieces = covered_.parts_inside(part);
+    }
+    for (const Range& piece : pieces) {
+      row.first = piece.first;
+      row.last = piece.last;
+      findings_.add(line, row, {}, {"reason"});
+    }
+  }
+}
+
+void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntry host) {
+  if (findings_.is_over()) return;
+  if (host.lease == HostEntry::LeaseState::ended) return findings_.ignore("lease that has ended");
+  const bool is_outside = network_of(at) == nullptr;
+  if (is_outside && skips_outside()) return leave_out(line, "host", to_string(at));
+  if (is_outside && host.kind == Host::Kind::dns_record) {
+    findings_.ignore("host-record outside the subnets");
+    return findings_.warn(line, fmt::format("the host-record for {} was not imported, because no "
+                                            "subnet of the file contains it",
+                                            to_string(at)));
+  }
+  note_if_outside(at);
+  AllocationRow row;
+  row.first = at;
+  row.last = host.last;
+  row.description = text_from(host.description);
+  row.expires_at = host.expires_at;
+
+  std::vector<std::string> ignored;
+  if (host.label.empty() && host.name.size() > ipam::name_bytes_max && !read_hostname(host.name))
+    keep(row.metadata, "name", host.name, ignored);
+  else
+    set_names(row, host.name, std::move(host.label), ignored);
+  keep_macs(row.metadata, host.macs, ignored);
+  for (std::string& kind : ignored) findings_.ignore(std::move(kind));
+  if (row.metadata.contains(std::string(more_macs_key)))
+    findings_.warn(line,
+                   "a host with several MAC addresses has the first one in mac and the "
+                   "others in more_macs. Filters and DHCP exports use only the first one");
+  const std::string identifier_key(host.macs.empty() ? rules_.identifier_key : "client_id");
+  keep_all({{identifier_key, host.other_identifiers}, {"aliases", host.aliases}}, row.metadata);
+  keep_all(host.metadata, row.metadata);
+
+  std::vector<std::string> derived;
+  if (host.is_only_leased)
+    derived = lease_fields();
+  else if (!host.is_named && !host.name.empty())
+    derived = {"hostname", "name"};
+  if (!host.is_described && !row.description.empty()) derived.emplace_back("description");
+  findings_.add(line, std::move(row), {}, std::move(derived));
+}
+
+void Inventory::write_named_addresses(std::uint64_t line, const NamedAddresses& named) {
+  const Range& addresses = named.range;
+  const NetworkEntry* const network = network_of(addresses.first);
+  const bool is_inside = network != nullptr && network->row.prefix.contains(addresses.last);
+  if (named.is_delegated) {
+    if (is_inside)
+      return write_pool(
+          line, {.range = addresses, .reason = "DHCP prefix delegation", .is_leased = false});
+    findings_.ignore(named.setting);
+    return findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the "
+                                            "file and were not imported: add a network for them",
+                                            range_text(addresses)));
+  }
+  if (!is_inside || is_recorded(addresses.first)) return;
+  const ipam::UsableRange usable = ipam::usable_range(network->row.prefix);
+  if (addresses.first < usable.first || addresses.first > usable.last) return;
+  findings_.warn(line, fmt::format("{} names {}, which is not a host of the file and remains free: "
+                                   "allocate or reserve it if it is in use",
+                                   named.setting, range_text(addresses)));
+}
+
+}  // namespace transfer
