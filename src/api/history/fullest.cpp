@@ -122,8 +122,9 @@ void write_full_network(JsonWriter& json, const FullNetwork& one, ipam::TimeMs n
 // allocations are included, because short leases would otherwise look like rapid growth.
 class FullestList : public ListReader {
  public:
-  FullestList(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit)
-      : ranking_(std::move(caller), std::move(vrf), limit) {}
+  FullestList(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit,
+              ipam::TimeMs now)
+      : ranking_(std::move(caller), std::move(vrf), limit), now_(now) {}
 
   Step next(const View& view) override {
     if (!is_ranked_) {
@@ -132,7 +133,8 @@ class FullestList : public ListReader {
       if (response == nullptr || response->status != 204) return step;
       is_ranked_ = true;
       networks_ = ranking_.take_networks();
-      now_ = view.state.counters().now;
+      // The replicated clock stands still while nobody writes, so it can be long past.
+      now_ = std::max(now_, view.state.counters().now);
       history_asked_ = revision();
     }
     while (at_ < networks_.size() && !can_forecast(networks_[at_])) ++at_;
@@ -209,7 +211,7 @@ class FullestList : public ListReader {
   FullestRanking ranking_;
   bool is_ranked_ = false;
   std::vector<FullNetwork> networks_;
-  ipam::TimeMs now_ = 0;
+  ipam::TimeMs now_;
   ipam::Revision history_asked_;
   std::optional<ipam::TimeMs> history_since_;  // Allocations that ended earlier may be deleted.
   std::size_t records_ = 0;
@@ -225,7 +227,8 @@ Body list_fullest(const Call& call) {
   if (!limit) return Answer{limit.error()};
   std::optional<ipam::VrfReference> vrf;
   if (const std::string* const name = call.query.find("vrf")) vrf = parse_vrf(*name);
-  return ReadList{call.consistency, std::make_shared<FullestList>(call.caller, vrf, *limit)};
+  return ReadList{call.consistency,
+                  std::make_shared<FullestList>(call.caller, vrf, *limit, call.now.value_or(0))};
 }
 
 }  // namespace

@@ -61,6 +61,23 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
   CHECK(parsed(world.perform(get("stats/fullest"))).at(1).at("exhaustion_date").is_null());
 }
 
+TEST_CASE("a forecast counts the days on which nobody wrote") {
+  World world;
+  add_network(world, "10.0.1.0/24");
+  for (int day = 0; day < 10; ++day) {
+    if (day > 0) world.now += one_day;
+    world.perform(post("allocations", R"({"network_id":"net-1","count":10})"));
+  }
+  const auto date_after = [&world](ipam::TimeMs days) {
+    const ipam::TimeMs now = world.now + days * one_day;
+    const auto list = parsed(world.perform(api::route(get("stats/fullest"), api::Caller(), now)));
+    return list.at(0).at("exhaustion_date");
+  };
+  CHECK(date_after(0) == "2024-02-08");
+  CHECK(date_after(2) == "2024-02-13");  // 100 addresses in 12 days leave 18.5 days for 154.
+  CHECK(date_after(90).is_null());
+}
+
 TEST_CASE("the fullest networks are ranked in steps and within the caller's VRFs") {
   World world;
   world.perform(post("vrfs", R"({"name":"blue"})"));
