@@ -10,8 +10,10 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/openapi_records.hpp"
 #include "api/openapi_text.hpp"
 #include "base/ascii.hpp"
+#include "ipam/model/records/kinds.hpp"
 
 namespace api {
 
@@ -45,9 +47,14 @@ std::string operation_id(const Route& route) {
 }
 
 // The order of the tags, which are the groups of the routes.
-constexpr std::string_view route_groups[] = {
-    "vrfs",   "reservations", "observations", "networks", "vlans",   "labels", "allocations",
-    "search", "bulk",         "changes",      "tokens",   "cluster", "server"};
+std::vector<std::string_view> route_groups() {
+  std::vector<std::string_view> groups = {"vrfs", "reservations", "observations", "networks"};
+  ipam::CatalogKinds::for_each(
+      [&groups]<class Record>() { groups.push_back(ipam::RecordKind<Record>::collection); });
+  groups.insert(groups.end(),
+                {"allocations", "search", "bulk", "changes", "tokens", "cluster", "server"});
+  return groups;
+}
 
 // What holds for a name on one route alone stands behind the route: "/search limit".
 const FieldText* text_of(const Route& route, std::string_view name) {
@@ -99,10 +106,10 @@ void write_parameters(JsonWriter& json, const Route& route) {
   json.end_array();
 }
 
-void write_example(JsonWriter& json, const std::vector<BodyField>& fields) {
+void write_example(JsonWriter& json, const Route& route) {
   json.begin_object();
-  for (const BodyField& field : fields) {
-    const FieldText* text = find(field_texts(), field.name);
+  for (const BodyField& field : route.body) {
+    const auto text = describe_field(route, field.name);
     if (!field.is_in_example || !text) continue;
     json.key(field.name);
     json.raw(text->example);
@@ -134,20 +141,11 @@ void write_text_body(JsonWriter& json, std::string_view media_types) {
 }
 
 // What the field means stands among the members of its schema.
-void write_schema(JsonWriter& json, const FieldText& text) {
+void write_schema(JsonWriter& json, const FieldDescription& text) {
   json.begin_object();
   json.text("description", text.description);
   json.raw(text.schema.substr(1, text.schema.size() - 2));
   json.end_object();
-}
-
-void write_schema(JsonWriter& json, const ipam::Attribute& attribute) {
-  const std::string schema = fmt::format(
-      R"({{"title":"{}","type":["string","null"],"maxLength":{}}})", attribute.label,
-      attribute.bytes_max);
-  std::string help(attribute.help);
-  if (help[0] >= 'a' && help[0] <= 'z') help[0] = static_cast<char>(help[0] - 'a' + 'A');
-  write_schema(json, FieldText{attribute.name, schema, help, {}});
 }
 
 void write_request_body(JsonWriter& json, const Route& route) {
@@ -167,10 +165,7 @@ void write_request_body(JsonWriter& json, const Route& route) {
   json.begin_object();
   for (const BodyField& field : fields) {
     json.key(field.name);
-    const FieldText* text = find(field_texts(), field.name);
-    const auto attribute = std::ranges::find(ipam::attributes, field.name, &ipam::Attribute::name);
-    if (text) write_schema(json, *text);
-    else if (attribute != ipam::attributes.end()) write_schema(json, *attribute);
+    if (const auto text = describe_field(route, field.name)) write_schema(json, *text);
     else json.raw("true");
   }
   json.end_object();
@@ -181,7 +176,7 @@ void write_request_body(JsonWriter& json, const Route& route) {
   json.end_array();
   json.end_object();
   json.key("example");
-  write_example(json, fields);
+  write_example(json, route);
   json.end_object();
   json.end_object();
   json.end_object();
@@ -253,7 +248,7 @@ void write_operation(JsonWriter& json, const Route& route) {
   json.begin_object();
   json.text("operationId", operation_id(route));
   json.key("tags");
-  ASSERT(std::ranges::count(route_groups, route.group) == 1);
+  ASSERT(std::ranges::count(route_groups(), route.group) == 1);
   json.raw(fmt::format(R"(["{}"])", route.group));
   json.text("summary", route.summary);
   write_security(json, route);
@@ -306,7 +301,7 @@ std::string openapi_document(std::string_view prefix) {
   json.raw(fmt::format(R"([{{"url":"{}/api/v1"}}])", prefix));
   json.key("tags");
   json.begin_array();
-  for (const std::string_view group : route_groups)
+  for (const std::string_view group : route_groups())
     json.raw(fmt::format(R"({{"name":"{}"}})", group));
   json.end_array();
   write_paths(json);

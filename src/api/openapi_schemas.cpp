@@ -1,4 +1,8 @@
-// The schemas of the responses in /openapi.json.
+// The schemas of the responses in /openapi.json. openapi_records.cpp adds those that follow from
+// the kinds of records.
+#include <vector>
+
+#include "api/openapi_records.hpp"
 #include "api/openapi_text.hpp"
 
 namespace api {
@@ -21,6 +25,19 @@ const std::string allocation_schema =
         ",\"", R"(":{"type":"string"})") +
     "}}";
 
+const std::string history_item_schema = R"({"type":"object",
+"required":["revision","timestamp","user","action","resource","changes","undoable"],"properties":{
+"revision":{"$ref":"#/components/schemas/Count"},
+"timestamp":{"$ref":"#/components/schemas/Time"},"user":{"type":"string"},
+"action":{"type":"string"},"resource":{"type":"string"},
+"kind":{"type":"string","enum":)" + kind_names_json() + R"(},
+"name":{"type":"string"},"details":{"type":"string"},
+"changes":{"type":["array","null"],"items":{"type":"object","required":["field","old","new"],
+"properties":{"field":{"type":"string"},
+"old":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}},
+"new":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}}}}},
+"undoable":{"type":"boolean"}}})";
+
 // An object whose named properties are always there.
 const SchemaText schemas[] = {
     {"Index", R"({"type":"object","required":["service","version","routes"],"properties":{
@@ -31,13 +48,6 @@ const SchemaText schemas[] = {
 {"type":"integer","minimum":0},{"type":"string","pattern":"^[0-9]+$"}]})"},
     {"Time", R"({"type":"string","format":"date-time"})"},
     {"TimeOrNull", R"({"type":["string","null"],"format":"date-time"})"},
-    {"Vrf", R"({"type":"object",
-"required":["id","name","description","network_count","created_at","updated_at","revision"],
-"properties":{"revision":{"type":"integer","minimum":0},
-"id":{"type":"string","pattern":"^vrf-[1-9][0-9]*$"},"name":{"type":"string"},
-"description":{"type":"string"},"network_count":{"$ref":"#/components/schemas/Count"},
-"created_at":{"$ref":"#/components/schemas/Time"},
-"updated_at":{"$ref":"#/components/schemas/Time"}}})"},
     {"Network", R"({"type":"object",
 "required":["id","cidr","description","tags","status","created_at","updated_at","vrf","parent_id",
 "children_count","revision"],"properties":{"revision":{"type":"integer","minimum":0},
@@ -56,17 +66,6 @@ const SchemaText schemas[] = {
 "free_before":{"type":"string"},"free_after":{"type":"string"},
 "pool":{"type":"boolean"},"comments":{"type":"string"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
-    {"Vlan", R"({"type":"object",
-"required":["id","group","vid","name","status","description","tags","implicit","revision"],
-"properties":{"id":{"type":"string","pattern":"^vlan-[1-9][0-9]*$"},"group":{"type":"string"},
-"vid":{"type":"integer","minimum":1,"maximum":4094},"name":{"type":"string"},
-"status":{"type":"string","enum":["active","reserved","deprecated"]},
-"description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
-"implicit":{"type":"boolean"},"revision":{"type":"integer","minimum":0},
-"metadata":{"type":"object","additionalProperties":{"type":"string"}},
-"network_count":{"type":"integer","minimum":0},
-"networks":{"type":"array","items":{"type":"object","required":["id","cidr","vrf"],"properties":{
-"id":{"type":"string"},"cidr":{"type":"string"},"vrf":{"type":"string"}}}}}})"},
     {"VlanGroup", R"({"type":"object",
 "required":["group","vlan_count","free_count","ranges","used","free"],"properties":{
 "group":{"type":"string"},"vlan_count":{"type":"integer","minimum":0},
@@ -76,14 +75,6 @@ const SchemaText schemas[] = {
 "free":{"type":"array","items":{"$ref":"#/components/schemas/VidRange"}}}})"},
     {"VidRange", R"({"type":"object","required":["first","last"],"properties":{
 "first":{"type":"integer"},"last":{"type":"integer"}}})"},
-    {"Label", R"({"type":"object",
-"required":["id","kind","name","slug","description","implicit","revision"],"properties":{
-"id":{"type":"string","pattern":"^label-[1-9][0-9]*$"},
-"kind":{"type":"string","enum":["site","tenant","role","vlan_group","tag"]},
-"name":{"type":"string"},"slug":{"type":"string"},"description":{"type":"string"},
-"implicit":{"type":"boolean"},"revision":{"type":"integer","minimum":0},
-"metadata":{"type":"object","additionalProperties":{"type":"string"}},
-"use_count":{"type":"integer","minimum":0}}})"},
     {"ReleaseReport", R"({"type":"object","required":["id","released","remaining"],"properties":{
 "id":{"type":"string"},"released":{"type":"integer","minimum":0},
 "remaining":{"type":"integer","minimum":0}}})"},
@@ -123,14 +114,6 @@ const SchemaText schemas[] = {
 "used_percent":{"type":"number","minimum":0,"maximum":100},"threshold_reached":{"type":"boolean"},
 "growth_per_day":{"type":["number","null"]},"exhaustion_date":{"type":["string","null"]}}})"},
     {"Allocation", allocation_schema},
-    {"Reservation", R"({"type":"object",
-"required":["id","network_id","start","end","reason","tags","created_at","revision"],
-"properties":{"revision":{"type":"integer","minimum":0},
-"id":{"type":"string","pattern":"^res-[1-9][0-9]*$"},"network_id":{"type":"string"},
-"start":{"type":"string"},"end":{"type":"string"},"reason":{"type":"string"},
-"tags":{"type":"array","items":{"type":"string"}},
-"created_at":{"$ref":"#/components/schemas/Time"},
-"metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
     {"Allocations", R"({"description":"One allocation, or an array if contiguous is false","oneOf":[
 {"$ref":"#/components/schemas/Allocation"},
 {"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}]})"},
@@ -216,18 +199,7 @@ const SchemaText schemas[] = {
 "count":{"type":"integer","minimum":0},"revision":{"type":["integer","null"]},
 "ids":{"description":"The matching objects, in a dry run","type":"array",
 "items":{"type":"string"}}}})"},
-    {"HistoryItem", R"({"type":"object",
-"required":["revision","timestamp","user","action","resource","changes","undoable"],"properties":{
-"revision":{"$ref":"#/components/schemas/Count"},
-"timestamp":{"$ref":"#/components/schemas/Time"},"user":{"type":"string"},
-"action":{"type":"string"},"resource":{"type":"string"},
-"kind":{"type":"string","enum":["vrf","network","allocation","reservation","vlan","label"]},
-"name":{"type":"string"},"details":{"type":"string"},
-"changes":{"type":["array","null"],"items":{"type":"object","required":["field","old","new"],
-"properties":{"field":{"type":"string"},
-"old":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}},
-"new":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}}}}},
-"undoable":{"type":"boolean"}}})"},
+    {"HistoryItem", history_item_schema},
     {"UndoReport", R"({"type":"object","required":["undone_revision","revision","objects"],
 "properties":{"undone_revision":{"type":"integer"},"revision":{"type":["integer","null"]},
 "objects":{"type":"array","items":{"type":"object","required":["action","kind","id","name"],
@@ -261,20 +233,6 @@ const SchemaText schemas[] = {
 "required":["revision","networks"],"properties":{"revision":{"type":"integer","minimum":0},
 "networks":{"type":"array","items":{"type":"string"}},
 "plan":{"type":"boolean"},"more":{"type":"boolean"}}})"},
-    {"Event", R"({"type":"object","required":["revision","changes"],"properties":{
-"revision":{"$ref":"#/components/schemas/Count"},
-"changes":{"type":"array","items":{"type":"object","required":["type"],"properties":{
-"type":{"type":"string","enum":["network_put","network_deleted","vrf_put","vrf_deleted",
-"allocation_put","threshold","audit","reservation_put","reservation_deleted","vlan_put",
-"vlan_deleted","label_put","label_deleted"]},
-"vlan":{"$ref":"#/components/schemas/Vlan"},"label":{"$ref":"#/components/schemas/Label"},
-"reservation":{"$ref":"#/components/schemas/Reservation"},
-"vrf":{"$ref":"#/components/schemas/VrfRecord"},
-"network":{"$ref":"#/components/schemas/NetworkRecord"},"id":{"type":"string"},
-"network_id":{"type":"string"},"threshold_percent":{"type":"integer"},
-"reached":{"type":"boolean"},
-"allocation":{"$ref":"#/components/schemas/Allocation"},
-"entry":{"$ref":"#/components/schemas/AuditEntry"}}}}}})"},
     {"Hash", R"({"type":"string","pattern":"^[0-9a-f]{64}$"})"},
     {"Verification", R"({"type":"object","required":["intact","problem","entries","rows",
 "hash"],"properties":{"intact":{"type":"boolean"},"problem":{"type":["string","null"]},
@@ -340,6 +298,14 @@ const SchemaText schemas[] = {
 
 }  // namespace
 
-std::span<const SchemaText> schema_texts() { return schemas; }
+std::span<const SchemaText> schema_texts() {
+  static const std::vector<RecordSchema> of_records = record_schemas();
+  static const std::vector<SchemaText> all = [] {
+    std::vector<SchemaText> texts(std::begin(schemas), std::end(schemas));
+    for (const RecordSchema& one : of_records) texts.push_back({one.name, one.schema});
+    return texts;
+  }();
+  return all;
+}
 
 }  // namespace api

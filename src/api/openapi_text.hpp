@@ -8,7 +8,8 @@
 
 namespace api {
 
-// A field of a body or a query parameter: one meaning wherever the name is used.
+// A field of a body or a query parameter. A name can have a scope before it, such as "Vlan vid"
+// (openapi_records.hpp). A name without a scope means the same wherever it is used.
 struct FieldText {
   std::string_view name;
   std::string_view schema;  // JSON Schema

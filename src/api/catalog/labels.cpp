@@ -1,76 +1,26 @@
 // Turns the requests below /labels into commands and queries.
-#include <fmt/format.h>
-
 #include "api/catalog/catalog_reads.hpp"
-#include "api/catalog/catalog_routes.hpp"
+#include "api/catalog/record_handlers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
 
 namespace api {
 namespace {
 
-http::Response no_such_label(std::string_view id) {
-  return problem(Problem::label_not_found,
-                 "label not found: " + std::string(id.substr(0, quoted_bytes_max)));
-}
-
-ipam::LabelKind read_label_kind(Fields& fields) {
-  const auto text = fields.unchecked_text("kind");
-  if (const auto kind = ipam::parse_label_kind(text.value_or(""))) return *kind;
-  constexpr std::string_view names = "site, tenant, role, vlan_group or tag";
-  fields.complain(Problem::invalid_field,
-                  text ? fmt::format("\"kind\" must be {}, not {}", names, quoted(*text))
-                       : fmt::format("kind is required and must be {}", names));
-  return ipam::LabelKind::site;
-}
-
 // Any label may be a tag, and a tag has no control characters.
-std::string read_label_name(Fields& fields) {
-  std::string name = fields.text("name", ipam::label_name_bytes_max);
-  if (name.empty())
-    fields.complain(Problem::invalid_field, "name is required and must not be empty");
-  if (name.find_first_of("\t\n\r") != std::string::npos)
-    fields.complain(Problem::invalid_field, "name must not contain a tab or a line break");
-  return name;
+void check_label_name(Fields& fields) {
+  if (fields.unchecked_text("name").value_or("").find_first_of("\t\n\r") != std::string::npos)
+    fields.refuse("name", "name must not contain a tab or a line break");
 }
-
-Body list_labels(const Call& call) { return list_records<ipam::Label>(call); }
 
 Body create_label(const Call& call) {
-  Fields& fields = call.fields();
-  ipam::CreateLabel command{.kind = read_label_kind(fields),
-                            .name = read_label_name(fields),
-                            .slug = fields.text("slug", ipam::slug_bytes_max),
-                            .description = fields.text("description", ipam::description_bytes_max),
-                            .metadata = fields.metadata("metadata")};
-  if (const auto& refusal = fields.problem()) return Answer{*refusal};
-  return Write{{.body = std::move(command)}, render_created_record};
-}
-
-Body get_label(const Call& call) {
-  const auto id = ipam::parse_label_id(call.id);
-  if (!id) return Answer{no_such_label(call.id)};
-  return get_record<ipam::Label>(call, *id, no_such_label(call.id));
+  check_label_name(call.fields());
+  return create_record<ipam::Label>(call);
 }
 
 Body update_label(const Call& call) {
-  const auto id = ipam::parse_label_id(call.id);
-  if (!id) return Answer{no_such_label(call.id)};
-  Fields& fields = call.fields();
-  ipam::UpdateLabel command{.id = *id};
-  if (fields.given("name")) command.name = read_label_name(fields);
-  if (fields.given("slug")) command.slug = fields.text("slug", ipam::slug_bytes_max);
-  if (fields.given("description"))
-    command.description = fields.text("description", ipam::description_bytes_max);
-  if (fields.given("metadata")) command.metadata = fields.metadata_patch("metadata");
-  if (const auto& refusal = fields.problem()) return Answer{*refusal};
-  return Write{{.body = std::move(command)}, render_changed_record};
-}
-
-Body delete_label(const Call& call) {
-  const auto id = ipam::parse_label_id(call.id);
-  if (!id) return Answer{no_such_label(call.id)};
-  return Write{{.body = ipam::DeleteLabel{*id}}, render_changed_record};
+  check_label_name(call.fields());
+  return update_record<ipam::Label>(call);
 }
 
 }  // namespace
@@ -80,7 +30,7 @@ Routes label_routes() {
   return {
       {.method = http::Method::get,
        .pattern = "/labels",
-       .handler = list_labels,
+       .handler = list_records<ipam::Label>,
        .access = for_viewers,
        .traits = Trait::reads_data,
        .parameters = {"kind", "name", "slug", "metadata.KEY", "implicit", "limit", "cursor",
@@ -95,7 +45,7 @@ Routes label_routes() {
        .handler = create_label,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write,
-       .body = {required("kind"), required("name"), "slug", "description", "metadata"},
+       .body = create_body<ipam::Label>(),
        .operation = {"label.create"},
        .group = "labels",
        .summary = "Create a site, tenant, role, VLAN group or tag",
@@ -104,7 +54,7 @@ Routes label_routes() {
        .problems = {invalid_field, invalid_argument, label_exists}},
       {.method = http::Method::get,
        .pattern = "/labels/{id}",
-       .handler = get_label,
+       .handler = show_record<ipam::Label>,
        .access = for_viewers,
        .traits = Trait::reads_data | Trait::if_match,
        .parameters = {"at"},
@@ -117,7 +67,7 @@ Routes label_routes() {
        .handler = update_label,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write | Trait::if_match,
-       .body = {"name", "slug", in_example("description"), "metadata"},
+       .body = update_body<ipam::Label>("description"),
        .operation = {"label.update", "label-1"},
        .group = "labels",
        .summary = "Update or rename a label (JSON merge patch)",
@@ -126,7 +76,7 @@ Routes label_routes() {
                     too_much_to_move}},
       {.method = http::Method::delete_,
        .pattern = "/labels/{id}",
-       .handler = delete_label,
+       .handler = delete_record<ipam::Label>,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write | Trait::if_match,
        .operation = {"label.delete", "label-1"},

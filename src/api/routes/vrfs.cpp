@@ -1,6 +1,7 @@
 // VRFs: requests into commands and queries. {id} is the id or the name.
 #include <memory>
 
+#include "api/catalog/record_handlers.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -18,38 +19,16 @@ std::string vrf_json(const ipam::Vrf& vrf, std::uint64_t network_count) {
   return body;
 }
 
-http::Response render_created_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* vrf = std::get_if<ipam::VrfView>(&outcome);
-  ASSERT(vrf);
-  return with_entity_tag(created("/api/v1/vrfs/" + ipam::to_string(vrf->id),
-                                 vrf_json(*vrf, vrf->network_count)),
-                         vrf->revision);
-}
-
-http::Response render_updated_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
-  const auto* vrf = std::get_if<ipam::VrfView>(&outcome);
-  ASSERT(vrf);
-  return with_entity_tag(json_response(200, vrf_json(*vrf, vrf->network_count)), vrf->revision);
-}
-
-http::Response render_deleted_vrf(const ipam::Outcome& outcome) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
-  return no_content();
-}
-
-std::string read_vrf_name(Fields& fields) {
-  std::string name = fields.unchecked_text("name").value_or("");
+void check_name_of_vrf(Fields& fields) {
+  const std::string name = fields.unchecked_text("name").value_or("");
   if (const auto complaint = check_tag("name", name))
-    fields.complain(Problem::invalid_field, *complaint);
+    fields.refuse("name", *complaint);
   else if (name.size() > ipam::vrf_name_bytes_max)
-    fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
+    fields.refuse("name", "name must have at most 128 bytes");
   else if (ipam::parse_vrf_id(name))
-    fields.complain(Problem::invalid_field, "name must not look like an id (vrf-7)");
+    fields.refuse("name", "name must not look like an id (vrf-7)");
   else if (name.find('/') != std::string::npos)  // /vrfs/{id} could not name it
-    fields.complain(Problem::invalid_field, "name must not have a slash");
-  return name;
+    fields.refuse("name", "name must not have a slash");
 }
 
 }  // namespace
@@ -71,12 +50,8 @@ Body list_vrfs(const Call& call) {
 }
 
 Body create_vrf(const Call& call) {
-  Fields& fields = call.fields();
-  ipam::CreateVrf command;
-  command.name = read_vrf_name(fields);
-  command.description = fields.text("description", ipam::description_bytes_max);
-  if (fields.problem()) return Answer{*fields.problem()};
-  return Write{{.body = std::move(command)}, render_created_vrf};
+  check_name_of_vrf(call.fields());
+  return create_record<ipam::Vrf>(call);
 }
 
 Body get_vrf(const Call& call) {
@@ -92,20 +67,17 @@ Body get_vrf(const Call& call) {
 }
 
 Body update_vrf(const Call& call) {
-  Fields& fields = call.fields();
+  if (call.fields().given("name")) check_name_of_vrf(call.fields());
   ipam::UpdateVrf command{parse_vrf(call.id), std::nullopt, std::nullopt};
-  if (fields.given("name")) command.name = read_vrf_name(fields);  // null is no name
-  if (fields.given("description"))
-    command.description = fields.text("description", ipam::description_bytes_max);
-  if (fields.problem()) return Answer{*fields.problem()};
-  return Write{{.body = std::move(command)}, render_updated_vrf};
+  read_update(call.fields(), command);
+  return submit(std::move(command));
 }
 
 Body delete_vrf(const Call& call) {
   const ipam::VrfReference vrf = parse_vrf(call.id);
   // A name that is longer than any is not found; the state machine would say that it is invalid.
   if (call.id.size() > ipam::vrf_name_bytes_max) return Answer{vrf_not_found(vrf)};
-  return Write{{.body = ipam::DeleteVrf{vrf}}, render_deleted_vrf};
+  return submit(ipam::DeleteVrf{vrf});
 }
 
 }  // namespace
@@ -128,7 +100,7 @@ Routes vrf_routes() {
        .handler = create_vrf,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write,
-       .body = {required("name"), "description"},
+       .body = create_body<ipam::Vrf>(),
        .operation = {"vrf.create"},
        .group = "vrfs",
        .summary = "Create a VRF",
@@ -149,7 +121,7 @@ Routes vrf_routes() {
        .handler = update_vrf,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write | Trait::if_match,
-       .body = {"name", in_example("description")},
+       .body = update_body<ipam::Vrf>("description"),
        .operation = {"vrf.update", "vrf-2"},
        .group = "vrfs",
        .summary = "Update a VRF (JSON merge patch)",

@@ -9,6 +9,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
+#include "api/openapi_records.hpp"
 #include "harness.hpp"
 
 namespace {
@@ -143,8 +144,7 @@ TEST_CASE("the fields of each body are those that the handler takes") {
     std::string described;
     for (const api::BodyField& field : route.body) {
       const std::string name(field.name);
-      const bool is_attribute = std::ranges::count(ipam::attributes, name, &ipam::Attribute::name);
-      CHECK_MESSAGE((is_attribute || knows(api::field_texts(), name)), name);
+      CHECK_MESSAGE(api::describe_field(route, name).has_value(), name);
       described += (described.empty() ? "" : ", ") + name;
     }
     World world;
@@ -251,4 +251,24 @@ TEST_CASE("the examples of fields, parameters and schemas are JSON") {
         CHECK_NOTHROW(json::parse({text.example.data(), text.example.size()}));
       CHECK(!text.description.empty());
     }
+}
+
+TEST_CASE("each field is described for its own record") {
+  const json::value described = document();
+  const auto field = [&](const char* path, const char* method, const char* name) {
+    const json::value& body = described.at("paths").at(path).at(method).at("requestBody");
+    return body.at("content").at("application/json").at("schema").at("properties").at(name);
+  };
+  CHECK(field("/vlans", "post", "status").at("description") == "The status of the VLAN");
+  CHECK(json::serialize(field("/vlans/{id}", "patch", "status").at("enum")) ==
+        R"(["active","reserved","deprecated",null])");
+  CHECK(field("/networks", "post", "status").at("enum").as_array().size() == 5);
+  CHECK(field("/vrfs", "post", "name").at("maxLength") == 128);
+  CHECK(field("/labels", "post", "name").at("description") == "The name of the label");
+  CHECK(field("/allocations", "post", "name").at("title") == "Name");
+  CHECK(field("/tokens", "post", "ttl").at("description") ==
+        "The number of seconds until the token expires");
+  const json::value& vlan = described.at("components").at("schemas").at("Vlan").at("properties");
+  for (const auto& [name, property] : vlan.as_object())
+    CHECK_MESSAGE(property.as_object().contains("description"), std::string(name));
 }

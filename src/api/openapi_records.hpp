@@ -1,0 +1,38 @@
+// The parts of /openapi.json that follow from the kinds of records (ipam/model/records/kinds.hpp).
+// The schema of a record has the kind's name with a capital letter, such as "Vlan". Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/core/route_table.hpp"
+
+namespace api {
+
+struct FieldDescription {
+  std::string schema;  // It is a JSON Schema without the description.
+  std::string description;
+  std::string example;  // It is JSON, or empty if there is none.
+};
+
+// Describes a field of the route's body. It uses the first of these that it finds:
+//
+// 1. the row "SCOPE NAME" of field_texts(), in which the scope is the last segment of the route's
+//    path or the schema that it returns,
+// 2. the table of fields or the attributes of the record that the route returns,
+// 3. the row "NAME" of field_texts(), which means the same in every route.
+std::optional<FieldDescription> describe_field(const Route& route, std::string_view name);
+
+struct RecordSchema {
+  std::string name;
+  std::string schema;
+};
+// Returns the schemas of the records that have a table of fields, and those of the change stream.
+std::vector<RecordSchema> record_schemas();
+
+// Returns the JSON array of the names of all kinds.
+std::string kind_names_json();
+
+}  // namespace api
