@@ -11,7 +11,18 @@ namespace {
 // If more networks than this have the rarest term, a walk in address order is usually shorter.
 constexpr std::uint64_t indexed_candidates_max = 10'000;
 
-std::optional<Term> rare_term(const TermIndex& index, const NetworkSelector& selector) {
+// Before this version, a selector compares `vlan` as a string, so "20" does not select "020".
+constexpr CommandVersion selects_by_vid = 4;
+
+// Returns the VID if this entry of a selector is compared as a number.
+std::optional<std::uint32_t> selected_vid(const Metadata::value_type& entry,
+                                          CommandVersion version) {
+  if (version < selects_by_vid || entry.first != vlan_key) return std::nullopt;
+  return parse_vid(entry.second);
+}
+
+std::optional<Term> rare_term(const TermIndex& index, const NetworkSelector& selector,
+                              CommandVersion version) {
   std::optional<Term> rarest;
   std::uint64_t lowest = indexed_candidates_max;
   const auto consider = [&](const std::optional<Term>& term) {
@@ -20,15 +31,23 @@ std::optional<Term> rare_term(const TermIndex& index, const NetworkSelector& sel
     rarest = term;
     lowest = count;
   };
-  for (const auto& [key, value] : selector.metadata) consider(Term::metadata(key, value));
+  for (const auto& entry : selector.metadata) {
+    const auto vid = selected_vid(entry, version);
+    if (!vid)
+      consider(Term::metadata(entry.first, entry.second));
+    else if (index.first(Term::padded_vid(*vid)) == 0)
+      consider(Term::metadata(vlan_key, std::to_string(*vid)));
+  }
   for (const std::string& tag : selector.tags) consider(Term::tag(tag));
   return rarest;
 }
 
-bool is_selected(const NetworkSelector& selector, const Network& network) {
+bool is_selected(const NetworkSelector& selector, const Network& network, CommandVersion version) {
   const auto has_entry = [&](const auto& entry) {
     const std::string* const value = find_value(metadata_of(network), entry.first);
-    return value != nullptr && *value == entry.second;
+    if (value == nullptr) return false;
+    const auto vid = selected_vid(entry, version);
+    return vid ? parse_vid(*value) == vid : *value == entry.second;
   };
   const auto has_tag = [&](const std::string& tag) {
     return std::ranges::find(network.tags, tag) != network.tags.end();
@@ -58,7 +77,7 @@ class NetworkChoice {
     if (best_ != nullptr &&
         std::tie(best_->network.prefix, best_->network.vrf) < std::tie(network.prefix, network.vrf))
       return false;
-    if (!admits(network.vrf) || !is_selected(selector_, network)) return true;
+    if (!admits(network.vrf) || !is_selected(selector_, network, decision_.version)) return true;
     ++matches_;
     if (!has_room_(state)) return true;
     best_ = &state;
@@ -87,7 +106,7 @@ base::Result<const NetworkState*, Error> select_network(
   if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
   NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), has_room);
   const TermIndex& index = plan.catalog().terms(Table::networks);
-  if (const auto term = rare_term(index, selector)) {
+  if (const auto term = rare_term(index, selector, decision.version)) {
     index.visit(*term, 0, [&](std::uint64_t id) {
       choice.consider(*plan.network(NetworkId(id)));
       return true;

@@ -254,6 +254,19 @@ TEST_CASE("where chooses the first matching network that has room") {
   CHECK(ids_of(world, "allocations?network_id=net-4") == "alloc-7");
 }
 
+TEST_CASE("where compares a VID as a number from command version 4 on") {
+  World world = two_sites();
+  must_post(world, "networks", R"({"cidr":"10.0.3.0/24","metadata":{"vlan":"0020"}})");
+  const auto padded = post("allocations", R"({"where":{"vlan":20}})");
+  const auto plain = post("allocations", R"({"where":{"vlan":"0130"}})");
+  world.rules = world.version = 3;
+  CHECK(reason(world, padded) == "NETWORK_NOT_FOUND");
+  CHECK(reason(world, plain) == "NETWORK_NOT_FOUND");
+  world.rules = world.version = 4;
+  CHECK(text_at(world.perform(padded), "network_id") == "net-4");
+  CHECK(text_at(world.perform(plain), "network_id") == "net-2");
+}
+
 TEST_CASE("a bulk change edits what matches, and a dry run only lists it") {
   World world = two_sites();
   const std::string change = R"({"op":"network.update","where":{"site":"London"},"add_tags":["c"],
