@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "api/catalog/catalog_json.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 

@@ -7,7 +7,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "api/query/pages.hpp"
 
 namespace api {

@@ -6,7 +6,7 @@
 
 #include "api/core/query.hpp"
 #include "api/filter/filter.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "ipam/model/model.hpp"
 
 namespace api {

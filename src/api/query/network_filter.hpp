@@ -9,7 +9,7 @@
 #include "api/core/caller.hpp"
 #include "api/core/query.hpp"
 #include "api/filter/filter.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace api {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "api/filter/filter.hpp"
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "ipam/pinned_view.hpp"
 
 namespace api {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 #include "base/unicode.hpp"
 #include "netbox/core/page.hpp"
 #include "netbox/core/range_fields.hpp"

@@ -1,4 +1,4 @@
-#include "api/query/matching.hpp"
+#include "api/filter/matching.hpp"
 
 #include <algorithm>
 
