@@ -9,11 +9,12 @@
 #include "api/core/forwarded.hpp"
 #include "api/core/render.hpp"
 #include "ipam/model/label.hpp"
+#include "netbox/addresses/address_filters.hpp"
 #include "netbox/addresses/aggregates.hpp"
 #include "netbox/addresses/custom_fields.hpp"
 #include "netbox/addresses/ranges.hpp"
+#include "netbox/catalog/catalog_filters.hpp"
 #include "netbox/catalog/catalog_handlers.hpp"
-#include "netbox/core/filter.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/objects.hpp"
 #include "netbox/core/page.hpp"
@@ -91,8 +92,9 @@ bool is_lookup_or_custom_filter(const api::Route& list, std::string_view name) {
   return field.starts_with(custom_filter_prefix) || api::is_among(field, list.filters);
 }
 
-api::Route filtered_route(std::string pattern, api::Handler* handler,
-                          const ParameterNames& filters) {
+api::Route filtered_route(std::string pattern, api::Handler* handler, FilterTable table) {
+  ParameterNames filters;
+  for (const FilterRow& row : table) filters.push_back(row.name);
   api::Route list = list_route(std::move(pattern), handler, filters);
   list.is_other_filter = is_lookup_or_custom_filter;
   return list;
@@ -106,23 +108,10 @@ api::Route write_route(Method method, std::string pattern, api::Handler* handler
 
 // The catalog models have the same routes, and differ only in their filters.
 void add_catalog_routes(api::Routes& routes) {
-  const std::pair<std::string, ParameterNames> models[] = {
-      {"/dcim/sites",
-       {"id", "name", "description", "q", "slug", "tag", "status", "facility", "tenant",
-        "tenant_id"}},
-      {"/tenancy/tenants", {"id", "name", "description", "q", "slug", "tag"}},
-      {"/ipam/roles", {"id", "name", "description", "q", "slug", "tag", "weight"}},
-      {"/ipam/vlan-groups",
-       {"id", "name", "description", "q", "slug", "tag", "site", "site_id", "scope", "scope_type",
-        "scope_id", "tenant", "tenant_id", "contains_vid"}},
-      {"/ipam/vlans",
-       {"id", "name", "description", "q", "vid", "tag", "status", "site", "site_id", "group",
-        "group_id", "tenant", "tenant_id", "role", "role_id"}},
-      {"/extras/tags", {"id", "name", "description", "q", "slug", "color"}},
-  };
   constexpr api::Access editors = api::for_editors_of_all_vrfs;
-  for (const auto& [list, filters] : models) {
-    routes.push_back(filtered_route(list, list_catalog, filters));
+  for (const CatalogModel& model : catalog_models()) {
+    const std::string list = "/" + std::string(model.path);
+    routes.push_back(filtered_route(list, list_catalog, filters_of(model)));
     routes.push_back({Method::options, list, describe_catalog, api::for_viewers});
     for (const Method method : {Method::post, Method::put, Method::patch, Method::delete_})
       routes.push_back(write_route(method, list, write_catalog, editors));
@@ -141,33 +130,7 @@ api::Routes all_netbox_routes() {
   api::Routes routes = {
       {Method::get, "", get_root, api::for_everybody},
       {Method::get, "/status", get_status, api::for_viewers},
-      filtered_route("/ipam/prefixes", list_prefixes,
-                     {"prefix",
-                      "within",
-                      "within_include",
-                      "contains",
-                      "family",
-                      "mask_length",
-                      "vrf_id",
-                      "status",
-                      "tag",
-                      "description",
-                      "q",
-                      "id",
-                      "site",
-                      "site_id",
-                      "tenant",
-                      "tenant_id",
-                      "role",
-                      "role_id",
-                      "vlan_id",
-                      "vlan_vid",
-                      "vlan_group",
-                      "vlan_group_id",
-                      "scope_type",
-                      "scope_id",
-                      "is_pool",
-                      "mark_utilized"}),
+      filtered_route("/ipam/prefixes", list_prefixes, filters_of(Listed::prefixes)),
       {Method::options, "/ipam/prefixes", describe_prefixes, api::for_viewers},
       write_route(Method::post, "/ipam/prefixes", create_prefixes),
       write_route(Method::patch, "/ipam/prefixes", update_prefixes),
@@ -180,9 +143,7 @@ api::Routes all_netbox_routes() {
       write_route(Method::post, "/ipam/prefixes/{id}/available-ips", take_available_ips),
       available_route("/ipam/prefixes/{id}/available-prefixes", list_available_prefixes),
       write_route(Method::post, "/ipam/prefixes/{id}/available-prefixes", take_available_prefixes),
-      filtered_route("/ipam/ip-addresses", list_addresses,
-                     {"address", "parent", "family", "mask_length", "vrf_id", "dns_name", "status",
-                      "role", "tag", "description", "q", "id", "tenant", "tenant_id"}),
+      filtered_route("/ipam/ip-addresses", list_addresses, filters_of(Listed::addresses)),
       {Method::options, "/ipam/ip-addresses", describe_addresses, api::for_viewers},
       write_route(Method::post, "/ipam/ip-addresses", create_addresses),
       write_route(Method::patch, "/ipam/ip-addresses", update_addresses),
@@ -191,10 +152,7 @@ api::Routes all_netbox_routes() {
       write_route(Method::put, "/ipam/ip-addresses/{id}", update_addresses),
       write_route(Method::patch, "/ipam/ip-addresses/{id}", update_addresses),
       write_route(Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses),
-      filtered_route("/ipam/ip-ranges", list_ranges,
-                     {"start_address", "end_address", "contains", "parent", "family", "vrf_id",
-                      "status", "tag", "description", "q", "id", "tenant", "tenant_id", "role",
-                      "role_id", "mark_populated", "mark_utilized"}),
+      filtered_route("/ipam/ip-ranges", list_ranges, filters_of(Listed::ranges)),
       {Method::options, "/ipam/ip-ranges", describe_ranges, api::for_viewers},
       write_route(Method::post, "/ipam/ip-ranges", create_ranges),
       write_route(Method::patch, "/ipam/ip-ranges", update_ranges),
@@ -205,12 +163,11 @@ api::Routes all_netbox_routes() {
       write_route(Method::delete_, "/ipam/ip-ranges/{id}", delete_ranges),
       available_route("/ipam/ip-ranges/{id}/available-ips", list_range_ips),
       write_route(Method::post, "/ipam/ip-ranges/{id}/available-ips", take_range_ips),
-      filtered_route("/ipam/aggregates", list_aggregates,
-                     {"prefix", "family", "tag", "description", "q", "id", "tenant", "tenant_id"}),
+      filtered_route("/ipam/aggregates", list_aggregates, filters_of(Listed::aggregates)),
       object_route("/ipam/aggregates/{id}", get_aggregate),
       list_route("/extras/custom-fields", list_custom_fields, {"name"}),
       object_route("/extras/custom-fields/{id}", get_custom_field),
-      filtered_route("/ipam/vrfs", list_vrfs, {"name", "description", "q", "id"}),
+      filtered_route("/ipam/vrfs", list_vrfs, filters_of(Listed::vrfs)),
       write_route(Method::post, "/ipam/vrfs", create_vrfs, api::for_editors_of_all_vrfs),
       write_route(Method::patch, "/ipam/vrfs", update_vrfs, api::for_editors_of_all_vrfs),
       write_route(Method::delete_, "/ipam/vrfs", delete_vrfs, api::for_editors_of_all_vrfs),

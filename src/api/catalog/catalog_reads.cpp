@@ -9,9 +9,11 @@
 
 #include "api/catalog/catalog_view.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
+#include "api/query/records_at.hpp"
 #include "ipam/index/catalog.hpp"
 
 namespace api {
@@ -53,13 +55,14 @@ struct CatalogOrder<ipam::Vlan> {
     }
     return place;
   }
-  static void visit(const ipam::Catalog& catalog, const CatalogFilter& filter, Key from,
+  static void visit(const ipam::Catalog& catalog, const Filter& filter, Key from,
                     const std::function<bool(const ipam::Vlan&)>& take) {
-    const bool has_group = filter.groups.size() == 1;
-    if (has_group && from.group < filter.groups.front()) from = {filter.groups.front(), 0};
+    const auto groups = filter.required<std::string>(object_fields::vlan_group);
+    const bool has_group = groups.size() == 1;
+    if (has_group && from.group < groups.front()) from = {groups.front(), 0};
     const auto& vlans = catalog.vlans_by_place();
     for (auto it = vlans.lower_bound(from); it != vlans.end(); ++it)
-      if ((has_group && it->first.group != filter.groups.front()) || !take(*it->second)) return;
+      if ((has_group && it->first.group != groups.front()) || !take(*it->second)) return;
   }
   // A VLAN with any id may have been in the window.
   static ipam::AtQuery<ipam::Vlan> query_for(const Key&, const std::optional<Key>&) { return {}; }
@@ -78,17 +81,21 @@ struct CatalogOrder<ipam::Label> {
     const auto id = parse_whole_number(cursor);
     return id && *id < ipam::number_max ? std::optional(Key(*id + 1)) : std::nullopt;
   }
-  static void visit(const ipam::Catalog& catalog, const CatalogFilter& filter, Key from,
+  static void visit(const ipam::Catalog& catalog, const Filter& filter, Key from,
                     const std::function<bool(const ipam::Label&)>& take) {
     const ipam::LabelTable& labels = catalog.labels();
-    if (filter.names.empty() && filter.slugs.empty())
-      return filter.kinds.size() == 1 ? labels.visit(filter.kinds.front(), from, take)
-                                      : labels.visit(from, take);
+    const auto names = filter.required<std::string>(object_fields::name);
+    const auto slugs = filter.required<std::string>(object_fields::slug);
+    if (names.empty() && slugs.empty()) {
+      const auto kinds = filter.required<std::string>(object_fields::label_kind);
+      const auto kind = kinds.size() == 1 ? ipam::parse_label_kind(kinds.front()) : std::nullopt;
+      return kind ? labels.visit(*kind, from, take) : labels.visit(from, take);
+    }
     std::map<Key, ipam::Label> named;
     for (const ipam::LabelKind kind : ipam::label_kinds) {
-      for (const std::string& name : filter.names)
+      for (const std::string& name : names)
         if (const auto label = labels.find_name(kind, name)) named.emplace(label->id, *label);
-      for (const std::string& slug : filter.slugs)
+      for (const std::string& slug : slugs)
         if (const auto label = labels.find_slug(kind, slug)) named.emplace(label->id, *label);
     }
     for (auto it = named.lower_bound(from); it != named.end() && take(it->second);) ++it;
@@ -98,6 +105,12 @@ struct CatalogOrder<ipam::Label> {
   }
 };
 
+// A VLAN shows its networks, and a limited caller sees any record only through its own networks.
+template <class Record>
+bool needs_networks(const Caller& caller) {
+  return std::is_same_v<Record, ipam::Vlan> || caller.is_limited();
+}
+
 // Reads one window of keys after another. Memory has the records of a window that are unchanged
 // since the list's revision. state.db is asked afterwards, so it has all the others.
 template <class Record>
@@ -106,8 +119,9 @@ class CatalogList : public ReaderAt {
   using Order = CatalogOrder<Record>;
   using Key = typename Order::Key;
 
-  CatalogList(CatalogFilter filter, Caller caller, PageRequest page)
-      : ReaderAt(page.cursor ? std::optional<Moment>(page.cursor->revision) : std::nullopt),
+  CatalogList(Filter filter, Caller caller, PageRequest page, std::optional<Moment> moment)
+      : ReaderAt(page.cursor ? std::optional<Moment>(page.cursor->revision) : moment),
+        has_moment_(moment.has_value()),
         filter_(std::move(filter)),
         caller_(std::move(caller)),
         body_(std::move(page)) {}
@@ -118,11 +132,18 @@ class CatalogList : public ReaderAt {
     if (!std::exchange(has_begun_, true) && !begin()) return body_.page().refuse_cursor();
     if (!is_window_open_) open_window(view);
     if (changed_) return Ask{*changed_};
-    CatalogView shown(view.state, caller_, filter_);
+    if (has_moment_ && oldest_ > revision())
+      return history_begins_later("VLANs and labels", oldest_);
+    const bool needs_past_plan = has_moment_ && needs_networks<Record>(caller_);
+    const ipam::StateMachine* const plan =
+        needs_past_plan ? plan_.state(view, revision()) : &view.state;
+    if (plan == nullptr) return plan_.step();
+    CatalogView shown(*plan, caller_, filter_);
+    if (has_moment_) shown.omit_use_counts();
     for (std::size_t bytes = 0; !window_.empty(); window_.erase(window_.begin())) {
       if (shown.visits() > list_visits_max || bytes > list_step_bytes) return body_.step(false);
       const auto& [key, record] = *window_.begin();
-      const auto now = Order::find(view.state.catalog(), record.id);
+      const auto now = has_moment_ ? record : Order::find(view.state.catalog(), record.id);
       const auto text = shown.show(record, now ? &*now : nullptr);
       if (!text) continue;
       if (!body_.add(Order::cursor_of(key), *text)) return body_.step(false);
@@ -134,18 +155,21 @@ class CatalogList : public ReaderAt {
   }
 
   void accept(const ipam::HistoryAnswer& answer) override {
+    if (plan_.take(answer)) return;
     ASSERT(changed_);
     const auto& piece = std::get<ipam::PieceAt<Record>>(answer);
     for (const Record& record : piece.objects) {
       Key key = Order::key_of(record);
       if (from_ <= key && (!end_ || key < *end_)) window_.emplace(std::move(key), record);
     }
+    oldest_ = piece.oldest;
     changed_->from = piece.next;
     if (changed_->from >= changed_->to) changed_.reset();
   }
 
-  http::Response in_future(ipam::Revision, ipam::Revision) const override {
-    return body_.page().refuse_cursor();
+  http::Response in_future(ipam::Revision wanted, ipam::Revision applied) const override {
+    return body_.page().cursor ? body_.page().refuse_cursor()
+                               : ReaderAt::in_future(wanted, applied);
   }
 
  private:
@@ -175,7 +199,10 @@ class CatalogList : public ReaderAt {
     query.only_superseded = true;
   }
 
-  const CatalogFilter filter_;
+  const bool has_moment_;  // With `at`, the networks of the records are those of that moment too.
+  PlanAt plan_;
+  ipam::Revision oldest_;  // The history of these records begins here.
+  const Filter filter_;
   const Caller caller_;
   ListBody body_;
   bool has_begun_ = false;
@@ -203,11 +230,10 @@ class CatalogRecordAt : public ReaderAt {
       if (!is_known_) return Ask{ipam::AtQuery<Record>{revision(), id_, id_ + 1}};
     }
     if (!record_) return not_found_;
-    const bool needs_networks = std::is_same_v<Record, ipam::Vlan> || caller_.is_limited();
     const ipam::StateMachine* const plan =
-        needs_networks ? plan_.state(view, revision()) : &view.state;
+        needs_networks<Record>(caller_) ? plan_.state(view, revision()) : &view.state;
     if (plan == nullptr) return plan_.step();
-    const CatalogFilter all;
+    const Filter all;
     CatalogView shown(*plan, caller_, all);
     shown.omit_use_counts();
     auto text = shown.show(*record_, &*record_);
@@ -237,11 +263,14 @@ class CatalogRecordAt : public ReaderAt {
 
 template <class Record>
 Body list_records(const Call& call) {
-  const auto filter = CatalogFilter::read(call);
+  const auto filter = read_filter(call.query.pairs(), ipam::Table::vlans);
   if (!filter) return Answer{filter.error()};
   const auto page = PageRequest::read(call, {});
   if (!page) return Answer{page.error()};
-  return ReadList{call.consistency, make_paged<CatalogList<Record>>(*filter, call.caller, *page)};
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  return ReadList{call.consistency,
+                  make_paged<CatalogList<Record>>(*filter, call.caller, *page, *moment)};
 }
 
 template <class Record>
@@ -256,7 +285,7 @@ Body get_record(const Call& call, decltype(Record::id) id, http::Response not_fo
                  not_found = std::move(not_found)](const ipam::StateMachine& state) {
     const auto record = CatalogOrder<Record>::find(state.catalog(), id);
     if (!record) return not_found;
-    const CatalogFilter all;
+    const Filter all;
     auto text = CatalogView(state, caller, all).show(*record, &*record);
     if (!text) return not_found;
     return with_entity_tag(json_response(200, *std::move(text)), record->revision);

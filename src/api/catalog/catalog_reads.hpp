@@ -1,5 +1,5 @@
-// Reads VLANs and labels: lists whose pages show one revision, and single records now or in the
-// past. The networks and counts in a list are current. Pure.
+// Reads VLANs and labels, now or in the past. The pages of a list show one revision. Without `at`,
+// the networks and counts in a list are current. Pure.
 #pragma once
 
 #include "api/core/handlers.hpp"

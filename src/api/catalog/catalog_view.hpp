@@ -1,31 +1,16 @@
-// What a caller sees of a VLAN or a label, and the filters of their lists. A token that is limited
-// to VRFs sees a record only through its own networks. Pure.
+// What a caller sees of a VLAN or a label. A token that is limited to VRFs sees a record only
+// through its own networks. Pure.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "api/core/handlers.hpp"
+#include "api/filter/filter.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/vlan.hpp"
 
 namespace api {
-
-// An empty list matches everything. Otherwise one value must match, but every one of `tags`.
-struct CatalogFilter {
-  std::vector<std::string> groups = {}, names = {}, slugs = {}, tags = {};
-  std::vector<std::uint32_t> vids = {};
-  std::vector<ipam::VlanStatus> statuses = {};
-  std::vector<ipam::LabelKind> kinds = {};
-  std::map<std::string, std::vector<std::string>> metadata = {};
-  std::optional<bool> is_implicit = {};
-
-  static base::Result<CatalogFilter, http::Response> read(const Call& call);
-  bool matches(const ipam::Vlan& vlan) const;
-  bool matches(const ipam::Label& label) const;
-};
 
 // Returns the VLAN with the site that the networks at `place` imply. If its name came from a
 // network, a limited caller gets the name from its own oldest network that has one.
@@ -35,7 +20,7 @@ ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ip
 class CatalogView {
  public:
   // `plan` has the networks. It and the other arguments must outlive the view.
-  CatalogView(const ipam::StateMachine& plan, const Caller& caller, const CatalogFilter& filter)
+  CatalogView(const ipam::StateMachine& plan, const Caller& caller, const Filter& filter)
       : plan_(plan), caller_(caller), filter_(filter) {}
 
   // These return the JSON of the record, or nullopt if it is hidden or does not match the filter.
@@ -51,7 +36,7 @@ class CatalogView {
  private:
   const ipam::StateMachine& plan_;
   const Caller& caller_;
-  const CatalogFilter& filter_;
+  const Filter& filter_;
   bool has_use_counts_ = true;
   std::size_t visits_ = 0;
 };

@@ -34,7 +34,7 @@ Routes label_routes() {
        .access = for_viewers,
        .traits = Trait::reads_data,
        .parameters = {"kind", "name", "slug", "metadata.KEY", "implicit", "limit", "cursor",
-                      "count"},
+                      "count", "at"},
        .filters = {"kind", "name", "slug", "metadata.KEY"},
        .group = "labels",
        .summary = "List sites, tenants, roles, VLAN groups and tags, sorted by ID",

@@ -43,7 +43,7 @@ Routes vlan_routes() {
        .access = for_viewers,
        .traits = Trait::reads_data,
        .parameters = {"group", "vid", "name", "status", "tag", "site", "tenant", "role",
-                      "metadata.KEY", "implicit", "limit", "cursor", "count"},
+                      "metadata.KEY", "implicit", "limit", "cursor", "count", "at"},
        .filters = {"group", "vid", "name", "status", "tag", "site", "tenant", "role",
                    "metadata.KEY"},
        .group = "vlans",

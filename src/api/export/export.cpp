@@ -14,7 +14,7 @@
 #include "api/core/route_table.hpp"
 #include "api/export/dhcp_export.hpp"
 #include "api/export/export_rows.hpp"
-#include "api/filter/filter.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -270,7 +270,7 @@ http::Response render_export(const ipam::StateMachine& state, const Caller& call
   if (!selection) return selection.error();
   http::Response response = with_file_headers({}, wanted);
   if (transfer::is_dhcp_format(wanted.format)) {
-    const std::vector<std::string>& tags = wanted.filter.tags;
+    const auto tags = wanted.filter.required<std::string>(object_fields::tags);
     auto source = dhcp_export(state, wanted.format, selection->vrf.value_or(ipam::vrf_default),
                               tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front());
     if (!source) return source.error();
@@ -318,6 +318,8 @@ class PastExport final : public ReaderAt {
     const ipam::StateMachine* const plan = plan_.state(view, revision());
     if (plan == nullptr) return plan_.step();
     if (!output_) {
+      if (auto query = wanted_.filter.resolve_at(*plan, view, revision()))
+        return Ask{*std::move(query)};
       auto selection = selection_of(*plan, caller_, wanted_);
       if (!selection) return selection.error();
       output_.emplace(Output{*std::move(selection), file_of(wanted_, moment_ms().value_or(0))});
@@ -375,7 +377,7 @@ class PastExport final : public ReaderAt {
   }
 
   void accept(const ipam::HistoryAnswer& answer) override {
-    if (plan_.take(answer) || !output_) return;
+    if (plan_.take(answer) || wanted_.filter.take(answer) || !output_) return;
     Output& output = *output_;
     const auto write_records = [&](const auto* piece, auto& query) {
       if (piece == nullptr) return;
@@ -413,7 +415,7 @@ class PastExport final : public ReaderAt {
   }
 
   const Caller caller_;
-  const WantedExport wanted_;
+  WantedExport wanted_;
   PlanAt plan_;
   std::optional<Output> output_;  // once the networks have been read
   std::string out_;               // the next piece
@@ -457,9 +459,8 @@ base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query
 
 // A DHCP server needs complete subnets, because it would lease an address that a filter hides.
 bool is_dhcp_selection(const WantedExport& wanted) {
-  Filter others = wanted.filter;
-  others.tags.clear();
-  return !wanted.network && !wanted.within && others.is_empty() && wanted.filter.tags.size() <= 1;
+  return !wanted.network && !wanted.within && wanted.filter.conditions().size() <= 1 &&
+         wanted.filter.without(object_fields::tags).is_empty();
 }
 
 Body export_rows(const Call& call) {
@@ -485,21 +486,19 @@ Body export_rows(const Call& call) {
     if (!wanted.network) return Answer{network_not_found(*text)};
   }
   if (const std::string* text = call.query.find("within")) {
-    const auto prefix = parse_cidr(*text);
+    const auto prefix = parse_cidr_or_address(*text);
     if (!prefix) return Answer{invalid_cidr(prefix.error())};
     wanted.within = *prefix;
   }
-  auto filter = Filter::read(call.query.pairs(), {"vrf", "network_id", "within"});
+  auto filter = read_filter(call.query.pairs(), std::nullopt, {"vrf", "network_id", "within"});
   if (!filter) return Answer{filter.error()};
   wanted.filter = *std::move(filter);
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   if (transfer::is_dhcp_format(wanted.format) && (*moment || !is_dhcp_selection(wanted)))
-    return Answer{invalid_parameter("an export for a DHCP server contains complete subnets as they "
-                                    "are now, so select them only by VRF and by one tag")};
-  if (*moment && !wanted.filter.vlan_ids.empty())
-    return Answer{invalid_parameter("vlan_id cannot be combined with at in an export. Filter by "
-                                    "vlan and site instead")};
+    return Answer{
+        invalid_parameter("an export for a DHCP server contains complete subnets as they "
+                          "are now, so select them only by VRF and by one tag")};
   if (const std::optional<Moment>& at = *moment)
     return ReadList{call.consistency, std::make_shared<PastExport>(*at, call.caller, wanted)};
   return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {

@@ -40,7 +40,8 @@ bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& ter
   for (const auto& [key, value] : metadata)
     if (is_wanted(ipam::Term::metadata(key, value))) return true;
   const auto place = ipam::vlan_place_of(metadata);
-  return place && is_wanted(ipam::Term::link(*place));
+  return place &&
+         (is_wanted(ipam::Term::link(*place)) || is_wanted(ipam::Term::padded_vid(place->vid)));
 }
 
 // Whether the network has one of the terms in a version that an open view sees.
@@ -52,30 +53,39 @@ bool had_one_of(const ipam::StateMachine& state, ipam::NetworkId id,
   return false;
 }
 
-// Returns no terms if the index cannot find the objects that meet the condition.
-std::vector<ipam::Term> terms_of(const Filter::Condition& condition) {
-  std::vector<ipam::Term> terms;
-  for (const std::string& value : condition.values) {
-    const auto term = ipam::Term::metadata(condition.name, value);
-    if (!term || value.empty()) return {};
-    terms.push_back(*term);
+// Appends the terms of the objects that match this value. Returns false if no index finds them.
+bool add_terms(const Condition& condition, const FilterValue& value,
+               std::vector<ipam::Term>& terms) {
+  if (condition.field == object_fields::vlan) {
+    const auto* const place = std::get_if<ipam::VlanPlace>(&value);
+    if (place != nullptr) terms.push_back(ipam::Term::link(*place));
+    return place != nullptr || std::holds_alternative<Nothing>(value);
   }
-  return terms;
-}
-
-// The same for a condition on a field. A prefix is found by its complete segments.
-std::vector<ipam::Term> owner_terms_of(const Filter::Condition& condition) {
-  std::vector<ipam::Term> terms;
-  for (const std::string& value : condition.values) {
-    const std::vector<ipam::Term> prefixes = ipam::Term::owner_prefixes(value);
-    if (condition.name == "owner" && !value.empty())
-      terms.push_back(ipam::Term::owner(value));
-    else if (condition.name == "owner_prefix" && !prefixes.empty())
-      terms.push_back(prefixes.back());
-    else
-      return {};
+  const auto* const text = std::get_if<std::string>(&value);
+  if (text == nullptr || text->empty()) return false;
+  const bool is_exact = condition.comparison == Comparison::equal ||
+                        condition.comparison == Comparison::same_mac ||
+                        condition.comparison == Comparison::same_vid;
+  std::optional<ipam::Term> term;
+  if (condition.field == object_fields::owner && condition.comparison == Comparison::starts) {
+    // A prefix is found by its complete segments.
+    const std::vector<ipam::Term> prefixes = ipam::Term::owner_prefixes(*text);
+    if (!prefixes.empty()) term = prefixes.back();
+  } else if (!is_exact) {
+    return false;
+  } else if (condition.field == object_fields::owner) {
+    term = ipam::Term::owner(*text);
+  } else if (condition.field == object_fields::tags) {
+    term = ipam::Term::tag(*text);
+  } else if (condition.field == object_fields::metadata ||
+             condition.field == object_fields::inherited) {
+    term = ipam::Term::metadata(condition.key, *text);
   }
-  return terms;
+  if (!term) return false;
+  terms.push_back(*term);
+  if (condition.comparison == Comparison::same_vid)
+    if (const auto vid = ipam::parse_vid(*text)) terms.push_back(ipam::Term::padded_vid(*vid));
+  return true;
 }
 
 }  // namespace
@@ -83,29 +93,24 @@ std::vector<ipam::Term> owner_terms_of(const Filter::Condition& condition) {
 Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) {
   const bool is_in_network = table != ipam::Table::networks;
   constexpr Group::Stage gathering = Group::Stage::gathering;
-  for (const std::string& tag : filter.tags) groups_.push_back({{ipam::Term::tag(tag)}});
-  for (const Filter::Condition& condition : filter.metadata) {
-    const std::vector<ipam::Term> terms = terms_of(condition);
-    if (terms.empty()) continue;
-    const bool is_inherited = is_in_network && condition.looks_at_network();
-    groups_.push_back(is_inherited ? Group{terms, terms, {}, gathering} : Group{terms});
-  }
-  if (!filter.vlan_ids.empty()) {
-    std::vector<ipam::Term> links;
-    links.reserve(filter.vlan_places.size());
-    for (const ipam::VlanPlace& place : filter.vlan_places)
-      links.push_back(ipam::Term::link(place));
-    groups_.push_back(is_in_network ? Group{{}, links, {}, gathering} : Group{links});
-  }
-  for (const Filter::Condition& condition : filter.fields) {
-    std::vector<ipam::Term> terms = owner_terms_of(condition);
-    if (terms.empty()) continue;
-    groups_.push_back({std::move(terms)});
-    has_owner_ = true;
+  for (const Condition& condition : filter.conditions()) {
+    std::vector<ipam::Term> terms;
+    const auto is_indexed = [&](const FilterValue& one) {
+      return add_terms(condition, one, terms);
+    };
+    if (condition.is_negated || !std::ranges::all_of(condition.any_of, is_indexed)) continue;
+    has_owner_ = has_owner_ || condition.field == object_fields::owner;
+    if (is_in_network && condition.field == object_fields::inherited)
+      groups_.push_back({terms, terms, {}, gathering});
+    else if (is_in_network && condition.field == object_fields::vlan)
+      groups_.push_back({{}, terms, {}, gathering});
+    else
+      groups_.push_back({terms});
   }
   // Gathering a network would visit more allocations than most owners have.
-  if (is_in_network && !filter.network_ids.empty() && !has_owner_)
-    groups_.push_back({{}, {}, filter.network_ids, gathering});
+  const std::vector<ipam::NetworkId> networks = filter.network_ids();
+  if (is_in_network && !networks.empty() && !has_owner_)
+    groups_.push_back({{}, {}, networks, gathering});
 }
 
 void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {

@@ -1,85 +1,93 @@
-// The exact filters that lists, exports, searches and bulk changes share: one parser and one
-// matcher for networks, allocations, reservations and VLANs. Pure.
+// The filter of a list, an export, a search or a bulk change, in either API. An object must meet
+// all of its conditions. Pure.
 //
-// An object must pass every filter. A filter that is given several times passes if one of its
-// values does, except that every tag is required.
+// filter_parameters.hpp and netbox/core/filter_parameters.hpp create filters. Code that uses an
+// index reads the conditions to narrow its walk, and it still calls admits() for every object.
 #pragma once
 
-#include <initializer_list>
 #include <optional>
-#include <string>
-#include <string_view>
+#include <span>
+#include <type_traits>
 #include <vector>
 
-#include "api/core/query.hpp"
-#include "api/filter/filter_names.hpp"
-#include "ipam/model/history.hpp"
+#include "api/core/list_reader.hpp"
+#include "api/filter/object_fields.hpp"
 
 namespace api {
 
-struct Filter {
-  struct Condition {
-    std::string name;                 // of a metadata key or a field
-    std::vector<std::string> values;  // An empty value matches an object that has none.
-    bool is_shorthand = false;        // `site` and not `metadata.site`
+class Filter {
+ public:
+  // REQUIRES: the condition has a value.
+  void add(Condition condition);
+  // Returns a copy without the conditions on this field.
+  Filter without(Field* field) const;
 
-    // Whether an allocation or a reservation also matches by the value of its network.
-    bool looks_at_network() const { return is_shorthand && name != ipam::mac_key; }
-  };
-
-  std::vector<Condition> metadata;
-  std::vector<Condition> fields;
-  std::vector<std::string> tags;
-  std::vector<ipam::VrfReference> vrfs;
-  std::vector<ipam::NetworkId> network_ids;
-  std::vector<ipam::Prefix> within;
-  std::vector<ipam::VlanId> vlan_ids;
-  std::vector<ipam::VlanPlace> vlan_places;  // resolve() finds these for vlan_ids
-
-  // Skips the parameters that are not filters, and the `others` that the caller handles itself.
-  // The error is the response.
-  static base::Result<Filter, http::Response> read(
-      const Query::Pairs& pairs, std::initializer_list<std::string_view> others = {});
-
-  // Looks up the VRFs and VLANs that the filter names. Call it once before admits(). One that does
-  // not exist matches nothing, so a limited token cannot tell it from another team's.
+  // Looks up the VRFs, VLANs and labels that the filter names. Call it before admits(). One that
+  // does not exist matches nothing, so a limited token cannot tell it from another team's.
   void resolve(const ipam::StateMachine& state);
-  // The same for a list of the revision `at`, whose VRFs `plan` has. It returns a question if a
+  // Does the same for a list of the revision `at`, whose VRFs `plan` has. It returns a query if a
   // VLAN has changed since then. Pass the answer to take(), and call it again.
   std::optional<ipam::HistoryQuery> resolve_at(const ipam::StateMachine& plan,
                                                const ListReader::View& view, ipam::Revision at);
-  // Returns false if the answer belongs to another question.
+  // Returns false if the answer belongs to another query.
   bool take(const ipam::HistoryAnswer& answer);
 
-  bool is_empty() const;
+  bool is_empty() const { return conditions_.empty(); }
+  std::span<const Condition> conditions() const { return conditions_; }
   // If this is false, admits() does not use the network of an allocation or a reservation.
-  bool needs_network() const;
+  bool needs_network() const { return needs_network_; }
 
-  bool admits(const ipam::Network& network) const;
-  // `network` is nullptr if it has been deleted.
-  bool admits(const ipam::Allocation& allocation, const ipam::Network* network) const;
-  bool admits(const ipam::Reservation& reservation, const ipam::Network* network) const;
-  bool admits(const ipam::Vlan& vlan) const;
+  // Returns the values of the first condition that requires this comparison of the field. The
+  // result is empty if there is no such condition.
+  // REQUIRES: all values of that condition have the type `Value`.
+  template <class Value>
+  std::vector<Value> required(Field* field, Comparison comparison = Comparison::equal) const {
+    std::vector<Value> values;
+    for (const Condition& one : conditions_) {
+      if (one.field != field || one.comparison != comparison || one.is_negated) continue;
+      for (const FilterValue& value : one.any_of) values.push_back(std::get<Value>(value));
+      break;
+    }
+    return values;
+  }
+  // Returns the only networks that can match or hold a match. It is empty if any network can.
+  std::vector<ipam::NetworkId> network_ids() const;
+  // Returns false if no network of this VRF can match.
+  bool admits_vrf(ipam::VrfId id) const;
 
-  // The same for an allocation or a reservation of a StateMachine or a PinnedView.
+  bool admits(const Subject& subject) const;
+  // This takes a VRF, a network, a VLAN or a label.
+  template <class Object>
+  bool admits(const Object& object) const {
+    static_assert(
+        !requires { object.network_id; }, "The network is needed as well.");
+    if constexpr (std::is_same_v<Object, ipam::Network>)
+      return admits(Subject{&object, &object});
+    else
+      return admits(Subject{&object});
+  }
+  // This takes an allocation or a reservation. `network` is nullptr if it has been deleted.
+  template <class Object>
+  bool admits(const Object& object, const ipam::Network* network) const {
+    return admits(Subject{&object, network});
+  }
+  // This takes any object of a StateMachine or a PinnedView.
   template <class Plan, class Object>
   bool admits_in(const Plan& plan, const Object& object) const {
     if constexpr (requires { object.network_id; })
-      return admits(object, needs_network() ? plan.network(object.network_id) : nullptr);
+      return admits(object, needs_network_ ? plan.network(object.network_id) : nullptr);
     else
       return admits(object);
   }
 
  private:
-  std::optional<http::Response> add(const std::string& name, const std::string& value);
+  // Returns the first value of this type, or nullptr.
+  template <class Reference>
+  FilterValue* first_unresolved();
   void resolve_vrfs(const ipam::StateMachine& plan);
-  bool admits_place(const ipam::Network* network) const;
-  template <class Object>
-  bool admits_fields(const Object& object) const;
-  template <class Range>
-  bool admits_range(const Range& range, const ipam::Network* network) const;
 
-  std::size_t resolved_vlans_ = 0;
+  std::vector<Condition> conditions_;
+  bool needs_network_ = false;
 };
 
 }  // namespace api

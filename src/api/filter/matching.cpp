@@ -60,12 +60,6 @@ bool is_part_of_mac(std::string_view wanted, std::string_view mac) {
 
 }  // namespace
 
-bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags) {
-  for (const std::string& tag : wanted)
-    if (std::find(tags.begin(), tags.end(), tag) == tags.end()) return false;
-  return true;
-}
-
 TextMatch::TextMatch(std::string_view wanted)
     : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)) {}
 

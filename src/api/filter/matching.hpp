@@ -21,8 +21,6 @@ template <class Value, class Other>
 bool among(const std::vector<Value>& wanted, const Other& value) {
   return any(wanted, [&value](const Value& one) { return one == value; });
 }
-// Tags narrow a list down: each must be there.
-bool has_tags(const std::vector<std::string>& wanted, const std::vector<std::string>& tags);
 
 class TextMatch {
  public:

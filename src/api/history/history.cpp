@@ -9,6 +9,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/history/object_changes.hpp"
 #include "api/query/pages.hpp"
 #include "api/steps/reading.hpp"
@@ -220,7 +221,7 @@ base::Result<HistoryFilter, http::Response> read_history_filter(const Query& que
           "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource))));
   }
   if (const std::string* within = query.find("within")) {
-    const auto prefix = parse_cidr(*within);
+    const auto prefix = parse_cidr_or_address(*within);
     if (!prefix) return base::fail(invalid_cidr(prefix.error()));
     filter.prefix = *prefix;
   }

@@ -23,15 +23,19 @@ ipam::AllocationId id_of(ipam::U128 key) {
 
 }  // namespace
 
-AllocationList::AllocationList(AllocationFilter filter, Caller caller, bool has_ended,
-                               PageRequest page, std::optional<Moment> moment)
+AllocationList::AllocationList(Filter filter, std::optional<ipam::Address> from, Caller caller,
+                               bool has_ended, PageRequest page, std::optional<Moment> moment)
     : ReaderAt(page.cursor ? std::optional<Moment>(page.cursor->revision) : moment),
       filter_(std::move(filter)),
+      from_(from),
       caller_(std::move(caller)),
       has_ended_(has_ended),
       from_memory_(!has_ended && !moment),
       body_(std::move(page)) {
-  by_address_ = filter_.network_id && from_memory_ && body_.page().sort != "id";
+  if (const auto ids = filter_.network_ids(); ids.size() == 1) network_id_ = ids.front();
+  const auto held = filter_.required<WantedAddresses>(object_fields::addresses, Comparison::covers);
+  if (held.size() == 1) ip_ = held.front().prefix.base;
+  by_address_ = network_id_ && from_memory_ && body_.page().sort != "id";
 }
 
 http::Response AllocationList::in_future(ipam::Revision wanted, ipam::Revision applied) const {
@@ -63,17 +67,17 @@ ListReader::Step AllocationList::go_on(const View& view) {
 
 // Returns a step if the filter needs something from state.db first.
 std::optional<ListReader::Step> AllocationList::prepare_filter(const View& view) {
-  Filter& attributes = filter_.attributes;
   if (pinned_ && !pinned_->is_valid()) pinned_.reset();
   networks_ = &view.state;
-  if (!pinned_ && attributes.needs_network()) networks_ = plan_.state(view, revision());
+  if (!pinned_ && filter_.needs_network()) networks_ = plan_.state(view, revision());
   if (networks_ == nullptr) return plan_.step();
   if (begun_) return std::nullopt;
-  if (auto question = attributes.resolve_at(*networks_, view, revision()))
+  if (auto question = filter_.resolve_at(*networks_, view, revision()))
     return Ask{*std::move(question)};
-  candidates_ = Candidates(ipam::Table::allocations, attributes);
+  // The list walks a network itself, so its allocations need not be gathered.
+  candidates_ = Candidates(ipam::Table::allocations, filter_.without(object_fields::network_id));
   if (from_memory_ && view.applied == revision() &&
-      (candidates_.is_selective() || attributes.needs_network()))
+      (candidates_.is_selective() || filter_.needs_network()))
     pinned_ = std::make_shared<const ipam::PinnedView>(view.state);
   return std::nullopt;
 }
@@ -81,15 +85,14 @@ std::optional<ListReader::Step> AllocationList::prepare_filter(const View& view)
 std::optional<http::Response> AllocationList::begin(const View& view) {
   const PageRequest& page = body_.page();
   if (caller_.is_limited() || (from_memory_ && !page.cursor && !page.only_counts))
-    for (const ipam::NetworkId id : filter_.network_ids)
+    for (const ipam::NetworkId id : filter_.network_ids())
       if (!caller_.network(view.state, id)) return network_not_found(ipam::to_string(id));
   body_.begin(revision());
   seen_ = revision();
   if (by_address_) position_ = 0;
-  const auto* network = filter_.network_id ? view.state.network(*filter_.network_id) : nullptr;
+  const auto* network = network_id_ ? view.state.network(*network_id_) : nullptr;
   if (network) family_ = network->prefix.base.family;
-  if (by_address_ && filter_.from && filter_.from->family == family_)
-    position_ = filter_.from->value;
+  if (by_address_ && from_ && from_->family == family_) position_ = from_->value;
   if (page.descending) position_ = view.state.counters().next_allocation;
   if (page.cursor && !read_cursor()) return page.refuse_cursor();
   return std::nullopt;
@@ -117,10 +120,9 @@ void AllocationList::gather(const View& view) {
     return;
   }
   if (body_.page().descending)
-    window_begin_ =
-        filter_.ip ? 1 : window_.before(id_of(position_).value(), body_.room(), window_bytes_);
+    window_begin_ = ip_ ? 1 : window_.before(id_of(position_).value(), body_.room(), window_bytes_);
   window_bytes_ = 0;
-  if (filter_.ip) {
+  if (ip_) {
     ask_for_holders(view);
   } else if (!from_memory_) {
     ask_for_history();
@@ -132,8 +134,10 @@ void AllocationList::gather(const View& view) {
 void AllocationList::visit_active(const View& view, Key first,
                                   const ipam::PinnedView::Visit<ipam::Allocation>& visit) const {
   const auto visit_in = [&](const auto& plan) {
-    if (by_address_) plan.visit_allocations_in(*filter_.network_id, first, visit);
-    else candidates_.visit<ipam::Allocation>(view.state, plan, id_of(first).value(), visit);
+    if (by_address_)
+      plan.visit_allocations_in(*network_id_, first, visit);
+    else
+      candidates_.visit<ipam::Allocation>(view.state, plan, id_of(first).value(), visit);
   };
   if (pinned_) visit_in(*pinned_);
   else visit_in(view.state);
@@ -147,7 +151,7 @@ bool AllocationList::gather_by_owner(const View& view) {
   std::vector<ipam::Allocation> owned;
   std::size_t visits = 0;
   const auto collect = [&](const ipam::Allocation& allocation) {
-    if (allocation.network_id == filter_.network_id) owned.push_back(allocation);
+    if (allocation.network_id == network_id_) owned.push_back(allocation);
     return ++visits <= list_visits_max;
   };
   if (pinned_) candidates_.visit<ipam::Allocation>(view.state, *pinned_, 1, collect);
@@ -196,7 +200,7 @@ void AllocationList::gather_active(const View& view) {
   }
   AllocationsAt query{.at = seen_, .visits_max = list_visits_max, .only_superseded = true};
   if (by_address_) {
-    query.network_id = filter_.network_id;
+    query.network_id = network_id_;
     seen_next_ = view.applied;
   } else {
     query.from = id_of(first);
@@ -206,10 +210,10 @@ void AllocationList::gather_active(const View& view) {
 }
 
 void AllocationList::ask_for_history() {
-  const bool shows_all = has_ended_ && filter_.admits_all();
+  const bool shows_all = has_ended_ && filter_.is_empty();
   AllocationsAt query{.at = revision(),
                       .visits_max = shows_all ? body_.room() : list_visits_max,
-                      .network_id = filter_.network_id};
+                      .network_id = network_id_};
   window_end_.reset();
   if (body_.page().descending) {
     window_end_ = position_;
@@ -225,11 +229,11 @@ void AllocationList::ask_for_history() {
 void AllocationList::ask_for_holders(const View& view) {
   window_end_.reset();
   if (from_memory_ && view.applied == revision()) {
-    for (const ipam::Allocation& allocation : view.state.allocations_holding(*filter_.ip))
+    for (const ipam::Allocation& allocation : view.state.allocations_holding(*ip_))
       find(allocation);
     return;
   }
-  ipam::AddressQuery query{*filter_.ip, list_visits_max, revision()};
+  ipam::AddressQuery query{*ip_, list_visits_max, revision()};
   (body_.page().descending ? query.before : query.from) = id_of(position_);
   question_ = query;
 }
@@ -237,8 +241,8 @@ void AllocationList::ask_for_holders(const View& view) {
 // ---- answers ----
 
 void AllocationList::accept(const ipam::HistoryAnswer& answer) {
-  if (!filter_.attributes.needs_network()) return take_answer(answer);
-  if (!filter_.attributes.take(answer) && !plan_.take(answer)) answer_ = answer;
+  if (!filter_.needs_network()) return take_answer(answer);
+  if (!filter_.take(answer) && !plan_.take(answer)) answer_ = answer;
 }
 
 void AllocationList::take_answer(const ipam::HistoryAnswer& answer) {
@@ -284,10 +288,10 @@ void AllocationList::find(const ipam::Allocation& allocation) {
   const bool is_active = allocation.status == ipam::AllocationStatus::allocated;
   if (allocation.revision > revision() || !(is_active || has_ended_)) return;
   const ipam::Network* network = nullptr;
-  if (filter_.attributes.needs_network())
+  if (filter_.needs_network())
     network = pinned_ ? pinned_->network(allocation.network_id)
                       : networks_->network(allocation.network_id);
-  if (!filter_.admits(allocation, network)) return;
+  if (!filter_.admits(allocation, network) || (from_ && allocation.first < *from_)) return;
   const Key key = key_of(allocation);
   const bool is_ahead = body_.page().descending ? key < position_ : key >= position_;
   if (!is_ahead) return;

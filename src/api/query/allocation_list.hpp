@@ -7,7 +7,6 @@
 
 #include "api/core/caller.hpp"
 #include "api/filter/candidates.hpp"
-#include "api/query/allocation_filter.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
@@ -17,8 +16,9 @@ namespace api {
 class AllocationList : public ReaderAt {
  public:
   // `has_ended`: also those that are not active.
+  // `from` is the lowest address of the list.
   // REQUIRES: a caller that is limited names a network.
-  AllocationList(AllocationFilter filter, Caller caller, bool has_ended,
+  AllocationList(Filter filter, std::optional<ipam::Address> from, Caller caller, bool has_ended,
                  PageRequest page, std::optional<Moment> moment);
   ListBody& body() { return body_; }
 
@@ -48,7 +48,11 @@ class AllocationList : public ReaderAt {
   std::string text_of(Key key) const;
   bool show_found();
 
-  AllocationFilter filter_;
+  Filter filter_;
+  const std::optional<ipam::Address> from_;
+  // These are set if the filter has exactly one, so that the list need not visit all allocations.
+  std::optional<ipam::NetworkId> network_id_;
+  std::optional<ipam::Address> ip_;
   Candidates candidates_;
   // A filtered list of the current revision reads this view, so that concurrent writes do not send
   // it to state.db for the many ids that it skips. If the view is lost, it continues without it.

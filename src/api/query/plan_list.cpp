@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/prefix_search.hpp"
 #include "base/assert.hpp"
 
 namespace api {
@@ -105,11 +107,12 @@ bool PlanList::show(std::uint64_t id, const std::string& json) {
 // ---- networks ----
 
 std::optional<http::Response> NetworkList::refuse(const ipam::StateMachine& plan) {
-  candidates_ = Candidates(ipam::Table::networks, filter_.attributes);
-  is_wide_ = !filter_.has_prefix() || !filter_.find(plan, tree_visits_max);
-  for (const ipam::VrfReference& named : filter_.vrfs) {
+  candidates_ = Candidates(ipam::Table::networks, filter_);
+  is_wide_ = !find_by_prefix(plan, filter_, caller_, tree_visits_max);
+  for (const std::string& text : vrfs_) {
+    const ipam::VrfReference named = parse_vrf(text);
     const ipam::Vrf* const vrf = plan.vrf(named);
-    if (!vrf || !filter_.caller.may_see(vrf->id)) return vrf_not_found(named);
+    if (!vrf || !caller_.may_see(vrf->id)) return vrf_not_found(named);
   }
   return std::nullopt;
 }
@@ -124,7 +127,7 @@ std::optional<std::uint64_t> NetworkList::look(const ipam::StateMachine& plan, s
     find(network.id.value(), std::move(text));
   };
   if (!is_wide_) {
-    const auto found = filter_.find(plan, tree_visits_max);
+    const auto found = find_by_prefix(plan, filter_, caller_, tree_visits_max);
     ASSERT(found);  // the plan is of the same revision as in refuse()
     for (const ipam::Network* network : *found) {
       const std::uint64_t id = network->id.value();
@@ -137,7 +140,7 @@ std::optional<std::uint64_t> NetworkList::look(const ipam::StateMachine& plan, s
   Walk walk(*this, end);
   candidates_.visit<ipam::Network>(plan, plan, first, [&](const ipam::Network& network) {
     if (!walk.goes_on_at(network.id.value())) return false;
-    if (filter_.matches(network)) show(network);
+    if (caller_.may_see(network.vrf) && filter_.admits(network)) show(network);
     return true;
   });
   return walk.next();

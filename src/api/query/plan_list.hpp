@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "api/core/caller.hpp"
 #include "api/filter/candidates.hpp"
-#include "api/query/network_filter.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
@@ -85,17 +85,22 @@ class PlanList : public ReaderAt {
 
 class NetworkList : public PlanList {
  public:
-  NetworkList(NetworkFilter filter, bool has_stats, PageRequest page,
-              std::optional<Moment> moment)
-      : PlanList(std::move(page), moment), filter_(std::move(filter)), has_stats_(has_stats) {}
+  // The list is refused if one of `vrfs` does not exist.
+  NetworkList(Filter filter, std::vector<std::string> vrfs, Caller caller, bool has_stats,
+              PageRequest page, std::optional<Moment> moment)
+      : PlanList(std::move(page), moment),
+        filter_(std::move(filter)),
+        vrfs_(std::move(vrfs)),
+        caller_(std::move(caller)),
+        has_stats_(has_stats) {}
 
  protected:
   std::optional<ipam::HistoryQuery> look_up(const ipam::StateMachine& plan,
                                             const View& view) override {
-    return filter_.attributes.resolve_at(plan, view, revision());
+    return filter_.resolve_at(plan, view, revision());
   }
   void accept(const ipam::HistoryAnswer& answer) override {
-    if (!filter_.attributes.take(answer)) PlanList::accept(answer);
+    if (!filter_.take(answer)) PlanList::accept(answer);
   }
   std::optional<http::Response> refuse(const ipam::StateMachine& plan) override;
   std::optional<std::uint64_t> look(const ipam::StateMachine& plan, std::uint64_t first,
@@ -108,7 +113,9 @@ class NetworkList : public PlanList {
   std::uint64_t window_before(std::uint64_t position) override;
 
  private:
-  NetworkFilter filter_;
+  Filter filter_;
+  const std::vector<std::string> vrfs_;
+  const Caller caller_;
   Candidates candidates_;
   const bool has_stats_;
   bool is_wide_ = true;  // so many that all networks are looked at, one by one
@@ -116,8 +123,8 @@ class NetworkList : public PlanList {
 
 class VrfList : public PlanList {
  public:
-  VrfList(Caller caller, PageRequest page)
-      : PlanList(std::move(page), std::nullopt), caller_(std::move(caller)) {}
+  VrfList(Caller caller, PageRequest page, std::optional<Moment> moment)
+      : PlanList(std::move(page), moment), caller_(std::move(caller)) {}
 
  protected:
   std::optional<std::uint64_t> look(const ipam::StateMachine& plan, std::uint64_t first,

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "api/filter/filter_parameters.hpp"
+
 namespace api {
 namespace {
 
@@ -39,15 +41,13 @@ SearchTerms::SearchTerms(std::string_view text) : whole_(text) {
     const std::string value = is_term ? word.text.substr(word.equals + 1) : word.text;
     if (name.empty() && words.size() > 1 && ipam::parse_prefix(value))
       pairs.emplace_back("within", value);
-    else if (name == "cidr" || name == "contains" || name == "family" || name == "ip")
-      return;  // Only lists have these filters, and ignoring one would find too much.
     else if (name.empty() || name == "q")
       words_.emplace_back(value);
     else
       pairs.emplace_back(is_filter_name(name) ? name : "metadata." + name, value);
   }
   if (words.empty() || (pairs.empty() && words.front().text == text)) return;
-  if (auto filter = Filter::read(pairs)) filter_ = *std::move(filter);
+  if (auto filter = read_filter(pairs)) filter_ = *std::move(filter);
 }
 
 }  // namespace api

@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/query/allocation_list.hpp"
 #include "api/query/object_at.hpp"
 
@@ -23,22 +24,32 @@ namespace {
 Body list_allocations(const Call& call) {
   const auto all = call.query.boolean("all");
   if (!all) return Answer{all.error()};
-  const auto read = AllocationFilter::read(call.query);
-  if (!read) return Answer{read.error()};
-  if (call.caller.is_limited() && read->network_ids.empty())
+  const auto filter = read_filter(call.query.pairs(), ipam::Table::allocations);
+  if (!filter) return Answer{filter.error()};
+  const std::size_t network_count = filter->network_ids().size();
+  std::optional<ipam::Address> from;
+  if (const std::string* const text = call.query.find("from")) {
+    from = ipam::parse_address(*text);
+    if (!from || network_count != 1)
+      return Answer{
+          invalid_parameter("the from parameter requires network_id and must be an "
+                            "address of that network, not " +
+                            quoted(*text))};
+  }
+  if (call.caller.is_limited() && network_count == 0)
     return Answer{problem(Problem::forbidden,
                           fmt::format("the token {} is limited to certain VRFs: add the network_id "
                                       "parameter to list the allocations of one network",
                                       call.caller.actor))};
   bool has_ended = *all;
-  for (const ipam::AllocationStatus status : read->statuses)
-    has_ended = has_ended || status != ipam::AllocationStatus::allocated;
+  for (const std::string& status : call.query.all("status"))
+    has_ended = has_ended || status != "allocated";
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   constexpr std::string_view sorts[] = {"id", "ip"};
   const auto page = PageRequest::read(call, sorts);
   if (!page) return Answer{page.error()};
-  if (page->sort == "ip" && !read->network_id)
+  if (page->sort == "ip" && network_count != 1)
     return Answer{problem(Problem::invalid_parameter, "sort=ip requires network_id")};
   if (page->sort == "ip" && page->descending)
     return Answer{problem(Problem::invalid_parameter,
@@ -47,8 +58,8 @@ Body list_allocations(const Call& call) {
     return Answer{problem(Problem::invalid_parameter,
                           "sort=ip lists only current allocations. Omit the parameters 'all' and "
                           "'at', and any status other than 'allocated'")};
-  return ReadList{call.consistency, make_paged<AllocationList>(*read, call.caller, has_ended,
-                                                               *page, *moment)};
+  return ReadList{call.consistency, make_paged<AllocationList>(*filter, from, call.caller,
+                                                               has_ended, *page, *moment)};
 }
 
 // Who is limited sees the active ones alone: memory knows whose they are.

@@ -14,9 +14,8 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/filter/where.hpp"
-#include "api/query/allocation_filter.hpp"
-#include "api/query/network_filter.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "api/routes/transactions.hpp"
 #include "api/steps/prepare.hpp"
@@ -32,8 +31,6 @@ constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
 struct BulkChange {
   Caller caller;
   Filter filter;
-  NetworkFilter networks;        // only the filters that `filter` lacks
-  AllocationFilter allocations;  // likewise
   bool has_ids = false;
   std::set<std::uint64_t> ids;  // from the request or from the survey
   ipam::Operation operation;    // It has a placeholder for the id.
@@ -48,9 +45,7 @@ struct BulkChange {
   template <class Plan, class Object>
   bool selects(const Plan& plan, const Object& object) const {
     if constexpr (std::is_same_v<Object, ipam::Network>)
-      if (!networks.matches(object)) return false;
-    if constexpr (std::is_same_v<Object, ipam::Allocation>)
-      if (!allocations.admits(object, nullptr)) return false;
+      if (!caller.may_see(object.vrf)) return false;
     if constexpr (requires { object.network_id; })
       if (caller.is_limited() && !caller.network(plan, object.network_id)) return false;
     return filter.admits_in(plan, object);
@@ -205,18 +200,7 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
       known.insert(known.end(), route.filters.begin(), route.filters.end());
   const Query query(read_where(fields, known));
   if (fields.problem()) return fields.problem();
-  if (type.table == ipam::Table::networks) {
-    auto networks = NetworkFilter::read(query);
-    if (!networks) return networks.error();
-    change.networks = *std::move(networks);
-    change.networks.attributes = Filter();
-  } else if (type.table == ipam::Table::allocations) {
-    auto allocations = AllocationFilter::read(query);
-    if (!allocations) return allocations.error();
-    change.allocations = *std::move(allocations);
-    change.allocations.attributes = Filter();
-  }
-  auto filter = Filter::read(query.pairs());
+  auto filter = read_filter(query.pairs(), type.table);
   if (!filter) return filter.error();
   change.filter = *std::move(filter);
   return std::nullopt;
@@ -342,7 +326,6 @@ Body change_in_bulk(const Call& call) {
   if (fields.has("ids")) read_bulk_ids(fields, *type, *change);
   else if (auto refusal = read_bulk_filter(fields, *type, *change)) return Answer{*refusal};
   if (auto refusal = read_bulk_operation(fields, op, *type, *change)) return Answer{*refusal};
-  change->networks.caller = call.caller;
   return bulk_write(change, type, call.is_dry_run);
 }
 

@@ -9,6 +9,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/query/level_list.hpp"
 #include "api/query/object_at.hpp"
 #include "api/query/pinned_reader.hpp"
@@ -156,15 +157,15 @@ Body list_networks(const Call& call) {
                                     "networks are ordered by id instead of by address")};
   const auto has_stats = read_has_stats(call.query);
   if (!has_stats) return Answer{has_stats.error()};
-  auto filter = NetworkFilter::read(call.query);
+  const auto filter = read_filter(call.query.pairs(), ipam::Table::networks);
   if (!filter) return Answer{filter.error()};
-  filter->caller = call.caller;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
   return ReadList{call.consistency,
-                  make_paged<NetworkList>(*filter, *has_stats, *page, *moment)};
+                  make_paged<NetworkList>(*filter, call.query.all("vrf"), call.caller, *has_stats,
+                                          *page, *moment)};
 }
 
 Body create_network(const Call& call) {

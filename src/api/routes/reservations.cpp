@@ -8,9 +8,10 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/filter/filter.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/pinned_reader.hpp"
+#include "api/query/records_at.hpp"
 
 namespace api {
 
@@ -107,8 +108,12 @@ class ReservationList : public PinnedReader {
 Body list_reservations(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  const auto filter = Filter::read(call.query.pairs());
+  const auto filter = read_filter(call.query.pairs());
   if (!filter) return Answer{filter.error()};
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency, list_reservations_at(*at, call.caller, *id, *filter)};
   return ReadList{call.consistency, std::make_shared<ReservationList>(*id, call.caller, *filter)};
 }
 
@@ -134,6 +139,12 @@ Body create_reservation(const Call& call) {
 Body get_reservation(const Call& call) {
   const auto named = read_name(call);
   if (!named) return Answer{named.error()};
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency,
+                    read_reservation_at(*at, call.caller, named->network, named->id,
+                                        reservation_not_found(call.inner_id))};
   return Read{call.consistency,
               [named = *named, caller = call.caller](const ipam::StateMachine& state) {
                 if (!caller.network(state, named.network))
@@ -180,10 +191,11 @@ Routes reservation_routes() {
                 .handler = list_reservations,
                 .access = for_viewers,
                 .traits = Trait::reads_data,
+                .parameters = {"at"},
                 .group = "reservations",
                 .summary = "List the reservations of a network, sorted by address",
                 .returns = "[]Reservation",
-                .problems = {network_not_found}},
+                .problems = {network_not_found, revision_compacted}},
                {"tag", "reason"}),
       {.method = http::Method::post,
        .pattern = "/networks/{id}/reservations",
@@ -203,10 +215,11 @@ Routes reservation_routes() {
        .handler = get_reservation,
        .access = for_viewers,
        .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
+       .parameters = {"at"},
        .group = "reservations",
        .summary = "Get a reservation",
        .returns = "Reservation",
-       .problems = {network_not_found, reservation_not_found}},
+       .problems = {network_not_found, reservation_not_found, revision_compacted}},
       {.method = http::Method::patch,
        .pattern = "/networks/{id}/reservations/{reservation_id}",
        .handler = update_reservation,

@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "api/filter/search_text.hpp"
 #include "api/query/pinned_reader.hpp"
 #include "api/query/search_terms.hpp"
@@ -262,7 +263,7 @@ Body search(const Call& call) {
     return Answer{problem(Problem::invalid_parameter, detail)};
   };
   WantedSearch wanted;
-  auto filter = Filter::read(call.query.pairs());
+  auto filter = read_filter(call.query.pairs());
   if (!filter) return Answer{filter.error()};
   wanted.filter = *std::move(filter);
   wanted.text = call.query.text("q").value_or("");

@@ -7,6 +7,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/query/plan_list.hpp"
+#include "api/query/records_at.hpp"
 
 namespace api {
 
@@ -46,7 +47,9 @@ namespace {
 Body list_vrfs(const Call& call) {
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
-  return ReadList{call.consistency, make_paged<VrfList>(call.caller, *page)};
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  return ReadList{call.consistency, make_paged<VrfList>(call.caller, *page, *moment)};
 }
 
 Body create_vrf(const Call& call) {
@@ -55,6 +58,10 @@ Body create_vrf(const Call& call) {
 }
 
 Body get_vrf(const Call& call) {
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  if (const std::optional<Moment>& at = *moment)
+    return ReadList{call.consistency, read_vrf_at(*at, call.caller, parse_vrf(call.id))};
   return Read{call.consistency,
               [reference = parse_vrf(call.id),
                caller = call.caller](const ipam::StateMachine& state) {
@@ -90,7 +97,7 @@ Routes vrf_routes() {
        .handler = list_vrfs,
        .access = for_viewers,
        .traits = Trait::reads_data,
-       .parameters = {"limit", "cursor", "sort", "count"},
+       .parameters = {"limit", "cursor", "sort", "count", "at"},
        .group = "vrfs",
        .summary = "List VRFs, sorted by ID",
        .returns = "[]Vrf",
@@ -112,10 +119,11 @@ Routes vrf_routes() {
        .handler = get_vrf,
        .access = for_viewers,
        .traits = Trait::reads_data | Trait::if_match,
+       .parameters = {"at"},
        .group = "vrfs",
        .summary = "Get a VRF by ID or name",
        .returns = "Vrf",
-       .problems = {vrf_not_found}},
+       .problems = {vrf_not_found, revision_compacted}},
       {.method = http::Method::patch,
        .pattern = "/vrfs/{id}",
        .handler = update_vrf,

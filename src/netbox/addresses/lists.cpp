@@ -5,9 +5,9 @@
 
 #include <set>
 
+#include "netbox/addresses/address_filters.hpp"
 #include "netbox/addresses/aggregates.hpp"
 #include "netbox/core/bookmarks.hpp"
-#include "netbox/core/filter.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
 
@@ -33,7 +33,7 @@ std::string identity_of_list(const api::Call& call, Listed listed) {
 
 class List : public Walk {
  public:
-  List(Listed listed, const api::Call& call, Filter filter, Page page)
+  List(Listed listed, const api::Call& call, api::Filter filter, Page page)
       : listed_(listed),
         caller_(call.caller),
         display_(call),
@@ -106,7 +106,7 @@ class List : public Walk {
     plan_->visit_vrfs(vrf_, [this](const ipam::Vrf& vrf) {
       if (std::exchange(vrf_, vrf.id) != vrf.id) enter_window(0);
       if (!goes_on()) return false;
-      if (!caller_.may_see(vrf_) || !filter_.admits_vrf_id(vrf_)) return true;
+      if (!caller_.may_see(vrf_) || !filter_.admits_vrf(vrf_)) return true;
       for (; window_ < windows_.size() && goes_on(); enter_window(window_ + 1)) {
         if (lists_networks()) walk_networks(windows_[window_]);
         else walk_addresses(windows_[window_].last().value);
@@ -123,7 +123,8 @@ class List : public Walk {
 
   void choose_windows() {
     std::set<ipam::Prefix> all;
-    for (const std::uint64_t id : filter_.ids()) {
+    const auto ids = filter_.required<std::uint64_t>(api::object_fields::id);
+    for (const std::uint64_t id : ids) {
       if (lists_networks()) {
         if (const auto* network = plan_->network(ipam::NetworkId(id))) all.insert(network->prefix);
       } else if (listed_ == Listed::ranges) {
@@ -133,17 +134,20 @@ class List : public Walk {
         all.insert(Interface{held->first, {}}.host());
       }
     }
-    for (const Interface& one : filter_.addresses) all.insert(one.host());
-    for (const Interface& one : filter_.start_addresses) all.insert(one.host());
-    for (const Interface& one : filter_.prefixes) all.insert(one.network());
+    const auto blocks = [this](api::Field* field, api::Comparison comparison) {
+      return filter_.required<api::WantedAddresses>(field, comparison);
+    };
+    for (api::Field* const field : {first_address_field, api::object_fields::addresses})
+      for (const auto& one : blocks(field, api::Comparison::equal)) all.insert(one.prefix);
     if (lists_networks())
-      for (const Interface& one : filter_.contains)
-        for (int length = one.network().length; length >= 0; --length)
-          all.insert(Interface{one.address, length}.network());
-    is_exact_ = !all.empty() || !filter_.ids().empty();
+      for (const auto& one : blocks(api::object_fields::addresses, api::Comparison::covers))
+        for (int length = one.prefix.length; length >= 0; --length)
+          all.insert(Interface{one.prefix.base, length}.network());
+    is_exact_ = !all.empty() || !ids.empty();
     if (!is_exact_) {
-      for (const auto* around : {&filter_.parents, &filter_.within, &filter_.within_include})
-        for (const Interface& one : *around) all.insert(one.network());
+      for (const auto inside : {api::Comparison::within, api::Comparison::strictly_within})
+        for (const auto& one : blocks(api::object_fields::addresses, inside))
+          all.insert(one.prefix);
       if (all.empty()) all = {{{ipam::Family::ipv4, 0}, 0}, {{ipam::Family::ipv6, 0}, 0}};
     }
     for (const ipam::Prefix& one : all)
@@ -192,8 +196,12 @@ class List : public Walk {
     return page_.counts(id);
   }
 
+  bool admits(const auto& object, const ipam::Network& network) const {
+    return caller_.may_see(network.vrf) && filter_.admits(api::Subject{&object, &network, plan_});
+  }
+
   void offer(const ipam::Network& network) {
-    if (!caller_.may_see(network.vrf) || !filter_.admits(network)) return;
+    if (!admits(network, network)) return;
     if (listed_ == Listed::prefixes) {
       if (counts(network.id.value())) show(display_.prefix(*plan_, network));
     } else if (is_aggregate(network, plan_->context(network)) && counts(network.id.value())) {
@@ -202,16 +210,18 @@ class List : public Walk {
   }
   void offer(const ipam::Reservation& range) { offer(range, *plan_->network(range.network_id)); }
   void offer(const ipam::Reservation& range, const ipam::Network& network) {
-    if (caller_.may_see(network.vrf) && filter_.admits(range, network) && counts(range.id.value()))
+    if (admits(range, network) && counts(range.id.value()))
       show(display_.range(plan_->current(), range, &network, plan_->vrf(network.vrf)));
   }
   void offer(const ipam::Allocation& held) { offer(held, *plan_->network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {
-    if (caller_.may_see(network.vrf) && filter_.admits(held, network) && counts(held.id.value()))
+    // A block of several addresses is not an IP address.
+    if (held.first == held.last && admits(held, network) && counts(held.id.value()))
       show(display_.address(*plan_, held));
   }
   void offer(const ipam::Vrf& vrf) {
-    if (caller_.may_see(vrf.id) && filter_.admits(vrf) && page_.counts(vrf.id.value()))
+    if (vrf.id == ipam::vrf_default || !caller_.may_see(vrf.id)) return;
+    if (filter_.admits(api::Subject{&vrf, nullptr, plan_}) && page_.counts(vrf.id.value()))
       show(display_.vrf(plan_->current(), vrf));
   }
   void show(const json::object& object) { charge(page_.add(object) / bytes_per_visit); }
@@ -219,7 +229,7 @@ class List : public Walk {
   const Listed listed_;
   const api::Caller caller_;
   const Display display_;
-  Filter filter_;
+  api::Filter filter_;
   Page page_;
   const ipam::PinnedView* plan_ = nullptr;  // during a step
   std::uint64_t id_;                        // by id: the next one to look at
@@ -236,7 +246,7 @@ class List : public Walk {
 };
 
 api::Body read_list(Listed listed, const api::Call& call) {
-  auto filter = Filter::read(call.query, listed);
+  auto filter = read_filter(call.query, filters_of(listed));
   if (!filter) return api::Answer{filter.error()};
   auto page = Page::read(call);
   if (!page) return api::Answer{page.error()};

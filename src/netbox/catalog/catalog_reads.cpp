@@ -1,10 +1,11 @@
 // Reads sites, tenants, roles, VLAN groups, VLANs and tags. Lists are sorted by id.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "ipam/index/catalog.hpp"
 #include "netbox/catalog/catalog_display.hpp"
-#include "netbox/catalog/catalog_filter.hpp"
+#include "netbox/catalog/catalog_filters.hpp"
 #include "netbox/catalog/catalog_handlers.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
@@ -13,7 +14,7 @@
 namespace netbox {
 namespace {
 
-// Rendering a record for the filter costs about as much as this many visits.
+// Rendering a record costs about as much as this many visits.
 constexpr std::size_t visits_per_catalog_record = 32;
 // A tag that is not stored yet gets this id, which is the highest that fits 32 bits.
 constexpr std::uint64_t unstored_tag_id = INT32_MAX;
@@ -34,76 +35,94 @@ std::optional<json::object> show_record(const ipam::StateMachine& state,
 
 class CatalogList : public Walk {
  public:
-  CatalogList(const api::Call& call, CatalogFilter filter, Page page)
+  CatalogList(const api::Call& call, api::Filter filter, Page page)
       : display_(call, catalog_model_of(call)),
         filter_(std::move(filter)),
+        names_(filter_.required<std::string>(api::object_fields::name)),
+        slugs_(filter_.required<std::string>(api::object_fields::slug)),
         page_(std::move(page)),
         next_(page_.start().value_or(0)) {}
 
  private:
   std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
+    filter_.resolve(plan.current());
     const auto kind = display_.model().kind;
     const auto visit = [&](const auto& record) {
       next_ = record.id.value();
       if (!may_visit()) return false;
       // For a VRF-limited caller, one record can require a search of many objects.
       if (display_.caller().is_limited()) charge(visits_per_catalog_record);
-      if (auto object = show_record(plan.current(), display_, record)) {
-        charge(visits_per_catalog_record);
-        offer(next_, *std::move(object));
-      }
+      offer(plan, record);
       return !page_.is_whole();
     };
     if (!kind)
       plan.visit_vlans(ipam::VlanId(next_), visit);
-    else if (filter_.values("name").empty() && filter_.values("slug").empty())
+    else if (names_.empty() && slugs_.empty())
       plan.visit_labels(ipam::LabelId(next_), visit);
     else
-      look_up(plan.current(), *kind);
+      look_up(plan, *kind);
     if (is_spent()) return std::nullopt;
     return page_.response();
   }
 
   // Uses the index, because there may be a tag for every address.
-  void look_up(const ipam::StateMachine& state, ipam::LabelKind kind) {
-    const ipam::LabelTable& labels = state.catalog().labels();
-    const bool is_by_name = !filter_.values("name").empty();
-    const std::vector<std::string> texts = filter_.values(is_by_name ? "name" : "slug");
-    std::multimap<std::uint64_t, json::object> found;
+  void look_up(const ipam::PinnedView& plan, ipam::LabelKind kind) {
+    const ipam::LabelTable& labels = plan.current().catalog().labels();
+    const bool is_by_name = !names_.empty();
+    const std::vector<std::string>& texts = is_by_name ? names_ : slugs_;
+    std::map<ipam::LabelId, ipam::Label> stored;
+    std::vector<ipam::Label> unstored;
     for (const std::string& text : std::set(texts.begin(), texts.end())) {
       const auto label = is_by_name ? labels.find_name(kind, text) : labels.find_slug(kind, text);
-      auto object = label ? show_record(state, display_, *label) : std::nullopt;
-      if (label && object)
-        found.emplace(label->id.value(), *std::move(object));
-      else if (auto tag = unstored_tag(state, text, is_by_name))
-        found.emplace(unstored_tag_id, *std::move(tag));
+      if (label && may_see(plan.current(), display_.caller(), *label))
+        stored.emplace(label->id, *label);
+      else if (auto tag = unstored_tag(text, is_by_name))
+        unstored.push_back(*std::move(tag));
     }
-    for (auto& [id, object] : found) offer(id, std::move(object));
+    for (const auto& entry : stored) offer(plan, entry.second);
+    for (const ipam::Label& tag : unstored) {
+      if (!is_on_page(plan, tag)) continue;
+      json::object object = display_.object(plan.current(), tag);
+      if (!is_by_name) object["id"] = tag.slug;
+      show(std::move(object));
+    }
   }
 
   // Tags need not be created before they are used, but Terraform and Ansible look them up first.
   // A lookup therefore always finds one. Ansible looks up a slug and sends back only the id, so
   // the slug takes the place of the id, unless it could be mistaken for the id of another tag.
-  std::optional<json::object> unstored_tag(const ipam::StateMachine& state, const std::string& text,
-                                           bool is_name) const {
+  std::optional<ipam::Label> unstored_tag(const std::string& text, bool is_name) const {
     if (display_.model().kind != ipam::LabelKind::tag || api::check_tag("tag", text) ||
         (!is_name && (!ipam::is_slug(text) || api::parse_whole_number(text))))
       return std::nullopt;
-    const ipam::Label label{.id = ipam::LabelId(unstored_tag_id),
-                            .kind = ipam::LabelKind::tag,
-                            .name = text,
-                            .slug = is_name ? ipam::slug_of(text) : text};
-    json::object tag = display_.object(state, label);
-    if (!is_name) tag["id"] = text;
-    return tag;
+    return ipam::Label{.id = ipam::LabelId(unstored_tag_id),
+                       .kind = ipam::LabelKind::tag,
+                       .name = text,
+                       .slug = is_name ? ipam::slug_of(text) : text};
   }
 
-  void offer(std::uint64_t id, json::object object) {
-    if (filter_.admits(object) && page_.counts(id)) page_.add(display_.selected(std::move(object)));
+  void offer(const ipam::PinnedView& plan, const ipam::Label& label) {
+    if (label.kind == display_.model().kind && may_see(plan.current(), display_.caller(), label) &&
+        is_on_page(plan, label))
+      show(display_.object(plan.current(), label));
+  }
+  void offer(const ipam::PinnedView& plan, const ipam::Vlan& vlan) {
+    const auto seen = vlan_seen_by(plan.current(), display_.caller(), vlan);
+    if (seen && is_on_page(plan, *seen)) show(display_.object(plan.current(), *seen));
+  }
+  // Counts the record if it matches the filter.
+  bool is_on_page(const ipam::PinnedView& plan, const auto& record) {
+    return filter_.admits(api::Subject{&record, nullptr, &plan}) && page_.counts(record.id.value());
+  }
+  void show(json::object object) {
+    charge(visits_per_catalog_record);
+    page_.add(display_.selected(std::move(object)));
   }
 
   const CatalogDisplay display_;
-  const CatalogFilter filter_;
+  api::Filter filter_;
+  const std::vector<std::string> names_;  // If the filter requires names or slugs, these are set.
+  const std::vector<std::string> slugs_;
   Page page_;
   std::uint64_t next_;  // the id at which the next step begins
 };
@@ -111,7 +130,7 @@ class CatalogList : public Walk {
 }  // namespace
 
 api::Body list_catalog(const api::Call& call) {
-  auto filter = CatalogFilter::read(call.query, catalog_model_of(call));
+  auto filter = read_filter(call.query, filters_of(catalog_model_of(call)));
   if (!filter) return api::Answer{filter.error()};
   auto page = Page::read(call);
   if (!page) return api::Answer{page.error()};

@@ -8,14 +8,6 @@
 namespace netbox {
 namespace {
 
-constexpr Choice site_status_choices[] = {{"active", "Active"},
-                                          {"planned", "Planned"},
-                                          {"staging", "Staging"},
-                                          {"decommissioning", "Decommissioning"},
-                                          {"retired", "Retired"}};
-constexpr Choice vlan_status_choices[] = {
-    {"active", "Active"}, {"reserved", "Reserved"}, {"deprecated", "Deprecated"}};
-
 constexpr StoredField stored_comments{"comments"};
 constexpr StoredField stored_tags{"tags", StoredType::tags, "", ipam::LabelKind::tag};
 constexpr StoredField stored_tenant{"tenant", StoredType::label, "", ipam::LabelKind::tenant};

@@ -13,6 +13,14 @@
 
 namespace netbox {
 
+inline constexpr Choice site_status_choices[] = {{"active", "Active"},
+                                                 {"planned", "Planned"},
+                                                 {"staging", "Staging"},
+                                                 {"decommissioning", "Decommissioning"},
+                                                 {"retired", "Retired"}};
+inline constexpr Choice vlan_status_choices[] = {
+    {"active", "Active"}, {"reserved", "Reserved"}, {"deprecated", "Deprecated"}};
+
 enum class StoredType : std::uint8_t {
   text,
   number,

@@ -345,7 +345,9 @@ class World {
     return piece(history_.allocations, query);
   }
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Reservation>& query) {
-    return piece(history_.reservations, query);
+    ipam::HistoryAnswer answer = piece(history_.reservations, query);
+    std::get<ipam::PieceAt<ipam::Reservation>>(answer).oldest = oldest_of_reservations;
+    return answer;
   }
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vlan>& query) {
     return piece(history_.vlans, query);

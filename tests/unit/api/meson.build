@@ -19,5 +19,5 @@ test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_
   'one_revision_test.cpp', 'random_test.cpp', 'size_limits_test.cpp', 'undo_test.cpp',
   'address_rules_test.cpp', 'error_wording_test.cpp',
   'named_vlans_test.cpp', 'derived_values_test.cpp',
-  'tables_test.cpp',
+  'tables_test.cpp', 'filter_table_test.cpp',
   dependencies: [calm, unit, api, netbox]), timeout: 120, priority: 1)

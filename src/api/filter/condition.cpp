@@ -1,0 +1,141 @@
+#include "api/filter/condition.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "api/core/text.hpp"
+#include "base/assert.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "ipam/model/mac.hpp"
+
+namespace api {
+namespace {
+
+// `wanted` has no capital letters, so only those of `own` need to be lowered.
+bool compare_lowered(std::string_view own, Comparison comparison, std::string_view wanted) {
+  const auto is_same = [](char one, char other) { return base::lower_case(one) == other; };
+  if (own.size() < wanted.size()) return false;
+  if (comparison == Comparison::contains_folded)
+    return wanted.empty() || !std::ranges::search(own, wanted, is_same).empty();
+  if (comparison == Comparison::starts_folded) own = own.substr(0, wanted.size());
+  if (comparison == Comparison::ends_folded) own.remove_prefix(own.size() - wanted.size());
+  return std::ranges::equal(own, wanted, is_same);
+}
+
+// Most strings are ASCII, and those are compared without a copy.
+bool compare_folded(std::string_view own, Comparison comparison, std::string_view wanted) {
+  const auto is_ascii = [](char c) { return (c & 0x80) == 0; };
+  if (std::ranges::all_of(own, is_ascii)) return compare_lowered(own, comparison, wanted);
+  return compare_lowered(base::fold_case(own), comparison, wanted);
+}
+
+bool compare_texts(std::string_view own, Comparison comparison, std::string_view wanted) {
+  switch (comparison) {
+    case Comparison::equal: return own == wanted;
+    case Comparison::starts: return own.starts_with(wanted);
+    case Comparison::equal_folded:
+    case Comparison::contains_folded:
+    case Comparison::starts_folded:
+    case Comparison::ends_folded: return compare_folded(own, comparison, wanted);
+    case Comparison::same_host:
+      return compare_folded(without_root(own), Comparison::equal_folded, wanted);
+    case Comparison::same_mac:
+      return own == wanted || (!own.empty() && ipam::parse_mac(own) == wanted);
+    case Comparison::same_vid:
+      if (own.starts_with('0') && ipam::parse_vid(own))
+        own.remove_prefix(own.find_first_not_of('0'));
+      return own == wanted;
+    default: UNREACHABLE();
+  }
+}
+
+bool compare_numbers(std::uint64_t own, Comparison comparison, std::uint64_t wanted) {
+  switch (comparison) {
+    case Comparison::equal: return own == wanted;
+    case Comparison::less: return own < wanted;
+    case Comparison::at_most: return own <= wanted;
+    case Comparison::greater: return own > wanted;
+    case Comparison::at_least: return own >= wanted;
+    case Comparison::is_empty: return wanted == 0;
+    default: UNREACHABLE();
+  }
+}
+
+// Each overload compares one alternative of FieldValue.
+
+bool compare_own(Nothing, Comparison, const FilterValue&) { return false; }
+
+bool compare_own(std::string_view own, Comparison comparison, const FilterValue& wanted) {
+  if (const auto* const text = std::get_if<std::string>(&wanted))
+    return compare_texts(own, comparison, *text);
+  const auto* const number = std::get_if<std::uint64_t>(&wanted);
+  if (number == nullptr) return false;
+  if (comparison == Comparison::is_empty) return own.empty() == (*number != 0);
+  const auto parsed = base::parse_integer<std::uint64_t>(own);
+  return parsed && compare_numbers(*parsed, comparison, *number);
+}
+
+bool compare_own(std::uint64_t own, Comparison comparison, const FilterValue& wanted) {
+  if (const auto* const number = std::get_if<std::uint64_t>(&wanted))
+    return compare_numbers(own, comparison, *number);
+  const auto* const text = std::get_if<std::string>(&wanted);
+  const fmt::format_int digits(own);
+  return text != nullptr && compare_texts({digits.data(), digits.size()}, comparison, *text);
+}
+
+// Addresses are ordered by family first, so a block never holds addresses of the other family.
+bool compare_own(const AddressSpan& own, Comparison comparison, const FilterValue& wanted) {
+  const auto* const block = std::get_if<WantedAddresses>(&wanted);
+  ASSERT(block != nullptr);
+  const ipam::Address& first = block->prefix.base;
+  const auto is_same = [&] { return own.first == first && own.last == block->last; };
+  const auto is_within = [&] { return first <= own.first && own.last <= block->last; };
+  switch (comparison) {
+    case Comparison::equal:
+      return is_same() && block->prefix_length.value_or(own.prefix_length) == own.prefix_length;
+    case Comparison::within: return is_within();
+    case Comparison::strictly_within: return is_within() && !is_same();
+    case Comparison::covers: return own.first <= first && block->last <= own.last;
+    default: UNREACHABLE();
+  }
+}
+
+bool compare_own(const VlanLink& own, Comparison comparison, const FilterValue& wanted) {
+  if (comparison == Comparison::is_empty) return compare_own(own.vid, comparison, wanted);
+  const auto* const place = std::get_if<ipam::VlanPlace>(&wanted);
+  return place != nullptr && place->vid == own.vid && place->group == own.group;
+}
+
+bool compare_own(const EitherText& own, Comparison comparison, const FilterValue& wanted) {
+  return compare_own(own.one, comparison, wanted) || compare_own(own.other, comparison, wanted);
+}
+
+bool compare_own(std::span<const std::string> own, Comparison comparison,
+                 const FilterValue& wanted) {
+  const auto matches = [&](std::string_view one) { return compare_own(one, comparison, wanted); };
+  return own.empty() ? matches({}) : std::ranges::any_of(own, matches);
+}
+
+}  // namespace
+
+bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wanted) {
+  ASSERT(!std::holds_alternative<VrfName>(wanted) &&
+         !std::holds_alternative<ipam::VlanId>(wanted) &&
+         !std::holds_alternative<LabelReference>(wanted));
+  return std::visit([&](const auto& value) { return compare_own(value, comparison, wanted); }, own);
+}
+
+bool Condition::admits(const Subject& subject) const {
+  if (field != nullptr) return admits_value(field(subject, key));
+  const auto holds = [&](const FilterValue& one) { return std::get<Predicate>(one)(subject); };
+  return std::ranges::any_of(any_of, holds) != is_negated;
+}
+
+bool Condition::admits_value(const FieldValue& own) const {
+  const auto matches = [&](const FilterValue& one) { return compare(own, comparison, one); };
+  return std::ranges::any_of(any_of, matches) != is_negated;
+}
+
+}  // namespace api

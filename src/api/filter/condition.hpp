@@ -1,0 +1,136 @@
+// One condition of a filter: a field of an object, a comparison, and the values to compare it with.
+// The parsers of both APIs produce these conditions, and only this file evaluates them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "ipam/model/label.hpp"
+#include "ipam/model/vlan.hpp"
+
+namespace ipam {
+class PinnedView;
+}
+
+namespace api {
+
+// An object that is being matched. It only refers to the object, so it is cheap to create.
+struct Subject {
+  std::variant<const ipam::Vrf*, const ipam::Network*, const ipam::Allocation*,
+               const ipam::Reservation*, const ipam::Vlan*, const ipam::Label*>
+      object;
+  // This is the network itself, or the network of an allocation or a reservation. It is nullptr if
+  // that network has been deleted, or if the filter does not need it.
+  const ipam::Network* network = nullptr;
+  // Only the lists of the NetBox API set this, because only their fields read other objects.
+  const ipam::PinnedView* plan = nullptr;
+  // A field whose value is not stored in the object computes it into one of these.
+  mutable std::string text = {};
+  mutable std::vector<std::string> texts = {};
+
+  // Returns nullptr if the object is of another kind.
+  template <class Object>
+  const Object* as() const {
+    const auto* const held = std::get_if<const Object*>(&object);
+    return held != nullptr ? *held : nullptr;
+  }
+};
+
+// ---- the value of a field ----
+
+// A field has this value in a kind of object that lacks it, and a reference has it if its target
+// does not exist. It matches nothing.
+using Nothing = std::monostate;
+struct AddressSpan {
+  ipam::Address first;
+  ipam::Address last;
+  int prefix_length = 0;  // The NetBox API shows an address with this length.
+};
+struct VlanLink {
+  std::string_view group;
+  std::uint32_t vid = 0;
+};
+struct EitherText {
+  std::string_view one;
+  std::string_view other;
+};
+// An object that has no value for a field has the empty string, whatever the type of the field is.
+// A list matches if one of its elements does, and an empty list counts as the empty string.
+using FieldValue = std::variant<Nothing, std::string_view, std::uint64_t, AddressSpan, VlanLink,
+                                EitherText, std::span<const std::string>>;
+
+// The result is valid until the next field of the subject is read. `key` selects a metadata entry.
+using Field = FieldValue(const Subject& subject, const std::string& key);
+
+// ---- the values of a condition ----
+
+struct WantedAddresses {
+  explicit WantedAddresses(const ipam::Prefix& block, std::optional<int> length = std::nullopt)
+      : prefix(block), last(block.last()), prefix_length(length) {}
+
+  ipam::Prefix prefix;
+  ipam::Address last;
+  std::optional<int> prefix_length;  // If this is set, an equal address must have this length.
+};
+// Filter::resolve() replaces a VrfName by the number of the VRF's id, an ipam::VlanId by the VLAN's
+// place, and a LabelReference by the label's name.
+struct VrfName {
+  std::string name;
+};
+struct LabelReference {
+  ipam::LabelKind kind = ipam::LabelKind::site;
+  std::variant<ipam::LabelId, std::string> id_or_slug;
+};
+// This is the value of a condition that has no field, such as a search in several fields.
+using Predicate = std::function<bool(const Subject&)>;
+
+using FilterValue = std::variant<Nothing, std::string, std::uint64_t, WantedAddresses,
+                                 ipam::VlanPlace, VrfName, ipam::VlanId, LabelReference, Predicate>;
+
+enum class Comparison : std::uint8_t {
+  equal,
+  starts,
+  // These ignore letter case. The value must be a result of base::fold_case().
+  equal_folded,
+  contains_folded,
+  starts_folded,
+  ends_folded,
+  // These ignore the notation. The value must be in the standard form.
+  same_host,  // The standard form is folded and has no final dot.
+  same_mac,
+  same_vid,
+  // These compare numbers, and strings that are whole numbers.
+  less,
+  at_most,
+  greater,
+  at_least,
+  // These compare addresses.
+  within,
+  strictly_within,
+  covers,
+  // The value is the number 1 if the field must be empty, and 0 if it must not be.
+  is_empty,
+};
+
+bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wanted);
+
+struct Condition {
+  Field* field = nullptr;  // If this is nullptr, every value is a Predicate.
+  std::string key = {};
+  Comparison comparison = Comparison::equal;
+  std::vector<FilterValue> any_of = {};
+  bool is_negated = false;
+
+  // REQUIRES: the references among the values are resolved.
+  bool admits(const Subject& subject) const;
+  // Does the same for an object whose field has this value.
+  bool admits_value(const FieldValue& own) const;
+};
+
+}  // namespace api

@@ -1,0 +1,183 @@
+#include "api/filter/object_fields.hpp"
+
+#include <array>
+#include <utility>
+
+#include "ipam/model/catalog/named_vlan.hpp"
+
+namespace api::object_fields {
+namespace {
+
+// Returns what `read` finds in the object, or Nothing if `read` cannot take that kind of object.
+// The return type of `read` must name the member, so that this can be detected.
+template <class Read>
+FieldValue read_member(const Subject& subject, const Read& read) {
+  const auto read_object = [&read](const auto* object) -> FieldValue {
+    if constexpr (requires { read(*object); })
+      return read(*object);
+    else
+      return Nothing();
+  };
+  return std::visit(read_object, subject.object);
+}
+
+// Returns nullptr for a VRF, which has no metadata.
+const ipam::Metadata* own_metadata(const Subject& subject) {
+  const auto of_object = [](const auto* object) -> const ipam::Metadata* {
+    if constexpr (requires { object->metadata; })
+      return &object->metadata;
+    else if constexpr (requires { object->extras; })
+      return &ipam::metadata_of(*object);
+    else
+      return nullptr;
+  };
+  return std::visit(of_object, subject.object);
+}
+
+const std::string* find_entry(const ipam::Metadata* entries, const std::string& key) {
+  if (entries == nullptr) return nullptr;
+  const auto found = entries->find(key);
+  return found != entries->end() ? &found->second : nullptr;
+}
+
+std::string_view text_or_empty(const std::string* text) {
+  return text != nullptr ? std::string_view(*text) : std::string_view();
+}
+
+std::string_view attribute_of(const ipam::Allocation& allocation,
+                              std::string ipam::AllocationExtras::*member) {
+  return text_or_empty(allocation.extras ? &((*allocation.extras).*member) : nullptr);
+}
+
+}  // namespace
+
+FieldValue id(const Subject& subject, const std::string&) {
+  return std::visit([](const auto* object) { return object->id.value(); }, subject.object);
+}
+
+FieldValue name(const Subject& subject, const std::string&) {
+  if (const auto* const allocation = subject.as<ipam::Allocation>())
+    return attribute_of(*allocation, &ipam::AllocationExtras::name);
+  return read_member(
+      subject, [](const auto& one) -> decltype(std::string_view(one.name)) { return one.name; });
+}
+
+FieldValue description(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const auto& one) -> decltype(std::string_view(one.description)) {
+    return one.description;
+  });
+}
+
+FieldValue status(const Subject& subject, const std::string&) {
+  if (const auto* const network = subject.as<ipam::Network>()) return to_string(network->status());
+  if (const auto* const record = subject.as<ipam::Vlan>()) return to_string(record->status);
+  const auto* const allocation = subject.as<ipam::Allocation>();
+  if (allocation == nullptr) return Nothing();
+  return allocation_statuses.at(static_cast<std::size_t>(allocation->status) - 1);
+}
+
+FieldValue tags(const Subject& subject, const std::string&) {
+  return read_member(subject,
+                     [](const auto& one) -> decltype(std::span(one.tags)) { return one.tags; });
+}
+
+FieldValue hostname(const Subject& subject, const std::string&) {
+  return read_member(subject,
+                     [](const ipam::Allocation& one) { return std::string_view(one.hostname); });
+}
+
+FieldValue owner(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const ipam::Allocation& one) {
+    return attribute_of(one, &ipam::AllocationExtras::owner);
+  });
+}
+
+FieldValue reason(const Subject& subject, const std::string&) {
+  return read_member(subject,
+                     [](const ipam::Reservation& one) { return std::string_view(one.reason); });
+}
+
+FieldValue slug(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const ipam::Label& one) { return std::string_view(one.slug); });
+}
+
+FieldValue label_kind(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const ipam::Label& one) { return to_string(one.kind); });
+}
+
+FieldValue vlan_group(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const ipam::Vlan& one) { return std::string_view(one.group); });
+}
+
+FieldValue is_implicit(const Subject& subject, const std::string&) {
+  return read_member(subject, [](const auto& one) -> decltype(std::uint64_t{one.is_implicit}) {
+    return ipam::is_permanent(one) ? 0 : 1;
+  });
+}
+
+FieldValue metadata(const Subject& subject, const std::string& key) {
+  return text_or_empty(find_entry(own_metadata(subject), key));
+}
+
+FieldValue inherited(const Subject& subject, const std::string& key) {
+  if (const auto* const record = subject.as<ipam::Vlan>()) {
+    if (key == ipam::vlan_key) return std::uint64_t{record->vid};
+    if (key == ipam::vlan_group_key) return std::string_view(record->group);
+  }
+  const std::string* const own = find_entry(own_metadata(subject), key);
+  if (subject.network == nullptr || subject.as<ipam::Network>() != nullptr)
+    return text_or_empty(own);
+  const std::string* const outer = find_entry(&ipam::metadata_of(*subject.network), key);
+  // The role of an address, such as "loopback", says nothing about the role of its network.
+  if (own != nullptr && outer != nullptr && key == ipam::role_key) return EitherText{*own, *outer};
+  return text_or_empty(own != nullptr ? own : outer);
+}
+
+FieldValue addresses(const Subject& subject, const std::string&) {
+  if (const auto* const network = subject.as<ipam::Network>())
+    return AddressSpan{network->prefix.base, network->prefix.last()};
+  return read_member(subject, [](const auto& one) -> decltype(AddressSpan{one.first, one.last}) {
+    return {one.first, one.last};
+  });
+}
+
+FieldValue family(const Subject& subject, const std::string& key) {
+  const FieldValue value = addresses(subject, key);
+  const auto* const span = std::get_if<AddressSpan>(&value);
+  if (span == nullptr) return Nothing();
+  return static_cast<std::uint64_t>(span->first.family);
+}
+
+FieldValue network_id(const Subject& subject, const std::string&) {
+  if (const auto* const network = subject.as<ipam::Network>()) return network->id.value();
+  return read_member(subject, [](const auto& one) -> decltype(one.network_id.value()) {
+    return one.network_id.value();
+  });
+}
+
+FieldValue vrf_id(const Subject& subject, const std::string&) {
+  if (subject.network == nullptr) return Nothing();
+  return subject.network->vrf.value();
+}
+
+FieldValue vlan(const Subject& subject, const std::string&) {
+  if (const auto* const record = subject.as<ipam::Vlan>())
+    return VlanLink{record->group, record->vid};
+  if (subject.network == nullptr) return Nothing();
+  auto place = ipam::vlan_place_of(ipam::metadata_of(*subject.network));
+  if (!place) return std::string_view();
+  subject.text = std::move(place->group);
+  return VlanLink{subject.text, place->vid};
+}
+
+FieldValue vid(const Subject& subject, const std::string& key) {
+  const FieldValue value = vlan(subject, key);
+  const auto* const link = std::get_if<VlanLink>(&value);
+  return link != nullptr ? FieldValue(std::uint64_t{link->vid}) : value;
+}
+
+bool reads_network(Field* field) {
+  return field == inherited || field == vrf_id || field == vlan || field == vid;
+}
+
+}  // namespace api::object_fields

@@ -1,0 +1,20 @@
+// Finds the networks of a filter in the prefix trees, if it has `cidr`, `contains` or `within`.
+// Pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "api/core/caller.hpp"
+#include "api/filter/filter.hpp"
+
+namespace api {
+
+// Returns the matching networks that the caller may see, sorted by id. Returns nullopt if the trees
+// cannot narrow the search to `visits_max` networks. REQUIRES: the filter is resolved.
+std::optional<std::vector<const ipam::Network*>> find_by_prefix(const ipam::StateMachine& plan,
+                                                                const Filter& filter,
+                                                                const Caller& caller,
+                                                                std::size_t visits_max);
+
+}  // namespace api

@@ -1,0 +1,224 @@
+#include "netbox/addresses/address_filters.hpp"
+
+#include <fmt/format.h>
+
+#include "base/assert.hpp"
+#include "netbox/core/range_fields.hpp"
+
+namespace netbox {
+namespace {
+
+// ---- the fields that only NetBox has ----
+
+int shown_length(const api::Subject& subject) {
+  ASSERT(subject.network != nullptr);
+  std::optional<int> own;
+  if (const auto* const held = subject.as<ipam::Allocation>())
+    own = AddressFields(*held).prefix_length;
+  if (const auto* const range = subject.as<ipam::Reservation>())
+    own = RangeFields(*range).prefix_length;
+  return own.value_or(subject.network->prefix.length);
+}
+
+api::AddressSpan addresses_of(const api::Subject& subject) {
+  return std::get<api::AddressSpan>(api::object_fields::addresses(subject, {}));
+}
+
+api::FieldValue last_address_field(const api::Subject& subject, const std::string&) {
+  const ipam::Address last = addresses_of(subject).last;
+  return api::AddressSpan{last, last, shown_length(subject)};
+}
+
+api::FieldValue mask_length_field(const api::Subject& subject, const std::string&) {
+  return static_cast<std::uint64_t>(shown_length(subject));
+}
+
+api::FieldValue is_pool_field(const api::Subject& subject, const std::string&) {
+  return std::uint64_t{subject.network->is_pool()};
+}
+
+// A boolean is stored as the metadata value "true".
+api::FieldValue mark_field(const api::Subject& subject, const std::string& key) {
+  const api::FieldValue value = api::object_fields::metadata(subject, key);
+  return std::uint64_t{std::get<std::string_view>(value) == "true"};
+}
+
+api::FieldValue address_status_field(const api::Subject& subject, const std::string&) {
+  const Choice* const status = AddressFields(*subject.as<ipam::Allocation>()).status;
+  return status != nullptr ? status->value : "active";
+}
+
+api::FieldValue address_role_field(const api::Subject& subject, const std::string&) {
+  const Choice* const role = AddressFields(*subject.as<ipam::Allocation>()).role;
+  return role != nullptr ? role->value : "";
+}
+
+api::FieldValue range_status_field(const api::Subject& subject, const std::string&) {
+  const Choice* const status = RangeFields(*subject.as<ipam::Reservation>()).status;
+  return status != nullptr ? status->value : "active";
+}
+
+// The letter case is left as it is, because every comparison of a DNS name ignores it.
+std::string_view dns_name_in(const api::Subject& subject) {
+  const ipam::Allocation& held = *subject.as<ipam::Allocation>();
+  const bool is_plain = held.hostname.empty() ? !held.extras : !AddressFields(held).has_final_dot;
+  if (is_plain) return held.hostname;
+  subject.text = dns_name_of(held);
+  return subject.text;
+}
+
+api::FieldValue dns_name_field(const api::Subject& subject, const std::string&) {
+  return dns_name_in(subject);
+}
+
+// ---- `q`, which searches the same fields as in NetBox ----
+
+std::string interface_text(const ipam::Address& address, int length) {
+  return fmt::format("{}/{}", ipam::to_string(address), length);
+}
+
+api::Predicate search_prefixes(const std::string& text) {
+  return [search = api::FilterValue(text), inner = parse_interface(text)](const api::Subject& one) {
+    const ipam::Network& network = *one.network;
+    return contains_search(network.description, search) ||
+           (inner && network.prefix.contains(inner->network())) ||
+           contains_search(ipam::to_string(network.prefix), search);
+  };
+}
+
+api::Predicate search_addresses(const std::string& text) {
+  return [search = api::FilterValue(text), text](const api::Subject& one) {
+    const ipam::Allocation& held = *one.as<ipam::Allocation>();
+    return contains_search(dns_name_in(one), search) || contains_search(held.description, search) ||
+           interface_text(held.first, shown_length(one)).starts_with(text);
+  };
+}
+
+api::Predicate search_ranges(const std::string& text) {
+  return [search = api::FilterValue(text)](const api::Subject& one) {
+    const ipam::Reservation& range = *one.as<ipam::Reservation>();
+    return contains_search(range.reason, search) ||
+           contains_search(interface_text(range.first, shown_length(one)), search) ||
+           contains_search(interface_text(range.last, shown_length(one)), search);
+  };
+}
+
+api::Predicate search_vrfs(const std::string& text) {
+  return [search = api::FilterValue(text)](const api::Subject& one) {
+    const ipam::Vrf& vrf = *one.as<ipam::Vrf>();
+    return contains_search(vrf.name, search) || contains_search(vrf.description, search);
+  };
+}
+
+// ---- the tables ----
+
+constexpr Choice prefix_scope_types[] = {{"dcim.site", "Site"}};
+
+constexpr FilterRow family_filter{"family", FilterType::family, api::object_fields::family};
+constexpr FilterRow vrf_id_filter{"vrf_id", FilterType::vrf_id, api::object_fields::vrf_id};
+constexpr FilterRow prefix_filter{"prefix", FilterType::block, api::object_fields::addresses};
+constexpr FilterRow parent_filter{"parent", FilterType::block, api::object_fields::addresses,
+                                  api::Comparison::within};
+constexpr FilterRow mask_length_filter{"mask_length", FilterType::number, mask_length_field};
+constexpr FilterRow mark_utilized_filter{"mark_utilized", FilterType::boolean, mark_field};
+
+constexpr FilterRow prefix_filters[] = {
+    prefix_filter,
+    {"within", FilterType::block, api::object_fields::addresses, api::Comparison::strictly_within},
+    {"within_include", FilterType::block, api::object_fields::addresses, api::Comparison::within},
+    {"contains", FilterType::block, api::object_fields::addresses, api::Comparison::covers},
+    family_filter,
+    mask_length_filter,
+    vrf_id_filter,
+    choice_filter("status", api::object_fields::status, prefix_statuses),
+    tag_filter,
+    description_filter,
+    search_filter(search_prefixes),
+    id_filter,
+    site_filter,
+    site_id_filter,
+    tenant_filter,
+    tenant_id_filter,
+    role_filter,
+    role_id_filter,
+    {"vlan_id", FilterType::vlan_id, api::object_fields::vlan},
+    {"vlan_vid", FilterType::number, api::object_fields::vid},
+    label_filter("vlan_group", FilterType::label_slug, ipam::LabelKind::vlan_group),
+    label_filter("vlan_group_id", FilterType::label_id, ipam::LabelKind::vlan_group),
+    choice_filter("scope_type", scope_type_field, prefix_scope_types),
+    label_filter("scope_id", FilterType::label_id, ipam::LabelKind::site),
+    {"is_pool", FilterType::boolean, is_pool_field},
+    mark_utilized_filter,
+};
+
+constexpr FilterRow aggregate_filters[] = {
+    prefix_filter,
+    family_filter,
+    tag_filter,
+    description_filter,
+    search_filter(search_prefixes),
+    id_filter,
+    tenant_filter,
+    tenant_id_filter,
+};
+
+// As in NetBox, an address or a range does not inherit the tenant or the role of its prefix.
+constexpr FilterRow address_filters[] = {
+    {"address", FilterType::interface, first_address_field},
+    parent_filter,
+    family_filter,
+    mask_length_filter,
+    vrf_id_filter,
+    {"dns_name", FilterType::hostname, dns_name_field, api::Comparison::same_host},
+    choice_filter("status", address_status_field, address_statuses),
+    choice_filter("role", address_role_field, address_roles),
+    tag_filter,
+    description_filter,
+    search_filter(search_addresses),
+    id_filter,
+    tenant_filter,
+    tenant_id_filter,
+};
+
+constexpr FilterRow range_filters[] = {
+    {"start_address", FilterType::interface, first_address_field},
+    {"end_address", FilterType::interface, last_address_field},
+    {"contains", FilterType::host, api::object_fields::addresses, api::Comparison::covers},
+    parent_filter,
+    family_filter,
+    vrf_id_filter,
+    choice_filter("status", range_status_field, range_statuses),
+    tag_filter,
+    {"description", FilterType::text, api::object_fields::reason},
+    search_filter(search_ranges),
+    id_filter,
+    tenant_filter,
+    tenant_id_filter,
+    role_filter,
+    role_id_filter,
+    {"mark_populated", FilterType::boolean, mark_field},
+    mark_utilized_filter,
+};
+
+constexpr FilterRow vrf_filters[] = {name_filter, description_filter, search_filter(search_vrfs),
+                                     id_filter};
+
+}  // namespace
+
+api::FieldValue first_address_field(const api::Subject& subject, const std::string&) {
+  const ipam::Address first = addresses_of(subject).first;
+  return api::AddressSpan{first, first, shown_length(subject)};
+}
+
+FilterTable filters_of(Listed listed) {
+  switch (listed) {
+    case Listed::prefixes: return prefix_filters;
+    case Listed::aggregates: return aggregate_filters;
+    case Listed::addresses: return address_filters;
+    case Listed::ranges: return range_filters;
+    case Listed::vrfs: return vrf_filters;
+  }
+  UNREACHABLE();
+}
+
+}  // namespace netbox

@@ -1,0 +1,11 @@
+// The filters of the lists of sites, tenants, roles, VLAN groups, VLANs and tags. Pure.
+#pragma once
+
+#include "netbox/catalog/catalog_schema.hpp"
+#include "netbox/core/filter_parameters.hpp"
+
+namespace netbox {
+
+FilterTable filters_of(const CatalogModel& model);
+
+}  // namespace netbox

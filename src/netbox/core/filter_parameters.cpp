@@ -1,0 +1,240 @@
+#include "netbox/core/filter_parameters.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "ipam/index/catalog.hpp"
+#include "ipam/pinned_view.hpp"
+#include "netbox/core/page.hpp"
+
+namespace netbox {
+namespace {
+
+using api::Comparison;
+using api::FilterValue;
+
+// The error completes a sentence that begins with the name of the parameter.
+using ParsedFilterValue = base::Result<FilterValue, std::string>;
+
+constexpr std::string_view lookup_separator = "__";
+
+struct Lookup {
+  std::string_view suffix;
+  Comparison comparison;
+  FilterType operand;
+};
+// The letter "n" before a suffix negates it, and without a suffix it negates the plain filter.
+constexpr Lookup lookups[] = {{"ie", Comparison::equal_folded, FilterType::text},
+                              {"ic", Comparison::contains_folded, FilterType::text},
+                              {"isw", Comparison::starts_folded, FilterType::text},
+                              {"iew", Comparison::ends_folded, FilterType::text},
+                              {"lt", Comparison::less, FilterType::number},
+                              {"lte", Comparison::at_most, FilterType::number},
+                              {"gt", Comparison::greater, FilterType::number},
+                              {"gte", Comparison::at_least, FilterType::number},
+                              {"empty", Comparison::is_empty, FilterType::boolean}};
+
+bool refers_to_label(FilterType type) {
+  return type == FilterType::label_slug || type == FilterType::label_id ||
+         type == FilterType::label_id_or_slug;
+}
+bool is_nullable(FilterType type) {
+  return refers_to_label(type) || type == FilterType::nullable_text || type == FilterType::custom ||
+         type == FilterType::vlan_id;
+}
+bool can_be_negated(FilterType type) {
+  return type != FilterType::block && type != FilterType::host && type != FilterType::interface &&
+         type != FilterType::search;
+}
+bool takes_lookup(FilterType type, const Lookup& lookup) {
+  if (type == FilterType::vlan_id) return lookup.comparison == Comparison::is_empty;
+  return can_be_negated(type) && type != FilterType::boolean && type != FilterType::in_ranges;
+}
+
+ParsedFilterValue breaks_rule(std::string_view rule, const std::string& text) {
+  return base::fail(fmt::format("{}, not {}", rule, api::quoted(text)));
+}
+
+ParsedFilterValue parse_filter_addresses(FilterType type, const std::string& text) {
+  const auto given = parse_interface(text);
+  if (!given) return breaks_rule("must be an address or a prefix such as 10.0.0.0/24", text);
+  if (type == FilterType::block) return FilterValue(api::WantedAddresses(given->network()));
+  const auto length = type == FilterType::interface ? given->length : std::nullopt;
+  return FilterValue(api::WantedAddresses(given->host(), length));
+}
+
+ParsedFilterValue parse_filter_number(const FilterRow& row, const std::string& text) {
+  if (row.type == FilterType::vrf_id && text == "null")
+    return FilterValue(ipam::vrf_default.value());
+  if (row.type == FilterType::family && text != "4" && text != "6")
+    return breaks_rule("must be 4 or 6", text);
+  const auto number = base::parse_integer<std::uint64_t>(text);
+  if (!number && row.type == FilterType::label_id_or_slug)
+    return FilterValue(api::LabelReference{row.kind, text});
+  if (!number) return breaks_rule("must be a whole number", text);
+  if (refers_to_label(row.type))
+    return FilterValue(api::LabelReference{row.kind, ipam::LabelId(*number)});
+  if (row.type == FilterType::vlan_id) return FilterValue(ipam::VlanId(*number));
+  if (row.type == FilterType::in_ranges) return FilterValue(row.predicate(text));
+  return FilterValue(*number);
+}
+
+ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& text) {
+  if (text == "null" && is_nullable(row.type)) return FilterValue(std::string());
+  switch (row.type) {
+    case FilterType::text:
+    case FilterType::nullable_text:
+    case FilterType::custom: return FilterValue(text);
+    case FilterType::hostname: return FilterValue(base::fold_case(api::without_root(text)));
+    case FilterType::label_slug: return FilterValue(api::LabelReference{row.kind, text});
+    case FilterType::choice:
+      if (const Choice* const choice = find_choice(row.choices, text))
+        return FilterValue(std::string(choice->value));
+      return breaks_rule(must_be_one_of(row.choices), text);
+    case FilterType::boolean: {
+      const auto value = api::Query({{"value", text}}).boolean("value");
+      if (!value) return breaks_rule("must be true or false", text);
+      return FilterValue(std::uint64_t{*value});
+    }
+    case FilterType::search: {
+      const std::string folded = base::fold_case(text);
+      const std::string_view trimmed = base::trim(folded, " ");
+      return FilterValue(row.predicate(trimmed.empty() ? folded : std::string(trimmed)));
+    }
+    case FilterType::block:
+    case FilterType::host:
+    case FilterType::interface: return parse_filter_addresses(row.type, text);
+    default: return parse_filter_number(row, text);
+  }
+}
+
+// A lookup on a string still requires a value that the plain filter accepts.
+ParsedFilterValue parse_lookup_value(const FilterRow& row, const Lookup& lookup,
+                                     const std::string& text) {
+  if (lookup.operand != FilterType::text)
+    return parse_filter_value({.name = row.name, .type = lookup.operand}, text);
+  if (auto plain = parse_filter_value(row, text); !plain) return plain;
+  return FilterValue(base::fold_case(text));
+}
+
+// Objects store the names of labels, but a lookup compares the slug or the id that clients see.
+api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
+  return [kind = row.kind, is_slug = row.type == FilterType::label_slug,
+          names = std::move(names)](const api::Subject& subject) {
+    ASSERT(subject.plan != nullptr);
+    const auto matches = [&](std::string_view name) {
+      const auto label = subject.plan->current().catalog().labels().find_name(kind, name);
+      if (!label) return false;
+      return is_slug ? names.admits_value(std::string_view(label->slug))
+                     : names.admits_value(label->id.value());
+    };
+    const api::FieldValue own = names.field(subject, names.key);
+    if (const auto* const name = std::get_if<std::string_view>(&own)) return matches(*name);
+    return std::ranges::any_of(std::get<std::span<const std::string>>(own), matches);
+  };
+}
+
+std::string unsupported_lookup(const FilterRow& row) {
+  if (!can_be_negated(row.type))
+    return fmt::format("is not supported: use {} without a lookup", row.name);
+  std::string supported = "n";
+  for (const Lookup& one : lookups)
+    if (takes_lookup(row.type, one)) supported.append(", ").append(one.suffix);
+  return "has an unsupported lookup. This filter supports: " + supported;
+}
+
+// `suffix` is the part of the parameter after its two underscores, if it has one.
+base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
+                                                         std::optional<std::string_view> suffix,
+                                                         std::span<const std::string> texts) {
+  const bool is_negated = suffix && suffix->starts_with('n');
+  const std::string_view wanted = suffix.value_or("").substr(is_negated ? 1 : 0);
+  const auto* const found = std::ranges::find(lookups, wanted, &Lookup::suffix);
+  const Lookup* lookup = found != std::end(lookups) ? found : nullptr;
+  const bool is_supported = lookup != nullptr
+                                ? takes_lookup(row.type, *lookup)
+                                : !suffix || (*suffix == "n" && can_be_negated(row.type));
+  if (!is_supported) return base::fail(unsupported_lookup(row));
+  // The plain filter on a hostname ignores letter case already, and a final dot as well.
+  if (row.type == FilterType::hostname && wanted == "ie") lookup = nullptr;
+
+  const std::string_view key = refers_to_label(row.type) ? to_string(row.kind) : row.key;
+  api::Condition condition{row.field, std::string(key.empty() ? row.name : key),
+                           lookup != nullptr ? lookup->comparison : row.comparison};
+  for (const std::string& text : texts) {
+    // NetBox ignores an empty filter, so a script whose variable is not set would get everything.
+    if (text.empty())
+      return base::fail(std::string("must have a value. Give one, or omit the parameter"));
+    auto value =
+        lookup != nullptr ? parse_lookup_value(row, *lookup, text) : parse_filter_value(row, text);
+    if (!value) return base::fail(value.error());
+    condition.any_of.push_back(*std::move(value));
+    // Python clients send True for a boolean custom field, which is stored as true.
+    const std::string lower = base::lower_case(text);
+    if (row.type == FilterType::custom && lookup == nullptr &&
+        (lower == "true" || lower == "false"))
+      condition.any_of.emplace_back(lower);
+  }
+  if (lookup != nullptr && lookup->comparison != Comparison::is_empty && refers_to_label(row.type))
+    condition = api::Condition{.any_of = {label_lookup(row, std::move(condition))}};
+  condition.is_negated = is_negated;
+  return condition;
+}
+
+FilterRow filter_row_of(std::string_view name, FilterTable table) {
+  if (name.starts_with(custom_filter_prefix))
+    return {.name = name,
+            .type = FilterType::custom,
+            .field = api::object_fields::metadata,
+            .key = name.substr(custom_filter_prefix.size())};
+  const auto row = std::ranges::find(table, name, &FilterRow::name);
+  ASSERT(row != table.end());
+  return *row;
+}
+
+}  // namespace
+
+api::FieldValue scope_type_field(const api::Subject& subject, const std::string&) {
+  const api::FieldValue site = api::object_fields::metadata(subject, std::string(ipam::site_key));
+  return std::string_view(std::get<std::string_view>(site).empty() ? "" : "dcim.site");
+}
+
+bool contains_search(std::string_view text, const api::FilterValue& search) {
+  return !text.empty() && api::compare(text, Comparison::contains_folded, search);
+}
+
+std::string_view without_lookup(std::string_view parameter) {
+  return parameter.substr(0, parameter.rfind(lookup_separator));
+}
+
+base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table) {
+  // A search is the slowest filter, so it is checked last.
+  std::map<std::pair<bool, std::string_view>, std::vector<std::string>> given;
+  for (const auto& [parameter, text] : query.pairs())
+    if (!is_page_parameter(parameter)) given[{parameter == "q", parameter}].push_back(text);
+  api::Filter filter;
+  for (const auto& [order, texts] : given) {
+    const std::string_view parameter = order.second;
+    const FilterRow row = filter_row_of(without_lookup(parameter), table);
+    std::optional<std::string_view> suffix;
+    if (row.name != parameter) suffix = parameter.substr(row.name.size() + lookup_separator.size());
+    // Each tag is a condition of its own.
+    const std::size_t step = row.kind == ipam::LabelKind::tag ? 1 : texts.size();
+    for (std::size_t first = 0; first < texts.size(); first += step) {
+      auto condition = read_condition(row, suffix, std::span(texts).subspan(first, step));
+      if (!condition)
+        return base::fail(api::invalid_parameter(
+            fmt::format("{} {}", api::quoted(parameter), condition.error())));
+      filter.add(*std::move(condition));
+    }
+  }
+  return filter;
+}
+
+}  // namespace netbox

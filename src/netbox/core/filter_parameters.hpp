@@ -1,0 +1,98 @@
+// Reads the filters of a NetBox list into the conditions that the native API uses too. Each list
+// has a table with one row for each filter, which the route table reads as well. Pure.
+//
+// Repeated values match any of them, except that every tag is required. A filter that compares a
+// string, a number or a label takes every lookup, as in `description__ic=web` or `vid__lt=200`.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/filter/filter.hpp"
+#include "netbox/core/objects.hpp"
+
+namespace netbox {
+
+// The type of a filter determines the syntax of its values and the lookups that it takes.
+enum class FilterType : std::uint8_t {
+  text,
+  nullable_text,  // "null" finds the objects that have no value.
+  custom,         // It is like nullable_text, and "True" also finds "true".
+  hostname,
+  choice,
+  boolean,
+  number,
+  family,
+  vrf_id,      // "null" is the VRF `default`.
+  label_slug,  // "null" finds the objects without a label, also for the next three types.
+  label_id,
+  label_id_or_slug,
+  vlan_id,
+  block,      // 10.0.0.5/24 means 10.0.0.0/24.
+  host,       // 10.0.0.5/24 means 10.0.0.5.
+  interface,  // 10.0.0.5/24 means 10.0.0.5 with that prefix length.
+  search,     // FilterRow::predicate gets the folded text.
+  in_ranges,  // FilterRow::predicate gets the digits of a number.
+};
+
+struct FilterRow {
+  std::string_view name;
+  FilterType type = FilterType::text;
+  api::Field* field = nullptr;
+  api::Comparison comparison = api::Comparison::equal;
+  std::string_view key = {};  // The field gets this metadata key, or the name if this is empty.
+  ipam::LabelKind kind = ipam::LabelKind::site;
+  Choices choices = {};
+  api::Predicate (*predicate)(const std::string& value) = nullptr;  // It replaces the field.
+};
+using FilterTable = std::span<const FilterRow>;
+
+// Returns the row of a filter that finds objects by the label in their metadata or their tags.
+constexpr FilterRow label_filter(std::string_view name, FilterType type, ipam::LabelKind kind,
+                                 api::Field* field = api::object_fields::metadata) {
+  return {.name = name, .type = type, .field = field, .kind = kind};
+}
+constexpr FilterRow choice_filter(std::string_view name, api::Field* field, Choices choices) {
+  return {.name = name, .type = FilterType::choice, .field = field, .choices = choices};
+}
+constexpr FilterRow search_filter(api::Predicate (*predicate)(const std::string&)) {
+  return {.name = "q", .type = FilterType::search, .predicate = predicate};
+}
+
+// Many lists have these rows.
+inline constexpr FilterRow id_filter{"id", FilterType::number, api::object_fields::id};
+inline constexpr FilterRow name_filter{"name", FilterType::text, api::object_fields::name};
+inline constexpr FilterRow description_filter{"description", FilterType::text,
+                                              api::object_fields::description};
+inline constexpr FilterRow tag_filter =
+    label_filter("tag", FilterType::label_slug, ipam::LabelKind::tag, api::object_fields::tags);
+inline constexpr FilterRow site_filter =
+    label_filter("site", FilterType::label_slug, ipam::LabelKind::site);
+inline constexpr FilterRow site_id_filter =
+    label_filter("site_id", FilterType::label_id, ipam::LabelKind::site);
+inline constexpr FilterRow tenant_filter =
+    label_filter("tenant", FilterType::label_slug, ipam::LabelKind::tenant);
+inline constexpr FilterRow tenant_id_filter =
+    label_filter("tenant_id", FilterType::label_id, ipam::LabelKind::tenant);
+inline constexpr FilterRow role_filter =
+    label_filter("role", FilterType::label_slug, ipam::LabelKind::role);
+inline constexpr FilterRow role_id_filter =
+    label_filter("role_id", FilterType::label_id, ipam::LabelKind::role);
+
+// This is the field `scope_type`, which is "dcim.site" if the object has a site.
+api::Field scope_type_field;
+// Returns true if the string contains the folded search text in any letter case.
+bool contains_search(std::string_view text, const api::FilterValue& search);
+
+// Every list also takes filters on custom fields, whose names begin with this.
+inline constexpr std::string_view custom_filter_prefix = "cf_";
+// Returns "description" for "description__ic".
+std::string_view without_lookup(std::string_view parameter);
+
+// The error is the response. The subjects of the filter need their network and Subject::plan.
+// REQUIRES: every parameter selects the page, or is a filter of the table or on a custom field.
+base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table);
+
+}  // namespace netbox
