@@ -94,7 +94,7 @@ CommandResult adopt_one(Context& context) {
   if (created && text_of(seen, "status") == "conflict")
     context.io.err << printable(fmt::format("Warning: {} also used {}. Check both hosts.",
                                             text_of(seen, "other_mac"), ip)) << '\n';
-  return print_record(context, created, adoption_columns(), "Host adopted successfully");
+  return print_record(context, created, {"host", adoption_columns()}, "Host adopted successfully");
 }
 
 ResponseBody post_adoptions(Context& context, Adoptions operations, bool is_dry_run) {

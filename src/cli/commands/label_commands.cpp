@@ -2,7 +2,9 @@
 #include <fmt/format.h>
 
 #include "cli/lists/list.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
 #include "ipam/model/label.hpp"
 
@@ -24,6 +26,8 @@ std::vector<Column> label_columns() {
       {"Revision", field("revision"), Shown::csv_only},
   };
 }
+
+RecordLayout label_layout() { return {"label", label_columns()}; }
 
 CommandResult check_label_kind(const Arguments& arguments) {
   if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0)))
@@ -54,7 +58,7 @@ base::Result<std::string, CommandError> label_path(Context& context) {
 }
 
 base::Result<boost::json::object, CommandError> label_body(const Arguments& arguments, bool edits) {
-  auto body = record_body(arguments, edits);
+  auto body = record_body<ipam::Label>(arguments, edits);
   const auto ranges = arguments.get("vid-ranges");
   if (!body || !ranges) return body;
   if (arguments.get("metadata") == "")
@@ -73,8 +77,7 @@ CommandResult label_add(Context& context) {
   boost::json::object body = *label_body(context.arguments, false);
   body["kind"] = context.arguments.positional(0);
   body["name"] = context.arguments.positional(1);
-  return print_record(context, context.client.post("/labels", body), label_columns(),
-                      "Label added successfully");
+  return add_record(context, label_layout(), std::string("/labels"), body);
 }
 
 CommandResult check_label_list(const Arguments& arguments) {
@@ -90,52 +93,30 @@ CommandResult label_list(Context& context) {
 }
 
 CommandResult label_show(Context& context) {
-  auto path = label_path(context);
-  if (!path) return base::fail(path.error());
-  Query query;
-  add_at(context.arguments, query);
-  return print_record(context, context.client.get(*path, query), label_columns());
+  return show_record(context, label_layout(), label_path(context));
 }
 
 CommandResult check_label_edit(const Arguments& arguments) {
   if (auto checked = check_label_name(arguments); !checked) return checked;
-  const auto body = label_body(arguments, true);
-  if (!body) return base::fail(body.error());
-  if (body->size() > body->count("dry_run")) return base::Ok{};
-  return base::fail(usage("'ipam label edit' needs a field to change, such as --description"));
+  return check_changes<ipam::Label>(label_body(arguments, true), "--description");
 }
 
 // `label rename` gives the new name as a third word.
 CommandResult label_edit(Context& context) {
   boost::json::object body = *label_body(context.arguments, true);
   if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);
-  auto path = label_path(context);
-  if (!path) return base::fail(path.error());
-  return print_record(context, context.client.patch(*path, body), label_columns(),
-                      "Label updated successfully");
+  return edit_record(context, label_layout(), label_path(context), body);
 }
 
 CommandResult label_delete(Context& context) {
-  auto path = label_path(context);
-  if (!path) return base::fail(path.error());
-  if (auto answer = context.client.remove(*path); !answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "Label deleted successfully\n";
-  return base::Ok{};
-}
-
-OptionSpec label_dry_run_option() {
-  return {"dry-run", 0, "", "show the result without changing anything"};
+  return delete_record(context, label_layout(), label_path(context));
 }
 
 std::vector<OptionSpec> with_label_fields(std::vector<OptionSpec> options) {
-  options.insert(
-      options.end(),
-      {{"slug", 0, "SLUG", "short name for URLs and scripts (default: derived from the name)"},
-       {"description", 'd', "TEXT", "description of the label"},
-       {"vid-ranges", 0, "A-B,C-D", "ranges of a VLAN group or site for the next free VID"},
-       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the label"},
-       label_dry_run_option()});
-  return options;
+  options = with_field_options<ipam::Label>(std::move(options), {"slug", "description"});
+  options.push_back(
+      {"vid-ranges", 0, "A-B,C-D", "ranges of a VLAN group or site for the next free VID"});
+  return with_dry_run_option(with_field_options<ipam::Label>(std::move(options), {"metadata"}));
 }
 
 }  // namespace
@@ -159,7 +140,7 @@ std::vector<Command> label_commands() {
       {{"label list",
         "List sites, tenants, roles, VLAN groups and tags.",
         {{"KIND", kind_help + " (default: all kinds)", true, false, kinds}},
-        {{"limit", 0, "N", "maximum number of labels to list"}},
+        {{"limit", 0, "N", "maximum number of labels to list"}, at_option()},
         {"ipam label list site"}},
        check_label_list,
        label_list},
@@ -176,14 +157,14 @@ std::vector<Command> label_commands() {
       {{"label rename",
         "Rename a label in every object that uses it.",
         {kind, {"NAME", "the label's name or slug"}, {"NEW_NAME", "the new name"}},
-        {label_dry_run_option()},
+        with_dry_run_option({}),
         {"ipam label rename site London \"London East\""}},
        check_label_kind,
        label_edit},
       {{"label delete",
         "Delete a label that nothing uses.",
         label,
-        {},
+        with_dry_run_option({}),
         {"ipam label delete site London"}},
        check_label_name,
        label_delete},

@@ -9,6 +9,7 @@
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 
@@ -50,31 +51,24 @@ boost::json::array tags_of(const std::string& text) {
 
 CommandResult print_network(Context& context, const std::string& answer,
                             std::string_view message) {
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  auto network = context.client.object(answer);
-  if (!network) return base::fail(network.error());
-  if (context.format == OutputFormat::csv) {
-    print_rows(context, network_columns(), {*network});
-    return base::Ok{};
-  }
-  if (!message.empty()) context.io.out << message << '\n';
-  print_field(context.io, "ID", text_of(*network, "id"));
-  print_field(context.io, "CIDR", text_of(*network, "cidr"));
-  print_field(context.io, "VRF", vrf_unless_default(*network));
-  print_field(context.io, "Description", text_of(*network, "description"));
-  print_field(context.io, "Tags", text_of(*network, "tags"));
-  print_field(context.io, "Status", status_unless_active(*network));
-  for (const auto& [title, key] :
-       {std::pair{"Gateway", "gateway"}, {"Strategy", "strategy"},
-        {"Quarantine", "quarantine_seconds"}, {"Threshold", "threshold_percent"}, {"Pool", "pool"},
-        {"Comments", "comments"},
-        {"Metadata", "metadata"}, {"Parent", "parent_id"},
-        {"Allocations that moved into it", "moved_allocations"}})
-    print_field(context.io, title, text_of(*network, key));
-  return base::Ok{};
+  const RecordLayout layout{"network",
+                            network_columns(),
+                            {{"ID", field("id")},
+                             {"CIDR", field("cidr")},
+                             {"VRF", vrf_unless_default},
+                             {"Description", field("description")},
+                             {"Tags", field("tags")},
+                             {"Status", status_unless_active},
+                             {"Gateway", field("gateway")},
+                             {"Strategy", field("strategy")},
+                             {"Quarantine", field("quarantine_seconds")},
+                             {"Threshold", field("threshold_percent")},
+                             {"Pool", field("pool")},
+                             {"Comments", field("comments")},
+                             {"Metadata", field("metadata")},
+                             {"Parent", field("parent_id")},
+                             {"Allocations that moved into it", field("moved_allocations")}}};
+  return print_record(context, answer, layout, message);
 }
 
 std::vector<std::string> statuses() { return {"active", "container", "reserved", "deprecated"}; }
@@ -160,8 +154,7 @@ CommandResult network_add(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
   auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer,
-                       result_heading(context.arguments, "Network added successfully"));
+  return print_network(context, *answer, "Network added successfully");
 }
 
 ListLayout network_layout(const Context& context) {
@@ -209,8 +202,7 @@ CommandResult network_edit(Context& context) {
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer,
-                       result_heading(context.arguments, "Network updated successfully"));
+  return print_network(context, *answer, "Network updated successfully");
 }
 
 // Numbers, checked before any connection is made.
@@ -296,8 +288,7 @@ CommandResult network_merge(Context& context) {
   body["ids"] = std::move(ids);
   auto answer = context.client.post("/networks/merge", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer,
-                       result_heading(context.arguments, "Networks merged successfully"));
+  return print_network(context, *answer, "Networks merged successfully");
 }
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {

@@ -120,7 +120,7 @@ CommandResult observation_forget(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   const auto body = context.client.remove("/observations", query);
   if (!body || context.format != OutputFormat::table)
-    return print_record(context, body, {{"Forgotten", field("forgotten")}});
+    return print_record(context, body, {"report", {{"Forgotten", field("forgotten")}}});
   const auto response = context.client.object(*body);
   if (!response) return base::fail(response.error());
   const std::string count = printable(text_of(*response, "forgotten"));

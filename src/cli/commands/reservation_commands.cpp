@@ -2,6 +2,8 @@
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/record_options.hpp"
+#include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -20,24 +22,16 @@ std::vector<Column> reservation_columns() {
   };
 }
 
-CommandResult print_reservation(Context& context, const std::string& answer,
-                                std::string_view message) {
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  auto reservation = context.client.object(answer);
-  if (!reservation) return base::fail(reservation.error());
-  if (context.format == OutputFormat::csv) {
-    print_rows(context, reservation_columns(), {*reservation});
-    return base::Ok{};
-  }
-  context.io.out << message << '\n';
-  for (const auto& [title, key] :
-       {std::pair{"ID", "id"}, {"Network", "network_id"}, {"Start", "start"}, {"End", "end"},
-        {"Reason", "reason"}, {"Tags", "tags"}, {"Metadata", "metadata"}})
-    print_field(context.io, title, text_of(*reservation, key));
-  return base::Ok{};
+RecordLayout reservation_layout() {
+  return {"reservation",
+          reservation_columns(),
+          {{"ID", field("id")},
+           {"Network", field("network_id")},
+           {"Start", field("start")},
+           {"End", field("end")},
+           {"Reason", field("reason")},
+           {"Tags", field("tags")},
+           {"Metadata", field("metadata")}}};
 }
 
 // Of the network that the user named.
@@ -48,11 +42,7 @@ base::Result<std::string, CommandError> path_of(Context& context) {
 }
 
 std::vector<OptionSpec> text_options() {
-  return {
-      {"reason", 'r', "TEXT", "reason for the reservation"},
-      {"tags", 't', "A,B", "tags, separated by commas"},
-      {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the reservation"},
-  };
+  return with_field_options<ipam::Reservation>({}, {"reason", "tags", "metadata"});
 }
 
 std::vector<OptionSpec> reservation_edit_options() {
@@ -70,12 +60,7 @@ CommandResult check_texts(const Arguments& arguments, bool edits) {
 
 // REQUIRES: check_texts() has no complaint.
 boost::json::object texts_of(const Arguments& arguments, bool edits) {
-  boost::json::object body;
-  for (const char* const name : {"start", "end", "reason"})
-    if (const auto text = arguments.get(name)) body[name] = *text;
-  if (const auto text = arguments.get("tags")) body["tags"] = json_list(*text);
-  if (const auto text = arguments.get("metadata")) body["metadata"] = *read_metadata(*text, edits);
-  return body;
+  return *record_body<ipam::Reservation>(arguments, edits);
 }
 
 CommandResult check_reservation_add(const Arguments& arguments) {
@@ -87,18 +72,14 @@ CommandResult reservation_add(Context& context) {
   body["start"] = context.arguments.positional(1);
   if (context.arguments.positionals().size() > 2) body["end"] = context.arguments.positional(2);
   for (auto& [name, value] : texts_of(context.arguments, false)) body[name] = value;
-  auto path = path_of(context);
-  if (!path) return base::fail(path.error());
-  auto answer = context.client.post(*path, with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
-  return print_reservation(context, *answer,
-                           result_heading(context.arguments, "Reservation added successfully"));
+  return add_record(context, reservation_layout(), path_of(context), body);
 }
 
 CommandResult reservation_list(Context& context) {
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
   Query query;
+  add_at(context.arguments, query);
   if (auto added = add_where(context.arguments, query); !added) return added;
   return print_list(context, {*path, query}, {reservation_columns(), "No reservations found"});
 }
@@ -123,25 +104,16 @@ CommandResult reservation_edit(Context& context) {
     return change_tags(context, "reservation.update", arguments.positional(1),
                        texts_of(arguments, true));
   }
-  auto answer = context.client.patch(*path + "/" + context.arguments.positional(1),
-                                     with_dry_run(arguments, texts_of(arguments, true)));
-  if (!answer) return base::fail(answer.error());
-  return print_reservation(context, *answer,
-                           result_heading(context.arguments, "Reservation updated successfully"));
+  return edit_record(context, reservation_layout(), *path + "/" + arguments.positional(1),
+                     texts_of(arguments, true));
 }
 
 CommandResult reservation_delete(Context& context) {
   if (context.arguments.has("where")) return change_matching(context, "reservation.delete", {});
   auto path = path_of(context);
   if (!path) return base::fail(path.error());
-  auto answer = context.client.remove(*path + "/" + context.arguments.positional(1),
-                                      dry_run_query(context.arguments));
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << (context.arguments.has("dry-run")
-                           ? "Nothing was changed; the reservation would be deleted\n"
-                           : "Reservation deleted successfully\n");
-  return base::Ok{};
+  return delete_record(context, reservation_layout(),
+                       *path + "/" + context.arguments.positional(1));
 }
 
 }  // namespace
@@ -163,7 +135,7 @@ std::vector<Command> reservation_commands() {
       {{"reservation list",
         "List the reservations of a network in address order.",
         {network},
-        {where_option("list only reservations")},
+        {where_option("list only reservations"), at_option()},
         {"ipam reservation list 192.168.1.0/24", "ipam reservation list net-1 --output json"}},
        nullptr,
        reservation_list},

@@ -3,7 +3,9 @@
 #include <fmt/ranges.h>
 
 #include "cli/lists/list.hpp"
+#include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
 #include "ipam/model/vlan.hpp"
 
@@ -43,11 +45,7 @@ std::vector<Column> vlan_columns() {
   };
 }
 
-CommandResult check_vid_text(std::string_view name, const std::optional<std::string>& text) {
-  const auto vid = parse_number(name, text.value_or("1"), ipam::vid_min, ipam::vid_max);
-  if (!vid) return base::fail(usage(vid.error()));
-  return base::Ok{};
-}
+RecordLayout vlan_layout() { return {"VLAN", vlan_columns()}; }
 
 CommandResult check_vlan_name(const Arguments& arguments) {
   const std::string& name = arguments.positional(0);
@@ -85,22 +83,22 @@ base::Result<std::string, CommandError> vlan_path(Context& context) {
 }
 
 CommandResult check_vlan_add(const Arguments& arguments) {
-  if (auto body = record_body(arguments, false); !body) return base::fail(body.error());
+  if (auto body = record_body<ipam::Vlan>(arguments, false); !body) return base::fail(body.error());
   if (arguments.positionals().empty()) return base::Ok{};
   if (arguments.has("range"))
     return base::fail(usage("--range chooses a free VID, so it cannot be combined with a VID"));
-  return check_vid_text("VID", arguments.positional(0));
+  const auto vid = parse_number("VID", arguments.positional(0), ipam::vid_min, ipam::vid_max);
+  if (!vid) return base::fail(usage(vid.error()));
+  return base::Ok{};
 }
 
 CommandResult vlan_add(Context& context) {
   const Arguments& arguments = context.arguments;
-  boost::json::object body = *record_body(arguments, false);
+  boost::json::object body = *record_body<ipam::Vlan>(arguments, false);
   if (!arguments.positionals().empty()) body["vid"] = std::stoul(arguments.positional(0));
   if (const auto ranges = arguments.get("range")) body["vid_ranges"] = *ranges;
-  if (const auto group = arguments.get("group")) body["group"] = *group;
   put_place_options(arguments, false, body);
-  return print_record(context, context.client.post("/vlans", body), vlan_columns(),
-                      "VLAN added successfully");
+  return add_record(context, vlan_layout(), std::string("/vlans"), body);
 }
 
 CommandResult vlan_list(Context& context) {
@@ -112,18 +110,14 @@ CommandResult vlan_list(Context& context) {
 }
 
 CommandResult vlan_show(Context& context) {
-  auto path = vlan_path(context);
-  if (!path) return base::fail(path.error());
-  Query query;
-  add_at(context.arguments, query);
-  return print_record(context, context.client.get(*path, query), vlan_columns());
+  return show_record(context, vlan_layout(), vlan_path(context));
 }
 
-// --site selects the VLAN here, so the new site has an option of its own.
+// --group and --site select the VLAN here, so their new values have options of their own.
 base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& arguments) {
-  auto body = record_body(arguments, true);
+  auto body = record_body<ipam::Vlan>(arguments, true);
   if (!body) return body;
-  if (const auto vid = arguments.get("vid")) (*body)["vid"] = std::stoul(*vid);
+  body->erase("group");
   if (const auto group = arguments.get("new-group")) (*body)["group"] = *group;
   for (const auto& [option, key] :
        {std::pair{"new-site", "site"}, {"tenant", "tenant"}, {"role", "role"}}) {
@@ -139,26 +133,15 @@ base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& ar
 
 CommandResult check_vlan_edit(const Arguments& arguments) {
   if (auto checked = check_vlan_name(arguments); !checked) return checked;
-  if (auto checked = check_vid_text("--vid", arguments.get("vid")); !checked) return checked;
-  const auto body = vlan_changes(arguments);
-  if (!body) return base::fail(body.error());
-  if (body->size() > body->count("dry_run")) return base::Ok{};
-  return base::fail(usage("'ipam vlan edit' needs a field to change, such as --name"));
+  return check_changes<ipam::Vlan>(vlan_changes(arguments), "--name");
 }
 
 CommandResult vlan_edit(Context& context) {
-  auto path = vlan_path(context);
-  if (!path) return base::fail(path.error());
-  return print_record(context, context.client.patch(*path, *vlan_changes(context.arguments)),
-                      vlan_columns(), "VLAN updated successfully");
+  return edit_record(context, vlan_layout(), vlan_path(context), *vlan_changes(context.arguments));
 }
 
 CommandResult vlan_delete(Context& context) {
-  auto path = vlan_path(context);
-  if (!path) return base::fail(path.error());
-  if (auto answer = context.client.remove(*path); !answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "VLAN deleted successfully\n";
-  return base::Ok{};
+  return delete_record(context, vlan_layout(), vlan_path(context));
 }
 
 CommandResult vlan_free(Context& context) {
@@ -187,16 +170,11 @@ OptionSpec vlan_status_option(const std::string& help) {
 }
 
 std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
-  options.insert(options.end(),
-                 {{"name", 0, "NAME", "name of the VLAN"},
-                  vlan_status_option("status of the VLAN"),
-                  {"tenant", 0, "NAME", "tenant of the VLAN"},
-                  {"role", 0, "NAME", "role of the VLAN, such as servers"},
-                  {"description", 'd', "TEXT", "description of the VLAN"},
-                  {"tags", 't', "A,B", "tags, separated by commas"},
-                  {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the VLAN"},
-                  {"dry-run", 0, "", "show the result without changing anything"}});
-  return options;
+  options = with_field_options<ipam::Vlan>(std::move(options), {"name", "status"});
+  options.push_back({"tenant", 0, "NAME", "tenant of the VLAN"});
+  options.push_back({"role", 0, "NAME", "role of the VLAN, such as servers"});
+  return with_dry_run_option(
+      with_field_options<ipam::Vlan>(std::move(options), {"description", "tags", "metadata"}));
 }
 
 }  // namespace
@@ -228,7 +206,8 @@ std::vector<Command> vlan_commands() {
          {"tenant", 0, "NAME", "list only VLANs of this tenant"},
          {"role", 0, "NAME", "list only VLANs with this role"},
          {"tag", 't', "TAG", "list only VLANs with this tag"},
-         {"limit", 0, "N", "maximum number of VLANs to list"}},
+         {"limit", 0, "N", "maximum number of VLANs to list"},
+         at_option()},
         {"ipam vlan list", "ipam vlan list --site London"}},
        check_limit,
        vlan_list},
@@ -253,7 +232,7 @@ std::vector<Command> vlan_commands() {
       {{"vlan delete",
         "Delete a VLAN that no network uses.",
         {vlan},
-        {group, site},
+        with_dry_run_option({group, site}),
         {"ipam vlan delete 120 --site London"}},
        check_vlan_name,
        vlan_delete},

@@ -1,6 +1,9 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/dry_run.hpp"
+#include "cli/support/record_options.hpp"
+#include "cli/support/records.hpp"
 
 namespace cli {
 
@@ -17,32 +20,17 @@ std::vector<Column> vrf_columns() {
   };
 }
 
-CommandResult print_vrf(Context& context, const std::string& answer, std::string_view message) {
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  auto vrf = context.client.object(answer);
-  if (!vrf) return base::fail(vrf.error());
-  if (context.format == OutputFormat::csv) {
-    print_rows(context, vrf_columns(), {*vrf});
-    return base::Ok{};
-  }
-  context.io.out << message << '\n';
-  print_field(context.io, "ID", text_of(*vrf, "id"));
-  print_field(context.io, "Name", text_of(*vrf, "name"));
-  print_field(context.io, "Description", text_of(*vrf, "description"));
-  return base::Ok{};
+RecordLayout vrf_layout() {
+  return {"VRF",
+          vrf_columns(),
+          {{"ID", field("id")}, {"Name", field("name")}, {"Description", field("description")}}};
 }
 
 CommandResult vrf_add(Context& context) {
-  boost::json::object body;
-  body["name"] = context.arguments.positional(0);
-  if (const auto description = context.arguments.get("description"))
-    body["description"] = *description;
-  auto answer = context.client.post("/vrfs", body);
-  if (!answer) return base::fail(answer.error());
-  return print_vrf(context, *answer, "VRF added successfully");
+  boost::json::object body = {{"name", context.arguments.positional(0)}};
+  const auto options = record_body<ipam::Vrf>(context.arguments, false);
+  body.insert(options->begin(), options->end());
+  return add_record(context, vrf_layout(), std::string("/vrfs"), body);
 }
 
 CommandResult vrf_list(Context& context) {
@@ -53,7 +41,9 @@ CommandResult vrf_list(Context& context) {
       for (const char* time : {"created_at", "updated_at"})
         if (text_of(vrf, time).starts_with("1970-01-01")) vrf.erase(time);
     };
-  return print_list(context, {"/vrfs"}, layout);
+  Query query;
+  add_at(context.arguments, query);
+  return print_list(context, {"/vrfs", query}, layout);
 }
 
 CommandResult check_vrf_edit(const Arguments& arguments) {
@@ -76,23 +66,12 @@ base::Result<std::string, CommandError> vrf_path(Context& context) {
 }
 
 CommandResult vrf_edit(Context& context) {
-  boost::json::object body;
-  for (const char* option : {"name", "description"})
-    if (const auto text = context.arguments.get(option)) body[option] = *text;
-  auto path = vrf_path(context);
-  if (!path) return base::fail(path.error());
-  auto answer = context.client.patch(*path, body);
-  if (!answer) return base::fail(answer.error());
-  return print_vrf(context, *answer, "VRF updated successfully");
+  return edit_record(context, vrf_layout(), vrf_path(context),
+                     *record_body<ipam::Vrf>(context.arguments, true));
 }
 
 CommandResult vrf_delete(Context& context) {
-  auto path = vrf_path(context);
-  if (!path) return base::fail(path.error());
-  auto answer = context.client.remove(*path);
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "VRF deleted successfully\n";
-  return base::Ok{};
+  return delete_record(context, vrf_layout(), vrf_path(context));
 }
 
 }  // namespace
@@ -102,23 +81,22 @@ std::vector<Command> vrf_commands() {
       {{"vrf add",
         "Add a VRF, which is a separate address space.",
         {{"NAME", "name of the VRF"}},
-        {{"description", 'd', "TEXT", "description of the VRF"}},
+        with_dry_run_option(with_field_options<ipam::Vrf>({}, {"description"})),
         {"ipam vrf add blue -d \"Customer blue\""}},
        nullptr,
        vrf_add},
-      {{"vrf list", "List all VRFs.", {}, {}, {"ipam vrf list"}}, nullptr, vrf_list},
+      {{"vrf list", "List all VRFs.", {}, {at_option()}, {"ipam vrf list"}}, nullptr, vrf_list},
       {{"vrf edit",
         "Change the name or the description of a VRF.",
         {{"VRF", "the VRF's name or id (vrf-2)"}},
-        {{"name", 0, "NAME", "the new name"},
-         {"description", 'd', "TEXT", "the new description"}},
+        with_dry_run_option(with_field_options<ipam::Vrf>({}, {"name", "description"})),
         {"ipam vrf edit blue --name azure"}},
        check_vrf_edit,
        vrf_edit},
       {{"vrf delete",
         "Delete a VRF that has no networks.",
         {{"VRF", "the VRF's name or id (vrf-2)"}},
-        {},
+        with_dry_run_option({}),
         {"ipam vrf delete blue"}},
        nullptr,
        vrf_delete},

@@ -1,23 +1,20 @@
 #include "cli/support/records.hpp"
 
-#include "cli/support/allocation_options.hpp"
+#include "base/assert.hpp"
+#include "cli/support/dry_run.hpp"
 
 namespace cli {
+namespace {
 
-base::Result<boost::json::object, CommandError> record_body(const Arguments& arguments,
-                                                            bool edits) {
-  boost::json::object body;
-  for (const char* option : {"name", "slug", "status", "description"})
-    if (const auto text = arguments.get(option)) body[option] = *text;
-  if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
-  if (const auto pairs = arguments.get("metadata")) {
-    auto metadata = read_metadata(*pairs, edits);
-    if (!metadata) return base::fail(metadata.error());
-    body["metadata"] = *std::move(metadata);
-  }
-  if (arguments.has("dry-run")) body["dry_run"] = true;
-  return body;
+// Returns a line such as "Label added successfully".
+std::string success_message(const RecordLayout& layout, std::string_view verb) {
+  std::string text(layout.noun);
+  ASSERT(!text.empty());
+  if (text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  return text + " " + std::string(verb) + " successfully";
 }
+
+}  // namespace
 
 std::function<std::string(const boost::json::object&)> metadata_field(std::string key) {
   return [key = std::move(key)](const boost::json::object& record) {
@@ -26,8 +23,8 @@ std::function<std::string(const boost::json::object&)> metadata_field(std::strin
   };
 }
 
-CommandResult print_record(Context& context, const ResponseBody& answer,
-                           const std::vector<Column>& columns, std::string_view message) {
+CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
+                           std::string_view message) {
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
@@ -38,12 +35,48 @@ CommandResult print_record(Context& context, const ResponseBody& answer,
   if (context.format == OutputFormat::csv) {
     boost::json::array rows;
     rows.emplace_back(*record);
-    print_rows(context, columns, rows);
+    print_rows(context, layout.columns, rows);
     return base::Ok{};
   }
-  if (context.arguments.has("dry-run")) message = "Nothing was changed; the result would be:";
+  message = result_heading(context.arguments, message);
   if (!message.empty()) context.io.out << message << '\n';
-  for (const Column& column : columns) print_field(context.io, column.title, column.text(*record));
+  for (const Column& line : layout.lines.empty() ? layout.columns : layout.lines)
+    print_field(context.io, line.title, line.text(*record));
+  return base::Ok{};
+}
+
+CommandResult add_record(Context& context, const RecordLayout& layout, const RecordPath& collection,
+                         boost::json::object body) {
+  if (!collection) return base::fail(collection.error());
+  body = with_dry_run(context.arguments, std::move(body));
+  return print_record(context, context.client.post(*collection, body), layout,
+                      success_message(layout, "added"));
+}
+
+CommandResult show_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
+  if (!path) return base::fail(path.error());
+  Query query;
+  add_at(context.arguments, query);
+  return print_record(context, context.client.get(*path, query), layout);
+}
+
+CommandResult edit_record(Context& context, const RecordLayout& layout, const RecordPath& path,
+                          boost::json::object body) {
+  if (!path) return base::fail(path.error());
+  body = with_dry_run(context.arguments, std::move(body));
+  return print_record(context, context.client.patch(*path, body), layout,
+                      success_message(layout, "updated"));
+}
+
+CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
+  if (!path) return base::fail(path.error());
+  const auto answer = context.client.remove(*path, dry_run_query(context.arguments));
+  if (!answer) return base::fail(answer.error());
+  if (context.format != OutputFormat::table) return base::Ok{};
+  if (context.arguments.has("dry-run"))
+    context.io.out << "Nothing was changed; the " << layout.noun << " would be deleted\n";
+  else
+    context.io.out << success_message(layout, "deleted") << '\n';
   return base::Ok{};
 }
 

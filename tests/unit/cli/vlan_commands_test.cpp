@@ -52,6 +52,36 @@ TEST_CASE("ipam label rename finds the label by its name or slug") {
   CHECK(world.run({"label", "show", "London"}) == 2);
 }
 
+TEST_CASE("every write of a VRF, a VLAN or a label passes on --dry-run") {
+  World world;
+  const auto request_of = [&world](std::vector<std::string> words) {
+    world.answer(200, R"({"id":"some-7"})");
+    words.emplace_back("--dry-run");
+    CHECK(world.run(words) == 0);
+    CHECK(world.out.starts_with("Nothing was changed; "));
+    return world.requests.back();
+  };
+  CHECK(request_of({"vrf", "add", "red"}) == R"(POST /api/v1/vrfs {"name":"red","dry_run":true})");
+  CHECK(request_of({"vrf", "edit", "red", "-d", ""}) ==
+        R"(PATCH /api/v1/vrfs/red {"description":"","dry_run":true})");
+  CHECK(request_of({"vlan", "add", "7"}) == R"(POST /api/v1/vlans {"vid":7,"dry_run":true})");
+  CHECK(request_of({"label", "edit", "label-7", "--slug", "x"}) ==
+        R"(PATCH /api/v1/labels/label-7 {"slug":"x","dry_run":true})");
+  CHECK(request_of({"vrf", "delete", "red"}) == "DELETE /api/v1/vrfs/red?dry_run=true");
+  CHECK(request_of({"vlan", "delete", "vlan-7"}) == "DELETE /api/v1/vlans/vlan-7?dry_run=true");
+  CHECK(request_of({"label", "delete", "label-7"}) == "DELETE /api/v1/labels/label-7?dry_run=true");
+  CHECK(world.out == "Nothing was changed; the label would be deleted\n");
+}
+
+TEST_CASE("the lists of VRFs, VLANs and labels pass on --at") {
+  for (const std::string kind : {"vrf", "vlan", "label"}) {
+    World world;
+    world.answer(200, "[]");
+    CHECK(world.run({kind, "list", "--at", "7"}) == 0);
+    CHECK(world.requests.back().starts_with("GET /api/v1/" + kind + "s?at=7"));
+  }
+}
+
 TEST_CASE("network commands take a VLAN, a site and a gateway position") {
   World world;
   world.answer(201, "[]");

@@ -1,0 +1,103 @@
+// Derives the options of a record's commands, and the body of their request, from the record's
+// table of fields (ipam/model/records/kinds.hpp). Pure.
+#pragma once
+
+#include <algorithm>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "base/assert.hpp"
+#include "cli/commands.hpp"
+#include "cli/support/allocation_options.hpp"
+#include "ipam/model/records/kinds.hpp"
+
+namespace cli {
+
+inline std::string option_of_field(std::string_view field) {
+  std::string option(field);
+  std::ranges::replace(option, '_', '-');
+  return option;
+}
+
+template <class Field>
+OptionSpec option_spec_of(const Field& field) {
+  using Value = typename Field::Value;
+  OptionSpec option{option_of_field(field.name), 0, std::string(field.name),
+                    std::string(field.help)};
+  for (char& c : option.value_name)
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  if constexpr (std::is_same_v<Value, ipam::Tags>) {
+    return {option.name, 't', "A,B", "tags, separated by commas"};
+  } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
+    option.value_name = "KEY=VALUE,...";
+  } else if constexpr (std::is_enum_v<Value>) {
+    option.help += ": " + ipam::value_names_in_words<Value>();
+    for (const std::string_view name : ipam::value_names<Value>())
+      option.choices.emplace_back(name);
+  } else if (field.name == "description" || field.name == "reason") {
+    option.short_name = field.name.front();
+    option.value_name = "TEXT";
+  }
+  return option;
+}
+
+// Appends the options of these fields. REQUIRES: the record has them.
+template <class Record>
+std::vector<OptionSpec> with_field_options(std::vector<OptionSpec> options,
+                                           std::initializer_list<std::string_view> names) {
+  const std::size_t count = options.size() + names.size();
+  for (const std::string_view name : names)
+    ipam::RecordKind<Record>::for_each_field([&](const auto& field) {
+      if (field.name == name) options.push_back(option_spec_of(field));
+    });
+  ASSERT(options.size() == count);
+  return options;
+}
+
+// Returns the fields whose options are given. With `edits`, the metadata can also remove keys.
+template <class Record>
+base::Result<boost::json::object, CommandError> record_body(const Arguments& arguments,
+                                                            bool edits) {
+  boost::json::object body;
+  std::optional<CommandError> error;
+  ipam::RecordKind<Record>::for_each_field([&]<class Field>(const Field& field) {
+    using Value = typename Field::Value;
+    const std::string option = option_of_field(field.name);
+    const auto text = arguments.get(option);
+    if (!text || error) return;
+    if constexpr (std::is_same_v<Value, ipam::Tags>) {
+      body[field.name] = json_list(*text);
+    } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
+      auto metadata = read_metadata(*text, edits);
+      if (metadata)
+        body[field.name] = *std::move(metadata);
+      else
+        error = metadata.error();
+    } else if constexpr (std::is_integral_v<Value>) {
+      const auto number = parse_number("--" + option, *text, 1, field.max);
+      if (number)
+        body[field.name] = *number;
+      else
+        error = usage(number.error());
+    } else {
+      body[field.name] = *text;
+    }
+  });
+  if (error) return base::fail(*std::move(error));
+  return body;
+}
+
+// Refuses an edit whose options are invalid or change nothing. `example` is one of its options.
+template <class Record>
+CommandResult check_changes(const base::Result<boost::json::object, CommandError>& body,
+                            std::string_view example) {
+  if (!body) return base::fail(body.error());
+  if (!body->empty()) return base::Ok{};
+  return base::fail(usage("'ipam " + std::string(ipam::RecordKind<Record>::name) +
+                          " edit' needs a field to change, such as " + std::string(example)));
+}
+
+}  // namespace cli
