@@ -750,8 +750,8 @@ TEST_CASE("cluster add-node, remove-node and transfer-leader") {
   CHECK(world.err.starts_with("Warning: node 1 has the address localhost:5001, which other "));
   check({{"cluster", "add-node", "4", "n4:5004", "--server", "h:1", "--output", "json"},
          {{204, ""}}, {add}, ""});
-  check_failure({{"cluster", "add-node", "4", "n4:5004", "--server", "h:1"},
-                 {{503, R"({"error":"no leader"})"}}, {add}, "no leader"}, 1);
+  check_failure({add_node, {{503, R"({"error":"no leader"})"}, {409, R"({"error":"a member"})"}},
+                 {add, add}, "a member"}, 1);
   check({{"cluster", "remove-node", "4", "--server", "h:1"}, {{204, ""}},
          {"DELETE /api/v1/cluster/nodes/4"}, "Node 4 removed successfully\n"});
   check_failure({{"cluster", "remove-node", "4", "--server", "h:1"},
