@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""docs/limits.md has every limit of the program, with the default that it has.
+"""src/limits.md has every limit of the program, with the default that it has.
 
 Each row names a constant, of the file beside it or else of the section's: the value there must be
 the one of the row, and an option must be one of settings.cpp that sets this constant. The constants
-of the files of limits must all have a row.
+of the files of limits must all have a row. Each row of the manual's page must repeat one of these.
 """
 import os
 import re
 import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-DOCUMENT = 'docs/limits.md'
+DOCUMENT = 'src/limits.md'
+MANUAL = 'docs/limits.md'
 # Files that hold limits, and which of their constants are some: each needs a row.
 FILES = {
     'src/http/limits.hpp': r'\w+(?:_max|_min|_timeout)',
@@ -103,8 +104,18 @@ def limits():
             yield line, row, row and (row['file'] or (file and file[1]))
 
 
+def check_manual():
+    complete = read(DOCUMENT).replace('](../docs/', '](')
+    rows = [line for line in read(MANUAL).split('\n') if line.startswith('| ')]
+    if len(rows) < 30:
+        yield f'{MANUAL} has only {len(rows)} rows'
+    for row in rows:
+        if f'\n{row} ' not in complete:
+            yield f'this row of {MANUAL} is missing or differs: {row[:90]}'
+
+
 def main():
-    problems = []
+    problems = list(check_manual())
     known = settings()
     seen = set()
     for line, row, file in limits():

@@ -193,7 +193,7 @@ def seconds_of(step):
 
 
 def stated(pattern):
-    with open(os.path.join(ROOT, 'docs/limits.md'), encoding='utf-8') as file:
+    with open(os.path.join(ROOT, 'src/limits.md'), encoding='utf-8') as file:
         return int(re.search(pattern, ' '.join(file.read().split()))[1].replace(',', ''))
 
 
