@@ -15,13 +15,33 @@
 #include "api/query/reader_at.hpp"
 #include "api/query/records_at.hpp"
 #include "ipam/index/catalog.hpp"
+#include "ipam/model/records/kinds.hpp"
 
 namespace api {
 namespace {
 
-// How the records of one type are found and ordered.
 template <class Record>
-struct CatalogOrder;
+struct OrderById {
+  using Key = ipam::IdOfRecord<Record>;
+
+  static Key key_of(const Record& record) { return record.id; }
+  static std::string cursor_of(Key id) { return std::to_string(id.value()); }
+  static std::optional<Key> key_after(std::string_view cursor) {
+    const auto id = parse_whole_number(cursor);
+    return id && *id < ipam::number_max ? std::optional(Key(*id + 1)) : std::nullopt;
+  }
+  static void visit(const ipam::Catalog& catalog, const Filter&, Key from,
+                    const std::function<bool(const Record&)>& take) {
+    catalog.visit(from, take);
+  }
+  static ipam::AtQuery<Record> query_for(Key from, const std::optional<Key>& end) {
+    return {.from = from, .to = end.value_or(Key(ipam::number_max))};
+  }
+};
+
+// How the records of one kind are ordered, and which indexes a filter can use.
+template <class Record>
+struct CatalogOrder : OrderById<Record> {};
 
 template <>
 struct CatalogOrder<ipam::Vlan> {
@@ -29,10 +49,6 @@ struct CatalogOrder<ipam::Vlan> {
   static constexpr int hexadecimal = 16;
 
   static Key key_of(const ipam::Vlan& vlan) { return vlan.place(); }
-  static std::optional<ipam::Vlan> find(const ipam::Catalog& catalog, ipam::VlanId id) {
-    const ipam::Vlan* const vlan = catalog.vlan(id);
-    return vlan != nullptr ? std::optional(*vlan) : std::nullopt;
-  }
   // The VID, a hyphen, and the group in hexadecimal.
   static std::string cursor_of(const Key& place) {
     std::string text = fmt::format("{}-", place.vid);
@@ -69,18 +85,7 @@ struct CatalogOrder<ipam::Vlan> {
 };
 
 template <>
-struct CatalogOrder<ipam::Label> {
-  using Key = ipam::LabelId;
-
-  static Key key_of(const ipam::Label& label) { return label.id; }
-  static std::optional<ipam::Label> find(const ipam::Catalog& catalog, ipam::LabelId id) {
-    return catalog.labels().find(id);
-  }
-  static std::string cursor_of(Key id) { return std::to_string(id.value()); }
-  static std::optional<Key> key_after(std::string_view cursor) {
-    const auto id = parse_whole_number(cursor);
-    return id && *id < ipam::number_max ? std::optional(Key(*id + 1)) : std::nullopt;
-  }
+struct CatalogOrder<ipam::Label> : OrderById<ipam::Label> {
   static void visit(const ipam::Catalog& catalog, const Filter& filter, Key from,
                     const std::function<bool(const ipam::Label&)>& take) {
     const ipam::LabelTable& labels = catalog.labels();
@@ -99,9 +104,6 @@ struct CatalogOrder<ipam::Label> {
         if (const auto label = labels.find_slug(kind, slug)) named.emplace(label->id, *label);
     }
     for (auto it = named.lower_bound(from); it != named.end() && take(it->second);) ++it;
-  }
-  static ipam::AtQuery<ipam::Label> query_for(Key from, const std::optional<Key>& end) {
-    return {.from = from, .to = end.value_or(Key(ipam::number_max))};
   }
 };
 
@@ -133,7 +135,7 @@ class CatalogList : public ReaderAt {
     if (!is_window_open_) open_window(view);
     if (changed_) return Ask{*changed_};
     if (has_moment_ && oldest_ > revision())
-      return history_begins_later("VLANs and labels", oldest_);
+      return history_begins_later(std::string(ipam::RecordKind<Record>::noun) + "s", oldest_);
     const bool needs_past_plan = has_moment_ && needs_networks<Record>(caller_);
     const ipam::StateMachine* const plan =
         needs_past_plan ? plan_.state(view, revision()) : &view.state;
@@ -143,7 +145,7 @@ class CatalogList : public ReaderAt {
     for (std::size_t bytes = 0; !window_.empty(); window_.erase(window_.begin())) {
       if (shown.visits() > list_visits_max || bytes > list_step_bytes) return body_.step(false);
       const auto& [key, record] = *window_.begin();
-      const auto now = has_moment_ ? record : Order::find(view.state.catalog(), record.id);
+      const auto now = has_moment_ ? record : view.state.catalog().find(record.id);
       const auto text = shown.show(record, now ? &*now : nullptr);
       if (!text) continue;
       if (!body_.add(Order::cursor_of(key), *text)) return body_.step(false);
@@ -225,7 +227,7 @@ class CatalogRecordAt : public ReaderAt {
   Step go_on(const View& view) override {
     if (!is_known_) {
       // Memory comes first, because state.db lacks the provisional records.
-      record_ = CatalogOrder<Record>::find(view.state.catalog(), id_);
+      record_ = view.state.catalog().find(id_);
       is_known_ = record_ && record_->revision <= revision();
       if (!is_known_) return Ask{ipam::AtQuery<Record>{revision(), id_, id_ + 1}};
     }
@@ -259,10 +261,8 @@ class CatalogRecordAt : public ReaderAt {
   PlanAt plan_;
 };
 
-}  // namespace
-
 template <class Record>
-Body list_records(const Call& call) {
+Body list_of(const Call& call) {
   const auto filter = read_filter(call.query.pairs(), ipam::Table::vlans);
   if (!filter) return Answer{filter.error()};
   const auto page = PageRequest::read(call, {});
@@ -274,7 +274,7 @@ Body list_records(const Call& call) {
 }
 
 template <class Record>
-Body get_record(const Call& call, decltype(Record::id) id, http::Response not_found) {
+Body get_one(const Call& call, decltype(Record::id) id, http::Response not_found) {
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   if (id.value() >= ipam::number_max) return Answer{std::move(not_found)};
@@ -283,7 +283,7 @@ Body get_record(const Call& call, decltype(Record::id) id, http::Response not_fo
                                           id, call.caller, *at, std::move(not_found))};
   auto render = [id, caller = call.caller,
                  not_found = std::move(not_found)](const ipam::StateMachine& state) {
-    const auto record = CatalogOrder<Record>::find(state.catalog(), id);
+    const auto record = state.catalog().find(id);
     if (!record) return not_found;
     const Filter all;
     auto text = CatalogView(state, caller, all).show(*record, &*record);
@@ -293,9 +293,25 @@ Body get_record(const Call& call, decltype(Record::id) id, http::Response not_fo
   return Read{call.consistency, std::move(render)};
 }
 
-template Body list_records<ipam::Vlan>(const Call&);
-template Body list_records<ipam::Label>(const Call&);
-template Body get_record<ipam::Vlan>(const Call&, ipam::VlanId, http::Response);
-template Body get_record<ipam::Label>(const Call&, ipam::LabelId, http::Response);
+}  // namespace
+
+Body list_records_of(const Call& call, ipam::ObjectKind kind) {
+  std::optional<Body> body;
+  ipam::CatalogKinds::for_each([&]<class Record>() {
+    if (kind == ipam::object_kind<Record>()) body.emplace(list_of<Record>(call));
+  });
+  ASSERT(body);
+  return *std::move(body);
+}
+
+Body get_record(const Call& call, const ipam::ObjectId& id, const http::Response& not_found) {
+  std::optional<Body> body;
+  ipam::CatalogKinds::for_each([&]<class Record>() {
+    if (id.kind == ipam::object_kind<Record>())
+      body.emplace(get_one<Record>(call, ipam::IdOfRecord<Record>(id.number), not_found));
+  });
+  ASSERT(body);
+  return *std::move(body);
+}
 
 }  // namespace api

@@ -1,15 +1,19 @@
-// Reads VLANs and labels, now or in the past. The pages of a list show one revision. Without `at`,
-// the networks and counts in a list are current. Pure.
+// Reads the records of the CatalogKinds, now or in the past. The pages of a list show one revision.
+// Without `at`, the networks and counts in a list are current. Pure.
 #pragma once
 
 #include "api/core/handlers.hpp"
 
 namespace api {
 
-// `Record` is ipam::Vlan or ipam::Label. VLANs are sorted by group and VID, and labels by id.
-template <class Record>
-Body list_records(const Call& call);
-template <class Record>
-Body get_record(const Call& call, decltype(Record::id) id, http::Response not_found);
+// REQUIRES: the kind is one of the CatalogKinds. VLANs are sorted by group and VID, others by id.
+Body list_records_of(const Call& call, ipam::ObjectKind kind);
+Body get_record(const Call& call, const ipam::ObjectId& id, const http::Response& not_found);
+
+// This is the handler of a list.
+template <ipam::CatalogRecord Record>
+Body list_records(const Call& call) {
+  return list_records_of(call, ipam::object_kind<Record>());
+}
 
 }  // namespace api

@@ -1,4 +1,4 @@
-// What a caller sees of a VLAN or a label. A token that is limited to VRFs sees a record only
+// What a caller sees of a CatalogRecord. A token that is limited to VRFs sees a record only
 // through its own networks. Pure.
 #pragma once
 
@@ -6,6 +6,7 @@
 #include <string>
 
 #include "api/core/handlers.hpp"
+#include "api/core/records/record_json.hpp"
 #include "api/filter/filter.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/vlan.hpp"
@@ -27,6 +28,15 @@ class CatalogView {
   // `now` is its version in `plan`, by which its users are found, or nullptr if it has none.
   std::optional<std::string> show(const ipam::Vlan& vlan, const ipam::Vlan* now);
   std::optional<std::string> show(const ipam::Label& label, const ipam::Label* now);
+  // No network refers to a record of another kind, so a limited caller sees none of them.
+  template <ipam::CatalogRecord Record>
+  std::optional<std::string> show(const Record& record, const Record*) {
+    if (caller_.is_limited() || !filter_.admits(record)) return std::nullopt;
+    std::string text;
+    JsonWriter json(text);
+    write_record(json, record);
+    return text;
+  }
   // A past plan has no allocations, so the users of its labels cannot be counted.
   void omit_use_counts() { has_use_counts_ = false; }
 

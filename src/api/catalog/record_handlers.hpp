@@ -54,7 +54,7 @@ template <ipam::CatalogRecord Record>
 Body show_record(const Call& call) {
   const auto id = ipam::parse_id<ipam::IdOfRecord<Record>>(call.id);
   if (!id) return Answer{no_such_record<Record>(call.id)};
-  return get_record<Record>(call, *id, no_such_record<Record>(call.id));
+  return get_record(call, ipam::object_id_of(*id), no_such_record<Record>(call.id));
 }
 
 template <class Record>

@@ -11,8 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "ipam/model/label.hpp"
-#include "ipam/model/vlan.hpp"
+#include "ipam/model/plan_object.hpp"
 
 namespace ipam {
 class PinnedView;
@@ -22,9 +21,10 @@ namespace api {
 
 // An object that is being matched. It only refers to the object, so it is cheap to create.
 struct Subject {
-  std::variant<const ipam::Vrf*, const ipam::Network*, const ipam::Allocation*,
-               const ipam::Reservation*, const ipam::Vlan*, const ipam::Label*>
-      object;
+  template <class Record>
+  using PointerTo = const Record*;
+
+  ipam::PlanKinds::Variant<PointerTo> object;
   // This is the network itself, or the network of an allocation or a reservation. It is nullptr if
   // that network has been deleted, or if the filter does not need it.
   const ipam::Network* network = nullptr;
