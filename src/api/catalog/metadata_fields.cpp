@@ -15,12 +15,12 @@ namespace {
 constexpr std::string_view mac_on_block =
     "a block of addresses cannot have a MAC address. Allocate each address separately";
 
-struct VlanLink {
+struct GivenVlan {
   ipam::VlanId id = {};
   std::optional<std::string> vid = {};
 };
 
-VlanLink read_vlan_field(Fields& fields) {
+GivenVlan read_vlan_field(Fields& fields) {
   if (!fields.is_text("vlan")) {
     const auto vid = fields.whole_number("vlan", ipam::vid_max);
     return {.vid = vid ? std::optional(std::to_string(*vid)) : std::nullopt};
@@ -82,14 +82,14 @@ std::optional<ipam::Allocation> other_holder_of_mac(const ipam::StateMachine& st
 }  // namespace
 
 ipam::VlanId read_vlan_link(Fields& fields, ipam::Metadata& metadata) {
-  const VlanLink link = read_vlan_field(fields);
+  const GivenVlan link = read_vlan_field(fields);
   if (link.vid) put_metadata_field(fields, metadata, ipam::vlan_key, *link.vid);
   return link.id;
 }
 
 ipam::VlanId read_vlan_link(Fields& fields, std::optional<ipam::MetadataPatch>& patch) {
   if (!fields.given("vlan")) return {};
-  const VlanLink link = read_vlan_field(fields);
+  const GivenVlan link = read_vlan_field(fields);
   if (link.id) return link.id;
   auto& entries = (patch ? *patch : patch.emplace()).entries;
   put_metadata_field(fields, entries, ipam::vlan_key, link.vid);

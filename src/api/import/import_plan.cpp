@@ -75,9 +75,9 @@ std::optional<ipam::Label> explicit_record(const ipam::StateMachine& state, cons
 
 // ---- what rows would change ----
 
-class Comparison {
+class FieldDiffer {
  public:
-  Comparison(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
+  FieldDiffer(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
       : fields_(fields), terms_(terms) {}
 
   // What a row has as a new object has it stays as it is, unless the row resets it.
@@ -124,7 +124,7 @@ struct Describe {
   bool operator()(const VrfRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
     if (vrf != nullptr)
-      Comparison(change.fields, terms).text("description", vrf->description, row.description);
+      FieldDiffer(change.fields, terms).text("description", vrf->description, row.description);
     return vrf != nullptr;
   }
   bool operator()(const NetworkRow& row) const {
@@ -132,7 +132,7 @@ struct Describe {
     const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
     if (network == nullptr) return false;
     const ipam::NetworkExtras extras = network->extras.value_or_default();
-    Comparison compare(change.fields, terms);
+    FieldDiffer compare(change.fields, terms);
     compare.text("description", network->description, row.description);
     compare.tags(network->tags, row.tags);
     const std::string active(ipam::to_string(ipam::NetworkStatus::active));
@@ -155,7 +155,7 @@ struct Describe {
     const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
     if (!held) return false;
     const ipam::AllocationExtras extras = held->extras.value_or_default();
-    Comparison compare(change.fields, terms);
+    FieldDiffer compare(change.fields, terms);
     compare.text("hostname", held->hostname, row.hostname);
     compare.text("description", held->description, row.description);
     compare.tags(held->tags, row.tags);
@@ -170,7 +170,7 @@ struct Describe {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
     if (held == nullptr) return false;
-    Comparison compare(change.fields, terms);
+    FieldDiffer compare(change.fields, terms);
     compare.text("reason", held->reason, row.reason);
     compare.tags(held->tags, row.tags);
     compare.metadata(held->metadata, row.metadata);
@@ -179,7 +179,7 @@ struct Describe {
   bool operator()(const VlanRow& row) const {
     const ipam::Vlan* const vlan = explicit_record(state, row);
     if (vlan == nullptr) return false;
-    Comparison compare(change.fields, terms);
+    FieldDiffer compare(change.fields, terms);
     if (!row.is_name_inherited) compare.text("name", vlan->name, row.name);
     const auto name_of = [](ipam::VlanStatus status) { return std::string(to_string(status)); };
     constexpr auto active = ipam::VlanStatus::active;
@@ -193,7 +193,7 @@ struct Describe {
   bool operator()(const LabelRow& row) const {
     const auto label = explicit_record(state, row);
     if (!label) return false;
-    Comparison compare(change.fields, terms);
+    FieldDiffer compare(change.fields, terms);
     compare.text("slug", label->slug, row.slug);
     compare.text("description", label->description, row.description);
     compare.metadata(label->metadata, row.metadata);
