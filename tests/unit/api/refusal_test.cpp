@@ -9,7 +9,7 @@ using http::Method;
 
 namespace {
 
-struct Refusal {
+struct BadRequest {
   http::Request request;
   int status;
   std::string reason;
@@ -26,8 +26,8 @@ void populate(World& world) {
   REQUIRE(world.perform(post("allocations", R"({"network_id":"net-2","count":2})")).status == 201);
 }
 
-void check(const std::vector<Refusal>& refusals) {
-  for (const Refusal& refusal : refusals) {
+void check(const std::vector<BadRequest>& refusals) {
+  for (const BadRequest& refusal : refusals) {
     World world;
     populate(world);
     const std::uint64_t digest = world.state.digest();
@@ -203,7 +203,7 @@ TEST_CASE("numbers that are no count are refused, each with its reason") {
   const std::string too_small = "count must be at least 1";
   const std::string too_large = "count must be at most 18446744073709551615";
   const std::string kind = "\"count\" must be a whole number of at least 1, not ";
-  std::vector<Refusal> refusals;
+  std::vector<BadRequest> refusals;
   const auto refuse = [&](const std::string& json, const std::string& detail) {
     refusals.push_back({post("allocations", field("count", json)), 400, "INVALID_FIELD", detail});
   };
