@@ -12,22 +12,12 @@
 #include "api/core/route_table.hpp"
 #include "api/openapi_records.hpp"
 #include "api/openapi_text.hpp"
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "ipam/model/records/kinds.hpp"
 
 namespace api {
 
 namespace {
-
-std::vector<std::string_view> words(std::string_view text) {
-  std::vector<std::string_view> found;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    if (end > 0) found.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return found;
-}
 
 const FieldText* find(std::span<const FieldText> texts, std::string_view name) {
   const auto it = std::find_if(texts.begin(), texts.end(),
@@ -120,7 +110,7 @@ void write_example(JsonWriter& json, const Route& route) {
 // "@text/csv application/json": a body that is read or written as a text.
 void write_texts(JsonWriter& json, std::string_view media_types) {
   json.begin_object();
-  for (const std::string_view media_type : words(media_types)) {
+  for (const std::string_view media_type : base::split_list(media_types, " ")) {
     json.key(media_type);
     // A client would put a string in quotes.
     json.raw(media_type == "application/octet-stream" ? "{}"

@@ -185,9 +185,7 @@ bool has_content(std::string_view text) {
     return (c & 0x80) != 0 || (c >= '0' && c <= '9') || (lower >= 'a' && lower <= 'z');
   };
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = base::trim(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view line = base::trim(base::take_until(text, '\n'));
     // A semicolon that is followed by others begins a table row with an empty first cell.
     const bool is_comment = line.starts_with('#') || line.starts_with("//") ||
                             (line.starts_with(';') && line.rfind(';') == 0);

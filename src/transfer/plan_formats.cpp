@@ -112,9 +112,7 @@ Match match_prefix_list(std::string_view head) {
   bool is_first_a_network = false;
   bool has_header = false;
   while (!head.empty() && lines < sampled_prefix_lines) {
-    const std::size_t end = std::min(head.find('\n'), head.size());
-    const std::string_view line = base::trim(head.substr(0, end));
-    head.remove_prefix(std::min(end + 1, head.size()));
+    const std::string_view line = base::trim(base::take_until(head, '\n'));
     if (line.empty() || line.starts_with("//")) continue;
     if (line.starts_with('#') || line.starts_with(';')) {
       has_header = has_header || (lines == 0 && is_commented_header(line));

@@ -12,19 +12,19 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <limits>
 #include <sstream>
 #include <stdexcept>
+
+#include "base/file.hpp"
 
 namespace bench {
 
 using std::chrono::milliseconds;
 
 std::string read_file(const std::string& file) {
-  std::ifstream in(file);
-  std::stringstream text;
-  text << in.rdbuf();
-  return text.str();
+  auto text = base::read_file(file, std::numeric_limits<std::size_t>::max());
+  return text ? *std::move(text) : std::string();
 }
 
 Process::Process(std::vector<std::string> words, std::string log_file, ProcessOptions options)

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <map>
 
@@ -14,6 +13,7 @@
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 #include "api/query/records_at.hpp"
+#include "base/text.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/records/kinds.hpp"
 
@@ -61,13 +61,9 @@ struct CatalogOrder<ipam::Vlan> {
     if (!vid || dash == std::string_view::npos) return std::nullopt;
     Key place{{}, *vid + 1};
     for (cursor.remove_prefix(dash + 1); !cursor.empty(); cursor.remove_prefix(2)) {
-      unsigned char byte = 0;
-      const std::string_view digits = cursor.substr(0, 2);
-      const char* const end = std::to_address(digits.end());
-      if (digits.size() != 2 ||
-          std::from_chars(std::to_address(digits.begin()), end, byte, hexadecimal).ptr != end)
-        return std::nullopt;
-      place.group += static_cast<char>(byte);
+      const auto byte = base::parse_integer<unsigned char>(cursor.substr(0, 2), hexadecimal);
+      if (cursor.size() < 2 || !byte) return std::nullopt;
+      place.group += static_cast<char>(*byte);
     }
     return place;
   }

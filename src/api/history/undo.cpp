@@ -18,6 +18,7 @@
 #include "api/history/object_changes.hpp"
 #include "api/history/undo_surroundings.hpp"
 #include "api/steps/reading.hpp"
+#include "base/text.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
@@ -295,10 +296,7 @@ class UndoSurvey {
 
 http::Response render_conflicts(std::string_view lines, ipam::Revision revision) {
   std::vector<std::string> conflicts;
-  while (!lines.empty()) {
-    const std::string& line = conflicts.emplace_back(lines.substr(0, lines.find('\n')));
-    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
-  }
+  while (!lines.empty()) conflicts.emplace_back(base::take_until(lines, '\n'));
   const auto shown =
       std::span(conflicts).first(std::min(conflicts.size(), conflicts_in_detail_max));
   return problem_with_conflicts(

@@ -9,6 +9,7 @@
 #include "api/core/text.hpp"
 #include "api/query/plan_reader.hpp"
 #include "api/steps/reading.hpp"
+#include "base/text.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -23,14 +24,9 @@ std::string pack_refusal(const http::Response& response) {
 }
 
 http::Response unpack_refusal(std::string_view text) {
-  const auto take_line = [&text] {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
-    return line;
-  };
   http::Response response;
-  response.status = static_cast<int>(parse_whole_number(take_line()).value_or(500));
-  response.content_type = take_line();
+  response.status = base::parse_integer<int>(base::take_until(text, '\n')).value_or(500);
+  response.content_type = base::take_until(text, '\n');
   response.body = text;
   restore_refusal(response);
   return response;

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "api/core/render.hpp"
+#include "base/text.hpp"
 
 namespace netbox {
 namespace {
@@ -93,8 +94,7 @@ std::optional<std::string> Form::text(std::string_view name, std::size_t bytes_m
   if (value->is_structured() || value->is_bool()) complain(name, "must be a string");
   std::string given = value->is_null() ? "" : text_of(*value);
   std::erase(given, '\r');
-  given.erase(given.find_last_not_of(" \t\n") + 1);
-  given.erase(0, given.find_first_not_of(" \t\n"));
+  given = std::string(base::trim(given, base::white_space));
   complain(name, api::check_text(name, given, bytes_max));
   return given;
 }

@@ -7,7 +7,7 @@
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
-#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "netbox/core/references.hpp"
 
 namespace netbox {
@@ -263,8 +263,7 @@ json::object Display::selected(json::object object, std::string_view brief) cons
       if (omitted_.find(fmt::format(",{},", std::string_view(field.key()))) == std::string::npos)
         some[field.key()] = std::move(field.value());
   while (!names.empty()) {
-    const std::string_view name = names.substr(0, names.find(','));
-    names.remove_prefix(std::min(names.size(), name.size() + 1));
+    const std::string_view name = base::take_until(names, ',');
     if (json::value* value = object.if_contains(name); value && !some.contains(name))
       some[name] = std::move(*value);
   }

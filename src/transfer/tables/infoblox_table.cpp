@@ -158,9 +158,7 @@ void InfobloxTable::finish(Findings& findings) {
       findings.ignore("hostrecord without an address");
     std::string_view rest = host.addresses;
     while (!rest.empty()) {
-      const std::size_t end = std::min(rest.find(','), rest.size());
-      const std::string_view address = base::trim(rest.substr(0, end));
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      const std::string_view address = base::trim(base::take_until(rest, ','));
       const bool is_ipv6 = address.find(':') != std::string_view::npos;
       if (is_ipv6 ? host.has_ipv6_records : host.has_ipv4_records) continue;
       std::vector<Field> fields = host.fields;

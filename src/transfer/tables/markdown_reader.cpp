@@ -82,8 +82,7 @@ void warn_of_running_text(std::uint64_t line, std::string_view text, Findings& f
 Match MarkdownReader::match(std::string_view head) {
   std::string_view previous;
   while (!head.empty()) {
-    const std::string_view line = head.substr(0, head.find('\n'));
-    head.remove_prefix(std::min(line.size() + 1, head.size()));
+    const std::string_view line = base::take_until(head, '\n');
     if (is_delimiter_row(line) && previous.find('|') != std::string_view::npos)
       return Match::certain;
     previous = line;

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace transfer {
@@ -33,10 +34,7 @@ std::string without_invisible(std::string_view text) {
   std::string result;
   result.reserve(text.size());
   while (!text.empty()) move_visible(text, result);
-  constexpr std::string_view blanks = " \t\r\n";
-  result.erase(result.find_last_not_of(blanks) + 1);
-  result.erase(0, result.find_first_not_of(blanks));
-  return result;
+  return std::string(base::trim(result, base::white_space));
 }
 
 std::string InvisibleFilter::clean(std::string_view piece) {
