@@ -263,7 +263,7 @@ Body search(const Call& call) {
     return Answer{problem(Problem::invalid_parameter, detail)};
   };
   WantedSearch wanted;
-  auto filter = read_filter(call.query.pairs());
+  auto filter = read_filter(call.query.pairs(), std::nullopt, {"q"});
   if (!filter) return Answer{filter.error()};
   wanted.filter = *std::move(filter);
   wanted.text = call.query.text("q").value_or("");
