@@ -4,6 +4,8 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "ipam/index/catalog.hpp"
+#include "ipam/pinned_view.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
@@ -28,8 +30,16 @@ api::FieldValue stored_field(const api::Subject& subject, const std::string& key
   return stored_text(*subject.as<ipam::Label>(), key);
 }
 
+// The native API can give a label a tag that has no record. Clients see such a tag with a slug that
+// is derived from its name, so that slug is added to the names.
 api::FieldValue label_tags_field(const api::Subject& subject, const std::string&) {
   subject.texts = transfer::split_tags(stored_text(*subject.as<ipam::Label>(), "tags"));
+  const ipam::LabelTable& labels = subject.plan->current().catalog().labels();
+  for (std::size_t i = subject.texts.size(); i-- > 0;) {
+    if (labels.find_name(ipam::LabelKind::tag, subject.texts[i])) continue;
+    std::string slug = ipam::slug_of(subject.texts[i]);
+    if (!slug.empty()) subject.texts.push_back(std::move(slug));
+  }
   return std::span<const std::string>(subject.texts);
 }
 
@@ -65,7 +75,7 @@ api::Predicate group_contains_vid(const std::string& text) {
 }
 
 constexpr FilterRow slug_filter{"slug", FilterType::text, api::object_fields::slug};
-constexpr FilterRow label_search_filter = search_filter(search_labels);
+constexpr FilterRow label_search_filter = search_filter(search_labels, FilterType::catalog_search);
 constexpr FilterRow label_tag_filter =
     label_filter("tag", FilterType::label_slug, ipam::LabelKind::tag, label_tags_field);
 
@@ -123,7 +133,7 @@ constexpr FilterRow vlan_filters[] = {
     id_filter,
     name_filter,
     description_filter,
-    search_filter(search_vlans),
+    search_filter(search_vlans, FilterType::catalog_search),
     {"vid", FilterType::number, api::object_fields::vid},
     tag_filter,
     choice_filter("status", api::object_fields::status, vlan_status_choices),

@@ -53,6 +53,7 @@ bool can_be_negated(FilterType type) {
          type != FilterType::search;
 }
 bool takes_lookup(FilterType type, const Lookup& lookup) {
+  if (type == FilterType::catalog_search) return lookup.operand == FilterType::text;
   if (type == FilterType::vlan_id) return lookup.comparison == Comparison::is_empty;
   return can_be_negated(type) && type != FilterType::boolean && type != FilterType::in_ranges;
 }
@@ -102,7 +103,8 @@ ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& te
       if (!value) return breaks_rule("must be true or false", text);
       return FilterValue(std::uint64_t{*value});
     }
-    case FilterType::search: {
+    case FilterType::search:
+    case FilterType::catalog_search: {
       const std::string folded = base::fold_case(text);
       const std::string_view trimmed = base::trim(folded, " ");
       return FilterValue(row.predicate(trimmed.empty() ? folded : std::string(trimmed)));
@@ -130,7 +132,7 @@ api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
     ASSERT(subject.plan != nullptr);
     const auto matches = [&](std::string_view name) {
       const auto label = subject.plan->current().catalog().labels().find_name(kind, name);
-      if (!label) return false;
+      if (!label) return kind == ipam::LabelKind::tag && is_slug && names.admits_value(name);
       return is_slug ? names.admits_value(std::string_view(label->slug))
                      : names.admits_value(label->id.value());
     };
@@ -163,6 +165,7 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
   if (!is_supported) return base::fail(unsupported_lookup(row));
   // The plain filter on a hostname ignores letter case already, and a final dot as well.
   if (row.type == FilterType::hostname && wanted == "ie") lookup = nullptr;
+  if (row.type == FilterType::catalog_search) lookup = nullptr;
 
   const std::string_view key = refers_to_label(row.type) ? to_string(row.kind) : row.key;
   api::Condition condition{row.field, std::string(key.empty() ? row.name : key),

@@ -34,6 +34,8 @@ enum class FilterType : std::uint8_t {
   host,       // 10.0.0.5/24 means 10.0.0.5.
   interface,  // 10.0.0.5/24 means 10.0.0.5 with that prefix length.
   search,     // FilterRow::predicate gets the folded text.
+  // It is a search that can be negated. Released versions accept and ignore a string lookup on it.
+  catalog_search,
   in_ranges,  // FilterRow::predicate gets the digits of a number.
 };
 
@@ -57,8 +59,9 @@ constexpr FilterRow label_filter(std::string_view name, FilterType type, ipam::L
 constexpr FilterRow choice_filter(std::string_view name, api::Field* field, Choices choices) {
   return {.name = name, .type = FilterType::choice, .field = field, .choices = choices};
 }
-constexpr FilterRow search_filter(api::Predicate (*predicate)(const std::string&)) {
-  return {.name = "q", .type = FilterType::search, .predicate = predicate};
+constexpr FilterRow search_filter(api::Predicate (*predicate)(const std::string&),
+                                  FilterType type = FilterType::search) {
+  return {.name = "q", .type = type, .predicate = predicate};
 }
 
 // Many lists have these rows.

@@ -456,6 +456,14 @@ TEST_CASE("each filter means the same in every list of the NetBox API") {
   }
 }
 
+TEST_CASE("a site is found by a tag that has no record, and by a search with a lookup") {
+  World world = filter_fixture();
+  succeed(world, patch("labels/label-6", R"({"metadata":{"tags":"Far North"}})"));
+  const TestedList sites = {"/dcim/sites", {"label-3 label-6"}};
+  for (const char* query : {"tag=far-north", "tag__isw=FAR-", "q__ic=osl", "q__n=evry"})
+    CHECK_MESSAGE(netbox_ids(world, sites, query) == id_set("label-6"), std::string(query));
+}
+
 TEST_CASE("a repeated filter needs one of its values, and a repeated tag needs all") {
   World world = filter_fixture();
   succeed(world, patch("networks/net-2", R"({"tags":["grün","b"]})"));
