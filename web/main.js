@@ -343,7 +343,7 @@ async function showKeys() {
   const others = [
     ['Arrow keys', 'Move through a table or the map (also Home, End, PageUp, PageDown)'],
     ['→', 'Expand a network'], ['←', 'Collapse a network, or go to its parent'],
-    ['Space', 'Select a row. With Shift or Shift and an arrow key, select a range'],
+    ['Space', 'Select a row. Hold Shift to select a range of rows'],
     ['Ctrl+A', 'Select all rows'], ['Enter', 'Open the row'], ['Esc', 'Close or go back']];
   const lines = [...Object.entries(letters).map(([key, [text]]) => [key, text]), ...others];
   const isOff = localStorage.getItem(lettersName) === 'off';

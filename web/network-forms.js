@@ -96,7 +96,7 @@ export async function editNetwork(version) {
     textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'}),
     textField('comments', 'Comments', {type: 'lines'}),
   ]);
-  fields.push({name: 'pool', label: 'Pool: the first and last addresses are usable',
+  fields.push({name: 'pool', label: 'Allow the first and last addresses to be allocated',
     type: 'checkbox', of: (network) => (network.pool ? 'on' : '')});
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = patchOf(values, version.data, fields);

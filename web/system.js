@@ -125,7 +125,7 @@ export async function showSystem(element) {
               save('Export hosts file', 'export?format=hosts', 'hosts'),
               save('Download backup', 'cluster/backup', 'ipam-backup.db', 'POST')),
           make('p', {class: 'quiet'},
-              'A file for a DHCP server covers the networks of the default VRF that have the ' +
+              'These DHCP exports contain each network of the default VRF that has the ' +
             'tag "dhcp".'),
           make('div', {class: 'buttons'}, save('Export for Kea', 'export?format=kea', 'ipam.json'),
               save('Export for dnsmasq', 'export?format=dnsmasq', 'dnsmasq.hosts'),

@@ -265,7 +265,7 @@ export class NetworkTable {
       level.gapsBefore(at).map((gap) => this.gapRow(gap, level.network, depth)) : []);
     /** @type {Row[]} */
     const rows = !level.from ? [] : [{key: `earlier ${level.network?.id}`, kind: 'link', depth,
-      text: 'Show previous networks', open: () => level.load('').then(update)}];
+      text: 'Show the networks above', open: () => level.load('').then(update)}];
     for (const [at, object] of level.networks.entries()) {
       const below = level.open.get(object.id);
       rows.push(...gaps(at), {key: object.id, object, depth, isOpen: Boolean(below),

@@ -23,7 +23,7 @@ struct Signature {
   std::string_view message;
 };
 constexpr std::string_view image_message =
-    "this is an image, which cannot be imported: import the file that it shows";
+    "this is an image, and ipam cannot read the text in images: import the original table";
 constexpr auto unsupported_signatures = std::to_array<Signature>({
     {"%PDF-", "this is a PDF document, which cannot be imported: import the spreadsheet that it "
               "was made from, or copy its table into a spreadsheet"},

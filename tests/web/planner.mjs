@@ -80,6 +80,6 @@ await flow('what stands in the way is named, and nothing is changed', async (pag
   const before = await cidrs();
   await button(page, 'Split 10.4.1.0/25').click();
   await button(page, 'Apply …').click();
-  await page.getByText('would not have among its usable addresses').waitFor();
+  await page.getByText('would not include in its usable addresses').waitFor();
   check(await cidrs() === before, 'something was changed');
 }, {hash});

@@ -27,8 +27,8 @@ void add_where_value(Fields& fields, const std::string& name, const boost::json:
     pairs.emplace_back(name, std::string(value.get_string()));
   else
     fields.complain(Problem::invalid_field,
-                    fmt::format("the filter {} needs a value: give a string that is not empty, a "
-                                "whole number, or an array of these", quoted(name)));
+                    fmt::format("the filter {} needs a text or a whole number as its value",
+                                quoted(name)));
 }
 
 // Returns what is wrong with the filter.

@@ -1,5 +1,7 @@
 #include "cli/client/advice.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -176,6 +178,23 @@ std::string in_cli_terms(const client::Problem& problem,
       replace_phrase(detail, name.api, name.command_line);
   }
   return detail;
+}
+
+std::string blocking_allocation(const client::Problem& problem) {
+  constexpr std::array reasons{"ADDRESS_IN_USE", "ALLOCATION_IN_THE_WAY",
+                               "CHILD_HOLDS_ALLOCATIONS"};
+  constexpr std::string_view prefix = "alloc-";
+  const std::size_t begin = problem.detail.find(prefix);
+  if (begin == std::string::npos || std::ranges::find(reasons, problem.reason) == reasons.end())
+    return {};
+  const std::size_t end = problem.detail.find_first_not_of("0123456789", begin + prefix.size());
+  return problem.detail.substr(begin, end - begin);
+}
+
+std::string with_host(std::string message, std::string_view id, std::string_view name) {
+  const std::size_t at = message.find(id);
+  if (name.empty() || at == std::string::npos) return message;
+  return message.replace(at, id.size(), fmt::format("{} ({})", name, id));
 }
 
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr) {

@@ -174,7 +174,25 @@ base::Result<http::Response, CommandError> Client::exchange(
   auto response = take_result(
       request, take ? connection_.stream(request, wait, take) : connection_.perform(request));
   if (!response || (response->status >= 200 && response->status <= 299)) return response;
-  return base::fail(refused(*response));
+  const client::Problem problem = client::read_problem(*response);
+  CommandError error = error_of(problem);
+  if (const std::string id = blocking_allocation(problem); !id.empty())
+    error.message = with_host(std::move(error.message), id, printable(host_of(id)));
+  return base::fail(std::move(error));
+}
+
+// The stored text of an error has only the id, because it must be the same in every retry.
+std::string Client::host_of(const std::string& allocation_id) {
+  http::Request request = make_get("/allocations/" + allocation_id, {{"consistency", "stale"}});
+  complete(request);
+  const auto response = connection_.perform(request);
+  if (!response || response->status != 200) return {};
+  const boost::json::value allocation = client::parse_or_null(response->body);
+  for (const std::string_view key : {"hostname", "name", "owner"}) {
+    const std::string_view text = client::view_of(client::member(allocation, key));
+    if (!text.empty()) return std::string(text);
+  }
+  return {};
 }
 
 base::Result<http::Response, CommandError> Client::take_result(

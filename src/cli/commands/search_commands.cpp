@@ -86,7 +86,8 @@ constexpr std::uint64_t search_limit_max = 1000;
 
 CommandResult check_search(const Arguments& arguments) {
   if (arguments.positionals().empty() && !arguments.has("where"))
-    return base::fail(usage("'ipam search' needs WHAT or --where (see 'ipam search --help')"));
+    return base::fail(
+        usage("give an address, a name or --where to search for (see 'ipam search --help')"));
   const auto limit =
       parse_number("--limit", arguments.get("limit").value_or("100"), 1, search_limit_max);
   if (!limit) return base::fail(usage(limit.error()));

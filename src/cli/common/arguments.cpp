@@ -63,7 +63,9 @@ std::vector<OptionSpec> all_options(const CommandSpec& spec) {
 }
 
 std::string full_help(const OptionSpec& option) {
-  std::string note = option.fallback.empty() ? "" : "default " + option.fallback;
+  // Without the quotes, the VRF named "default" would read "default default".
+  const std::string fallback = option.fallback == "default" ? "'default'" : option.fallback;
+  std::string note = fallback.empty() ? "" : "default " + fallback;
   if (!option.variable.empty()) note += (note.empty() ? "" : "; ") + option.variable;
   return note.empty() ? option.help : fmt::format("{} ({})", option.help, note);
 }
@@ -263,11 +265,13 @@ base::Result<std::uint64_t, UsageError> parse_number(std::string_view name, std:
                                                      std::uint64_t minimum,
                                                      std::uint64_t maximum) {
   const auto number = base::parse_integer<std::uint64_t>(text);
-  if (!number || *number < minimum || *number > maximum) {
-    return base::fail(UsageError{fmt::format("{} must be a whole number from {} to {}, not '{}'",
-                                             name, minimum, maximum, text)});
-  }
-  return *number;
+  if (number && *number >= minimum && *number <= maximum) return *number;
+  // This maximum is only that of exact JSON numbers. The server then checks the real limit.
+  const bool hides_maximum = maximum == std::uint64_t{1} << 53 && number < maximum;
+  const std::string range = hides_maximum ? fmt::format("of at least {}", minimum)
+                                          : fmt::format("from {} to {}", minimum, maximum);
+  return base::fail(
+      UsageError{fmt::format("{} must be a whole number {}, not '{}'", name, range, text)});
 }
 
 std::vector<std::string> split_list(std::string_view text) {

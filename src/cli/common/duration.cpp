@@ -52,8 +52,8 @@ base::Result<std::string, UsageError> convert_duration(std::string_view name,
   const auto ms = parse_duration_ms(text);
   if (!ms)
     return base::fail(UsageError{fmt::format(
-        "{} must be a number of {} or a duration such as 90s, 15m, 2h or 30d, not '{}'", name,
-        unit->plural, text)});
+        "{} must be a number of {} or a duration such as {}, not '{}'", name, unit->plural,
+        unit->suffix == "d" ? "30d or 8w" : "90s, 15m, 2h or 30d", text)});
   if (*ms % unit->ms != 0)
     return base::fail(UsageError{
         fmt::format("{} must be a whole number of {}, not '{}'", name, unit->plural, text)});

@@ -95,6 +95,17 @@ def formats(env):
 
 
 @test()
+def errors_name_the_host_that_is_in_the_way(env):
+    env.ipam('network', 'add', '10.0.0.0/24')
+    env.ipam('allocate', '10.0.0.0/24', '--ip', '10.0.0.31', '--hostname', 'printer')
+    env.ipam('allocate', '10.0.0.0/24', '--ip', '10.0.0.9')
+    for command, text in (('allocate 10.0.0.0/24 --ip 10.0.0.31', ': printer (alloc-1) holds it'),
+                          ('allocate 10.0.0.0/24 --ip 10.0.0.9', ': alloc-2 holds it'),
+                          ('network edit net-1 --cidr 10.0.0.0/27', 'printer (alloc-1) of')):
+        complains(env.ipam(*command.split(), expect=None), 1, text)
+
+
+@test()
 def standalone_cli_without_a_server(env):
     tour(env)
     errors(env)

@@ -83,6 +83,8 @@ void cause_allocation_errors(Refusals& refusals) {
   refusals.refuse_allocation(R"("ip":"10.0.0.9")");
   refusals.refuse_allocation(R"("count":250)");
   refusals.refuse_allocation(R"("count":20,"range_end":"10.0.0.8")");
+  refusals.allocate(R"("hostname":"web")");
+  refusals.refuse_allocation(R"("hostname":"web","unique_hostname":true)");
   refusals.accept(with_key(Refusals::allocation(R"("name":"a")"), "key"));
   refusals.refuse(with_key(Refusals::allocation(R"("name":"b")"), "key"));
 

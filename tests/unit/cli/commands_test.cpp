@@ -193,7 +193,7 @@ TEST_CASE("network show, edit, children, free and carve") {
   check_failure({{"network", "edit", "net-1"}, {}, {},
                  "'ipam network edit' needs a field to change, such as --description"}, 2);
   check_failure({{"network", "edit", "net-1", "--threshold", "many"}, {}, {},
-                 "--threshold (percent) must be a whole number from 0 to 9007199254740992, "
+                 "--threshold (percent) must be a whole number of at least 0, "
                  "not 'many'"}, 2);
 }
 
@@ -424,7 +424,7 @@ TEST_CASE("allocation show, edit and lease renew take an id or an address") {
          {R"(POST /api/v1/allocations/alloc-7/renew {"ttl":60})"}, allocation + "\n"});
   check_failure({{"lease", "renew", "alloc-7"}, {}, {}, "'ipam lease renew' needs --ttl"}, 2);
   check_failure({{"lease", "renew", "alloc-7", "-T", "1", "--fence", "x"}, {}, {},
-                 "--fence must be a whole number from 1 to 9007199254740992, not 'x'"}, 2);
+                 "--fence must be a whole number of at least 1, not 'x'"}, 2);
   check_failure({{"allocation", "edit", "alloc-7"}, {}, {},
                  "'ipam allocation edit' needs something to change, such as --hostname, "
                  "--description or --tags"}, 2);
@@ -487,11 +487,11 @@ TEST_CASE("wrong usage of allocate never reaches a server") {
       {{"-n", "net-1", "-k", "-1"}, "count must be at least 1"},
       {{"-n", "net-1", "--count=-99999999999999999999"}, "count must be at least 1"},
       {{"-n", "net-1", "-k", "x"},
-       "--count must be a whole number from 1 to 9007199254740992, not 'x'"},
+       "--count must be a whole number of at least 1, not 'x'"},
       {{"-n", "net-1", "-k", ""},
-       "--count must be a whole number from 1 to 9007199254740992, not ''"},
+       "--count must be a whole number of at least 1, not ''"},
       {{"-n", "net-1", "-T", "0"},
-       "--ttl (seconds) must be a whole number from 1 to 9007199254740992, not '0'"},
+       "--ttl (seconds) must be a whole number of at least 1, not '0'"},
       {{"-n", ""}, "--network-id must not be empty"},
       {{"-c", ""}, "--cidr must not be empty"},
       {{"net-1", "extra"},
