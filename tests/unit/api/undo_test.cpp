@@ -207,24 +207,27 @@ TEST_CASE("a limited token cannot tell another team's write from no write") {
 }
 
 TEST_CASE("a history page, an undo and a replay can be abandoned after any step") {
-  World world;
-  succeed(world, post("networks", R"({"cidr":"10.0.0.0/24"})"));
   const http::Request created = with_key(
       post("/api/ipam/prefixes/", R"({"prefix":"10.1.0.0/24","tags":[{"name":"lab"}]})"), "key");
-  succeed(world, post("labels", R"({"kind":"tag","name":"lab"})"));
-  succeed(world, created);
-  const std::string undo = fmt::format("revisions/{}/undo", world.revision().value() + 1);
-  succeed(world, del("networks/net-2"));
-  succeed(world, patch("labels/label-1", R"({"name":"test"})"));
+  const auto fill = [&created](World& world) {
+    succeed(world, post("labels", R"({"kind":"tag","name":"lab"})"));
+    succeed(world, created);
+    succeed(world, del("networks/net-1"));  // This is revision 3.
+    succeed(world, patch("labels/label-1", R"({"name":"test"})"));
+  };
   struct Abandoned {};
   for (const http::Request& request :
-       {get("history"), post(undo, R"({"dry_run":true})"), created}) {
+       {get("history"), post("revisions/3/undo", R"({"dry_run":true})"), created}) {
     INFO(request.path);
+    World undisturbed;
+    fill(undisturbed);
     int steps = 0;
-    world.between_steps = [&steps] { ++steps; };
-    const std::string expected = succeed(world, request);
+    undisturbed.between_steps = [&steps] { ++steps; };
+    const std::string expected = succeed(undisturbed, request);
     CHECK(steps >= 2);
     for (int last = 1; last <= steps; ++last) {
+      World world;  // A node keeps the past plans that it has read, which would save steps.
+      fill(world);
       world.between_steps = [left = last]() mutable {
         if (--left == 0) throw Abandoned();
       };
