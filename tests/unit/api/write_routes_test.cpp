@@ -19,7 +19,7 @@ struct SampleWrite {
   bool has_same_preview = true;  // The dry run returns exactly the body of the real write.
 };
 
-// Each of these requests succeeds after fill_for_sample_writes().
+// Each of these requests succeeds after fill_for_sample_writes(). There, label-1 is the tag "spare".
 const std::map<std::string, SampleWrite>& sample_writes() {
   static const std::map<std::string, SampleWrite> samples = {
       {"POST /vrfs", {"vrfs", R"({"name":"red"})"}},
@@ -44,8 +44,8 @@ const std::map<std::string, SampleWrite>& sample_writes() {
       {"PATCH /vlans/{id}", {"vlans/vlan-1", R"({"vid":31})"}},
       {"DELETE /vlans/{id}", {"vlans/vlan-1"}},
       {"POST /labels", {"labels", R"({"kind":"site","name":"Paris"})"}},
-      {"PATCH /labels/{id}", {"labels/label-1", R"({"name":"Leeds"})"}},
-      {"DELETE /labels/{id}", {"labels/label-1"}},
+      {"PATCH /labels/{id}", {"labels/label-2", R"({"name":"Leeds"})"}},
+      {"DELETE /labels/{id}", {"labels/label-2"}},
       {"POST /allocations", {"allocations", R"({"network_id":"10.0.1.0/24"})"}},
       {"PATCH /allocations/{id}", {"allocations/alloc-1", R"({"mac":"00:1c:c4:78:ec:46"})"}},
       {"POST /allocations/{id}/renew", {"allocations/alloc-1/renew", R"({"ttl":900})"}},
