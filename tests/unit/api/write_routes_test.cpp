@@ -19,7 +19,7 @@ struct SampleWrite {
   bool has_same_preview = true;  // The dry run returns exactly the body of the real write.
 };
 
-// Each of these requests succeeds after fill_for_sample_writes(). There, label-1 is the tag "spare".
+// Each of these requests succeeds after fill_for_sample_writes(). Its tag is label-1.
 const std::map<std::string, SampleWrite>& sample_writes() {
   static const std::map<std::string, SampleWrite> samples = {
       {"POST /vrfs", {"vrfs", R"({"name":"red"})"}},
