@@ -1,7 +1,6 @@
 #include "faults.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace simulation {
 
@@ -20,29 +19,13 @@ constexpr std::size_t members_wanted_max = 7;
 const char* name_of(FaultKind kind) { return fault_names[static_cast<std::size_t>(kind)]; }
 
 std::vector<Fault> plan_faults(std::uint64_t seed, Time until) {
-  base::Random random(seed ^ 0x6661756c74);
-  // Each seed has its own mix: some kinds often, some never. These are in every one.
-  std::array<std::uint64_t, fault_kinds> weights{};
-  for (auto& weight : weights) weight = random.chance(35) ? 0 : 1 + random.below(6);
-  for (const FaultKind kind : {FaultKind::crash, FaultKind::add_member, FaultKind::remove_member})
-    weights[static_cast<std::size_t>(kind)] += 2;
-  std::uint64_t total = 0;
-  for (const auto weight : weights) total += weight;
-  const Time gap_max = (1 + random.below(8)) * second;
-  std::vector<Fault> plan;
-  for (Time at = 2 * second; at < until; at += 10 * millisecond + random.below(gap_max)) {
-    Fault fault;
-    fault.at = at;
-    std::uint64_t pick = random.below(total);
-    std::size_t kind = 0;
-    while (pick >= weights[kind]) pick -= weights[kind++];
-    fault.kind = static_cast<FaultKind>(kind);
-    fault.duration = random.chance(30) ? 10 * millisecond + random.below(second)
-                                       : second + random.below(9 * second);
-    fault.salt = random.next();
-    plan.push_back(fault);
-  }
-  return plan;
+  const FaultMix<FaultKind> mix{
+      .kind_count = fault_kinds,
+      .in_every_plan = {FaultKind::crash, FaultKind::add_member, FaultKind::remove_member},
+      .gap_seconds_max = 8,
+      .brief_percent = 30,
+      .duration_max = 10 * second};
+  return draw_fault_plan(seed ^ 0x6661756c74, mix, until);
 }
 
 FaultInjector::FaultInjector(World& world, Cluster& cluster, std::vector<Fault> plan)
@@ -55,14 +38,6 @@ void FaultInjector::start(const std::vector<bool>& skipped) {
       world_.events.push(plan_[number].at, EventKind::fault, {}, number);
 }
 
-NodeId FaultInjector::victim(base::Random& random) {
-  Host* const leader = cluster_.leader();
-  if (leader != nullptr && random.chance(40)) return leader->id();
-  const auto running = cluster_.running();
-  if (running.empty()) return {};
-  return running[random.below(running.size())];
-}
-
 void FaultInjector::crash(NodeId id, Time down) {
   Host& host = cluster_.host(id);
   if (!host.running()) return;
@@ -70,44 +45,17 @@ void FaultInjector::crash(NodeId id, Time down) {
   world_.events.push(world_.now + down, EventKind::restart, id);
 }
 
-void FaultInjector::cut_both(NodeId a, NodeId b) {
-  world_.network.cut(a, b);
-  world_.network.cut(b, a);
-}
-
 void FaultInjector::partition(FaultKind kind, base::Random& random) {
-  const NodeId center = victim(random);
+  const NodeId center = choose_victim(cluster_, random);
   if (!center) return;
   const std::uint64_t sides = random.next();
-  const auto side = [&](NodeId id) { return sides >> id.value() & 1; };
   NodeId spoke = center;
   while (cluster_.size() > 1 && spoke == center)
     spoke = cluster_.id_at(random.below(cluster_.size()));
-  for (std::size_t i = 0; i < cluster_.size(); ++i) {
-    for (std::size_t j = 0; j < cluster_.size(); ++j) {
-      const NodeId a = cluster_.id_at(i), b = cluster_.id_at(j);
-      const bool links_center = a == center || b == center;
-      const bool links_spoke = a == spoke || b == spoke;
-      const bool lucky = random.chance(30);
-      switch (kind) {
-        case FaultKind::isolate:
-          if (links_center) cut_both(a, b);
-          break;
-        case FaultKind::split:
-          if (side(a) != side(b)) cut_both(a, b);
-          break;
-        case FaultKind::one_way:
-          if (lucky || a == center) world_.network.cut(a, b);
-          break;
-        case FaultKind::bridge:
-          if (side(a) != side(b) && !links_center) cut_both(a, b);
-          break;
-        default:  // leader_spoke
-          if (links_center && !links_spoke) cut_both(a, b);
-          break;
-      }
-    }
-  }
+  if (kind == FaultKind::leader_spoke)
+    cut_links(FaultKind::isolate, {center, sides, spoke}, cluster_, world_.network, random);
+  else
+    cut_links(kind, {center, sides}, cluster_, world_.network, random);
 }
 
 void FaultInjector::change_members(FaultKind kind, base::Random& random) {
@@ -207,7 +155,7 @@ void FaultInjector::add_member() {
 void FaultInjector::begin(std::size_t number) {
   const Fault& fault = plan_[number];
   base::Random random(fault.salt);
-  const NodeId id = victim(random);
+  const NodeId id = choose_victim(cluster_, random);
   world_.trace.record(world_.now, TraceKind::fault, id, number,
                       static_cast<std::uint64_t>(fault.kind));
   if (!id) return;
@@ -235,9 +183,7 @@ void FaultInjector::begin(std::size_t number) {
       host.write_delay_max = 50 * millisecond + random.below(2 * second);
       break;
     case FaultKind::bad_network:
-      world_.network.quality.loss_permille = static_cast<unsigned>(random.below(300));
-      world_.network.quality.duplicate_permille = static_cast<unsigned>(random.below(200));
-      world_.network.quality.delay_max = 10 * millisecond + random.below(600 * millisecond);
+      degrade_links(world_.network.quality, 600 * millisecond, random);
       break;
     case FaultKind::clock: host.tick_period = (50 + random.below(150)) * millisecond; break;
     case FaultKind::add_member:

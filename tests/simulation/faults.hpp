@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cluster.hpp"
+#include "common_faults.hpp"
 
 namespace simulation {
 
@@ -32,12 +33,7 @@ enum class FaultKind : std::uint8_t {
 inline constexpr std::size_t fault_kinds = 17;
 const char* name_of(FaultKind kind);
 
-struct Fault {
-  Time at = 0;
-  FaultKind kind{};
-  Time duration = 0;
-  std::uint64_t salt = 0;
-};
+using Fault = PlannedFault<FaultKind>;
 
 std::vector<Fault> plan_faults(std::uint64_t seed, Time until);
 
@@ -56,9 +52,7 @@ class FaultInjector {
   const std::vector<Fault>& plan() const { return plan_; }
 
  private:
-  raft::NodeId victim(base::Random& random);
   void crash(raft::NodeId id, Time down);
-  void cut_both(raft::NodeId a, raft::NodeId b);
   void partition(FaultKind kind, base::Random& random);
   void change_members(FaultKind kind, base::Random& random);
   bool may_lose_tail(raft::NodeId id);

@@ -45,6 +45,10 @@ class Network {
     return (cut_[from.value()] >> to.value() & 1) == 0;
   }
   void cut(raft::NodeId from, raft::NodeId to) { cut_[from.value()] |= 1ull << to.value(); }
+  void cut_both(raft::NodeId a, raft::NodeId b) {
+    cut(a, b);
+    cut(b, a);
+  }
   void heal() { cut_.fill(0); }
 
  private:

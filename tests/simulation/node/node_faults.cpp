@@ -1,7 +1,6 @@
 #include "node_faults.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "raft/node/member_clocks.hpp"
 
@@ -34,32 +33,15 @@ constexpr Time usual_write_delay = 3 * millisecond;
 const char* name_of(NodeFaultKind kind) { return fault_names[static_cast<std::size_t>(kind)]; }
 
 std::vector<NodeFault> plan_node_faults(std::uint64_t seed, Time until) {
-  base::Random random(seed ^ 0x6661756c747332);
-  // Each seed has its own mix: some kinds often, some never. These are in every one.
-  std::array<std::uint64_t, node_fault_kinds> weights{};
-  for (auto& weight : weights) weight = random.chance(35) ? 0 : 1 + random.below(6);
-  for (const NodeFaultKind kind : {NodeFaultKind::power_cut, NodeFaultKind::power_cut_at_call,
-                                   NodeFaultKind::kill, NodeFaultKind::add_member,
-                                   NodeFaultKind::remove_member, NodeFaultKind::left_behind,
-                                   NodeFaultKind::snapshot_script})
-    weights[static_cast<std::size_t>(kind)] += 2;
-  std::uint64_t total = 0;
-  for (const auto weight : weights) total += weight;
-  const Time gap_max = (1 + random.below(6)) * second;
-  std::vector<NodeFault> plan;
-  for (Time at = 2 * second; at < until; at += 10 * millisecond + random.below(gap_max)) {
-    NodeFault fault;
-    fault.at = at;
-    std::uint64_t pick = random.below(total);
-    std::size_t kind = 0;
-    while (pick >= weights[kind]) pick -= weights[kind++];
-    fault.kind = static_cast<NodeFaultKind>(kind);
-    fault.duration = random.chance(40) ? 10 * millisecond + random.below(second)
-                                       : second + random.below(7 * second);
-    fault.salt = random.next();
-    plan.push_back(fault);
-  }
-  return plan;
+  using Kind = NodeFaultKind;
+  const FaultMix<Kind> mix{
+      .kind_count = node_fault_kinds,
+      .in_every_plan = {Kind::power_cut, Kind::power_cut_at_call, Kind::kill, Kind::add_member,
+                        Kind::remove_member, Kind::left_behind, Kind::snapshot_script},
+      .gap_seconds_max = 6,
+      .brief_percent = 40,
+      .duration_max = 8 * second};
+  return draw_fault_plan(seed ^ 0x6661756c747332, mix, until);
 }
 
 NodeFaultInjector::NodeFaultInjector(NodeWorld& world, NodeCluster& cluster,
@@ -117,41 +99,17 @@ void NodeFaultInjector::start(const std::vector<bool>& skipped) {
       world_.events.push(plan_[number].at, EventKind::fault, {}, number);
 }
 
-NodeId NodeFaultInjector::victim(base::Random& random) {
-  SimulatedNode* const leader = cluster_.leader();
-  if (leader != nullptr && random.chance(40)) return leader->id();
-  const auto running = cluster_.running();
-  if (running.empty()) return {};
-  return running[random.below(running.size())];
-}
-
 void NodeFaultInjector::stop(SimulatedNode& node, Stop how, Time down) {
   if (!node.running()) return;
   node.stop(how);
   world_.events.push(world_.now + down, EventKind::restart, node.id());
 }
 
-void NodeFaultInjector::cut_both(NodeId a, NodeId b) {
-  world_.network.cut(a, b);
-  world_.network.cut(b, a);
-}
-
 void NodeFaultInjector::partition(NodeFaultKind kind, base::Random& random) {
-  const NodeId center = victim(random);
+  const NodeId center = choose_victim(cluster_, random);
   if (!center) return;
   const std::uint64_t sides = random.next();
-  const auto side = [&](NodeId id) { return sides >> id.value() & 1; };
-  for (std::size_t i = 0; i < cluster_.size(); ++i) {
-    for (std::size_t j = 0; j < cluster_.size(); ++j) {
-      const NodeId a = cluster_.id_at(i), b = cluster_.id_at(j);
-      const bool links_center = a == center || b == center;
-      const bool lucky = random.chance(30);
-      if (kind == NodeFaultKind::isolate && links_center) cut_both(a, b);
-      if (kind == NodeFaultKind::split && side(a) != side(b)) cut_both(a, b);
-      if (kind == NodeFaultKind::one_way && (lucky || a == center)) world_.network.cut(a, b);
-      if (kind == NodeFaultKind::bridge && side(a) != side(b) && !links_center) cut_both(a, b);
-    }
-  }
+  cut_links(kind, {center, sides}, cluster_, world_.network, random);
 }
 
 void NodeFaultInjector::strand_leader(base::Random& random) {
@@ -165,7 +123,8 @@ void NodeFaultInjector::strand_leader(base::Random& random) {
     // Longer than the cut: the next leader comes while the write of the last one is under way.
     if (stranded(id)) cluster_.node(id).slow_until = world_.now + 6 * second;
     for (std::size_t j = 0; j < i; ++j)
-      if (stranded(id) != stranded(cluster_.id_at(j))) cut_both(id, cluster_.id_at(j));
+      if (stranded(id) != stranded(cluster_.id_at(j)))
+        world_.network.cut_both(id, cluster_.id_at(j));
   }
 }
 
@@ -201,7 +160,7 @@ void NodeFaultInjector::change_members(NodeFaultKind kind, base::Random& random)
                          cluster_.node(damaged_).suspect;
   if (is_needed && (configuration.joint || configuration.voter_count() <= 3)) return;
   // Somebody takes two machines away at a time, and removes one of them first.
-  const NodeId other = victim(random);
+  const NodeId other = choose_victim(cluster_, random);
   if (random.chance(30) && other && other != leaver)
     stop(cluster_.node(other), Stop::killed, (1 + random.below(6)) * second);
   cluster_.change_members(false, leaver);
@@ -262,7 +221,7 @@ void NodeFaultInjector::spoil(SimulatedNode& node, const NodeFault& fault,
 void NodeFaultInjector::begin(std::size_t number) {
   const NodeFault& fault = plan_[number];
   base::Random random(fault.salt);
-  const NodeId id = victim(random);
+  const NodeId id = choose_victim(cluster_, random);
   world_.trace.record(world_.now, TraceKind::fault, id, number,
                       static_cast<std::uint64_t>(fault.kind));
   if (!id) return;
@@ -288,9 +247,7 @@ void NodeFaultInjector::begin(std::size_t number) {
     case NodeFaultKind::bridge: partition(fault.kind, random); break;
     case NodeFaultKind::stranded_leader: strand_leader(random); break;
     case NodeFaultKind::bad_network:
-      world_.network.quality.loss_permille = static_cast<unsigned>(random.below(300));
-      world_.network.quality.duplicate_permille = static_cast<unsigned>(random.below(200));
-      world_.network.quality.delay_max = 10 * millisecond + random.below(400 * millisecond);
+      degrade_links(world_.network.quality, 400 * millisecond, random);
       break;
     case NodeFaultKind::disconnect:
       for (const NodeId other : cluster_.running())

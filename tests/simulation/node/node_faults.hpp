@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common_faults.hpp"
 #include "node_cluster.hpp"
 #include "snapshot_faults.hpp"
 
@@ -47,12 +48,7 @@ enum class NodeFaultKind : std::uint8_t {
 inline constexpr std::size_t node_fault_kinds = 31;
 const char* name_of(NodeFaultKind kind);
 
-struct NodeFault {
-  Time at = 0;
-  NodeFaultKind kind{};
-  Time duration = 0;
-  std::uint64_t salt = 0;
-};
+using NodeFault = PlannedFault<NodeFaultKind>;
 
 std::vector<NodeFault> plan_node_faults(std::uint64_t seed, Time until);
 
@@ -80,7 +76,6 @@ class NodeFaultInjector {
   SnapshotFaults& snapshot_faults() { return snapshot_faults_; }
 
  private:
-  raft::NodeId victim(base::Random& random);
   void stop(SimulatedNode& node, Stop how, Time down);
   void partition(NodeFaultKind kind, base::Random& random);
   void change_members(NodeFaultKind kind, base::Random& random);
@@ -88,7 +83,6 @@ class NodeFaultInjector {
   void leave_behind(SimulatedNode& node, Time away, base::Random& random);
   void spoil(SimulatedNode& node, const NodeFault& fault, base::Random& random);
   bool may_damage(raft::NodeId id);
-  void cut_both(raft::NodeId a, raft::NodeId b);
   void spoil_clock(SimulatedNode& node, base::Random& random);
   void set_clock_right(SimulatedNode& node, base::Random& random);
 
