@@ -136,6 +136,7 @@ def writes_without_a_quorum_are_not_acknowledged(env):
         wait_until('/health says that there is no leader', reports)
         check_equal(client.request('POST', '/allocations', {'network_id': network}).reason(),
                     'NO_LEADER', 'reason')
+        check_equal(client.get('/networks', 503).reason(), 'READ_TIMEOUT', 'a current read')
         stale = client.request('GET', '/networks?consistency=stale')
         check_equal(stale.status, 200, 'a stale read needs no leader')
         check_equal(len(stale.json()), 1, 'networks')

@@ -135,6 +135,19 @@ TEST_CASE("a large report takes several commands and is read in steps and pages"
   CHECK(sizes == std::vector<std::size_t>{5000, 5000, 101});
 }
 
+TEST_CASE("a report beyond the limit of observations is refused and records nothing") {
+  ObservedWorld world;
+  const ipam::Day today = ipam::day_of(world.now);
+  ipam::Observation other{ipam::vrf_default, *ipam::parse_address("11.0.0.0"), today, today};
+  for (std::size_t i = 1; i < ipam::observations_max; ++i, ++other.address.value)
+    world.state.load_observation(other);
+  const http::Response refused = world.report(seen_hosts(2, 3));
+  CHECK(refused.status == 409);
+  CHECK(text_at(refused, "reason") == "TOO_MANY_OBSERVATIONS");
+  CHECK(world.state.observation_count() == ipam::observations_max - 1);
+  CHECK(text_at(world.report(seen_hosts(2, 2)), "recorded") == "1");
+}
+
 TEST_CASE("a report says so if the limit of observations stops it halfway") {
   ObservedWorld world("10.0.0.0/16");
   api::Action action =
