@@ -97,7 +97,7 @@ def host_with_several_macs_is_listed_and_exported_by_the_first(env):
     report = upload(client, 'format=dnsmasq', 'dhcp-range=10.7.0.0,static,255.255.255.0\n'
                                               f'dhcp-host={wired},{wireless},notebook,10.7.0.11\n')
     check('DHCP exports use only the first' in json.dumps(report['warnings']), f'{report}')
-    found = client.get(f'/allocations?mac={wired}').json()['allocations']
+    found = client.get(f'/allocations?mac={wired}').json()
     check_equal([(one['ip'], one['metadata']) for one in found],
                 [('10.7.0.11', {'mac': wired, 'more_macs': wireless})], 'the filter')
     check_equal(len(client.get(f'/search?q={wireless}').json()['results']), 1, 'the search')
