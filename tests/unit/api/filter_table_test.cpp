@@ -45,7 +45,7 @@ World filter_fixture() {
     "metadata":{"site":"Évry","tenant":"Ørsted","role":"Büro","vlan":"020","vlan_group":"Campus",
     "rack":"7","mark_utilized":"true"}})");
   add("networks", R"({"cidr":"10.0.2.0/24"})");
-  add("networks", R"({"cidr":"2001:db8::/64","status":"reserved","pool":true})");
+  add("networks", R"({"cidr":"2001:db8::/64","status":"container","pool":true})");
   add("allocations", R"({"network_id":"net-1","ip":"10.0.1.5","hostname":"Web.example",
     "owner":"team/Zoë","name":"Évry","description":"Süd","tags":["grün"],
     "metadata":{"mac":"001C.C478.EC46","rack":"7","tenant":"Ørsted","role":"vip"}})");
@@ -115,7 +115,8 @@ constexpr FilterCase native_cases[] = {
     {"owner_prefix", "", every_allocation},
     {"q", "SÜD", "net-1 alloc-1"},
     {"q", "", "net-1 net-2 net-3 alloc-1 alloc-2 alloc-3"},
-    {"status", "reserved", "net-3 vlan-2", "/allocations allocation.update"},
+    {"status", "reserved", "vlan-2", "/allocations allocation.update"},
+    {"status", "container", "net-3", "/allocations /vlans allocation.update"},
     {"status", "allocated", every_allocation, "/networks /vlans network.update"},
     {"status", "", refused},
     {"vrf", "Évry", "net-1 alloc-1 alloc-2 res-1"},
@@ -198,7 +199,7 @@ constexpr FilterCase netbox_cases[] = {
     {"vid__gt", "20", "vlan-2"},
     {"contains_vid", "30", "label-5"},
     {"contains_vid", "31", ""},
-    {"status", "Reserved", "net-3 vlan-2", "/dcim/sites"},
+    {"status", "Reserved", "vlan-2", "/dcim/sites"},
     {"status", "active", "net-1 net-2 alloc-1 alloc-2 alloc-3 res-1 res-2 vlan-1 label-6"},
     {"facility__ie", "HALL", "label-3"},
     {"weight__lt", "1000", "label-4"},
@@ -208,6 +209,8 @@ constexpr FilterCase netbox_cases[] = {
     {"family", "6", "net-3"},
     {"mask_length__gt", "24", "net-3"},
     {"prefix", "10.0.2.9/24", "net-2"},
+    {"prefix", "2001:DB8::/64", "net-3"},
+    {"q", "2001:DB8", "net-3"},
     {"within", "10.0.1.0/24", ""},
     {"within", "10.0.0.0/23", "net-1"},
     {"within_include", "10.0.1.0/24", "net-1"},
@@ -243,7 +246,7 @@ const std::vector<TestedList>& native_lists() {
 
 const std::vector<TestedList>& netbox_lists() {
   static const std::vector<TestedList> lists = {{"/ipam/prefixes", {every_network}},
-                                                {"/ipam/aggregates", {every_network}},
+                                                {"/ipam/aggregates", {"net-3"}},
                                                 {"/ipam/ip-addresses", {every_allocation}},
                                                 {"/ipam/ip-ranges", {every_reservation}},
                                                 {"/ipam/vrfs", {"vrf-2"}},
