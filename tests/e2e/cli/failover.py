@@ -71,7 +71,7 @@ def write_through_a_lossy_proxy(env, server):
     write(f'network add {CIDR}')
     printed = json.loads(write(f'allocate -c {CIDR} -H web --output json'))
     check(list(dropped.values())[-1].startswith(b'HTTP/1.1 201'), 'the first attempt allocated')
-    listed = server.get('/allocations').json
+    listed = server.get('/allocations').json()
     check_equal([row['id'] for row in listed], [printed['id']], 'the allocations')
 
     # Each of these commands would fail if the server applied it twice.
