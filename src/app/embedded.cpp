@@ -88,7 +88,7 @@ class EmbeddedConnection : public client::Connection {
       if (answer->status == 200) take(std::exchange(answer->body, {}));
       return std::move(*answer);
     }
-    if (answer->content_type == "text/event-stream") {
+    if (answer->content_type.starts_with("text/event-stream")) {
       answer->stream->cancel();  // nobody else can change what this process has open
       return base::fail(no_answer("watching requires a running server; start one with `ipam "
                                   "server`"));

@@ -209,3 +209,9 @@ def help_of_every_command_has_an_example(env):
     check('1.' in env.ipam('--version').stdout, 'no version')
     has_commit = ' (commit ' in env.ipam('version').stdout
     check_equal(has_commit, os.path.exists(os.path.join(ROOT, '.git')), 'the commit is shown')
+
+
+@test()
+def watch_without_a_server_fails_at_once(env):
+    env.ipam('network', 'add', '10.0.0.0/24')
+    complains(env.ipam('watch', expect=None), 1, 'watching requires a running server')
