@@ -282,6 +282,13 @@ struct StorageDelay {
   static void fields(auto& it, auto visit) { visit(it.write_ms, it.state_ms); }
 };
 
+// Carries bytes from the sender's host to the receiver's host, outside the log (Node::broadcast).
+struct HostMessage {
+  base::SharedBytes data = base::share({});
+
+  static void fields(auto& it, auto visit) { visit(it.data); }
+};
+
 // The place in this list is sent: new ones come last.
 using MessageBody =
     std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
@@ -289,7 +296,8 @@ using MessageBody =
                   ReadIndexResponse, NotMember, ForwardProposals, ForwardRefused, SnapshotChunk,
                   SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
                   StateDigest, StateDiverged, LeaderTime, SilentMembers,
-                  HistoryNews, MemberClock, ForkEvidence, CommitStalled, StorageDelay>;
+                  HistoryNews, MemberClock, ForkEvidence, CommitStalled, StorageDelay,
+                  HostMessage>;
 
 // The first version of the protocol (Handshake::protocol_max) that knows a message. Programs before
 // end a connection over one that they do not know: they are sent none.

@@ -56,7 +56,7 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
   self.note = options_.note;
   self.first_record = host.first_record();
   TransportEvents events;
-  events.on_message = [this](Message message) { loop_.receive(std::move(message)); };
+  events.on_message = [this](Message message) { receive(std::move(message)); };
   events.on_disconnect = [this](NodeId peer) { loop_.on_peer_disconnected(peer); };
   transport_ = std::make_unique<Transport>(io_, logger_, self, std::move(events),
                                            TransportLimits{}, options_.credentials);
@@ -89,6 +89,21 @@ void Node::read(base::UniqueFunction<void(bool)> done) {
 void Node::change_members(const MemberChange& change,
                           std::function<void(MemberChangeReply)> done) {
   loop_.change_members(change, std::move(done));
+}
+
+void Node::broadcast(const base::SharedBytes& data) {
+  ASSERT(data != nullptr);
+  for (const auto& [id, member] : core().configuration().members)
+    if (id != core().id()) send({core().id(), id, Term(), HostMessage{data}});
+  flush_messages();
+}
+
+// A broadcast does not concern Raft, so the driver never sees it.
+void Node::receive(Message message) {
+  const auto* const from_host = std::get_if<HostMessage>(&message.body);
+  if (from_host == nullptr) return loop_.receive(std::move(message));
+  if (options_.on_broadcast && core().configuration().members.contains(message.from))
+    options_.on_broadcast(message.from, *from_host->data);
 }
 
 std::chrono::milliseconds Node::write_stall() const {

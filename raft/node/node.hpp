@@ -46,6 +46,8 @@ struct NodeOptions {
   std::map<NodeId, std::string> known_addresses;
   std::string note = {};  // Other nodes receive it as PeerStatus::note.
   NodeObserver* observer = nullptr;  // outlives the node
+  // It is called on the io thread with the bytes that another member passed to Node::broadcast().
+  std::function<void(NodeId from, base::BytesView data)> on_broadcast = {};
 };
 
 class Node : public Proposer, private HostLoop::Shell {
@@ -62,6 +64,10 @@ class Node : public Proposer, private HostLoop::Shell {
   // `done(true)`: the host's state is at least as new as everything acknowledged before this call.
   void read(base::UniqueFunction<void(bool ok)> done);
   void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
+  // Sends `data` once to each other member, without the log and without a leader. A member misses
+  // it if it is not connected, if its queue is full, or if its peer protocol is older than 5.
+  // REQUIRES: `data` is not null.
+  void broadcast(const base::SharedBytes& data);
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.
   void cut_log() { loop_.cut_log(); }
@@ -118,6 +124,7 @@ class Node : public Proposer, private HostLoop::Shell {
   ClockReading clocks() override;
   void on_role_changed(const RoleChange& change) override;
 
+  void receive(Message message);
   void turn();
   void watch_commits();
   void schedule_tick();

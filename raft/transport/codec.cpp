@@ -31,6 +31,7 @@ struct WithinLimits {
     return body.ids.size() <= message_elements_max;
   }
   bool operator()(const SnapshotChunk& body) const { return fits(body.data); }
+  bool operator()(const HostMessage& body) const { return fits(body.data); }
   bool operator()(const SilentMembers& body) const { return body.nodes.size() <= members_max; }
   bool operator()(const ChangeMembersRequest& body) const {
     return body.address.size() <= address_bytes_max;

@@ -41,8 +41,8 @@ std::vector<std::string_view> route_groups() {
   std::vector<std::string_view> groups = {"vrfs", "reservations", "observations", "networks"};
   ipam::CatalogKinds::for_each(
       [&groups]<class Record>() { groups.push_back(ipam::RecordKind<Record>::collection); });
-  groups.insert(groups.end(),
-                {"allocations", "search", "bulk", "changes", "tokens", "cluster", "server"});
+  groups.insert(groups.end(), {"allocations", "search", "bulk", "changes", "tokens", "services",
+                               "cluster", "server"});
   return groups;
 }
 

@@ -251,6 +251,16 @@ const SchemaText schemas[] = {
     {"Caller", R"({"type":"object","required":["user","role","vrfs"],"properties":{
 "user":{"type":"string"},"role":{"type":"string","enum":["viewer","editor","admin","backup"]},
 "vrfs":{"type":"array","items":{"type":"string"}}}})"},
+    {"Service", R"({"type":"object","required":["id","name","kind","state","vrf_id","vrf","target",
+"token","interval_seconds","reported_at","last_success_at","counts","messages"],"properties":{
+"id":{"type":"string","pattern":"^service-[0-9a-f]+$"},"name":{"type":"string"},
+"kind":{"type":"string"},"state":{"type":"string","enum":["ok","pending","failing","silent"]},
+"vrf_id":{"type":"string"},"vrf":{"type":["string","null"]},"target":{"type":"string"},
+"token":{"type":["string","null"]},"interval_seconds":{"type":"integer","minimum":1},
+"reported_at":{"$ref":"#/components/schemas/Time"},
+"last_success_at":{"$ref":"#/components/schemas/TimeOrNull"},
+"counts":{"type":"object","additionalProperties":{"$ref":"#/components/schemas/Count"}},
+"messages":{"type":"array","items":{"type":"string"}}}})"},
     {"Health", R"({"type":"object",
 "required":["status","service","cluster_mode","version","uptime"],"properties":{
 "status":{"type":"string"},"service":{"type":"string"},"cluster_mode":{"type":"boolean"},

@@ -20,6 +20,7 @@ struct Context {
   OutputFormat format;
   Io& io;
   const Hooks& hooks;
+  const Environment& environment;
 };
 
 using CommandResult = base::Result<base::Ok, CommandError>;
@@ -62,6 +63,7 @@ std::vector<Command> backup_commands();
 std::vector<Command> cluster_commands();
 std::vector<Command> watch_commands();
 std::vector<Command> token_commands();
+std::vector<Command> service_commands();
 std::vector<Command> plan_commands();
 
 // ---- what they share ----

@@ -11,6 +11,7 @@
 #include "cli/commands/utilization.hpp"
 #include "cli/reference_commands.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/service_reporter.hpp"
 #include "cli/target.hpp"
 
 namespace cli {
@@ -123,7 +124,7 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
         history_commands(), observation_commands(), adopt_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
-        cluster_commands(), watch_commands(), token_commands()})
+        cluster_commands(), watch_commands(), token_commands(), service_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
   for (const auto commands : hooks.further_commands)
     for (Command& command : commands()) table.own.push_back(std::move(command));
@@ -270,6 +271,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (!format) return fail_with(io, format.error());
   if (const auto checked = check_shared_options(command.spec, *arguments); !checked)
     return fail_with(io, checked.error());
+  if (const auto checked = check_service_options(command.spec, *arguments); !checked)
+    return fail_with(io, checked.error());
   if (command.check != nullptr) {
     if (const auto checked = command.check(*arguments); !checked)
       return fail_with(io, checked.error());
@@ -289,7 +292,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   Client client(*target->connection, target->name, std::move(*token));
   client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();
-  Context context{*arguments, client, *format, io, hooks};
+  Context context{*arguments, client, *format, io, hooks, environment};
   const auto done = command.perform(context);
   if (!done) return fail_with(io, with_stale_advice(done.error(), command, context));
   for (const std::string& warning : client.warnings())

@@ -105,11 +105,18 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   node.driver.undecided_forks = undecided_forks(self->file_system_, options.node.data_dir);
   node.observer = &instance->metrics_;
   node.driver.core.process = {files->identity.incarnation, options.node.command_version, origin};
+  instance->services_ = std::make_unique<ServiceKeeper>(
+      logger, options.node.data_dir,
+      [self](const base::SharedBytes& news) { self->node_->broadcast(news); });
+  node.on_broadcast = [self](raft::NodeId, base::BytesView news) {
+    self->services_->receive(news);
+  };
   instance->node_ = std::make_unique<raft::Node>(io, logger, node, std::move(files->log_store),
                                                  std::move(files->durable), *instance->replica_);
   instance->replica_->attach(*instance->node_);
   instance->status_ = std::make_unique<StatusReporter>(
-      io, options.node, node.tick, *instance->replica_, *instance->node_, hub, instance->metrics_);
+      io, options.node, node.tick, *instance->replica_, *instance->node_, hub, instance->metrics_,
+      instance->services_->table());
   instance->last_backup_ =
       std::make_unique<LastBackup>(logger, options.node.data_dir, instance->metrics_);
   const auto backup_ended = [self](const BackupReport& end) { self->last_backup_->note(end); };
@@ -146,6 +153,7 @@ void Instance::schedule_leases() {
     replica_->expire_leases();
     replica_->advance(lease_check_interval);
     gate_->note_uses();
+    services_->tick();
     hub_->tick(lease_check_interval.count());
     schedule_leases();
   });
@@ -183,10 +191,12 @@ void Instance::stop(std::function<void()> done) {
   upkeep_timer_.cancel();
   status_->stop();
   executor_->stop();
+  services_->send_news();
   auto stopped = [this, done = std::move(done)] {
     // Only now: a watcher that has all that was applied can go on here after the restart.
     hub_->close();
     replica_->fail_waiting();
+    services_->save_at_exit();
     replica_->flush(done);
   };
   node_->stop(std::move(stopped));

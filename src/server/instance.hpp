@@ -21,6 +21,7 @@
 #include "server/requests/gate.hpp"
 #include "server/status/last_backup.hpp"
 #include "server/status/node_metrics.hpp"
+#include "server/status/service_keeper.hpp"
 #include "server/status/status_reporter.hpp"
 #include "sqlite/posix_file_system.hpp"
 
@@ -78,6 +79,7 @@ class Instance {
   std::unique_ptr<api::WatchHub> hub_;
   NodeMetrics metrics_;
   std::unique_ptr<LastBackup> last_backup_;
+  std::unique_ptr<ServiceKeeper> services_;
   std::unique_ptr<Replica> replica_;
   std::unique_ptr<raft::Node> node_;
   std::unique_ptr<StatusReporter> status_;

@@ -4,7 +4,7 @@ server_sources = files(
   'datadir/local_token.cpp', 'datadir/machine_servers.cpp', 'instance.cpp',
   'requests/backup_performer.cpp', 'requests/burdens.cpp', 'requests/executor.cpp',
   'requests/gate.cpp', 'requests/list_performer.cpp', 'serve.cpp', 'status/free_memory.cpp',
-  'status/last_backup.cpp',
+  'status/last_backup.cpp', 'status/service_keeper.cpp',
   'status/fullest_networks.cpp', 'status/metrics_page.cpp', 'status/node_metrics.cpp',
   'status/conditions.cpp', 'status/diagnosis.cpp', 'status/peer_problems.cpp',
   'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp')

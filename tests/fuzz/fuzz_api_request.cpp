@@ -9,6 +9,7 @@
 #include "api/auth/sign_in.hpp"
 #include "api/core/action.hpp"
 #include "api/query/past_plan.hpp"
+#include "api/services/service_table.hpp"
 #include "api/steps/reading.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/assert.hpp"
@@ -146,6 +147,14 @@ struct Perform {
   }
   http::Response operator()(const api::MakeBackup& make) {
     return make.render(base::fail(api::BackupFailure{api::BackupFailure::Reason::no_room, "full"}));
+  }
+  http::Response operator()(const api::UseServices& use) {
+    api::ServiceTable table;
+    http::Response response = use.perform(table, state, 2000);
+    // Other nodes must accept every report that this node has accepted.
+    if (const auto news = table.take_news(2000))
+      ASSERT(api::decode_services(api::encode_services(*news)) == news);
+    return response;
   }
   http::Response operator()(const api::CutLog& cut) { return cut.render({2, 1}); }
 };

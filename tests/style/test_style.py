@@ -53,7 +53,7 @@ SUBFOLDERS = {
     'transfer': ('text', 'rows', 'syntax', 'export', 'documents', 'inventory', 'dhcp', 'tables',
                  'workbook', 'sightings', 'devices'),
     'api': ('core', 'steps', 'auth', 'filter', 'query', 'catalog', 'discovery', 'history', 'watch',
-            'export', 'import', 'routes', 'router'),
+            'export', 'import', 'services', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),
     'cli': ('common', 'client', 'lists', 'support', 'commands'),
     'app': ('demo',),

@@ -136,6 +136,13 @@ struct CutLog {
   std::function<http::Response(const LogCut&)> render;
 };
 
+// Reads or changes this node's table of services (services/service_table.hpp), without a leader and
+// without a log entry. The time is that of the node's own clock.
+class ServiceTable;
+struct UseServices {
+  std::function<http::Response(ServiceTable&, const ipam::StateMachine&, ipam::TimeMs)> perform;
+};
+
 // A request that gives networks by CIDR. `resolve` looks them up behind the read barrier, calls the
 // handler with their ids and gives its action. That action is never another Resolve.
 struct Action;
@@ -146,7 +153,7 @@ struct Resolve {
 
 using Body =
     std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
-                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve>;
+                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve, UseServices>;
 
 struct Route;
 struct Action {

@@ -108,6 +108,9 @@ constexpr std::array table{
     ProblemRow{P::write_not_found, 404, "WRITE_NOT_FOUND", "No write has this revision"},
     ProblemRow{P::not_undoable, 409, "NOT_UNDOABLE", "This kind of change cannot be undone"},
 
+    ProblemRow{P::service_not_found, 404, "SERVICE_NOT_FOUND", "Service not found"},
+    ProblemRow{P::too_many_services, 409, "TOO_MANY_SERVICES", "Too many services"},
+
     ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
 

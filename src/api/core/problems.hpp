@@ -84,6 +84,9 @@ enum class Problem : std::uint8_t {
   // There is nothing to undo.
   write_not_found,
   not_undoable,
+  // These concern the table of services.
+  service_not_found,
+  too_many_services,
   // Who guesses secrets waits.
   too_many_attempts,
   too_many_requests,

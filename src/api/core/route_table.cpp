@@ -24,7 +24,8 @@ std::vector<BodyField> with_attribute_fields(std::vector<BodyField> fields) {
 }
 
 bool Route::has_json_body() const {
-  return (method == http::Method::post || method == http::Method::patch) && !has(Trait::own_body);
+  using enum http::Method;
+  return (method == post || method == put || method == patch) && !has(Trait::own_body);
 }
 
 bool Route::needs_body() const { return std::ranges::any_of(body, &BodyField::is_in_example); }

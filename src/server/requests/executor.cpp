@@ -545,6 +545,11 @@ void Executor::perform(api::MakeBackup&& backup, Reply&& reply) {
   after_barrier(consistency, std::move(reply), std::move(make));
 }
 
+void Executor::perform(api::UseServices&& use, Reply&& reply) {
+  auto answer = [this, use = std::move(use)](Reply answered) { answered(status_.perform(use)); };
+  after_barrier(api::Consistency::stale, std::move(reply), std::move(answer));
+}
+
 void Executor::perform(api::CutLog&& cut, Reply&& reply) {
   if (is_over()) return reply(api::problem_shutting_down());
   // The node was told how far state.db is durable before this is called.

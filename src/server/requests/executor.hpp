@@ -104,6 +104,7 @@ class Executor {
   void perform(api::ChangeMembers&& change, Reply&& reply);
   void perform(api::MakeBackup&& backup, Reply&& reply);
   void perform(api::CutLog&& cut, Reply&& reply);
+  void perform(api::UseServices&& use, Reply&& reply);
   // Calls `then` with the reply once it may read; otherwise answers by itself.
   template <class Then>
   void after_barrier(api::Consistency consistency, Reply&& reply, Then then);

@@ -8,6 +8,7 @@
 #include "api/auth/cross_origin.hpp"
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/route_table.hpp"
 #include "netbox/route.hpp"
 #include "page/page.hpp"
 
@@ -21,6 +22,11 @@ std::int64_t steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
              std::chrono::steady_clock::now().time_since_epoch())
       .count();
+}
+
+bool is_service_report(const api::Action& action) {
+  return std::holds_alternative<api::UseServices>(action.body) &&
+         action.route->method == http::Method::put;
 }
 
 }  // namespace
@@ -93,7 +99,6 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   if (is_too_fast(visit, identity))
     return perform_as(visit, api::Denial::too_many_requests, std::move(done));
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
-  if (const auto* caller = std::get_if<api::Caller>(&identity)) note_use(*caller);
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   api::Action action;
@@ -103,6 +108,9 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   } catch (const std::exception& error) {  // no session is below a turn to catch it
     action.body = api::Answer{api::problem_for_status(500, error.what())};
   }
+  // The use of a token is recorded by a log entry, which the reports of services must not cause.
+  const auto* const caller = std::get_if<api::Caller>(&identity);
+  if (caller != nullptr && !is_service_report(action)) note_use(*caller);
   executor_.perform(std::move(action), std::move(done), request.client, request.body.size());
 }
 

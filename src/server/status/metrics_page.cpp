@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "base/file.hpp"
+#include "api/services/service_table.hpp"
 #include "metrics/text_format.hpp"
 #include "server/status/free_memory.hpp"
 
@@ -284,6 +285,21 @@ void write_observations(TextWriter& page, const NodeReadings& readings) {
               "Addresses that two MAC addresses used on the same day", readings.findings->conflict);
 }
 
+void write_services(TextWriter& page, const NodeReadings& readings) {
+  if (readings.services == nullptr || readings.services->entries().empty()) return;
+  const auto write_samples = [&](const auto& value_of) {
+    for (const auto& [id, service] : readings.services->entries())
+      page.sample(static_cast<std::uint64_t>(value_of(service)),
+                  {{"id", id}, {"name", service.name}, {"kind", service.kind}});
+  };
+  page.family("ipam_service_ok", Type::gauge,
+              "1 if the service is ok or pending, and 0 if it is failing or silent");
+  write_samples([&](const api::Service& one) { return is_working(one, readings.services_time); });
+  page.family("ipam_service_last_success_timestamp_seconds", Type::gauge,
+              "Unix time of the service's last success, or 0 if it has not reported one");
+  write_samples([](const api::Service& one) { return one.last_success_at.value_or(0) / 1000; });
+}
+
 std::uint64_t size_of(const std::filesystem::path& file) {
   std::error_code missing;
   const auto bytes = std::filesystem::file_size(file, missing);
@@ -347,6 +363,7 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_raft(page, metrics, readings);
   write_plan(page, readings, fullest);
   write_observations(page, readings);
+  write_services(page, readings);
   write_disk(page, readings);
   page.single("ipam_last_backup_timestamp_seconds", Type::gauge,
               "Unix time at which this node last sent a complete backup, or 0 if it never did",

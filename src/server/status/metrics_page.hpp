@@ -37,6 +37,8 @@ struct NodeReadings {
   std::filesystem::path data_dir;
   std::size_t other_histories = 0;  // raft::Node::forks()
   std::optional<api::FindingCounts> findings;  // absent until the first count is complete
+  const api::ServiceTable* services = nullptr;
+  ipam::TimeMs services_time = 0;  // This time decides which services are silent.
 };
 
 std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& readings,

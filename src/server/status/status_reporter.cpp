@@ -8,6 +8,7 @@
 
 #include "metrics/text_format.hpp"
 #include "server/status/metrics_page.hpp"
+#include "server/status/service_keeper.hpp"
 
 namespace server {
 namespace {
@@ -68,10 +69,16 @@ http::Response StatusReporter::metrics_response() {
   readings.data_dir = spec_.data_dir;
   readings.other_histories = node_.forks().size();
   readings.findings = findings_.read(replica_.state_machine());
+  readings.services = &services_;
+  readings.services_time = ServiceKeeper::now();
   http::Response response;
   response.content_type = metrics::content_type;
   response.body = metrics_page(metrics_, readings, fullest_);
   return response;
+}
+
+http::Response StatusReporter::perform(const api::UseServices& use) {
+  return use.perform(services_, replica_.state_machine(), ServiceKeeper::now());
 }
 
 std::string StatusReporter::two_histories() const {

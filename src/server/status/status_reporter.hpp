@@ -27,13 +27,15 @@ namespace server {
 class StatusReporter {
  public:
   StatusReporter(asio::io_context& io, NodeSpec spec, std::chrono::milliseconds tick,
-                 Replica& replica, raft::Node& node, api::WatchHub& hub, NodeMetrics& metrics)
+                 Replica& replica, raft::Node& node, api::WatchHub& hub, NodeMetrics& metrics,
+                 api::ServiceTable& services)
       : spec_(std::move(spec)),
         tick_(tick),
         replica_(replica),
         node_(node),
         hub_(hub),
         metrics_(metrics),
+        services_(services),
         readiness_(io, node) {}
 
   // Call this once the Raft node runs. A cluster node is not ready before that.
@@ -42,6 +44,7 @@ class StatusReporter {
 
   api::NodeStatus read() const { return status_with(problems()); }
   http::Response metrics_response();
+  http::Response perform(const api::UseServices& use);
   Surroundings surroundings() const;
   // Explains why writes are refused after logs have diverged. Empty on the side that continues.
   std::string two_histories() const;
@@ -78,6 +81,7 @@ class StatusReporter {
   raft::Node& node_;
   api::WatchHub& hub_;
   NodeMetrics& metrics_;
+  api::ServiceTable& services_;
   FullestNetworks fullest_;
   FindingGauges findings_;
   ProblemWatch watch_;

@@ -64,6 +64,7 @@ auto fields(const MemberClock& m) {
 auto fields(const ForkEvidence& m) { return std::tuple(m.client_record, m.is_rolled_back); }
 auto fields(const CommitStalled&) { return std::tuple(); }
 auto fields(const StorageDelay& m) { return std::tuple(m.write_ms, m.state_ms); }
+auto fields(const raft::HostMessage& m) { return std::tuple(*m.data); }
 
 }  // namespace
 

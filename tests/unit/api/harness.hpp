@@ -17,6 +17,7 @@
 #include "api/core/action.hpp"
 #include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
+#include "api/services/service_table.hpp"
 #include "api/steps/reading.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/ascii.hpp"
@@ -147,6 +148,7 @@ class World {
   std::unique_ptr<api::WatchHub> hub = std::make_unique<api::WatchHub>(ipam::Revision(0));
   ipam::TimeMs now = 1705314600000;  // 2024-01-15T10:30:00Z
   api::NodeStatus status;
+  api::ServiceTable services;
   api::MemberChangeResult member_change_result = api::MemberChangeResult::done;
   std::vector<api::ChangeMembers> member_changes;
   // Called after each step of a list: others may write then.
@@ -252,6 +254,7 @@ class World {
     backups.push_back(make);
     return make.render(backup);
   }
+  http::Response run(const api::UseServices& use) { return use.perform(services, state, now); }
   http::Response run(const api::CutLog& cut) { return cut.render({revision_.value(), 3}); }
 
   ipam::Applied apply(const ipam::Command& command) {

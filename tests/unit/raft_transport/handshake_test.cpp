@@ -112,6 +112,7 @@ TEST_CASE("what programs of protocol 1 and 2 know is said to all, and a later me
   CHECK(protocol_since(ForkEvidence()) == 4);
   CHECK(protocol_since(CommitStalled()) == 4);
   CHECK(protocol_since(StorageDelay()) == 5);
+  CHECK(protocol_since(HostMessage()) == 5);
   CHECK(node(1).protocol_min == 1);
 }
 

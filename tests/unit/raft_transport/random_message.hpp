@@ -111,6 +111,7 @@ struct Fill {
   void operator()(ForkEvidence& b) { b = {random.next(), random.chance(50)}; }
   void operator()(CommitStalled&) {}
   void operator()(StorageDelay& b) { b = {random_number(random), random_number(random)}; }
+  void operator()(HostMessage& b) { b.data = random_data(random); }
   void operator()(MemberClock& b) {
     b.wall_ms = static_cast<std::int64_t>(random.next());
     b.time_ms = static_cast<std::int64_t>(random.next());

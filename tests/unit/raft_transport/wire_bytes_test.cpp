@@ -102,4 +102,6 @@ TEST_CASE("messages of the driver are these bytes") {
   check(ForkEvidence{300, true}, "18ac0201");
   check(CommitStalled{}, "19");
   check(StorageDelay{300, 301}, "1aac02ad02");
+  check(HostMessage{}, "1b00");
+  check(HostMessage{base::share("ab")}, "1b026162");
 }

@@ -1,0 +1,64 @@
+// Defines an entry of the table of services, and the format in which a node saves entries and sends
+// them to other nodes. It is pure, and it treats the bytes as untrusted.
+//
+// Format version 1 consists of the version (one byte), the fields() of a ServiceBatch as
+// base/codec.hpp writes them, and the CRC32C of everything before it (four bytes).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/services/service_report.hpp"
+#include "base/bytes.hpp"
+#include "ipam/model/model.hpp"
+
+namespace api {
+
+// Any viewer can report, so the table needs limits that protect the memory of the nodes.
+inline constexpr std::size_t services_max = 2048;
+inline constexpr std::size_t services_per_token_max = 256;
+// A full table with the largest reports is smaller than this.
+inline constexpr std::size_t service_batch_bytes_max = services_max * 5 * 1024;
+
+struct Service {
+  ipam::TokenId token = {};   // It is unset if the report needed no token.
+  std::string reporter = {};  // This is the name of the token or of the person.
+  std::string name = {};
+  std::string kind = {};
+  ipam::VrfId vrf = {};
+  std::string target = {};
+  ServiceStatus status = {};
+  std::uint64_t interval_seconds = service_interval_seconds_default;
+  ipam::TimeMs reported_at = 0;
+  std::optional<ipam::TimeMs> last_success_at = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.token, it.reporter, it.name, it.kind, it.vrf, it.target, it.status);
+    visit(it.interval_seconds, it.reported_at, it.last_success_at);
+  }
+  friend bool operator==(const Service&, const Service&) = default;
+};
+
+// Every node computes the same ID from the token and the name, so IDs need no coordination.
+std::string service_id(const Service& service);
+
+// Returns whether the entry keeps to all limits of service_report.hpp.
+bool is_within_limits(const Service& service);
+
+struct ServiceBatch {
+  ipam::TimeMs written_at = 0;  // All times of the batch come from the clock of its writer.
+  std::vector<Service> services = {};
+  std::vector<std::string> removed_ids = {};
+
+  static void fields(auto& it, auto visit) { visit(it.written_at, it.services, it.removed_ids); }
+  friend bool operator==(const ServiceBatch&, const ServiceBatch&) = default;
+};
+
+base::Bytes encode_services(const ServiceBatch& batch);
+// Returns nothing if the bytes are damaged, have another version or exceed a limit.
+std::optional<ServiceBatch> decode_services(base::BytesView bytes);
+
+}  // namespace api

@@ -1,0 +1,70 @@
+// Holds the latest report of every service. Each node has its own table, which is not replicated by
+// Raft: a report per minute would fill the log, and failures must be visible without a leader. The
+// table is pure. The server's ServiceKeeper owns it on the io thread, saves it and sends its news.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "api/services/service_codec.hpp"
+
+namespace api {
+
+inline constexpr std::int64_t service_missed_reports_max = 3;
+inline constexpr ipam::TimeMs service_silence_ms_max = 30LL * 24 * 3600 * 1000;
+// This bounds one message to other nodes, which shares its connection with Raft's heartbeats.
+inline constexpr std::size_t service_news_max = 64;
+
+bool is_silent(const Service& service, ipam::TimeMs now);
+// Returns whether the service is neither failing nor silent.
+bool is_working(const Service& service, ipam::TimeMs now);
+
+class ServiceTable {
+ public:
+  enum class Stored : std::uint8_t { yes, token_is_full, table_is_full };
+  enum class Unsaved : std::uint8_t { nothing, reports, added_or_removed };
+
+  // The key is service_id().
+  const std::map<std::string, Service>& entries() const { return entries_; }
+
+  // ---- Requests of clients. Their effects become news for the other nodes. ----
+
+  // An earlier entry keeps its last success unless the report has a later one.
+  // REQUIRES: is_within_limits(service).
+  Stored report(Service service);
+  // Returns false if there is no such entry.
+  bool forget(const std::string& id);
+
+  // ---- The other nodes ----
+
+  // Returns the oldest service_news_max changes that have not been sent. Several reports of one
+  // service count as one change, so a client cannot flood the cluster's connections.
+  std::optional<ServiceBatch> take_news(ipam::TimeMs now);
+  // Converts the times to this node's clock. The batch does not become news again.
+  void receive(ServiceBatch batch, ipam::TimeMs now);
+
+  // ---- The file and the clock ----
+
+  Unsaved unsaved() const { return unsaved_; }
+  ServiceBatch take_for_saving(ipam::TimeMs now);
+  // REQUIRES: the table is empty.
+  void load(ServiceBatch saved);
+  // Removes the entries that have been silent for too long. If the clock was set back, it also
+  // moves times out of the future, because they would delay the detection of silence.
+  void advance_to(ipam::TimeMs now);
+
+ private:
+  Stored store(const std::string& id, Service service);
+  bool remove(const std::string& id);
+  void add_news(const std::string& id);
+
+  std::map<std::string, Service> entries_;
+  std::deque<std::string> news_;  // These IDs are distinct. One without an entry was removed.
+  Unsaved unsaved_ = Unsaved::nothing;
+};
+
+}  // namespace api

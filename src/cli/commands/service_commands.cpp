@@ -1,0 +1,119 @@
+// `ipam service list` and `ipam service forget`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/commands.hpp"
+#include "cli/lists/list_printer.hpp"
+#include "cli/shared_options.hpp"
+
+namespace cli {
+namespace {
+
+std::string first_service_message(const boost::json::object& service) {
+  const boost::json::array& messages = client::elements_of(client::member(service, "messages"));
+  return messages.empty() ? "" : client::string_of(messages.front());
+}
+
+std::string last_service_success(const boost::json::object& service) {
+  const std::string time = text_of(service, "last_success_at");
+  return time.empty() ? "never" : time;
+}
+
+std::vector<Column> service_columns() {
+  return {{"ID", field("id"), Shown::csv_only},
+          {"Name", field("name")},
+          {"Kind", field("kind"), Shown::csv_only},
+          {"State", field("state")},
+          {.title = "Token", .text = field("token"), .hidden_if_empty = true},
+          {"VRF", field("vrf"), Shown::csv_only},
+          {"Target", field("target"), Shown::csv_only},
+          {"Last success", last_service_success, Shown::table_only},
+          {"Last success", field("last_success_at"), Shown::csv_only},
+          {"Last report", field("reported_at"), Shown::csv_only},
+          {.title = "Message", .text = first_service_message, .shrinks = true}};
+}
+
+CommandResult print_services(Context& context, const std::string& body,
+                             const boost::json::array& services) {
+  if (context.format == OutputFormat::json && !is_arranged(context.arguments)) {
+    print_json(context.io, body);
+    return base::Ok{};
+  }
+  const ListLayout layout{service_columns(), "No services found"};
+  ListPrinter printer(context, layout);
+  for (const boost::json::value& service : services) printer.add(service.as_object());
+  return printer.finish();
+}
+
+CommandResult service_list(Context& context) {
+  const auto body = context.client.get("/services");
+  if (!body) return base::fail(body.error());
+  const auto services = context.client.list(*body);
+  if (!services) return base::fail(services.error());
+  auto printed = print_services(context, *body, *services);
+  if (!printed || !context.arguments.has("check")) return printed;
+  std::vector<std::string> faults;
+  for (const boost::json::value& service : *services) {
+    const std::string state = text_of(service.as_object(), "state");
+    if (state == "failing" || state == "silent")
+      faults.push_back(fmt::format("{} is {}", text_of(service.as_object(), "name"), state));
+  }
+  if (faults.empty()) return base::Ok{};
+  context.io.out.flush();
+  return base::fail(failed(printable(fmt::to_string(fmt::join(faults, ", ")))));
+}
+
+// An ID wins over a name, so that every entry can be removed.
+base::Result<std::string, CommandError> find_service(Client& client, const std::string& wanted) {
+  const auto body = client.get("/services");
+  if (!body) return base::fail(body.error());
+  const auto services = client.list(*body);
+  if (!services) return base::fail(services.error());
+  std::string id;
+  std::vector<std::string> matches;
+  for (const boost::json::value& value : *services) {
+    const boost::json::object& service = value.as_object();
+    if (text_of(service, "id") == wanted) return wanted;
+    if (text_of(service, "name") != wanted) continue;
+    id = text_of(service, "id");
+    const std::string token = text_of(service, "token");
+    matches.push_back(fmt::format("{} ({}, {})", id, token.empty() ? "no token" : "token " + token,
+                                  text_of(service, "state")));
+  }
+  if (matches.size() == 1) return id;
+  return base::fail(failed(printable(
+      matches.empty()
+          ? fmt::format("no service has the name or ID '{}'. See `ipam service list`", wanted)
+          : fmt::format("several services have the name '{}', so nothing was removed. Give one of "
+                        "these IDs: {}",
+                        wanted, fmt::join(matches, ", ")))));
+}
+
+CommandResult service_forget(Context& context) {
+  const auto id = find_service(context.client, context.arguments.positional(0));
+  if (!id) return base::fail(id.error());
+  const auto removed = context.client.remove("/services/" + *id);
+  if (!removed) return base::fail(removed.error());
+  if (context.format == OutputFormat::table)
+    context.io.out << "The service was removed from the list. It returns if it reports again.\n";
+  return base::Ok{};
+}
+
+}  // namespace
+
+std::vector<Command> service_commands() {
+  return {{.spec = {"service list",
+                    "List the status of DNS and DHCP synchronizers, scans and other services.",
+                    {},
+                    {{"check", 0, "", "exit with status 1 if a service is failing or silent"}},
+                    {"ipam service list", "ipam service list --check"}},
+           .perform = service_list},
+          {.spec = {"service forget",
+                    "Remove a service that no longer runs from the list.",
+                    {{"SERVICE", "name or ID of the service"}},
+                    {},
+                    {"ipam service forget dns-ns1-3fa2c1"}},
+           .perform = service_forget}};
+}
+
+}  // namespace cli

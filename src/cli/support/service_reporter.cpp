@@ -1,0 +1,228 @@
+#include "cli/support/service_reporter.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <condition_variable>
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/sha256.hpp"
+#include "cli/support/service_schedule.hpp"
+#include "cli/target.hpp"
+#include "client/problem.hpp"
+
+namespace cli {
+namespace {
+
+// A node that does not respond within this time is left for the next one.
+constexpr std::chrono::seconds service_report_timeout{3};
+constexpr std::size_t service_hash_digits = 6;
+
+base::Result<std::uint64_t, UsageError> expected_interval_seconds(const Arguments& arguments) {
+  const auto text = arguments.get("expect-every");
+  if (!text) return api::service_interval_seconds_default;
+  return parse_number("--expect-every", *text, 1, api::service_interval_seconds_max);
+}
+
+std::string default_service_name(const ServiceDescription& description) {
+  std::array<char, 65> buffer{};  // Linux limits a host name to 64 bytes.
+  const bool has_name = ::gethostname(buffer.data(), buffer.size()) == 0;
+  std::string host = has_name ? buffer.data() : "unknown";
+  std::erase_if(host, [](char c) { return !api::is_service_name(std::string{'a', c}); });
+  const base::Sha256 hash = base::sha256(
+      fmt::format("{}\n{}\n{}", description.kind, description.vrf, description.target));
+  return fmt::format("{}-{}-{}", description.kind, host,
+                     base::to_hex(hash).substr(0, service_hash_digits));
+}
+
+ServiceStatus within_report_limits(ServiceStatus status) {
+  ASSERT(status.counts.size() <= api::service_counts_max);
+  for (const auto& [name, count] : status.counts) ASSERT(api::is_service_word(name));
+  std::erase(status.messages, "");
+  status.messages.resize(std::min(status.messages.size(), api::service_messages_max));
+  for (std::string& message : status.messages) message = api::as_service_text(message);
+  return status;
+}
+
+}  // namespace
+
+class ServiceReporter::Sender {
+ public:
+  Sender(Context& context, ServiceDescription description, std::uint64_t interval_seconds)
+      : context_(context),
+        description_(std::move(description)),
+        name_(context.arguments.get("name").value_or(default_service_name(description_))),
+        interval_seconds_(interval_seconds),
+        schedule_(std::chrono::seconds(interval_seconds)) {
+    if (!description_.is_single_run) thread_ = std::thread([this] { run(); });
+  }
+  Sender(const Sender&) = delete;
+  Sender& operator=(const Sender&) = delete;
+
+  ~Sender() {
+    std::unique_lock lock(mutex_);
+    if (!thread_.joinable()) {
+      if (schedule_.needs_last_report()) report(context_.client, lock);
+      return;
+    }
+    is_stopping_ = true;
+    lock.unlock();
+    wakeup_.notify_one();
+    thread_.join();
+  }
+
+  void update(ServiceStatus status) {
+    const std::scoped_lock lock(mutex_);
+    if (status.state == ServiceState::ok) last_success_ = Clock::now();
+    if (status_ == status) return;
+    status_ = std::move(status);
+    schedule_.status_changed();
+    wakeup_.notify_one();
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Outcome = ServiceSchedule::Outcome;
+
+  // This is the reporting thread.
+  void run() {
+    auto target = choose_target(context_.arguments, context_.environment, context_.hooks,
+                                /*cluster_command=*/false, /*needs_server=*/true, DataUse::read);
+    if (!target) return warn(target.error().message);
+    const auto token = choose_token(context_.arguments, context_.environment);
+    Client client(*target->connection, target->name,
+                  token && !token->empty() ? *token : target->token);
+    // The schedule repeats a failed report with the status of that later moment.
+    client.connection().set_retry_policy({.time = std::chrono::milliseconds(0)});
+    std::unique_lock lock(mutex_);
+    while (!is_stopping_) {
+      const auto due = schedule_.next_report();
+      if (!due)
+        wakeup_.wait(lock);
+      else if (Clock::now() < started_ + *due)
+        wakeup_.wait_until(lock, started_ + *due);
+      else
+        report(client, lock);
+    }
+    if (schedule_.needs_last_report()) report(client, lock);
+  }
+
+  // The lock is released while the request is in flight.
+  void report(Client& client, std::unique_lock<std::mutex>& lock) {
+    ASSERT(lock.owns_lock());
+    const Clock::time_point now = Clock::now();
+    schedule_.report_began(std::chrono::floor<ServiceSchedule::Time>(now - started_));
+    std::string body = boost::json::serialize(body_at(now));
+    lock.unlock();
+    client.connection().limit_waits({.deadline = now + service_report_timeout});
+    const Outcome outcome = send(client, std::move(body));
+    client.connection().limit_waits({});
+    lock.lock();
+    schedule_.report_ended(outcome);
+  }
+
+  boost::json::object body_at(Clock::time_point now) const {
+    ASSERT(status_.has_value());
+    const ServiceStatus status = status_.value_or(ServiceStatus());
+    boost::json::object counts;
+    for (const auto& [name, count] : status.counts) counts[name] = count;
+    boost::json::array messages;
+    for (const std::string& message : status.messages) messages.emplace_back(message);
+    boost::json::object body{{"kind", description_.kind},
+                             {"state", std::string(to_string(status.state))},
+                             {"target", api::as_service_text(description_.target)},
+                             {"interval_seconds", interval_seconds_}};
+    body["counts"] = std::move(counts);
+    body["messages"] = std::move(messages);
+    if (!description_.vrf.empty()) body["vrf"] = description_.vrf;
+    if (last_success_)
+      body["seconds_since_success"] =
+          std::chrono::floor<std::chrono::seconds>(now - *last_success_).count();
+    return body;
+  }
+
+  Outcome send(Client& client, std::string body) {
+    const auto response = client.perform(
+        client::with_body(client::api_request(http::Method::put, "/services/" + name_),
+                          "application/json", std::move(body)));
+    if (!response) {
+      // A long-running command tries again, and it logs an outage of the server itself.
+      if (description_.is_single_run) warn(response.error().message);
+      return Outcome::unavailable;
+    }
+    if (response->status < 300) return Outcome::stored;
+    const bool is_older = client::read_problem(*response).reason == "NOT_FOUND";
+    warn(is_older ? "the server is too old to accept reports. Upgrade it"
+                  : client.refused(*response).message);
+    return response->status == 429 || response->status >= 500 ? Outcome::unavailable
+                                                              : Outcome::refused;
+  }
+
+  // One insertion writes the complete line, so that it cannot mix with the command's output.
+  void warn(const std::string& reason) {
+    if (std::exchange(warning_, reason) == reason) return;
+    context_.io.err << fmt::format("Warning: the status of {} was not reported: {}\n", name_,
+                                   printable(reason));
+  }
+
+  Context& context_;
+  const ServiceDescription description_;
+  const std::string name_;
+  const std::uint64_t interval_seconds_;
+  const Clock::time_point started_ = Clock::now();
+  std::string warning_;  // Only the thread that sends the reports uses it.
+
+  std::mutex mutex_;  // It guards the following members.
+  std::condition_variable wakeup_;
+  ServiceSchedule schedule_;
+  std::optional<ServiceStatus> status_;
+  std::optional<Clock::time_point> last_success_;
+  bool is_stopping_ = false;
+
+  std::thread thread_;  // A single run has none.
+};
+
+CommandSpec with_service_options(CommandSpec spec) {
+  spec.options.push_back({"name", 0, "NAME",
+                          "name of this process in `ipam service list` (default: the kind of "
+                          "service, the host name and a short hash)"});
+  spec.options.push_back({"expect-every", 0, "SECONDS",
+                          "expected time between status reports; the service is listed as silent "
+                          "after three times as long. A single run reports its status only with "
+                          "this option, and a continuous run uses 60 by default"});
+  return spec;
+}
+
+CommandResult check_service_options(const CommandSpec& spec, const Arguments& arguments) {
+  if (std::ranges::count(spec.options, "expect-every", &OptionSpec::name) == 0) return base::Ok{};
+  if (const auto name = arguments.get("name"); name && !api::is_service_name(*name))
+    return base::fail(usage(fmt::format("--name must have {}", api::service_name_rule)));
+  const auto interval = expected_interval_seconds(arguments);
+  if (!interval) return base::fail(usage(interval.error()));
+  return base::Ok{};
+}
+
+ServiceReporter::ServiceReporter(Context& context, ServiceDescription description) {
+  ASSERT(api::is_service_word(description.kind));
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("dry-run") || (description.is_single_run && !arguments.has("expect-every")))
+    return;
+  const auto interval = expected_interval_seconds(arguments);
+  ASSERT(interval.ok());
+  sender_ = std::make_unique<Sender>(context, std::move(description), *interval);
+}
+
+ServiceReporter::~ServiceReporter() = default;
+
+void ServiceReporter::update(ServiceStatus status) {
+  status = within_report_limits(std::move(status));
+  if (sender_) sender_->update(std::move(status));
+}
+
+}  // namespace cli
