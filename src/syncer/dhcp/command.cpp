@@ -3,22 +3,34 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "base/text.hpp"
+#include "cli/support/service_reporter.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/decisions.hpp"
+#include "syncer/dhcp/guard.hpp"
 #include "syncer/dhcp/installer.hpp"
 #include "syncer/dhcp/kea_base.hpp"
+#include "syncer/dhcp/plan_reader.hpp"
+#include "syncer/dhcp/sync_state.hpp"
 #include "syncer/follow/follower.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
 namespace {
 
-constexpr const char* default_socket = "/run/kea/kea4-ctrl-socket";
+constexpr std::uint64_t reload_interval_seconds_max = 86'400;
+// While a reload is postponed, Kea is asked for its state this often.
+constexpr std::chrono::milliseconds pair_poll_interval{500};
 // Each event causes an export, so a busy cluster is asked for at most one event per second.
 constexpr const char* event_interval_ms = "1000";
+
+base::Result<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Arguments& arguments) {
+  return cli::parse_number("reload-interval", arguments.get("reload-interval").value_or(""), 0,
+                           reload_interval_seconds_max);
+}
 
 cli::CommandResult check_sync(const cli::Arguments& arguments) {
   const std::string& name = arguments.positional(0);
@@ -37,11 +49,15 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
   if (name != "kea" && !arguments.has("reload"))
     return refuse(fmt::format("--reload is required for {}, as in --reload 'systemctl {}'", name,
                               name == "dhcpd" ? "restart isc-dhcp-server" : "reload dnsmasq"));
-  for (const char* const option : {"socket", "base"})
+  for (const char* const option : {"socket", "base", "reload-interval"})
     if (name != "kea" && arguments.has(option))
       return refuse(fmt::format("--{} can be used only with kea", option));
-  if (arguments.has("socket") && arguments.has("reload"))
-    return refuse("--socket and --reload cannot be used together");
+  for (const char* const option : {"socket", "reload-interval"})
+    if (arguments.has(option) && arguments.has("reload"))
+      return refuse(fmt::format("--{} and --reload cannot be used together", option));
+  if (arguments.has("reload-interval") && !reload_interval_of(arguments))
+    return refuse(fmt::format("--reload-interval must be a number of seconds from 0 to {}",
+                              reload_interval_seconds_max));
   const std::string file = resolved_path(arguments.get("file").value_or(""));
   for (const char* const option : {"dhcp-config", "base", "metrics-file"})
     if (const auto other = arguments.get(option); other && resolved_path(*other) == file)
@@ -50,10 +66,36 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
 }
 
 Server server_of(const cli::Arguments& arguments) {
-  return {transfer::parse_export_format(arguments.positional(0)).value_or(Server().format),
-          resolved_path(arguments.get("file").value_or("")),
-          arguments.get("dhcp-config").value_or(""), arguments.get("reload").value_or(""),
-          arguments.get("socket").value_or(default_socket)};
+  Server server{
+      .format = transfer::parse_export_format(arguments.positional(0)).value_or(Server().format),
+      .file = resolved_path(arguments.get("file").value_or("")),
+      .configuration = arguments.get("dhcp-config").value_or(""),
+      .reload_command = arguments.get("reload").value_or(""),
+      .socket = arguments.get("socket").value_or(""),
+      .reloads_at_once = arguments.has("once") && arguments.has("force")};
+  if (const auto seconds = reload_interval_of(arguments))
+    server.reload_interval = std::chrono::seconds(*seconds);
+  return server;
+}
+
+struct ResultWords {
+  const char* json;
+  const char* text;
+};
+
+ResultWords words_for(const Installed& installed) {
+  if (installed.is_pending()) return {"pending", "was written"};
+  if (installed.kind == Installed::Kind::unchanged) return {"unchanged", "is up to date"};
+  if (installed.kind == Installed::Kind::updated)
+    return {"updated", "was written and applied without a reload"};
+  return {"reloaded", "was written and reloaded"};
+}
+
+std::string pending_message(const Installed& installed) {
+  return fmt::format("the reload is pending, because {}{}", installed.reason,
+                     installed.kind == Installed::Kind::postponed
+                         ? ". To reload now, run the command with --once --force"
+                         : "");
 }
 
 Schedule::Time steady_time() {
@@ -62,12 +104,29 @@ Schedule::Time steady_time() {
 
 class Synchronizer {
  public:
-  explicit Synchronizer(cli::Context& context)
-      : context_(context), arguments_(context.arguments), server_(server_of(arguments_)) {}
+  using Outcome = base::Result<Installed, cli::CommandError>;
 
+  explicit Synchronizer(cli::Context& context)
+      : context_(context),
+        arguments_(context.arguments),
+        server_(server_of(arguments_)),
+        installer_(server_, [this](const std::string& text) { warn(text); }),
+        plan_(context.client,
+              arguments_.get("vrf").value_or(fmt::format("vrf-{}", ipam::vrf_default.value()))),
+        reporter_(context, {.kind = "dhcp",
+                            .vrf = arguments_.get("vrf").value_or(""),
+                            .target = server_.file,
+                            .is_single_run = arguments_.has("once")}) {}
+
+  // A single run waits for its turn, because no later run would know that the turn has come.
   cli::CommandResult run_once() {
-    const auto result = round();
-    auto measured = write_metrics(result && *result != Installed::reload_pending);
+    auto result = round();
+    while (result && result->kind == Installed::Kind::awaiting_turn) {
+      std::this_thread::sleep_for(pair_poll_interval);
+      const auto waiting = installer_.still_postponed();
+      result = waiting ? Outcome(*waiting) : round();
+    }
+    auto measured = publish(result);
     if (!result) return base::fail(result.error());
     report(*result);
     return measured;
@@ -78,13 +137,15 @@ class Synchronizer {
     Schedule schedule;
     bool is_following = false;
     while (!follower.is_stopping()) {
-      if (steady_time() >= schedule.next_round()) {
+      if (steady_time() >= schedule.next_round() || has_postponement_changed()) {
         const Schedule::Round outcome = logged_round();
         schedule.round_ended(outcome, steady_time());
         if (revision_ && !std::exchange(is_following, true))
           follower.follow(*revision_, {{"view", "touched"}, {"interval_ms", event_interval_ms}});
       }
-      const Wakeup wakeup = follower.wait(Clock::time_point(schedule.next_round()));
+      Schedule::Time deadline = schedule.next_round();
+      if (postponement_) deadline = std::min(deadline, steady_time() + pair_poll_interval);
+      const Wakeup wakeup = follower.wait(Clock::time_point(deadline));
       if (wakeup.kind == Wakeup::Kind::stop) break;
       if (wakeup.kind == Wakeup::Kind::changes && !wakeup.events.empty()) schedule.plan_changed();
       if (wakeup.kind == Wakeup::Kind::lost) {
@@ -117,7 +178,13 @@ class Synchronizer {
     return text;
   }
 
-  base::Result<Installed, cli::CommandError> round() {
+  bool has_postponement_changed() {
+    if (!postponement_) return false;
+    const auto waiting = installer_.still_postponed();
+    return !waiting || waiting->reason != postponement_;
+  }
+
+  Outcome round() {
     const auto unchanged = [this](cli::CommandError error) {
       error.message = fmt::format("{} was not changed: {}", server_.file, error.message);
       return base::fail(std::move(error));
@@ -132,23 +199,67 @@ class Synchronizer {
       if (!merged) return unchanged(cli::failed(merged.error()));
       *text = *std::move(merged);
     }
-    const auto installed = install(server_, *text, arguments_.has("force"));
+    const std::uint64_t revision = revision_.value_or(0);
+    const Installer::Guard guard = [&](const std::string& present) {
+      return refusal_of(present, *text, revision);
+    };
+    const auto installed = installer_.install(*text, arguments_.has("force") ? nullptr : guard);
     if (!installed) return base::fail(cli::failed(installed.error()));
+    record_bookmark(revision);
     return *installed;
+  }
+
+  std::optional<std::string> refusal_of(const std::string& present, const std::string& wanted,
+                                        std::uint64_t revision) {
+    if (const auto bookmark = read_sync_state(server_.file).bookmark)
+      if (auto refusal = plan_.check_history(*bookmark, revision)) return refusal;
+    if (auto refusal = check_hosts(present, wanted, plan_.questions())) return refusal;
+    if (server_.format != transfer::ExportFormat::kea) return std::nullopt;
+    return check_subnets(present, wanted, plan_.questions());
+  }
+
+  // The bookmark also advances while the file stays the same, so that it stays within the history.
+  // After a failure, the previous bookmark remains until the next round.
+  void record_bookmark(std::uint64_t revision) {
+    const auto bookmark = plan_.bookmark_at(revision);
+    std::string problem = bookmark ? "" : bookmark.error().message;
+    if (SyncState state = read_sync_state(server_.file); bookmark && state.bookmark != *bookmark) {
+      state.bookmark = *bookmark;
+      if (const auto written = write_sync_state(server_.file, state); !written)
+        problem = written.error();
+    }
+    if (std::exchange(bookmark_problem_, problem) != problem && !problem.empty())
+      warn("the revision was not recorded, so a restore may go unnoticed: " + problem);
   }
 
   // A state that lasts is logged only once.
   Schedule::Round logged_round() {
+    using Kind = Installed::Kind;
     const auto result = round();
-    const bool is_in_sync = result && *result != Installed::reload_pending;
-    const bool is_unchanged = result && *result == Installed::unchanged;
-    if (const auto measured = write_metrics(is_in_sync); !measured) warn(measured.error().message);
-    const std::string problem = result ? "" : result.error().message;
-    if (problem_ != problem && !result) context_.io.err << "Error: " << problem << '\n';
-    if (result && (problem_ != problem || !is_unchanged)) report(*result);
-    problem_ = problem;
+    if (const auto measured = publish(result); !measured) warn(measured.error().message);
+    const std::string problem = result ? result->reason : result.error().message;
+    const bool is_new = std::exchange(problem_, problem) != problem;
+    const bool is_applied = result && !result->is_pending() && result->kind != Kind::unchanged;
+    if (is_new && !result) context_.io.err << "Error: " << problem << '\n';
+    if (result && (is_new || is_applied)) report(*result);
+    postponement_ = result && result->is_postponed() ? std::optional(problem) : std::nullopt;
     if (!revision_) return Schedule::Round::no_export;
-    return is_unchanged ? Schedule::Round::unchanged : Schedule::Round::attempted;
+    return result && (result->kind == Kind::unchanged || result->kind == Kind::updated)
+               ? Schedule::Round::undisturbed
+               : Schedule::Round::attempted;
+  }
+
+  // Gives the result of a round to the ipam server and to the metrics file.
+  cli::CommandResult publish(const Outcome& result) {
+    const std::size_t hosts = count_hosts();
+    cli::ServiceStatus status{.state = cli::ServiceState::ok, .counts = {{"hosts", hosts}}};
+    if (!result || result->is_pending()) {
+      status.state = result ? cli::ServiceState::pending : cli::ServiceState::failing;
+      status.messages.push_back(result ? pending_message(*result) : result.error().message);
+    }
+    for (const std::string& omission : omissions_) status.messages.push_back(omission);
+    reporter_.update(std::move(status));
+    return write_metrics(result && !result->is_pending(), hosts);
   }
 
   std::size_t count_hosts() const {
@@ -156,26 +267,19 @@ class Synchronizer {
     return text ? hosts_in(*text).size() : 0;
   }
 
-  void report(Installed installed) {
-    const bool is_pending = installed == Installed::reload_pending;
-    const bool is_unchanged = installed == Installed::unchanged;
+  void report(const Installed& installed) {
     const std::size_t hosts = count_hosts();
-    if (is_pending)
-      warn(fmt::format("Kea is not listening on {}, so the reload is pending. If Kea is running, "
-                       "check its control-socket setting and --socket", server_.socket));
+    if (installed.is_pending()) warn(pending_message(installed));
     if (context_.format == cli::OutputFormat::json) {
-      const char* const result = is_unchanged ? "unchanged" : is_pending ? "pending" : "reloaded";
-      cli::print_json(context_.io, boost::json::serialize(boost::json::object{
-                                       {"file", server_.file},
-                                       {"hosts", hosts},
-                                       {"revision", revision_.value_or(0)},
-                                       {"result", result}}));
+      boost::json::object line{{"file", server_.file},
+                               {"hosts", hosts},
+                               {"revision", revision_.value_or(0)},
+                               {"result", words_for(installed).json}};
+      if (installed.is_pending()) line["reason"] = installed.reason;
+      cli::print_json(context_.io, boost::json::serialize(line));
     } else {
-      const char* const result = is_unchanged ? "is up to date"
-                                 : is_pending ? "was written"
-                                              : "was written and reloaded";
-      context_.io.out << fmt::format("{} {} ({} host{}).\n", server_.file, result, hosts,
-                                     hosts == 1 ? "" : "s");
+      context_.io.out << fmt::format("{} {} ({} host{}).\n", server_.file,
+                                     words_for(installed).text, hosts, hosts == 1 ? "" : "s");
     }
     context_.io.out.flush();
   }
@@ -201,10 +305,10 @@ class Synchronizer {
   }
 
   // After a failure, the time of the last success comes from the file, so it survives a restart.
-  cli::CommandResult write_metrics(bool is_in_sync) const {
+  cli::CommandResult write_metrics(bool is_in_sync, std::size_t hosts) const {
     const auto path = arguments_.get("metrics-file");
     if (!path) return base::Ok{};
-    Gauges gauges{.is_in_sync = is_in_sync, .hosts = count_hosts()};
+    Gauges gauges{.is_in_sync = is_in_sync, .hosts = hosts};
     if (is_in_sync)
       gauges.last_success_seconds =
           std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
@@ -218,10 +322,16 @@ class Synchronizer {
   cli::Context& context_;
   const cli::Arguments& arguments_;
   const Server server_;
+  Installer installer_;
+  PlanReader plan_;
+  cli::ServiceReporter reporter_;
   std::optional<std::uint64_t> revision_;  // It is set if the last round received an export.
   std::vector<std::string> omissions_;     // The sorted warnings of the last export.
   std::optional<std::string> problem_;     // It is empty after a success, and unset at the start.
+  // The reason why the last round postponed a reload.
+  std::optional<std::string> postponement_;
   std::string stream_problem_;
+  std::string bookmark_problem_;
   bool forgets_leases_ = false;  // The last round found this in Kea's configuration.
 };
 
@@ -244,10 +354,13 @@ cli::CommandSpec sync_spec() {
        {"reload", 0, "COMMAND",
         "shell command that makes the DHCP server read the file again (required for dnsmasq and "
         "dhcpd)"},
-       {.name = "socket",
-        .value_name = "FILE",
-        .help = "with kea: the control socket",
-        .fallback = default_socket},
+       {"socket", 0, "FILE",
+        fmt::format("with kea: the control socket (default: the one in --dhcp-config, or else {})",
+                    default_kea_socket)},
+       {"reload-interval", 0, "SECONDS",
+        fmt::format("with kea: minimum time between reloads (default: {} for a high-availability "
+                    "pair, and otherwise 5)",
+                    pair_reload_interval.count())},
        {"base", 0, "FILE",
         "with kea: JSON list of subnets whose ids, options and other settings are kept"},
        {"vrf", 0, "VRF", "VRF of the networks (default: the default VRF)"},
@@ -256,7 +369,9 @@ cli::CommandSpec sync_spec() {
         .help = "serve the IPv4 networks that have this tag",
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit instead of following changes"},
-       {"force", 0, "", "allow a change that removes more than half of the hosts"},
+       {"force", 0, "",
+        "allow a change that the guard refuses, such as removing most hosts. With --once, also "
+        "reload a high-availability pair immediately"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
        "ipam dhcp sync dnsmasq --file /etc/dnsmasq.hosts --reload 'systemctl reload dnsmasq'",
@@ -267,7 +382,7 @@ cli::CommandSpec sync_spec() {
 }  // namespace
 
 std::vector<cli::Command> commands() {
-  return {{.spec = sync_spec(),
+  return {{.spec = cli::with_service_options(sync_spec()),
            .check = check_sync,
            .perform = perform_sync,
            .needs_server = [](const cli::Arguments& arguments) { return !arguments.has("once"); }}};

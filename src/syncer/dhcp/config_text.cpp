@@ -45,14 +45,18 @@ std::string_view unquoted(std::string_view token) {
 
 }  // namespace
 
-std::vector<std::string> hosts_in(std::string_view text) {
-  std::vector<std::string> macs;
-  visit_tokens(text, [&macs](std::string_view token) {
-    if (std::ranges::count(token, ':') != mac_colons) return;
-    if (auto mac = ipam::parse_mac(unquoted(token))) macs.push_back(*std::move(mac));
+std::vector<FileHost> hosts_in(std::string_view text) {
+  std::vector<FileHost> hosts;
+  visit_tokens(text, [&hosts](std::string_view token) {
+    if (std::ranges::count(token, ':') == mac_colons) {
+      if (auto mac = ipam::parse_mac(unquoted(token))) hosts.push_back({*std::move(mac)});
+    } else if (!hosts.empty() && hosts.back().address.empty() &&
+               ipam::parse_address(unquoted(token))) {
+      hosts.back().address = unquoted(token);
+    }
   });
-  std::ranges::sort(macs);
-  return macs;
+  std::ranges::sort(hosts);
+  return hosts;
 }
 
 std::vector<std::string> left_out_in(std::string_view text) {
@@ -64,17 +68,19 @@ std::vector<std::string> left_out_in(std::string_view text) {
   return comments;
 }
 
-std::optional<std::string> with_include_replaced(
-    std::string_view configuration, const std::function<bool(std::string_view)>& is_file,
-    std::string_view replacement) {
+std::optional<std::string> with_includes_replaced(
+    std::string_view configuration,
+    const std::function<std::optional<std::string>(std::string_view)>& replacement_of) {
   std::string result;
   std::size_t copied = 0;
   bool follows_include = false;
   visit_tokens(configuration, [&](std::string_view token) {
-    if (follows_include && is_quoted(token) && is_file(unquoted(token))) {
+    const auto replacement =
+        follows_include && is_quoted(token) ? replacement_of(unquoted(token)) : std::nullopt;
+    if (replacement) {
       const auto quote = static_cast<std::size_t>(token.data() - configuration.data());
       result += configuration.substr(copied, quote + 1 - copied);
-      result += replacement;
+      result += *replacement;
       copied = quote + token.size() - 1;
     }
     follows_include = base::lower_case(token) == "include";

@@ -3,11 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
-#include <vector>
 
 #include "base/text.hpp"
-#include "syncer/dhcp/config_text.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -20,21 +17,9 @@ std::string gauge_text(std::string_view name, std::string_view help, std::int64_
 
 }  // namespace
 
-base::Result<base::Ok, std::string> check_removals(std::string_view present,
-                                                   std::string_view wanted) {
-  const std::vector<std::string> hosts = hosts_in(present);
-  std::vector<std::string> removed;
-  std::ranges::set_difference(hosts, hosts_in(wanted), std::back_inserter(removed));
-  if (removed.size() <= unguarded_removals_max || removed.size() * 2 <= hosts.size())
-    return base::Ok{};
-  return base::fail(fmt::format("the new file would remove {} of {} hosts. Check --vrf and --tag. "
-                                "If the removal is intended, run the command with --once --force",
-                                removed.size(), hosts.size()));
-}
-
 void Schedule::round_ended(Round round, Time now) {
   ended_ = now;
-  if (round != Round::unchanged) earliest_ = now + pause;
+  if (round != Round::undisturbed) earliest_ = now + pause;
   next_ = now + (round == Round::no_export ? pause : interval);
 }
 

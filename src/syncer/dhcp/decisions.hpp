@@ -1,5 +1,4 @@
-// Decides what a round of `ipam dhcp sync` does, when the next one starts and what the metrics say.
-// Pure.
+// Decides when the next round of `ipam dhcp sync` starts and what the metrics say. Pure.
 #pragma once
 
 #include <chrono>
@@ -8,17 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
-
 namespace syncer::dhcp {
-
-// Up to this many hosts can always be removed at once, so that small networks need no --force.
-inline constexpr std::size_t unguarded_removals_max = 10;
-
-// Refuses a new file that lacks more than half of the present hosts. A host is identified by its
-// MAC address, so a new IP address is not a removal.
-base::Result<base::Ok, std::string> check_removals(std::string_view present,
-                                                   std::string_view wanted);
 
 // Says when the next round starts. Times count from any fixed moment.
 class Schedule {
@@ -30,8 +19,8 @@ class Schedule {
   static constexpr Time interval = std::chrono::seconds(60);
 
   enum class Round : std::uint8_t {
-    unchanged,  // The file was already correct.
-    attempted,  // The DHCP server was checked or reloaded, successfully or not.
+    undisturbed,  // The file was already correct, or Kea took the change without a reload.
+    attempted,    // The DHCP server was checked or reloaded, successfully or not.
     no_export,
   };
   void round_ended(Round round, Time now);

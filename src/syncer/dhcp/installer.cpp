@@ -2,16 +2,20 @@
 
 #include <fmt/format.h>
 
+#include <cstdlib>
+#include <deque>
 #include <filesystem>
 #include <limits>
-#include <optional>
+#include <map>
 #include <system_error>
 
 #include "base/file.hpp"
 #include "cli/common/draft_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
-#include "syncer/dhcp/decisions.hpp"
+#include "syncer/dhcp/kea_control.hpp"
 #include "syncer/dhcp/processes.hpp"
+#include "syncer/dhcp/sync_state.hpp"
+#include "transfer/dhcp/limits.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -33,88 +37,239 @@ Done remove_file(const std::string& path) {
   return base::Ok{};
 }
 
+// Holds private copies of the configuration files that include the server's file, directly or
+// through each other. The copies include the draft instead. They are named after the server's file,
+// so that two processes can check the same configuration, and they are removed at the end.
+class ConfigurationCopies {
+ public:
+  ConfigurationCopies(const Server& server, const std::string& draft)
+      : file_(server.file), replacements_{{server.file, draft}} {}
+
+  // Returns the name of the copy, or nullopt if the file does not lead to the server's file. The
+  // checker reports an include that cannot be read or that includes itself.
+  std::optional<std::string> copy_of(std::string_view path, std::size_t depth) {
+    const auto [entry, is_new] = replacements_.try_emplace(resolved_path(path));
+    if (!is_new || depth > transfer::dhcp::include_depth_max) return entry->second;
+    const auto original = read_file(path);
+    if (!original) {
+      if (depth == 0) error_ = original.error();
+      return std::nullopt;
+    }
+    const auto text = with_includes_replaced(
+        *original, [&](std::string_view included) { return copy_of(included, depth + 1); });
+    if (!text) return std::nullopt;
+    cli::DraftFile& copy = copies_.emplace_back(fmt::format("{}.check{}", file_, copies_.size()));
+    if (!copy.write(*text)) error_ = copy.error();
+    entry->second = copy.draft();
+    return entry->second;
+  }
+
+  const std::string& error() const { return error_; }
+
+ private:
+  const std::string file_;
+  std::map<std::string, std::optional<std::string>> replacements_;
+  std::deque<cli::DraftFile> copies_;
+  std::string error_;
+};
+
 // A failed reload makes Kea stop serving, so the server's own checker first reads a copy of the
 // main configuration that includes the draft. Kea's config-test command would not notice that the
 // main configuration on disk is broken.
 Done check_draft(const Server& server, const std::string& draft) {
   if (server.configuration.empty()) return base::Ok{};
-  const auto original = read_file(server.configuration);
-  if (!original) return base::fail(original.error());
   const bool is_kea = server.format == transfer::ExportFormat::kea;
-  const auto is_file = [&](std::string_view path) { return resolved_path(path) == server.file; };
-  const auto text = with_include_replaced(*original, is_file, draft);
-  if (!text)
-    return base::fail(fmt::format(
-        "{} does not include the file. Add this line to it: {}", server.configuration,
-        is_kea ? fmt::format(R"("subnet4": <?include "{}"?>)", server.file)
-               : fmt::format(R"(include "{}";)", server.file)));
-  // The copy is never finished, so it stays private and is removed at the end.
-  cli::DraftFile copy(server.configuration + ".check");
-  if (!copy.write(*text)) return base::fail(copy.error());
-  const auto checked = is_kea ? run_program({"kea-dhcp4", "-t", copy.draft()})
-                              : run_program({"dhcpd", "-t", "-cf", copy.draft()});
+  ConfigurationCopies copies(server, draft);
+  const auto copy = copies.copy_of(server.configuration, 0);
+  if (!copies.error().empty()) return base::fail(copies.error());
+  if (!copy)
+    return base::fail(
+        fmt::format("{} does not include the file. Add this line to it: {}", server.configuration,
+                    is_kea ? fmt::format(R"("subnet4": <?include "{}"?>)", server.file)
+                           : fmt::format(R"(include "{}";)", server.file)));
+  const auto checked =
+      is_kea ? run_program({"kea-dhcp4", "-t", *copy}) : run_program({"dhcpd", "-t", "-cf", *copy});
   if (checked) return base::Ok{};
   return base::fail(fmt::format("the check of {} with the new file failed. `{} -t` {}",
                                 server.configuration, is_kea ? "kea-dhcp4" : "dhcpd",
                                 checked.error()));
 }
 
-// Removes the marker if the server has read the file.
-base::Result<Reload, std::string> reload(const Server& server) {
-  if (server.reload_command.empty()) {
-    auto reloaded = reload_kea(server.socket);
-    if (!reloaded || *reloaded == Reload::not_running) return reloaded;
-  } else if (const auto ran = run_program({"/bin/sh", "-c", server.reload_command}); !ran) {
-    return base::fail(fmt::format("`{}` {}", server.reload_command, ran.error()));
-  }
-  // A marker that stays causes only another reload.
-  static_cast<void>(remove_file(marker_of(server)));
-  return Reload::done;
+// Kea puts a socket whose name has no folder into its own folder for sockets.
+std::string configured_socket(const KeaSettings& settings) {
+  if (settings.socket.empty()) return default_kea_socket;
+  const char* const folder = std::getenv("KEA_CONTROL_SOCKET_DIR");
+  return std::filesystem::path(folder != nullptr ? folder : "/run/kea") / settings.socket;
 }
 
-// Returns a sentence about the result.
-std::string roll_back(const Server& server, const std::optional<std::string>& previous) {
-  const Done restored = previous ? replace_file(server.file, *previous) : remove_file(server.file);
-  if (!restored) return "The previous file could not be restored: " + restored.error();
-  const auto reloaded = reload(server);
-  if (reloaded && *reloaded == Reload::done) return "The previous file was restored and reloaded";
-  return "The previous file was restored but could not be reloaded either, so check that the DHCP "
-         "server is running";
+template <typename ClockType>
+ReloadTiming::Time milliseconds_of() {
+  return std::chrono::duration_cast<ReloadTiming::Time>(ClockType::now().time_since_epoch());
 }
+
+std::string not_reloaded(const Server& server, std::string_view state, std::string_view cause) {
+  return fmt::format("the DHCP server did not reload {}. {}. The cause: {}", server.file, state,
+                     cause);
+}
+
+std::string not_changed(const Server& server, std::string_view reason) {
+  return fmt::format("{} was not changed: {}", server.file, reason);
+}
+
+constexpr std::string_view still_pending = "The reload is still pending";
 
 }  // namespace
 
-base::Result<Installed, std::string> install(const Server& server, const std::string& text,
-                                             bool is_forced) {
-  const auto refuse = [&server](const std::string& reason) {
-    return base::fail(fmt::format("{} was not changed: {}", server.file, reason));
+base::Result<Installed, std::string> Installer::install(const std::string& text,
+                                                        const Guard& guard) {
+  const auto refuse = [this](std::string_view reason) {
+    return base::fail(not_changed(server_, reason));
   };
   std::optional<std::string> previous;
-  if (!is_missing(server.file)) {
-    auto present = read_file(server.file);
+  if (!is_missing(server_.file)) {
+    auto present = read_file(server_.file);
     if (!present) return refuse(present.error());
     previous = *std::move(present);
   }
-  if (previous == text && is_missing(marker_of(server))) return Installed::unchanged;
-  if (previous && !is_forced) {
-    if (const auto allowed = check_removals(*previous, text); !allowed)
-      return refuse(allowed.error());
+  const bool was_in_sync = is_missing(marker_of(server_));
+  if (was_in_sync) timing_.reset();
+  if (previous == text && was_in_sync) return Installed{};
+  if (uses_socket()) {
+    const auto is_file = [this](std::string_view path) {
+      return resolved_path(path) == server_.file;
+    };
+    settings_ = read_kea_settings(server_.configuration, is_file, read_file);
+    if (const auto wrong = check_socket()) return refuse(*wrong);
   }
+  if (previous == text) return finish_pending();
+  if (previous && guard)
+    if (const auto refusal = guard(*previous)) return refuse(*refusal);
 
-  cli::DraftFile draft(server.file);
+  cli::DraftFile draft(server_.file);
   if (!draft.inherit_access() || !draft.write(text) || !draft.sync()) return refuse(draft.error());
-  if (const auto checked = check_draft(server, draft.draft()); !checked)
+  if (const auto checked = check_draft(server_, draft.draft()); !checked)
     return refuse(checked.error());
-  if (const auto marked = replace_file(marker_of(server), ""); !marked)
+  if (const auto marked = replace_file(marker_of(server_), ""); !marked)
     return refuse(marked.error());
   if (!draft.finish(true)) return base::fail(draft.error());
 
-  const auto reloaded = reload(server);
-  if (reloaded) return *reloaded == Reload::done ? Installed::reloaded : Installed::reload_pending;
-  return base::fail(fmt::format(
-      "the DHCP server did not reload {}. {}. The cause: {}", server.file,
-      previous == text ? "The reload is still pending" : roll_back(server, previous),
-      reloaded.error()));
+  // After an interrupted round, it is unknown which file Kea has, so only a reload is safe.
+  if (previous && was_in_sync && update_without_reload(*previous, text))
+    return Installed{Installed::Kind::updated};
+  const auto waiting = reason_to_wait();
+  if (!waiting) return base::fail(not_reloaded(server_, still_pending, waiting.error()));
+  if (const std::optional<Installed>& pending = *waiting) return *pending;
+  auto reloaded = reload();
+  if (!reloaded) return base::fail(not_reloaded(server_, roll_back(previous), reloaded.error()));
+  return reloaded;
+}
+
+std::optional<Installed> Installer::still_postponed() {
+  if (is_missing(marker_of(server_))) return std::nullopt;
+  const auto waiting = reason_to_wait();
+  if (!waiting) return std::nullopt;
+  const std::optional<Installed>& pending = *waiting;
+  return pending && pending->is_postponed() ? pending : std::nullopt;
+}
+
+std::string Installer::socket() const {
+  return server_.socket.empty() ? configured_socket(settings_) : server_.socket;
+}
+
+// The two names can differ for a good reason, as with a container, so only proof counts.
+std::optional<std::string> Installer::check_socket() const {
+  const std::string configured = configured_socket(settings_);
+  if (settings_.socket.empty() || socket() == configured || send_to_kea(socket(), "version-get") ||
+      !send_to_kea(configured, "version-get"))
+    return std::nullopt;
+  return fmt::format("Kea does not respond on {}, but on {}, which {} names. Omit --socket",
+                     socket(), configured, server_.configuration);
+}
+
+// The main configuration may have been edited since the file was checked.
+Installer::Outcome Installer::finish_pending() {
+  const auto waiting = reason_to_wait();
+  if (!waiting) return base::fail(not_reloaded(server_, still_pending, waiting.error()));
+  if (const std::optional<Installed>& pending = *waiting) return *pending;
+  if (const auto checked = check_draft(server_, server_.file); !checked)
+    return base::fail(not_reloaded(server_, still_pending, checked.error()));
+  auto reloaded = reload();
+  if (!reloaded) return base::fail(not_reloaded(server_, still_pending, reloaded.error()));
+  return reloaded;
+}
+
+bool Installer::update_without_reload(const std::string& previous, const std::string& text) {
+  if (!uses_socket()) return false;
+  const auto updated = update_kea(socket(), previous, text, settings_.is_top_level);
+  if (updated) return remove_file(marker_of(server_)).ok();
+  if (!updated.error().is_expected) warn_("Kea needs a reload, because " + updated.error().reason);
+  return false;
+}
+
+base::Result<std::optional<Installed>, std::string> Installer::reason_to_wait() {
+  const std::optional<Installed> none;
+  if (!uses_socket() || server_.reloads_at_once) return none;
+  const auto pair = read_pair_status(socket());
+  if (!pair) {
+    timing_.reset();
+    if (pair.error().kind == KeaError::Kind::not_running) return std::optional(not_running());
+    return base::fail(pair.error().message);
+  }
+  if (pair->has_value() && !std::exchange(has_warned_of_pair_, true))
+    warn_(
+        "every reload interrupts the DHCP service of a high-availability pair. Use Kea 3.0 with "
+        "the hooks libdhcp_host_cmds and libdhcp_subnet_cmds, which needs no reloads, or shorten "
+        "the interruption with \"heartbeat-delay\": 1000");
+  ReloadTiming::Situation situation{
+      .pair = *pair, .heartbeat = settings_.heartbeat, .interval = server_.reload_interval};
+  if (const auto reloaded_ms = read_sync_state(server_.file).reloaded_ms)
+    situation.since_reload =
+        milliseconds_of<std::chrono::system_clock>() - ReloadTiming::Time(*reloaded_ms);
+  const auto wait = timing_.postponement(situation, milliseconds_of<std::chrono::steady_clock>());
+  if (!wait) return none;
+  return std::optional(
+      Installed{wait->awaits_turn ? Installed::Kind::awaiting_turn : Installed::Kind::postponed,
+                wait->reason});
+}
+
+Installed Installer::not_running() const {
+  return {Installed::Kind::not_running,
+          fmt::format("Kea is not listening on {}. If Kea is running, check its control socket and "
+                      "--socket",
+                      socket())};
+}
+
+// Removes the marker if the server has read the file.
+Installer::Outcome Installer::reload() {
+  if (uses_socket()) {
+    const auto reloaded = send_to_kea(socket(), "config-reload");
+    if (!reloaded && reloaded.error().kind == KeaError::Kind::not_running) return not_running();
+    // A failed reload also interrupts the service, so it counts for the interval.
+    timing_.reset();
+    SyncState state = read_sync_state(server_.file);
+    state.reloaded_ms =
+        static_cast<std::uint64_t>(milliseconds_of<std::chrono::system_clock>().count());
+    if (const auto written = write_sync_state(server_.file, state); !written)
+      warn_("the time of the reload was not recorded: " + written.error());
+    if (!reloaded) return base::fail(reloaded.error().message);
+  } else if (const auto ran = run_program({"/bin/sh", "-c", server_.reload_command}); !ran) {
+    return base::fail(fmt::format("`{}` {}", server_.reload_command, ran.error()));
+  }
+  // A marker that stays causes only another reload.
+  static_cast<void>(remove_file(marker_of(server_)));
+  return Installed{Installed::Kind::reloaded};
+}
+
+// Returns a sentence about the result. Kea serves nobody after a failed reload, so this never
+// waits.
+std::string Installer::roll_back(const std::optional<std::string>& previous) {
+  const Done restored =
+      previous ? replace_file(server_.file, *previous) : remove_file(server_.file);
+  if (!restored) return "The previous file could not be restored: " + restored.error();
+  const auto reloaded = reload();
+  if (reloaded && !reloaded->is_pending()) return "The previous file was restored and reloaded";
+  return "The previous file was restored but could not be reloaded either, so check that the DHCP "
+         "server is running";
 }
 
 base::Result<std::string, std::string> read_file(std::string_view path) {

@@ -1,33 +1,85 @@
-// Replaces the file of a DHCP server and reloads the server, in an order that leaves it working
-// after any failure or crash. It blocks, and it runs on the command's only thread.
+// Replaces the file of a DHCP server and makes the server use it, in an order that leaves it
+// working after any failure or crash. It blocks, and it runs on the command's only thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.hpp"
+#include "syncer/dhcp/kea_config.hpp"
+#include "syncer/dhcp/reload_timing.hpp"
 #include "transfer/export/writer.hpp"
 
 namespace syncer::dhcp {
 
+inline constexpr const char* default_kea_socket = "/run/kea/kea4-ctrl-socket";
+
 struct Server {
   transfer::ExportFormat format = transfer::ExportFormat::kea;
-  std::string file;            // An absolute path without symbolic links.
-  std::string configuration;   // The main configuration. It is empty for dnsmasq.
-  std::string reload_command;  // If this is empty, Kea is reloaded through its socket.
-  std::string socket;
+  std::string file = {};            // An absolute path without symbolic links.
+  std::string configuration = {};   // The main configuration. It is empty for dnsmasq.
+  std::string reload_command = {};  // If this is empty, Kea is controlled through its socket.
+  std::string socket = {};          // If this is empty, the configuration names the socket.
+  std::optional<std::chrono::seconds> reload_interval = {};
+  bool reloads_at_once = false;  // No reload is postponed, even if that interrupts a pair.
 };
 
-enum class Installed : std::uint8_t {
-  unchanged,
-  reloaded,
-  reload_pending,  // The file is in place, but Kea is not running.
+struct Installed {
+  enum class Kind : std::uint8_t {
+    unchanged,
+    updated,  // Kea took the change without a reload.
+    reloaded,
+    not_running,    // The file is in place, and Kea is not running.
+    postponed,      // The file is in place, and Kea must not be reloaded yet.
+    awaiting_turn,  // The same, but only because the primary server has a head start.
+  };
+  Kind kind = Kind::unchanged;
+  std::string reason = {};  // Why the reload is pending.
+
+  bool is_postponed() const { return kind == Kind::postponed || kind == Kind::awaiting_turn; }
+  bool is_pending() const { return is_postponed() || kind == Kind::not_running; }
 };
 
-// The error says what failed and in which state the file and the server are.
-base::Result<Installed, std::string> install(const Server& server, const std::string& text,
-                                             bool is_forced);
+class Installer {
+ public:
+  using Warn = std::function<void(const std::string&)>;
+  // Receives the present file, and returns the reason why it must not be replaced.
+  using Guard = std::function<std::optional<std::string>(const std::string&)>;
+
+  Installer(Server server, Warn warn) : server_(std::move(server)), warn_(std::move(warn)) {}
+
+  // `guard` may be null. The error says what failed and in which state the file and the server are.
+  base::Result<Installed, std::string> install(const std::string& text, const Guard& guard);
+
+  // Returns whether the reload that install() has postponed must still wait. This is much cheaper
+  // than install(), and calling it every second lets a member of a pair notice its partner's
+  // reload.
+  std::optional<Installed> still_postponed();
+
+ private:
+  using Outcome = base::Result<Installed, std::string>;
+
+  bool uses_socket() const { return server_.reload_command.empty(); }
+  std::string socket() const;
+  std::optional<std::string> check_socket() const;
+  Outcome finish_pending();
+  bool update_without_reload(const std::string& previous, const std::string& text);
+  base::Result<std::optional<Installed>, std::string> reason_to_wait();
+  Installed not_running() const;
+  Outcome reload();
+  std::string roll_back(const std::optional<std::string>& previous);
+
+  const Server server_;
+  const Warn warn_;
+  KeaSettings settings_;  // They are read again before each change.
+  ReloadTiming timing_;
+  bool has_warned_of_pair_ = false;
+};
 
 base::Result<std::string, std::string> read_file(std::string_view path);
 // Replaces a file atomically. It keeps its owner and mode, and a new file is readable by everyone.

@@ -11,7 +11,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/parse.hpp>
 #include <cerrno>
 #include <csignal>
 #include <system_error>
@@ -19,13 +18,16 @@
 
 #include "base/text.hpp"
 #include "cli/common/output.hpp"
+#include "client/json.hpp"
 
 namespace syncer::dhcp {
 namespace {
 
 constexpr std::chrono::milliseconds exit_poll_interval{5};
 constexpr off_t shown_output_bytes_max = 4000;
-constexpr std::size_t kea_response_bytes_max = 1 << 20;
+// The response to config-get has about 250 bytes for each host.
+constexpr std::size_t kea_response_bytes_max = std::size_t{512} << 20;
+constexpr std::uint64_t kea_result_unsupported = 2;
 // The PATH of cron and of ordinary users lacks the folders in which the checkers are installed.
 constexpr const char* with_sbin = R"(PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"; exec "$@")";
 
@@ -108,6 +110,16 @@ std::string indented_tail(int output) {
   return lines;
 }
 
+// Returns 0 or an errno.
+int send_request(int socket, std::string_view request) {
+  while (!request.empty()) {
+    const ssize_t count = ::send(socket, request.data(), request.size(), MSG_NOSIGNAL);
+    if (count < 0 && errno != EINTR) return errno;
+    if (count > 0) request.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return 0;
+}
+
 // Kea closes the connection after its response.
 base::Result<std::string, std::string> receive_response(int socket) {
   std::string response;
@@ -140,9 +152,13 @@ base::Result<base::Ok, std::string> run_program(const std::vector<std::string>& 
   return base::fail(failure + indented_tail(output.get()));
 }
 
-base::Result<Reload, std::string> reload_kea(const std::string& socket_path) {
-  const auto fail = [&socket_path](std::string_view reason) {
-    return base::fail(fmt::format("config-reload on {} failed: {}", socket_path, reason));
+base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
+                                                       std::string_view command,
+                                                       const boost::json::object& arguments) {
+  using Kind = KeaError::Kind;
+  const auto fail = [&](std::string_view reason, Kind kind = Kind::failed) {
+    return base::fail(
+        KeaError{kind, fmt::format("{} on {} failed: {}", command, socket_path, reason)});
   };
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -154,19 +170,23 @@ base::Result<Reload, std::string> reload_kea(const std::string& socket_path) {
   for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
     ::setsockopt(socket.get(), SOL_SOCKET, option, &limit, sizeof(limit));
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) {
-    if (errno == ENOENT || errno == ECONNREFUSED) return Reload::not_running;
-    return fail(error_text(errno));
+    const int error = errno;
+    return fail(error_text(error),
+                error == ENOENT || error == ECONNREFUSED ? Kind::not_running : Kind::failed);
   }
-  constexpr std::string_view request = R"({"command": "config-reload"})";
-  if (::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0)
-    return fail(error_text(errno));
+  boost::json::object request;
+  request["command"] = command;
+  if (!arguments.empty()) request["arguments"] = arguments;
+  if (const int error = send_request(socket.get(), boost::json::serialize(request)); error != 0)
+    return fail(error_text(error));
   const auto text = receive_response(socket.get());
   if (!text) return fail(text.error());
-  boost::system::error_code ec;
-  const boost::json::value response = boost::json::parse(*text, ec);
-  if (ec || !response.is_object()) return fail("the response is not a JSON object");
-  if (cli::text_of(response.as_object(), "result") == "0") return Reload::done;
-  return fail(cli::printable(cli::text_of(response.as_object(), "text")));
+  boost::json::value response = client::parse_or_null(*text);
+  if (!response.is_object()) return fail("the response is not a JSON object");
+  const auto result = client::whole_number_of(client::member(response, "result"));
+  if (result == 0U) return std::move(response.get_object()["arguments"]);
+  return fail(cli::printable(client::view_of(client::member(response, "text"))),
+              result == kea_result_unsupported ? Kind::unsupported : Kind::failed);
 }
 
 }  // namespace syncer::dhcp

@@ -2,9 +2,12 @@
 // Every call blocks, for at most `command_time_max`.
 #pragma once
 
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
@@ -17,9 +20,15 @@ inline constexpr std::chrono::seconds command_time_max{60};
 // the program, as in "exited with code 1", and the end of its output follows on further lines.
 base::Result<base::Ok, std::string> run_program(const std::vector<std::string>& words);
 
-enum class Reload : std::uint8_t { done, not_running };
+struct KeaError {
+  enum class Kind : std::uint8_t { not_running, unsupported, failed };
+  Kind kind = Kind::failed;
+  std::string message;
+};
 
-// Sends config-reload to Kea's control socket.
-base::Result<Reload, std::string> reload_kea(const std::string& socket_path);
+// Sends a command to Kea's control socket, and returns the arguments of the response.
+base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
+                                                       std::string_view command,
+                                                       const boost::json::object& arguments = {});
 
 }  // namespace syncer::dhcp

@@ -13,13 +13,6 @@ using namespace syncer::dhcp;
 
 namespace {
 
-std::string host_lines(int from, int to, int subnet = 0) {
-  std::string text;
-  for (int i = from; i < to; ++i)
-    text += fmt::format("02:00:00:00:00:{:02x},10.0.{}.{}\n", i, subnet, i);
-  return text;
-}
-
 base::Result<std::string, std::string> merged_with(const std::string& base_text) {
   const std::string exported = R"([{"id": 1, "subnet": "10.0.0.0/24",
     "option-data": [{"name": "routers", "data": "10.0.0.1"}],
@@ -38,24 +31,16 @@ TEST_CASE("hosts are found in all three formats, but not in comments") {
   CHECK(hosts_in("02:00:00:00:00:02,10.0.0.2\nid:ipam-10.0.0.3,10.0.0.3\n# 02:00:00:00:00:09\n"
                  "host a { hardware ethernet 2:0:0:0:0:A; } /* 02:00:00:00:00:08 */\n"
                  R"({"hw-address":"02:00:00:00:00:01"} // "02:00:00:00:00:07")") ==
-        std::vector<std::string>{"02:00:00:00:00:01", "02:00:00:00:00:02", "02:00:00:00:00:0a"});
-}
-
-TEST_CASE("a removal is refused if it takes more than half of the hosts and more than ten") {
-  CHECK(check_removals(host_lines(0, 10), "").ok());
-  CHECK_FALSE(check_removals(host_lines(0, 11), "").ok());
-  CHECK(check_removals(host_lines(0, 40), host_lines(0, 20)).ok());
-  CHECK(check_removals(host_lines(0, 40), host_lines(0, 19)).error().find("21 of 40") !=
-        std::string::npos);
-  // Other hosts do not make up for the removed ones, but a renumbered host still exists.
-  CHECK_FALSE(check_removals(host_lines(0, 40), host_lines(40, 90)).ok());
-  CHECK(check_removals(host_lines(0, 40), host_lines(0, 40, 1)).ok());
+        std::vector<FileHost>{
+            {"02:00:00:00:00:01"}, {"02:00:00:00:00:02", "10.0.0.2"}, {"02:00:00:00:00:0a"}});
 }
 
 TEST_CASE("only active includes of the file are replaced") {
   const auto replaced = [](std::string_view text) {
-    return with_include_replaced(text, [](std::string_view path) { return path == "/a"; }, "/b")
-        .value_or("none");
+    const auto replacement_of = [](std::string_view path) {
+      return path == "/a" ? std::optional<std::string>("/b") : std::nullopt;
+    };
+    return with_includes_replaced(text, replacement_of).value_or("none");
   };
   CHECK(replaced(R"({"x": "#/a", "subnet4": <?include "/a"?>})") ==
         R"({"x": "#/a", "subnet4": <?include "/b"?>})");
@@ -72,10 +57,10 @@ TEST_CASE("reloads are five seconds apart, and a quiet plan is compared every mi
   CHECK(schedule.next_round() == seconds(160));
   schedule.plan_changed();
   CHECK(schedule.next_round() == seconds(105));
-  schedule.round_ended(Schedule::Round::unchanged, seconds(106));
+  schedule.round_ended(Schedule::Round::undisturbed, seconds(106));
   schedule.plan_changed();
   CHECK(schedule.next_round() <= seconds(106));
-  schedule.round_ended(Schedule::Round::unchanged, seconds(110));
+  schedule.round_ended(Schedule::Round::undisturbed, seconds(110));
   schedule.stream_lost();
   CHECK(schedule.next_round() == seconds(115));
   schedule.round_ended(Schedule::Round::no_export, seconds(115));

@@ -20,6 +20,9 @@ class Site {
         "cd " + folder_.path().string() + "; cat hosts >> log; ! grep bad hosts";
   }
 
+  base::Result<Installed, std::string> install(const std::string& text) const {
+    return Installer(server, [](const std::string&) {}).install(text, nullptr);
+  }
   std::string reloads() const { return *read_file(folder_ / "log"); }
   bool is_pending() const { return std::filesystem::exists(server.file + ".reload"); }
   int mode() const { return static_cast<int>(std::filesystem::status(server.file).permissions()); }
@@ -34,28 +37,28 @@ class Site {
 
 TEST_CASE("a file is reloaded only if it has changed or a reload is pending") {
   const Site site;
-  CHECK(*install(site.server, "a", false) == Installed::reloaded);
-  CHECK(*install(site.server, "a", false) == Installed::unchanged);
+  CHECK(site.install("a")->kind == Installed::Kind::reloaded);
+  CHECK(site.install("a")->kind == Installed::Kind::unchanged);
   CHECK(site.reloads() == "a");
   REQUIRE(replace_file(site.server.file + ".reload", "").ok());  // A crash leaves this behind.
-  CHECK(*install(site.server, "a", false) == Installed::reloaded);
+  CHECK(site.install("a")->kind == Installed::Kind::reloaded);
   CHECK(site.reloads() == "aa");
   CHECK_FALSE(site.is_pending());
 }
 
 TEST_CASE("a new file is readable by everyone, and a replaced file keeps its mode") {
   const Site site;
-  REQUIRE(install(site.server, "a", false).ok());
+  REQUIRE(site.install("a").ok());
   CHECK(site.mode() == 0644);
   std::filesystem::permissions(site.server.file, static_cast<std::filesystem::perms>(0640));
-  REQUIRE(install(site.server, "b", false).ok());
+  REQUIRE(site.install("b").ok());
   CHECK(site.mode() == 0640);
 }
 
 TEST_CASE("a failed reload restores and reloads the previous file") {
   const Site site;
-  REQUIRE(install(site.server, "a ", false).ok());
-  CHECK(install(site.server, "bad ", false).error().ends_with("exited with code 1\n  bad"));
+  REQUIRE(site.install("a ").ok());
+  CHECK(site.install("bad ").error().ends_with("exited with code 1\n  bad"));
   CHECK(site.reloads() == "a bad a ");
   CHECK_FALSE(site.is_pending());
 }
@@ -64,7 +67,7 @@ TEST_CASE("the reload stays pending while Kea is not running") {
   Site site;
   site.server.reload_command.clear();
   site.server.socket = site.server.file + ".socket";
-  CHECK(*install(site.server, "[]", false) == Installed::reload_pending);
+  CHECK(site.install("[]")->kind == Installed::Kind::not_running);
   CHECK(*read_file(site.server.file) == "[]");
   CHECK(site.is_pending());
 }

@@ -1,0 +1,146 @@
+#include "syncer/dhcp/guard.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+
+#include "client/json.hpp"
+#include "syncer/dhcp/kea_config.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+struct SubnetService {
+  bool has_router = false;
+  bool has_pools = false;
+};
+using SubnetServices = std::map<ipam::Prefix, SubnetService>;
+
+std::optional<SubnetServices> subnet_services_in(std::string_view text) {
+  const auto subnets = parse_kea_subnets(text);
+  if (!subnets) return std::nullopt;
+  SubnetServices services;
+  for (const boost::json::value& subnet : *subnets) {
+    const auto prefix = parse_kea_prefix(client::view_of(client::member(subnet, "subnet")));
+    if (!prefix) continue;
+    const auto& options = client::elements_of(client::member(subnet, "option-data"));
+    services[*prefix] = {std::ranges::any_of(options, names_routers),
+                         !client::elements_of(client::member(subnet, "pools")).empty()};
+  }
+  return services;
+}
+
+std::optional<ipam::Prefix> enclosing_subnet(const SubnetServices& subnets, ipam::Prefix prefix) {
+  while (prefix.length > 0) {
+    --prefix.length;
+    prefix.base.value &= prefix.mask();
+    if (subnets.contains(prefix)) return prefix;
+  }
+  return std::nullopt;
+}
+
+// Says what happens to the present subnets.
+struct SubnetChanges {
+  std::vector<ipam::Prefix> lost;  // These disappear, or lose their router or all their pools.
+  std::map<ipam::Prefix, std::vector<ipam::Prefix>> swallowed;  // The key is the new subnet.
+  std::map<ipam::Prefix, ipam::Prefix> unrouted;  // The value is a new part without a router.
+};
+
+SubnetChanges subnet_changes(const SubnetServices& present, const SubnetServices& wanted) {
+  SubnetChanges changes;
+  for (const auto& [prefix, before] : present) {
+    // A prefix sorts before the prefixes inside it.
+    auto next = wanted.lower_bound(prefix);
+    const auto is_inside = [&wanted, outer = prefix](SubnetServices::const_iterator subnet) {
+      return subnet != wanted.end() && outer.contains(subnet->first);
+    };
+    if (is_inside(next) && next->first == prefix) {
+      if ((before.has_router && !next->second.has_router) ||
+          (before.has_pools && !next->second.has_pools))
+        changes.lost.push_back(prefix);
+    } else if (const auto parent = enclosing_subnet(wanted, prefix)) {
+      changes.swallowed[*parent].push_back(prefix);
+    } else if (!is_inside(next)) {
+      changes.lost.push_back(prefix);
+    } else {
+      for (; before.has_router && is_inside(next); ++next)
+        if (!next->second.has_router) changes.unrouted.emplace(prefix, next->first);
+    }
+  }
+  return changes;
+}
+
+std::vector<FileHost> removed_hosts(const std::vector<FileHost>& present,
+                                    const std::vector<FileHost>& wanted) {
+  std::vector<FileHost> changed;
+  std::ranges::set_difference(present, wanted, std::back_inserter(changed));
+  std::vector<FileHost> added;
+  std::ranges::set_difference(wanted, present, std::back_inserter(added));
+  std::vector<FileHost> removed;
+  std::ranges::set_difference(changed, added, std::back_inserter(removed), {}, &FileHost::mac,
+                              &FileHost::mac);
+  return removed;
+}
+
+bool are_too_many_hosts(std::size_t removed, std::size_t all) {
+  return removed > unguarded_removals_max && removed * 2 > all;
+}
+
+}  // namespace
+
+std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
+                                       const PlanQuestions& plan) {
+  const std::vector<FileHost> hosts = hosts_in(present);
+  const std::vector<FileHost> removed = removed_hosts(hosts, hosts_in(wanted));
+  if (!are_too_many_hosts(removed.size(), hosts.size())) return std::nullopt;
+  const auto ended = plan.ended_leases(removed);
+  if (!ended) return ended.error();
+  const auto leases = static_cast<std::size_t>(std::ranges::count_if(
+      removed, [&ended](const FileHost& host) { return ended->contains(host); }));
+  if (!are_too_many_hosts(removed.size() - leases, hosts.size() - leases)) return std::nullopt;
+  return with_force_advice(
+      fmt::format("the new file would remove {} of {} hosts. Check --vrf and --tag",
+                  removed.size() - leases, hosts.size() - leases));
+}
+
+std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
+                                         const PlanQuestions& plan) {
+  const auto before = subnet_services_in(present);
+  const auto after = subnet_services_in(wanted);
+  if (!before || !after) return std::nullopt;
+  const SubnetChanges changes = subnet_changes(*before, *after);
+  for (const auto& [parent, children] : changes.swallowed) {
+    const auto networks = plan.networks_within(parent);
+    if (!networks) return networks.error();
+    for (const ipam::Prefix& child : children)
+      if (networks->contains(child))
+        return with_force_advice(fmt::format(
+            "the subnet {0} would replace {1} and every other subnet inside it, so their clients "
+            "would get its mask and router. Remove the tag from {0}",
+            ipam::to_string(parent), ipam::to_string(child)));
+  }
+  for (const auto& [parent, child] : changes.unrouted) {
+    const auto networks = plan.networks_within(parent);
+    if (!networks) return networks.error();
+    if (networks->contains(parent))
+      return with_force_advice(fmt::format(
+          "the subnet {1}, which has no router, would replace {0}. Tag {0} again, or give {1} a "
+          "gateway",
+          ipam::to_string(parent), ipam::to_string(child)));
+  }
+  const std::size_t lost = changes.lost.size();
+  if (lost <= 1 || (lost <= unguarded_subnets_max && lost * 2 <= before->size()))
+    return std::nullopt;
+  return with_force_advice(
+      fmt::format("{} of {} subnets, such as {}, would disappear or lose their router or all their "
+                  "pools. Check --vrf, --tag and the tags of the networks",
+                  lost, before->size(), ipam::to_string(changes.lost.front())));
+}
+
+std::string with_force_advice(std::string_view reason) {
+  return fmt::format("{}. If the change is intended, run the command with --once --force", reason);
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,38 @@
+// Turns the difference between two lists of subnets into the commands of Kea's hooks
+// libdhcp_host_cmds and libdhcp_subnet_cmds, and compares the result with the list. Pure.
+#pragma once
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace syncer::dhcp {
+
+struct KeaCommand {
+  std::string name;
+  boost::json::object arguments = {};
+};
+
+// Returns the commands in an order in which Kea never leases a reserved address to another client:
+// 1. Subnets are deleted, and new subnets are added without pools.
+// 2. Hosts are deleted if they have ended, or if another host takes their address.
+// 3. Hosts are updated and then added. Deleting and adding a host would briefly give it a pool
+//    address, and an update to an address that is still taken would drop the host.
+// 4. Subnets that differ are updated, which keeps their hosts.
+// The error says why only a reload can make the change.
+base::Result<std::vector<KeaCommand>, std::string> commands_between(
+    const boost::json::array& present, const boost::json::array& wanted);
+
+// Compares the hosts, pool ranges and options in `running`, which is the value of "Dhcp4" in the
+// response to config-get, with `wanted`. Returns the first subnet that differs. Subnets that are in
+// neither list belong to other files and are ignored.
+std::optional<std::string> first_difference(const boost::json::value& running,
+                                            const boost::json::array& present,
+                                            const boost::json::array& wanted);
+
+}  // namespace syncer::dhcp

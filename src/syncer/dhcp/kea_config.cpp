@@ -1,0 +1,113 @@
+#include "syncer/dhcp/kea_config.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/text.hpp"
+#include "client/json.hpp"
+#include "transfer/dhcp/kea_parser.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+// Kea stores "heartbeat-delay" in 16 bits.
+constexpr std::uint64_t heartbeat_ms_max = 65'535;
+// This value takes the place of the synchronized file while the main configuration is read.
+constexpr std::string_view file_placeholder = R"("ipam")";
+
+// The parser limits the nesting, and thus this recursion.
+boost::json::value json_of_node(const transfer::dhcp::KeaNode& node) {
+  using Kind = transfer::dhcp::KeaNode::Kind;
+  if (node.kind == Kind::string) return boost::json::string(node.text);
+  if (node.kind == Kind::literal)
+    return client::parse_or_null(node.text.starts_with('.') ? '0' + node.text : node.text);
+  if (node.kind == Kind::list) {
+    boost::json::array list;
+    for (const auto* const child : node.children) list.push_back(json_of_node(*child));
+    return list;
+  }
+  if (node.kind == Kind::null) return nullptr;
+  boost::json::object map;
+  for (const auto* const child : node.children) map[child->key] = json_of_node(*child);
+  return map;
+}
+
+// Returns null unless the text, with all its includes, is one valid value.
+boost::json::value parse_kea_value(std::string_view text, const ReadFile& read_include) {
+  transfer::Findings findings(0);
+  findings.options().read_include = read_include;
+  transfer::dhcp::Includes includes(findings);
+  transfer::dhcp::KeaParser parser(findings, includes);
+  const auto& values = parser.parse(text).children;
+  if (values.size() != 1 || !findings.errors().empty() || !findings.warnings().empty())
+    return nullptr;
+  return json_of_node(*values.front());
+}
+
+// Kea 3 has the list "control-sockets", which replaces "control-socket".
+std::string unix_socket_in(const boost::json::value& server) {
+  boost::json::array sockets = client::elements_of(client::member(server, "control-sockets"));
+  sockets.push_back(client::member(server, "control-socket"));
+  for (const boost::json::value& socket : sockets)
+    if (client::view_of(client::member(socket, "socket-type")) == "unix")
+      return client::string_of(client::member(socket, "socket-name"));
+  return {};
+}
+
+}  // namespace
+
+std::optional<boost::json::array> parse_kea_subnets(std::string_view text) {
+  boost::json::value list = parse_kea_value(text, nullptr);
+  if (!list.is_array() || !std::ranges::all_of(list.get_array(), &boost::json::value::is_object))
+    return std::nullopt;
+  return std::move(list.get_array());
+}
+
+std::optional<ipam::Prefix> parse_kea_prefix(std::string_view text) {
+  const auto parts = base::split_list(text, "/");
+  if (parts.size() != 2) return std::nullopt;
+  const auto address = ipam::parse_address(parts[0]);
+  const auto length = base::parse_integer<int>(parts[1]);
+  if (!address || !length || *length < 0 || *length > ipam::bits_of(address->family))
+    return std::nullopt;
+  ipam::Prefix prefix{*address, *length};
+  prefix.base.value &= prefix.mask();
+  return prefix;
+}
+
+bool names_routers(const boost::json::value& option) {
+  const std::string_view space = client::view_of(client::member(option, "space"));
+  return (space.empty() || space == "dhcp4") &&
+         (client::view_of(client::member(option, "name")) == "routers" ||
+          client::whole_number_of(client::member(option, "code")) == 3U);
+}
+
+KeaSettings read_kea_settings(const std::string& configuration_file,
+                              const std::function<bool(std::string_view)>& is_file,
+                              const ReadFile& read_file) {
+  using client::member;
+  const auto text = read_file(configuration_file);
+  if (!text) return {};
+  const boost::json::value root =
+      parse_kea_value(*text, [&](std::string_view path) -> base::Result<std::string, std::string> {
+        if (is_file(path)) return std::string(file_placeholder);
+        return read_file(path);
+      });
+  const boost::json::value& server = member(root, "Dhcp4");
+  KeaSettings settings{.socket = unix_socket_in(server),
+                       .is_top_level = member(server, "subnet4").is_string()};
+  const auto default_ms = static_cast<std::uint64_t>(settings.heartbeat.count());
+  std::optional<std::uint64_t> longest_ms;
+  for (const auto& library : client::elements_of(member(server, "hooks-libraries"))) {
+    const boost::json::value& parameters = member(library, "parameters");
+    for (const auto& pair : client::elements_of(member(parameters, "high-availability"))) {
+      const auto delay_ms = client::whole_number_of(member(pair, "heartbeat-delay"));
+      longest_ms = std::max(longest_ms.value_or(0), delay_ms.value_or(default_ms));
+    }
+  }
+  settings.heartbeat =
+      std::chrono::milliseconds(std::min(longest_ms.value_or(default_ms), heartbeat_ms_max));
+  return settings;
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,94 @@
+#include "syncer/dhcp/plan_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+
+#include "client/json.hpp"
+#include "ipam/model/mac.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+// This many MAC addresses keep a request line short enough for any proxy.
+constexpr std::size_t macs_per_request = 50;
+constexpr int history_gone_status = 410;
+
+}  // namespace
+
+PlanQuestions PlanReader::questions() {
+  return {[this](const std::vector<FileHost>& hosts) { return ended_leases(hosts); },
+          [this](const ipam::Prefix& prefix) { return networks_within(prefix); }};
+}
+
+base::Result<PlanBookmark, cli::CommandError> PlanReader::bookmark_at(std::uint64_t revision) {
+  const auto newest =
+      list("/allocations", {{"at", std::to_string(revision)}, {"sort", "-id"}, {"limit", "1"}});
+  if (!newest) return base::fail(newest.error());
+  if (newest->empty()) return PlanBookmark{revision};
+  return PlanBookmark{revision,
+                      fmt::format("{} {}", client::view_of(client::member(newest->front(), "id")),
+                                  client::view_of(client::member(newest->front(), "created_at")))};
+}
+
+std::optional<std::string> PlanReader::check_history(const PlanBookmark& bookmark,
+                                                     std::uint64_t revision) {
+  if (bookmark.revision <= revision) {
+    const auto found = bookmark_at(bookmark.revision);
+    if (found && *found == bookmark) return std::nullopt;
+    if (!found && found.error().status != history_gone_status) return found.error().message;
+  }
+  return with_force_advice(fmt::format(
+      "the file comes from revision {}, which is not in the history of this address plan. This "
+      "happens after a restore, with another --server or --vrf, and after a pause that is longer "
+      "than the history. The file may be the last record of some hosts, so compare it with `ipam "
+      "export` and allocate them again",
+      bookmark.revision));
+}
+
+base::Result<boost::json::array, cli::CommandError> PlanReader::list(std::string_view path,
+                                                                     cli::Query query) {
+  query.emplace_back("vrf", vrf_);
+  const auto body = client_.get(path, query);
+  if (!body) return base::fail(body.error());
+  return client_.list(*body);
+}
+
+// An ended allocation keeps its last expiry time, so this is also right for a lease that was made
+// permanent, or the reverse, while no synchronization was running.
+base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
+    const std::vector<FileHost>& hosts) {
+  using client::member;
+  std::set<FileHost> ended;
+  std::set<FileHost> seen;
+  for (std::size_t first = 0; first < hosts.size(); first += macs_per_request) {
+    cli::Query query{{"all", "true"}, {"sort", "-id"}};
+    for (std::size_t i = first; i < std::min(hosts.size(), first + macs_per_request); ++i)
+      query.emplace_back("mac", hosts[i].mac);
+    const auto allocations = list("/allocations", std::move(query));
+    if (!allocations) return base::fail(allocations.error().message);
+    for (const boost::json::value& allocation : *allocations) {
+      const FileHost host{ipam::parse_mac(client::view_of(member(allocation, "mac"))).value_or(""),
+                          client::string_of(member(allocation, "ip"))};
+      const bool is_newest = seen.insert(host).second;
+      if (is_newest && client::view_of(member(allocation, "status")) != "allocated" &&
+          !member(allocation, "expires_at").is_null())
+        ended.insert(host);
+    }
+  }
+  return ended;
+}
+
+base::Result<std::set<ipam::Prefix>, std::string> PlanReader::networks_within(
+    const ipam::Prefix& prefix) {
+  const auto networks = list("/networks", {{"within", ipam::to_string(prefix)}});
+  if (!networks) return base::fail(networks.error().message);
+  std::set<ipam::Prefix> prefixes;
+  for (const boost::json::value& network : *networks)
+    if (const auto found = ipam::parse_prefix(client::view_of(client::member(network, "cidr"))))
+      prefixes.insert(*found);
+  return prefixes;
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,40 @@
+// Reads from the ipam server what the guard needs in addition to the export. Every call blocks.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/client/client.hpp"
+#include "syncer/dhcp/guard.hpp"
+#include "syncer/dhcp/sync_state.hpp"
+
+namespace syncer::dhcp {
+
+class PlanReader {
+ public:
+  // `client` outlives the reader. `vrf` is a name or an id.
+  PlanReader(cli::Client& client, std::string vrf) : client_(client), vrf_(std::move(vrf)) {}
+
+  // The result must not outlive the reader.
+  PlanQuestions questions();
+
+  base::Result<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
+
+  // Returns the reason for a refusal unless the history of the address plan contains the bookmark.
+  // A restore loses the revisions after the backup. `revision` is that of the export.
+  std::optional<std::string> check_history(const PlanBookmark& bookmark, std::uint64_t revision);
+
+ private:
+  base::Result<boost::json::array, cli::CommandError> list(std::string_view path, cli::Query query);
+  base::Result<std::set<FileHost>, std::string> ended_leases(const std::vector<FileHost>& hosts);
+  base::Result<std::set<ipam::Prefix>, std::string> networks_within(const ipam::Prefix& prefix);
+
+  cli::Client& client_;
+  const std::string vrf_;
+};
+
+}  // namespace syncer::dhcp

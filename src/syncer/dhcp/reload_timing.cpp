@@ -1,0 +1,54 @@
+#include "syncer/dhcp/reload_timing.hpp"
+
+#include <fmt/format.h>
+
+#include "client/json.hpp"
+
+namespace syncer::dhcp {
+
+// A server can be in several relationships, and a reload interrupts all of them.
+std::optional<PairStatus> pair_status_in(const boost::json::value& status) {
+  using client::member;
+  std::optional<PairStatus> pair;
+  for (const auto& relationship : client::elements_of(member(status, "high-availability"))) {
+    const boost::json::value& local = member(member(relationship, "ha-servers"), "local");
+    const boost::json::value& remote = member(member(relationship, "ha-servers"), "remote");
+    if (!remote.is_object()) continue;
+    if (!pair) pair = PairStatus{.is_primary = true};
+    if (client::view_of(member(local, "role")) != "primary") pair->is_primary = false;
+    // The normal state has the name of the mode.
+    const std::string_view normal = client::view_of(member(relationship, "ha-mode"));
+    const std::string_view own = client::view_of(member(local, "state"));
+    std::string_view partner = client::view_of(member(remote, "last-state"));
+    if (partner.empty() || member(remote, "communication-interrupted") == boost::json::value(true))
+      partner = "unavailable";
+    if (own != normal || partner != normal)
+      pair->problem = fmt::format(
+          "this server is in the state {} and its partner is {}, and both must be in the state {}",
+          own, partner, normal);
+  }
+  return pair;
+}
+
+std::optional<Postponement> ReloadTiming::postponement(const Situation& situation, Time now) {
+  const auto& pair = situation.pair;
+  if (pair && !pair->problem.empty()) {
+    // The head start begins again, or both members would reload as soon as the pair has recovered.
+    reset();
+    return Postponement{pair->problem};
+  }
+  if (!normal_since_) normal_since_ = now;
+  const Time interval = situation.interval.value_or(pair ? Time(pair_reload_interval) : Time(0));
+  // A negative time means that the clock was changed, which must not block reloads.
+  if (const auto since = situation.since_reload; since && *since >= Time(0) && *since < interval)
+    return Postponement{
+        fmt::format("reloads are at least {} seconds apart (--reload-interval)",
+                    std::chrono::duration_cast<std::chrono::seconds>(interval).count())};
+  // After two heartbeats, this server has noticed a reload of the primary.
+  if (pair && !pair->is_primary &&
+      now < *normal_since_ + 2 * situation.heartbeat + std::chrono::seconds(1))
+    return Postponement{"the primary server reloads first", true};
+  return std::nullopt;
+}
+
+}  // namespace syncer::dhcp
