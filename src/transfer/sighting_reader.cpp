@@ -21,7 +21,8 @@ struct SeenFormat {
 };
 
 void parse_neighbors_with_mac(std::string_view text, Findings& findings, const TakeHost& take) {
-  parse_neighbors(text, findings, [&take](std::uint64_t line, SeenHost host) {
+  parse_neighbors(text, findings, [&](std::uint64_t line, SeenHost host) {
+    if (host.is_static) return findings.ignore("static neighbor entry");
     if (!host.mac.empty()) take(line, std::move(host));
   });
 }

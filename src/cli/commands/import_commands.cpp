@@ -17,6 +17,7 @@
 #include "cli/support/import_includes.hpp"
 #include "cli/support/import_output.hpp"
 #include "cli/support/import_spool.hpp"
+#include "cli/support/imported_file.hpp"
 #include "cli/support/xls_cells.hpp"
 #include "transfer/reader.hpp"
 
@@ -47,7 +48,7 @@ class Importer {
         is_dry_run_(context.arguments.has("dry-run")),
         on_conflict_(context.arguments.get("on-conflict").value_or("fail")) {}
 
-  CommandResult import(Input& input) {
+  CommandResult import(ImportedFile& input) {
     context_.client.connection().set_retry_policy(import_retries);
     set_options();
     if (auto read = read_file(input); !read) return read;
@@ -85,7 +86,7 @@ class Importer {
   }
 
   // Checks all of it; what is wrong is told line by line.
-  CommandResult read_file(Input& input) {
+  CommandResult read_file(ImportedFile& input) {
     reader_.options().workbook = {transfer::workbook::local_unpacked_bytes_max, read_xls_cells,
                                   [this] { return keep_rows().ok(); }};
     std::istream& stream = input.stream();
@@ -392,7 +393,7 @@ CommandResult check_import(const Arguments& arguments) {
 
 CommandResult import_file(Context& context) {
   const std::string name = context.arguments.positional(0);
-  auto input = Input::open(context, name);
+  auto input = ImportedFile::open(context, name);
   if (!input) return base::fail(input.error());
   const auto format = context.arguments.get("format").value_or("auto");
   const auto encoding = transfer::find_encoding(context.arguments.get("encoding").value_or(""));

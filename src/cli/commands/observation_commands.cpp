@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "cli/lists/list.hpp"
+#include "cli/support/imported_file.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/sighting_reader.hpp"
@@ -31,7 +32,7 @@ CommandResult check_observation_import(const Arguments& arguments) {
 // Reading stops just beyond the limit, which the reader then reports.
 base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
   const std::string name = context.arguments.positional(0);
-  auto input = Input::open(context, name);
+  auto input = ImportedFile::open(context, name);
   if (!input) return base::fail(input.error());
   std::string bytes, piece(std::size_t{64} << 10, '\0');
   while (input->stream() && bytes.size() <= transfer::sightings::input_bytes_max) {

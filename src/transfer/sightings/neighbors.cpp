@@ -1,5 +1,7 @@
 // Reads ARP and IPv6 neighbor tables: `ip neigh`, `arp -a` and `arp -n` on Unix and Windows, and
 // `show ip arp` on routers. In all of them, an entry is a line with an IP and a MAC address.
+#include <algorithm>
+
 #include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/rows/values.hpp"
@@ -40,7 +42,23 @@ struct NeighborLine {
   std::string_view name = {};
   bool has_failed = false;
   bool has_other_address = false;
+  bool is_static = false;
+  std::optional<std::uint32_t> age_seconds = {};
 };
+
+// `ip -s neigh` prints "used A/B/C", which are the seconds since the entry was used, confirmed and
+// updated. The host itself causes the last update of a stale entry, but not that of an entry that
+// is being probed. Some versions print no space before the next word.
+std::optional<std::uint32_t> neighbor_age(const std::vector<std::string_view>& words) {
+  const auto label = std::ranges::find(words, "used");
+  if (words.end() - label < 2) return std::nullopt;
+  const auto ages = base::split(label[1].substr(0, label[1].find_first_not_of("0123456789/")), "/");
+  if (ages.size() != 3) return std::nullopt;
+  const auto confirmed = base::parse_integer<std::uint32_t>(ages[1]);
+  const auto updated = base::parse_integer<std::uint32_t>(ages[2]);
+  if (!confirmed || !updated) return std::nullopt;
+  return std::ranges::count(words, "STALE") > 0 ? std::min(*confirmed, *updated) : *confirmed;
+}
 
 NeighborLine split_neighbor(std::string_view line) {
   const std::vector<std::string_view> words = base::split_list(line, " \t()");
@@ -54,7 +72,9 @@ NeighborLine split_neighbor(std::string_view line) {
       entry.mac = ipam::parse_mac(word);
     }
     entry.has_failed = entry.has_failed || is_one_of(word, {"FAILED", "INCOMPLETE", "INCMP"});
+    entry.is_static = entry.is_static || (entry.mac && is_one_of(word, {"PERMANENT", "PERM"}));
   }
+  entry.age_seconds = neighbor_age(words);
   // `arp -a` on Unix prints "name (address) at", and "?" for an unknown name.
   if (words.size() > 2 && words[2] == "at" && words[0] != "?") entry.name = words[0];
   return entry;
@@ -77,7 +97,11 @@ void read_neighbor(std::string_view line, std::uint64_t number, Findings& findin
   if (entry.has_other_address) return findings.ignore("line with several IP addresses");
   if (!ipam::is_interface_mac(*entry.mac)) return findings.ignore("broadcast or multicast entry");
   if (is_link_local(*entry.address)) return findings.ignore("loopback or link-local address");
-  take(number, {*entry.address, *entry.mac, std::string(entry.name)});
+  SeenHost host{*entry.address, *entry.mac, std::string(entry.name)};
+  host.is_static = entry.is_static;
+  if (const auto now = findings.options().now; now && entry.age_seconds)
+    host.seen_at = std::max<ipam::TimeMs>(*now - ipam::TimeMs{*entry.age_seconds} * 1000, 0);
+  take(number, std::move(host));
 }
 
 }  // namespace

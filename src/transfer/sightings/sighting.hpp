@@ -13,6 +13,7 @@ struct SeenHost {
   std::string mac = {};       // in lower case with colons, or empty
   std::string hostname = {};  // It is not validated, because the server drops invalid names.
   std::optional<ipam::TimeMs> seen_at = {};  // If it is not set, the host was seen now.
+  bool is_static = false;  // Someone configured the entry, so it does not prove that a host exists.
 };
 
 }  // namespace transfer

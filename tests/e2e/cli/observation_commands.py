@@ -1,5 +1,6 @@
 """Tests `ipam observation` and `ipam adopt` against a real server."""
 import json
+import time
 
 from cli.standalone import start_server
 from harness import check, check_equal, test
@@ -63,6 +64,54 @@ def false_responses_are_recorded_only_with_trust(env):
     check_equal(statuses(env), {2: 'unknown'}, 'without --trust')
     report(env, scan, '--trust')
     check_equal(len(statuses(env)), 254, 'with --trust')
+
+
+@test()
+def neighbor_entries_count_with_their_age_and_static_ones_do_not(env):
+    start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    done = report(env, [f'10.7.0.1 dev eth0 lladdr {mac(1)} used 5/7948800/7948770probes 1 STALE',
+                        f'10.7.0.2 dev eth0 lladdr {mac(2)} used 5/7948800/9 probes 0 STALE',
+                        f'10.7.0.3 dev eth0 lladdr {mac(3)} PERMANENT'])
+    check('static neighbor entry (1)' in done.stdout, done.stdout)
+    check_equal([json.loads(env.ipam('allocate', NETWORK, '--output', 'json').stdout)['ip']
+                 for _ in range(2)], ['10.7.0.1', '10.7.0.3'], 'addresses that are still free')
+
+
+@test()
+def both_imports_read_the_files_of_keas_lease_cleanup(env):
+    _, client = start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    header = ('address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,'
+              'state,user_context')
+
+    def write(suffix, *leases, is_upgraded=False):
+        lines = [header + ',pool_id' * is_upgraded] + [
+            f'10.7.0.{last},{mac(last)},,{seconds},{int(time.time()) + seconds},1,0,0,{name},0,'
+            + ',0' * is_upgraded for last, name, seconds in leases]
+        with open(env.path('leases.csv' + suffix), 'w', encoding='ascii') as file:
+            file.write('\n'.join(lines))
+
+    def check_imports(expected, named):
+        for command in (['observation', 'import'], ['import']):
+            check(named in env.ipam(*command, 'leases.csv').stderr, f'the note of {command}')
+        for path in ('/networks/net-1/observations', '/allocations'):
+            check_equal(sorted(row['hostname'] for row in client.get(path).json()), expected, path)
+        for row in client.get('/allocations').json():
+            env.ipam('release', row['ip'])
+
+    write('.2', (1, 'kept', 7200), (2, 'released', 7200), (3, 'old', 7200), (4, 'older', 7200))
+    write('.1', (3, 'renamed', 7200), (4, 'old', 7200))
+    write('', (2, 'released', 0), (4, 'twice', 7200), is_upgraded=True)
+    check_imports(['kept', 'renamed', 'twice'], 'leases.csv.2 (from line 1), leases.csv.1 (from')
+    warning = env.ipam('observation', 'import', 'leases.csv.2', '--dry-run').stderr
+    check('lacks the latest changes' in warning, warning)
+    write('.completed', (5, 'cleaned', 7200))
+    check_imports(['cleaned', 'twice'], 'leases.csv.completed')
+    with open(env.path('leases.csv.completed'), 'w', encoding='ascii') as file:
+        file.write('something else\n')
+    error = env.ipam('import', 'leases.csv', expect=1).stderr
+    check('leases.csv.completed does not have the same columns' in error, error)
 
 
 @test()
