@@ -218,16 +218,19 @@ let isAdopting = false; // The second click of a double click is ignored.
  * @param {any[]} observations
  */
 async function operationsFor(network, observations) {
-  const isReserved = (/** @type {any} */ one) => one.status === 'reserved';
+  // The status of a conflict does not show whether its address is reserved.
   /** @type {any[]} */
-  const reservations = !observations.some(isReserved) ? [] :
+  const reservations = observations.every((one) => one.status === 'unknown') ? [] :
     (await read(`networks/${network.id}/reservations`)).data;
-  const pools = reservations.filter(({tags}) => tags.includes(poolTag))
-      .map(({start, end}) => [valueOf(start), valueOf(end)]);
-  const isInPool = (/** @type {bigint} */ value) =>
-    pools.some(([first, last]) => value >= first && value <= last);
+  const pools = reservations.filter(({tags}) => tags.includes(poolTag));
+  const isIn = (/** @type {any[]} */ ranges, /** @type {string} */ ip) => {
+    const value = valueOf(ip);
+    return ranges.some(({start, end}) => value >= valueOf(start) && value <= valueOf(end));
+  };
+  const isReserved = (/** @type {any} */ one) => one.status === 'reserved' ||
+    (one.status === 'conflict' && (one.ip === network.gateway || isIn(reservations, one.ip)));
   return observations.filter((one) =>
-    !isReserved(one) || (one.ip !== network.gateway && isInPool(valueOf(one.ip))))
+    !isReserved(one) || (one.ip !== network.gateway && isIn(pools, one.ip)))
       .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip,
         ...(one.mac && {mac: one.mac}), ...(one.hostname && {hostname: one.hostname}),
         ...(isReserved(one) && {force: true})}));

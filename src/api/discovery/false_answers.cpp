@@ -26,8 +26,9 @@ ipam::U128 unallocated_between(const ipam::StateMachine& state, const ipam::Netw
 
 }  // namespace
 
-bool is_proxy(std::uint64_t claimed, std::uint64_t answered, ipam::U128 unallocated) {
-  return claimed > aliases_max ||
+bool is_proxy(ipam::Family family, std::uint64_t claimed, std::uint64_t answered,
+              ipam::U128 unallocated) {
+  return claimed > (family == ipam::Family::ipv4 ? aliases_max : ipv6_aliases_max) ||
          (claimed >= proxy_addresses_min && answered >= unallocated && claimed + 1 >= answered);
 }
 

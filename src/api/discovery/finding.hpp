@@ -11,7 +11,8 @@
 
 namespace api {
 
-// An address has the first of these statuses that applies.
+// An address has the first of these statuses that applies, except that a conflict takes precedence
+// over `reserved`. Statuses are computed when they are read and are never stored.
 enum class FindingStatus : std::uint8_t {
   unseen,
   reserved,

@@ -76,7 +76,7 @@ void ReportSurvey::judge(const ipam::StateMachine& state, ipam::NetworkId id,
   if (network == nullptr || answers.addresses < proxy_addresses_min) return;
   const ipam::U128 unallocated = unallocated_count(state, *network);
   for (const auto& [mac, claimed] : answers.by_mac)
-    if (mac != 0 ? is_proxy(claimed, answers.addresses, unallocated)
+    if (mac != 0 ? is_proxy(network->prefix.base.family, claimed, answers.addresses, unallocated)
                  : is_blanket_answer(claimed, unallocated_count_outside_pools(state, *network)))
       suspects_.emplace(Source(id, mac), Suspect{network->prefix});
 }

@@ -65,7 +65,7 @@ TEST_CASE("each observed address has the first status that applies") {
                            seen_host("10.0.0.20", 21), seen_host("10.0.0.20", 22),
                            seen_host("10.0.0.50", 50), seen_host("10.0.0.50", 51)));
   CHECK(world.statuses() == "1 reserved, 2 unknown, 10 ok, 11 mismatch, 12 unseen, 13 stale, "
-                            "14 ok, 20 conflict, 50 reserved");
+                            "14 ok, 20 conflict, 50 conflict");
   CHECK(world.statuses("status=unknown,stale,conflict&to=10.0.0.13") == "2 unknown, 13 stale");
   CHECK(text_at(world.perform(get("addresses/10.0.0.2")), "observation") ==
         R"({"ip":"10.0.0.2","status":"unknown","mac":"02:00:00:00:00:02","other_mac":null,)"
@@ -75,8 +75,8 @@ TEST_CASE("each observed address has the first status that applies") {
         "stale");
   CHECK(text_at(world.perform(get("addresses/10.0.0.3")), "observation") == "null");
   CHECK(world.perform(get("observations/summary")).body ==
-        R"({"total":9,"unknown":2,"conflict":1,"mismatch":1,"stale":1,"networks":[)"
-        R"({"network_id":"net-1","cidr":"10.0.0.0/24","vrf":"default","unknown":1,"conflict":1,)"
+        R"({"total":9,"unknown":2,"conflict":2,"mismatch":1,"stale":1,"networks":[)"
+        R"({"network_id":"net-1","cidr":"10.0.0.0/24","vrf":"default","unknown":1,"conflict":2,)"
         R"("mismatch":1,"stale":1},{"network_id":"net-2","cidr":"10.0.0.128/25","vrf":"default",)"
         R"("unknown":1,"conflict":0,"mismatch":0,"stale":0}]})");
   world.now += 86'400'000;
@@ -177,7 +177,9 @@ TEST_CASE("the answers of an ARP proxy are dropped, except for the gateway and i
   CHECK(text_at(small.report(seen_hosts(2, 6, 99)), "recorded") == "0");
   CHECK(text_at(small.report(seen_hosts(2, 5, 99) + "," + seen_hosts(6, 6, 6)), "recorded") == "1");
   CHECK(text_at(small.report(seen_hosts(2, 5, 99)), "recorded") == "4");
-  CHECK_FALSE(api::is_proxy(3, 3, 3));
+  CHECK_FALSE(api::is_proxy(ipam::Family::ipv4, 3, 3, 3));
+  CHECK_FALSE(api::is_proxy(ipam::Family::ipv6, 256, 256, 1000));
+  CHECK(api::is_proxy(ipam::Family::ipv6, 257, 257, 1000));
 }
 
 TEST_CASE("answers without MAC addresses are dropped if they fill a network outside its pools") {
