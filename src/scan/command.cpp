@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <set>
+
 #include "cli/support/observation_report.hpp"
+#include "cli/support/service_reporter.hpp"
 #include "ipam/model/address.hpp"
 #include "scan/prober.hpp"
+#include "scan/resolver.hpp"
 
 namespace scan {
 namespace {
@@ -16,7 +20,8 @@ constexpr std::string_view clear_line = "\r\x1b[K";
 struct ScanRequest {
   std::vector<ipam::Prefix> networks;
   std::string vrf;
-  Options options;  // Its ranges are still empty, because they depend on the address plan.
+  Options options;  // It has no networks yet, because their ranges depend on the address plan.
+  std::optional<client::Endpoint> name_server;
 };
 
 base::Result<ipam::Prefix, std::string> parse_network(const std::string& text) {
@@ -33,6 +38,25 @@ base::Result<ipam::Prefix, std::string> parse_network(const std::string& text) {
   return prefix;
 }
 
+bool is_default_vrf(const std::string& vrf) { return vrf == "default" || vrf == "vrf-1"; }
+
+cli::CommandResult read_name_server(const cli::Arguments& arguments, ScanRequest& request) {
+  const auto text = arguments.get("dns-server");
+  if (text && !arguments.has("resolve"))
+    return base::fail(cli::usage("--dns-server requires --resolve"));
+  if (!text && arguments.has("resolve") && !is_default_vrf(request.vrf))
+    return base::fail(cli::usage(fmt::format(
+        "--resolve requires --dns-server with --vrf {}, because the system's name servers would "
+        "return the names of hosts in another VRF", request.vrf)));
+  if (!text) return base::Ok{};
+  request.name_server = parse_name_server(*text);
+  if (!request.name_server)
+    return base::fail(cli::usage(fmt::format(
+        "--dns-server must be an IP address with an optional port, such as 192.0.2.53 or "
+        "[2001:db8::53]:5353, not '{}'", *text)));
+  return base::Ok{};
+}
+
 base::Result<ScanRequest, cli::CommandError> read_request(const cli::Arguments& arguments) {
   ScanRequest request;
   for (const std::string& text : arguments.positionals()) {
@@ -46,10 +70,11 @@ base::Result<ScanRequest, cli::CommandError> read_request(const cli::Arguments& 
   request.options.rate = static_cast<int>(*rate);
   request.options.interface = arguments.get("interface").value_or("");
   request.vrf = arguments.get("vrf").value_or("default");
-  if (request.vrf != "default" && request.vrf != "vrf-1" && request.options.interface.empty())
+  if (!is_default_vrf(request.vrf) && request.options.interface.empty())
     return base::fail(cli::usage(fmt::format(
         "--vrf {} requires --interface, because other VRFs can contain the same addresses. Name "
         "the interface that is connected to this VRF", request.vrf)));
+  if (auto read = read_name_server(arguments, request); !read) return base::fail(read.error());
   return request;
 }
 
@@ -83,10 +108,12 @@ cli::CommandResult check_permission(cli::Client& client, const std::string& vrf)
   return base::Ok{};
 }
 
-transfer::SeenHost to_seen_host(const Host& host) {
+transfer::SeenHost to_seen_host(const Host& host, const Names& names) {
   transfer::SeenHost seen;
   seen.ip = {ipam::Family::ipv4, host.ip};
   if (host.mac) seen.mac = fmt::format("{:02x}", fmt::join(*host.mac, ":"));
+  if (const auto name = names.found.find(host.ip); name != names.found.end())
+    seen.hostname = name->second;
   return seen;
 }
 
@@ -96,16 +123,16 @@ cli::CommandResult check_scan(const cli::Arguments& arguments) {
   return base::Ok{};
 }
 
-cli::CommandResult perform_scan(cli::Context& context) {
-  ScanRequest request = *read_request(context.arguments);
+base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request) {
   for (const ipam::Prefix& prefix : request.networks) {
     const auto range = find_range(context.client, prefix, request.vrf);
     if (!range) return base::fail(range.error());
-    request.options.ranges.push_back(*range);
+    request.options.networks.push_back({ipam::to_string(prefix), *range});
   }
-  if (auto allowed = check_permission(context.client, request.vrf); !allowed) return allowed;
+  if (auto allowed = check_permission(context.client, request.vrf); !allowed)
+    return base::fail(allowed.error());
   cli::Io& io = context.io;
-  const auto findings = probe(request.options, [&io](const Progress& progress) {
+  auto findings = probe(request.options, [&io](const Progress& progress) {
     if (!io.has_user) return;
     io.err << fmt::format("{}Scanning: pass {} of 2, {} of {} addresses, {} answered", clear_line,
                           progress.pass, progress.position, progress.total, progress.answered)
@@ -116,10 +143,66 @@ cli::CommandResult perform_scan(cli::Context& context) {
   if (findings->lacked_arp)
     io.err << "Note: the scan used ping, so it found no MAC addresses and no hosts that ignore "
               "ping. To use ARP, run it as root or with the capability CAP_NET_RAW.\n";
+  return *std::move(findings);
+}
+
+Names find_names(cli::Io& io, const ScanRequest& request, Findings& findings) {
+  std::set<Ipv4> addresses;
+  for (const Host& host : findings.hosts) addresses.insert(host.ip);
+  if (io.has_user) io.err << "Looking up names" << std::flush;
+  Names names = resolve_names({addresses.begin(), addresses.end()},
+                              request.name_server ? std::vector{*request.name_server}
+                                                  : system_name_servers());
+  if (io.has_user) io.err << clear_line << std::flush;
+  if (names.failed > 0)
+    findings.warnings.push_back(
+        fmt::format("{} of {} name lookups failed, so these hosts keep their stored names; {}",
+                    names.failed, addresses.size(), names.failure));
+  return names;
+}
+
+// Adds its counts and warnings to `status`.
+cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& request,
+                                   cli::ServiceStatus& status) {
+  auto findings = find_hosts(context, request);
+  if (!findings) return base::fail(findings.error());
+  const bool resolves = context.arguments.has("resolve");
+  const Names names = resolves ? find_names(context.io, request, *findings) : Names();
   std::vector<transfer::SeenHost> hosts;
   hosts.reserve(findings->hosts.size());
-  for (const Host& host : findings->hosts) hosts.push_back(to_seen_host(host));
-  return cli::report_hosts(context, hosts);
+  for (const Host& host : findings->hosts) hosts.push_back(to_seen_host(host, names));
+  status.counts = {{"hosts", hosts.size()}};
+  status.messages = findings->warnings;
+  boost::json::object more_json;
+  if (resolves)
+    more_json["names"] = {
+        {"found", names.found.size()}, {"unnamed", names.unnamed}, {"failed", names.failed}};
+  cli::CommandResult reported = cli::report_hosts(context, hosts, more_json);
+  if (reported && resolves && context.format == cli::OutputFormat::table)
+    context.io.out << fmt::format("Name lookups: {} found, {} without a name, {} failed\n",
+                                  names.found.size(), names.unnamed, names.failed);
+  for (const std::string& warning : findings->warnings)
+    context.io.err << "Warning: " << warning << ".\n";
+  if (findings->failures.empty()) return reported;
+  cli::CommandError error = reported ? cli::failed("") : reported.error();
+  error.message += fmt::format("{}the scan is incomplete: {}", reported ? "" : "; ",
+                               fmt::join(findings->failures, "; "));
+  return base::fail(std::move(error));
+}
+
+cli::CommandResult perform_scan(cli::Context& context) {
+  const ScanRequest request = *read_request(context.arguments);
+  cli::ServiceReporter reporter(
+      context, {.kind = "scan",
+                .vrf = context.arguments.get("vrf").value_or(""),
+                .target = fmt::format("{}", fmt::join(context.arguments.positionals(), " ")),
+                .is_single_run = true});
+  cli::ServiceStatus status{};
+  cli::CommandResult result = scan_and_record(context, request, status);
+  status.state = result ? cli::ServiceState::ok : cli::ServiceState::failing;
+  if (!result) status.messages.insert(status.messages.begin(), result.error().message);
+  reporter.update(std::move(status));
+  return result;
 }
 
 cli::CommandSpec scan_spec() {
@@ -127,7 +210,11 @@ cli::CommandSpec scan_spec() {
       {"rate", 0, "N", fmt::format("probes per second, at most {}", rate_max), {},
        std::to_string(rate_default)},
       {"interface", 0, "NAME",
-       "send probes only through this interface (required for a VRF other than the default)"}};
+       "send probes only through this interface (required for a VRF other than the default)"},
+      {"resolve", 0, "", "look up the name of each host in DNS, for at most 30 seconds in all"},
+      {"dns-server", 0, "ADDRESS[:PORT]",
+       "name server for --resolve (default: the system's name servers; required for a VRF other "
+       "than the default)"}};
   for (cli::OptionSpec& option : cli::report_options()) options.push_back(std::move(option));
   return {"scan",
           "Probe networks with ARP or ping, and record the hosts that answer.",
@@ -136,13 +223,16 @@ cli::CommandSpec scan_spec() {
             .repeats = true}},
           std::move(options),
           {"ipam scan 192.168.1.0/24", "ipam scan 10.1.0.0/24 10.2.0.0/20 --rate 1000 --dry-run",
-           "ipam scan 10.1.0.0/24 --vrf blue --interface eth1"}};
+           "ipam scan 10.1.0.0/24 --vrf blue --interface eth1",
+           "ipam scan 192.168.1.0/24 --resolve"}};
 }
 
 }  // namespace
 
 std::vector<cli::Command> commands() {
-  return {{.spec = scan_spec(), .check = check_scan, .perform = perform_scan}};
+  return {
+      {.spec = cli::with_service_options(scan_spec()), .check = check_scan,
+       .perform = perform_scan}};
 }
 
 }  // namespace scan

@@ -68,6 +68,7 @@ base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::
     local.ip = ip_in(entry->ifa_addr);
     local.mask = ip_in(entry->ifa_netmask);
   }
+  for (const auto& entry : links) locals.push_back(entry.second);
   return locals;
 }
 

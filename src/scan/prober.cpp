@@ -1,14 +1,17 @@
 #include "scan/prober.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <random>
+#include <span>
 
 #include "ipam/model/address.hpp"
 #include "scan/interfaces.hpp"
+#include "scan/routes.hpp"
 #include "scan/sockets.hpp"
 
 namespace scan {
@@ -22,12 +25,68 @@ bool is_temporary(int error) {
          error == EINVAL;
 }
 
+std::string ipv4_text(Ipv4 ip) { return ipam::to_string(ipam::Address{ipam::Family::ipv4, ip}); }
+
 std::string send_failure(const Target& target, int error) {
-  return fmt::format("cannot send a probe to {}: {}. {}",
-                     ipam::to_string(ipam::Address{ipam::Family::ipv4, target.ip}),
+  return fmt::format("cannot send a probe to {}: {}. {}", ipv4_text(target.ip),
                      std::strerror(error),
                      is_temporary(error) ? "Try a lower --rate"
                                          : "Check the routes and the firewall of this machine");
+}
+
+std::string unreachable_reason(const Unreachable& address) {
+  if (address.cause == Unreachable::Cause::no_carrier)
+    return fmt::format("the interface '{}' has no carrier. Check its link",
+                       address.link->interface);
+  if (address.cause == Unreachable::Cause::no_source_address)
+    return fmt::format("the interface '{}' has no IPv4 address from which to send a ping. To use "
+                       "ARP, run the command as root or with the capability CAP_NET_RAW",
+                       address.link->interface);
+  return fmt::format("{}. Check `ip route get {}`",
+                     address.error == EINVAL ? "the route is a blackhole"
+                                             : std::strerror(address.error),
+                     ipv4_text(address.ip));
+}
+
+// Returns the entries of a range. REQUIRES: they are in ascending order.
+template <typename Entry>
+std::span<const Entry> entries_in(const std::vector<Entry>& entries, const Range& range) {
+  return {std::ranges::lower_bound(entries, range.first, {}, &Entry::ip),
+          std::ranges::upper_bound(entries, range.last, {}, &Entry::ip)};
+}
+
+void explain_unreachable(const Network& network, const Targets& targets, Findings& findings) {
+  const auto missed = entries_in(targets.unreachable, network.range);
+  if (missed.empty()) return;
+  findings.failures.push_back(fmt::format("cannot send a probe to {} address{} of {}: {}",
+                                          missed.size(), missed.size() == 1 ? "" : "es",
+                                          network.cidr, unreachable_reason(missed.front())));
+}
+
+// If this machine has no address in a network, only a reply proves that the probes arrived there.
+void explain_silence(const Network& network, const Targets& targets,
+                     const std::vector<Host>& replies, Findings& findings) {
+  const auto probed = entries_in(targets.probed, network.range);
+  if (probed.empty() || !entries_in(replies, network.range).empty() ||
+      !entries_in(targets.own, network.range).empty())
+    return;
+  const Target& first = probed.front();
+  if (first.source == nullptr)
+    findings.warnings.push_back(fmt::format(
+        "no address of {} answered ping. Either the network is empty, or the probes or their "
+        "replies are dropped on the way", network.cidr));
+  else if (first.source->ip == 0)
+    findings.failures.push_back(fmt::format(
+        "no address of {} answered on the interface '{}', which has no address in that network. "
+        "Check that the interface is connected to it and is not a port of a bridge or bond",
+        network.cidr, first.source->interface));
+}
+
+// A second interface of this machine on the same link also replies for this machine's addresses.
+bool is_own_reply(const Host& reply, const Targets& targets,
+                  const std::vector<LocalAddress>& locals) {
+  return !entries_in(targets.own, {reply.ip, reply.ip}).empty() &&
+         std::ranges::count(locals, reply.mac, &LocalAddress::mac) > 0;
 }
 
 base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
@@ -62,26 +121,34 @@ base::Result<Findings, std::string> probe(const Options& options,
                                           const std::function<void(const Progress&)>& show) {
   const auto locals = local_addresses(options.interface);
   if (!locals) return base::fail(locals.error());
+  const auto routes = RoutingTable::open(options.interface);
+  if (!routes) return base::fail(routes.error());
   Sockets sockets(std::random_device{}());
-  Targets targets = choose_targets(options.ranges, *locals, sockets.open_arp());
-  Findings findings{std::move(targets.own)};
+  std::vector<Range> ranges;
+  ranges.reserve(options.networks.size());
+  for (const Network& network : options.networks) ranges.push_back(network.range);
+  const Targets targets = choose_targets(ranges, *locals, sockets.open_arp(),
+                                         [&routes](Ipv4 ip) { return routes->find(ip); });
+  Findings findings{targets.own};
+  for (const Network& network : options.networks) explain_unreachable(network, targets, findings);
+  if (targets.probed.empty() && !findings.failures.empty())
+    return base::fail(fmt::format("{}", fmt::join(findings.failures, "; ")));
   bool needs_echo = false;
   for (const Target& target : targets.probed) {
-    // The kernel would discard the probes without an error, and the network would look empty.
-    if (target.source != nullptr && !target.source->has_carrier)
-      return base::fail(fmt::format("the interface '{}' has no carrier. Check its link",
-                                    target.source->interface));
-    needs_echo = needs_echo || target.method != Method::arp;
+    needs_echo = needs_echo || target.method != Method::arp || target.retries_with_echo;
     findings.lacked_arp = findings.lacked_arp || target.method == Method::attached_echo;
   }
   if (needs_echo) {
     const auto opened = sockets.open_echo(options.interface);
     if (!opened) return base::fail(opened.error());
   }
-  Sweep sweep(std::move(targets.probed), options.rate);
+  Sweep sweep(targets.probed, options.rate);
   if (const auto done = run_sweep(sweep, sockets, show); !done) return base::fail(done.error());
-  const std::vector<Host> hosts = sweep.hosts();
-  findings.hosts.insert(findings.hosts.end(), hosts.begin(), hosts.end());
+  const std::vector<Host> replies = sweep.hosts();
+  for (const Host& reply : replies)
+    if (!is_own_reply(reply, targets, *locals)) findings.hosts.push_back(reply);
+  for (const Network& network : options.networks)
+    explain_silence(network, targets, replies, findings);
   return findings;
 }
 

@@ -10,8 +10,13 @@
 
 namespace scan {
 
+struct Network {
+  std::string cidr;
+  Range range;  // the usable addresses
+};
+
 struct Options {
-  std::vector<Range> ranges;
+  std::vector<Network> networks;
   std::string interface;  // If it is empty, all interfaces are used.
   int rate = rate_default;
 };
@@ -19,9 +24,14 @@ struct Options {
 struct Findings {
   std::vector<Host> hosts;
   bool lacked_arp = false;  // An attached network was probed with ICMP for lack of privileges.
+  // Each of these messages names addresses about which the scan can say nothing.
+  std::vector<std::string> failures = {};
+  // Each of these messages names a network that was silent, but that may not be empty.
+  std::vector<std::string> warnings = {};
 };
 
-// Calls `show` about ten times per second. The error is a message for the user.
+// Calls `show` about ten times per second. The error is a message for the user, and it means that
+// there is no result at all.
 base::Result<Findings, std::string> probe(const Options& options,
                                           const std::function<void(const Progress&)>& show);
 

@@ -13,6 +13,8 @@ Sweep::Step Sweep::next(Time now) {
     pass_ = 2;
     position_ = 0;
     due_ = std::max(due_, last_sent_ + pause_between_passes);
+    for (Target& target : targets_)
+      if (target.retries_with_echo) target.method = Method::attached_echo;
   }
   while (position_ < targets_.size() && answers_.contains(targets_[position_].ip)) ++position_;
   if (position_ == targets_.size()) {
@@ -50,7 +52,7 @@ const Target* Sweep::find_probed(Ipv4 ip) const {
 
 void Sweep::on_arp_reply(const ArpReply& reply, int interface_index) {
   const Target* const target = find_probed(reply.sender);
-  if (target == nullptr || target->method != Method::arp ||
+  if (target == nullptr || (target->method != Method::arp && !target->retries_with_echo) ||
       target->source->interface_index != interface_index)
     return;
   std::set<Mac>& macs = answers_[reply.sender];

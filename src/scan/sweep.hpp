@@ -64,7 +64,7 @@ class Sweep {
  private:
   const Target* find_probed(Ipv4 ip) const;
 
-  const std::vector<Target> targets_;
+  std::vector<Target> targets_;
   const int rate_;
   int pass_ = 1;
   std::size_t position_ = 0;

@@ -36,7 +36,7 @@ LAYERS = {
                 'boost/program_options'},
     'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
                    'openssl'},
-    'src/scan': {'cli', 'ipam', 'transfer', 'boost/json'},
+    'src/scan': {'cli', 'client', 'api', 'ipam', 'transfer', 'boost/json', 'ldns'},
     'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
@@ -70,7 +70,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/netbox/|'
                   r'src/client/(?:attempts|endpoint|event_stream|json|problem|request|resend)\.|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
-                  r'src/scan/(?:packets|sweep|targets)\.|'
+                  r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|reload_timing)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'

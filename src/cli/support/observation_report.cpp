@@ -78,13 +78,15 @@ CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& total
   return base::Ok{};
 }
 
-void print_report_totals(Context& context, std::size_t found, const ReportTotals& totals) {
+void print_report_totals(Context& context, std::size_t found, const ReportTotals& totals,
+                         const boost::json::object& more_json) {
   if (context.format == OutputFormat::json) {
     boost::json::object result;
     result["recorded"] = totals.recorded;
     result["unchanged"] = totals.unchanged;
     result["outside"] = totals.outside;
     result["suspect"] = totals.suspects;
+    result.insert(more_json.begin(), more_json.end());
     return print_json(context.io, boost::json::serialize(result));
   }
   if (context.format == OutputFormat::csv) {
@@ -134,7 +136,8 @@ std::vector<OptionSpec> report_options() {
   };
 }
 
-CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts) {
+CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts,
+                           const boost::json::object& more_json) {
   std::vector<transfer::SeenHost> sorted = hosts;
   base::stable_sort(sorted, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
     return a.ip < b.ip;
@@ -151,7 +154,7 @@ CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHos
     }
     rest = rest.subspan(size);
   } while (!rest.empty());
-  print_report_totals(context, hosts.size(), totals);
+  print_report_totals(context, hosts.size(), totals, more_json);
   return judge_suspects(context, totals.suspects);
 }
 

@@ -12,7 +12,9 @@ namespace cli {
 std::vector<OptionSpec> report_options();
 
 // Prints the counts, and a warning for each ARP proxy. It fails after printing if the server
-// dropped responses without a MAC address, because real hosts may be among them.
-CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts);
+// dropped responses without a MAC address, because real hosts may be among them. The members
+// of `more_json` are added to the output in JSON.
+CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts,
+                           const boost::json::object& more_json = {});
 
 }  // namespace cli

@@ -6,10 +6,12 @@ import os
 import pty
 import re
 import shutil
+import socket
 import subprocess
 
 from cli.standalone import complains, says, start_server
 from harness import Cluster, check, check_equal, same_on_all, test
+from network_services.dns_servers import REVERSE, Bind
 from network_services.scan_lab import OWN_MAC, PROXY_MAC, Lab
 from operations.documents import read_document, with_ipam_in_the_path
 
@@ -106,9 +108,9 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     os.chmod(env.directory, 0o755)
     shutil.copy(env.binary, env.path('public-ipam'))
 
-    def as_nobody(*capabilities):
+    def as_nobody(*capabilities, target=(network,)):
         return env.run(['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups',
-                        *capabilities, './public-ipam', 'scan', network,
+                        *capabilities, './public-ipam', 'scan', *target,
                         '--server', f'http://127.0.0.1:{client.port}'], expect=None)
     refused = as_nobody()
     for advice in ('CAP_NET_RAW', 'net.ipv4.ping_group_range'):
@@ -119,6 +121,9 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     complains(as_nobody(), 0, 'no MAC addresses')
     check_equal(observed(client, field='mac'),
                 {'10.77.0.1': OWN_MAC, '10.77.0.2': None, '10.77.0.30': None}, 'hosts by ping')
+
+    lab.ip('link add bare up type veth peer name bare-end', 'link set bare-end up')
+    complains(as_nobody(target=(network, '--interface', 'bare')), 1, 'no IPv4 address')
 
     # The systemd service has these privileges.
     done = as_nobody('--inh-caps=+net_raw', '--ambient-caps=+net_raw')
@@ -140,6 +145,9 @@ def scan_refuses_what_it_cannot_probe(env):
     for arguments, code, text in (
             ([], 2, 'CIDR'), (['2001:db8::/64'], 2, 'IPv6'), (['10.0.0.0/15'], 2, '/16'),
             (['224.0.0.0/24'], 2, 'multicast'), ([NETWORK, '--rate', '2001'], 2, '--rate'),
+            ([NETWORK, '--dns-server', '127.0.0.1'], 2, 'requires --resolve'),
+            ([NETWORK, '--resolve', '--dns-server', 'ns1'], 2, 'IP address'),
+            ([NETWORK, '--vrf', 'red', '--interface', 'lan', '--resolve'], 2, '--dns-server'),
             ([NETWORK, '--vrf', 'red'], 2, '--interface'), ([NETWORK], 1, 'ipam network add'),
             (['10.88.0.0/24'], 1, 'cannot send a probe'), (['10.55.0.0/24'], 1, 'no carrier'),
             (['10.88.0.0/24', '--interface', 'missing'], 1, 'does not exist')):
@@ -147,6 +155,96 @@ def scan_refuses_what_it_cannot_probe(env):
     check_equal(env.run(['ip', '-n', 'hosts', '-4', 'neigh']).stdout, '', 'requests that were sent')
     scan(env, NETWORK, '--vrf', 'red', '--interface', 'lan')
     check_equal(list(observed(client)), ['10.77.0.1', '10.77.0.2'], 'hosts in the VRF')
+
+
+@test()
+def scan_uses_arp_on_an_interface_without_an_address(env):
+    lab, network = Lab(env), '10.88.0.0/28'
+    lab.add_host(mac(5), '10.88.0.5/28')
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': network})
+    # The interface first has an address in another network, and then none at all.
+    for command, options in (('link set lan up', ['--interface', 'lan']),
+                             ('address flush dev lan', ['--interface', 'lan']),
+                             (f'route add {network} dev lan', [])):
+        lab.ip(command)
+        scan(env, network, *options)
+        check_equal(observed(client, field='mac'), {'10.88.0.5': mac(5)}, f'after {command}')
+        env.ipam('observation', 'forget', network)
+    complains(scan(env, network, '--interface', 'port1', expect=None), 1, 'port of a bridge')
+
+
+@test()
+def scan_reports_conflicts_on_a_gateway_in_a_pool_and_on_its_own_address(env):
+    lab = Lab(env)
+    for number, last in ((1, 1), (2, 100), (3, 100), (4, 101), (5, 254), (6, 254)):
+        lab.add_host(mac(number), f'10.77.0.{last}/24')
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': NETWORK, 'gateway': '10.77.0.254'})
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.199', '-t', 'dhcp')
+    scan(env, NETWORK)
+    check_equal(observed(client), {'10.77.0.1': 'conflict', '10.77.0.100': 'conflict',
+                                   '10.77.0.101': 'reserved', '10.77.0.254': 'conflict'},
+                'statuses')
+    check_equal(client.get('/observations/summary').json()['conflict'], 3, 'conflicts')
+
+
+@test()
+def scan_records_reachable_networks_and_names_the_others(env):
+    lab, others = Lab(env), ('10.81.0.0/28', '10.82.0.0/28', '10.83.0.0/28')
+    lab.add_host(mac(2), '10.77.0.2/24')
+    lab.ip(f'route add blackhole {others[0]}', f'route add {others[2]} via 10.77.0.2')
+    _, client = start_server(env)
+    for cidr in (NETWORK, *others):
+        client.post('/networks', {'cidr': cidr})
+    done = scan(env, NETWORK, *others, '--expect-every', '900', expect=None)
+    for text in (f'14 addresses of {others[0]}: the route is a blackhole',
+                 f'14 addresses of {others[1]}', f'no address of {others[2]} answered ping'):
+        complains(done, 1, text)
+    check_equal(list(observed(client)), ['10.77.0.1', '10.77.0.2'], 'hosts')
+    says(env.ipam('service', 'list'), 'failing')
+
+
+@test()
+def scan_resolves_names_and_survives_a_dead_name_server(env):
+    lab, network = Lab(env), '10.77.0.0/28'  # The lab ensures that loopback is private.
+    lab.add_host(mac(2), *(f'10.77.0.{last}/24' for last in (2, 3, 4, 5)))
+    bind = Bind(env, {REVERSE: '2.0.77 PTR Printer.example.com.\n2.0.77 PTR zebra.example.com.\n'
+                               '3.0.77 CNAME 3.0-15.0.77\n3.0-15.0.77 PTR nas.example.com.\n'
+                               '4.0.77 PTR two\\032words.example.com.\n'}).start()
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': network})
+    names = {'10.77.0.1': None, '10.77.0.2': 'printer.example.com', '10.77.0.3': 'nas.example.com',
+             '10.77.0.4': None, '10.77.0.5': None}
+    live = ('--resolve', '--dns-server', f'127.0.0.1:{bind.port}')
+    day = datetime.datetime.now(datetime.timezone.utc).date()
+    says(scan(env, network, *live), 'Name lookups: 2 found, 3 without a name, 0 failed')
+    check_equal(observed(client, field='hostname'), names, 'names')
+    again = json.loads(scan(env, network, *live, '--output', 'json').stdout)
+    check_equal(again['names'], {'found': 2, 'unnamed': 3, 'failed': 0}, 'counts in JSON')
+    if day == datetime.datetime.now(datetime.timezone.utc).date():
+        check_equal(again['recorded'], 0, 'hosts that unchanged names record')
+
+    with open(env.path('resolv.conf'), 'w', encoding='ascii') as file:
+        file.write('# Nothing listens on the first address.\n'
+                   'nameserver 127.0.0.54\nnameserver 127.0.0.55\n')
+
+    def with_system_servers(options):
+        return env.run(['unshare', '--mount', 'sh', '-c',
+                        'mount --bind resolv.conf /etc/resolv.conf && '
+                        f'exec ./ipam scan {network} {options}'])
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) as silent:
+        silent.bind(('127.0.0.55', 53))
+        with_system_servers('')
+        done = with_system_servers('--resolve')
+        queries = 0
+        with contextlib.suppress(BlockingIOError):
+            while silent.recv(512):
+                queries += 1
+    check_equal(queries, 5, 'queries of one scan without and one scan with --resolve')
+    says(done, '0 found, 0 without a name, 5 failed')
+    complains(done, 0, '127.0.0.55:53: it did not respond')
+    check_equal(observed(client, field='hostname'), names, 'names after failed lookups')
 
 
 @test()
@@ -163,7 +261,7 @@ def scan_shows_progress_on_a_terminal(env):
             while chunk := os.read(reader, 4096):
                 output += chunk
     os.close(reader)
-    check(b'pass 2 of 2, 253 of 253 addresses, 1 answered\r\x1b[KFound 2 hosts' in output, output)
+    check(b'pass 2 of 2, 254 of 254 addresses, 1 answered\r\x1b[KFound 2 hosts' in output, output)
 
 
 @test()

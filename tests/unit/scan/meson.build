@@ -1,2 +1,2 @@
-test('scan', executable('test_scan', 'packets_test.cpp', 'sweep_test.cpp',
+test('scan', executable('test_scan', 'names_test.cpp', 'packets_test.cpp', 'sweep_test.cpp',
   dependencies: [calm, unit, scan_core]))

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <functional>
 
 using namespace scan;
@@ -20,8 +21,10 @@ const std::vector<LocalAddress>& attached() {
   return locals;
 }
 
+Route through_router(Ipv4 /*ip*/) { return {}; }
+
 Sweep sweep_of(Ipv4 first, Ipv4 last, int rate, bool can_send_arp = true) {
-  return {choose_targets({{first, last}}, attached(), can_send_arp).probed, rate};
+  return {choose_targets({{first, last}}, attached(), can_send_arp, through_router).probed, rate};
 }
 
 struct Trace {
@@ -49,9 +52,9 @@ Trace finish(Sweep& sweep, Time now = {}, const std::function<void(Ipv4)>& on_pr
 
 }  // namespace
 
-TEST_CASE("attached addresses get ARP, routed ones get ICMP, and own addresses get no probe") {
+TEST_CASE("attached addresses get ARP, routed ones get ICMP, and own addresses are reported") {
   const Targets targets =
-      choose_targets({{lan + 1, lan + 510}, {lan + 1, lan + 254}}, attached(), true);
+      choose_targets({{lan + 1, lan + 510}, {lan + 1, lan + 254}}, attached(), true, through_router);
   CHECK(targets.own == std::vector<Host>{{lan + 1, own_mac}});
   CHECK(std::ranges::count(targets.probed, Method::arp, &Target::method) == 253);
   CHECK(std::ranges::count(targets.probed, Method::echo, &Target::method) == 255);
@@ -62,13 +65,38 @@ TEST_CASE("the longest prefix chooses the interface, and a tunnel gets ICMP") {
   const std::vector<LocalAddress> locals = {{"eth0", 2, lan + 1, 0xffff'0000, own_mac},
                                             {"eth1", 3, lan + 4, 0xffff'fffe, own_mac},
                                             {"wg0", 4, lan + 9, 0xffff'fffc}};
-  const Targets targets = choose_targets({{lan + 5, lan + 6}, {lan + 10, lan + 10}}, locals, false);
+  const Targets targets =
+      choose_targets({{lan + 5, lan + 6}, {lan + 10, lan + 10}}, locals, false, through_router);
   REQUIRE(targets.probed.size() == 3);
   CHECK(targets.probed[0].source->interface == "eth1");
   CHECK(targets.probed[1].source->interface == "eth0");
   CHECK(targets.probed[1].method == Method::attached_echo);
   CHECK(targets.probed[2].method == Method::echo);
-  CHECK(choose_targets({{0xffff'fffe, 0xffff'ffff}}, {}, true).probed.size() == 2);
+  CHECK(choose_targets({{0xffff'fffe, 0xffff'ffff}}, {}, true, through_router).probed.size() == 2);
+}
+
+TEST_CASE("an address outside the subnets of this machine is probed according to its route") {
+  const std::vector<LocalAddress> locals = {{"eth0", 2, lan + 1, 0xffff'ff00, own_mac},
+                                            {"eth0", 2, 0, 0, own_mac},
+                                            {"vlan20", 3, 0, 0, own_mac},
+                                            {"unplugged", 4, 0, 0, own_mac, false}};
+  const auto targets_by = [&locals](Route route, bool can_send_arp = true) {
+    return choose_targets({{lan + 300, lan + 300}}, locals, can_send_arp,
+                          [route](Ipv4 /*ip*/) { return route; });
+  };
+  using enum Unreachable::Cause;
+  CHECK(targets_by({0, 2, false}).probed.at(0).method == Method::echo);
+  CHECK(targets_by({0, 3, true}).probed.at(0).method == Method::arp);
+  CHECK(targets_by({0, 3, true}, false).unreachable.at(0).cause == no_source_address);
+  CHECK(targets_by({0, 4, false}).unreachable.at(0).cause == no_carrier);
+  CHECK(targets_by({EINVAL}).unreachable.at(0).cause == no_route);
+
+  Sweep sweep(targets_by({0, 2, true}).probed, 200);
+  CHECK(sweep.next(0s).probe->method == Method::arp);
+  sweep.sent(0s);
+  CHECK(sweep.next(1s).probe->method == Method::attached_echo);
+  sweep.on_arp_reply({lan + 300, first_mac}, 2);
+  CHECK(sweep.hosts() == std::vector<Host>{{lan + 300, first_mac}});
 }
 
 TEST_CASE("the second pass probes only silent addresses, and every MAC address is kept") {

@@ -1,0 +1,29 @@
+// Builds DNS queries for PTR records and parses the responses, with ldns. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace scan {
+
+struct PtrQuestion {
+  std::uint16_t id = 0;
+  std::string name;  // such as 1.2.0.192.in-addr.arpa
+};
+
+// REQUIRES: the name is a valid domain name.
+std::string ptr_query(const PtrQuestion& question);
+
+// The value lists the names in lower case, sorted and without the final dot, and it is empty if the
+// address has no name. The names are not validated. The error says why the lookup failed.
+using PtrResult = base::Result<std::vector<std::string>, std::string>;
+
+// Returns nullopt if the message is not a response to the question.
+std::optional<PtrResult> parse_ptr_response(std::string_view message, const PtrQuestion& question);
+
+}  // namespace scan

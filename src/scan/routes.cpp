@@ -1,0 +1,83 @@
+#include "scan/routes.hpp"
+
+#include <fmt/format.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <string_view>
+
+namespace scan {
+namespace {
+
+// The layout is that of rtnetlink(7). All members are multiples of four bytes, so it has no gaps.
+struct RouteRequest {
+  nlmsghdr header;
+  rtmsg route;
+  rtattr destination_header;
+  std::uint32_t destination;
+  rtattr interface_header;
+  std::uint32_t interface_index;
+};
+
+// Bytes that are missing at the end of the message are read as zeros.
+template <typename Part>
+Part netlink_part(std::string_view message, std::size_t at) {
+  Part part{};
+  if (at < message.size())
+    std::memcpy(&part, message.data() + at, std::min(sizeof part, message.size() - at));
+  return part;
+}
+
+Route parse_route(std::string_view message) {
+  if (netlink_part<nlmsghdr>(message, 0).nlmsg_type != RTM_NEWROUTE)
+    return {.error = -netlink_part<int>(message, sizeof(nlmsghdr))};
+  Route route{.is_on_link = netlink_part<rtmsg>(message, sizeof(nlmsghdr)).rtm_type == RTN_UNICAST};
+  for (std::size_t at = sizeof(nlmsghdr) + sizeof(rtmsg); at < message.size();) {
+    const auto attribute = netlink_part<rtattr>(message, at);
+    if (attribute.rta_len < sizeof(rtattr)) break;
+    if (attribute.rta_type == RTA_OIF)
+      route.interface_index = netlink_part<int>(message, at + sizeof(rtattr));
+    if (attribute.rta_type == RTA_GATEWAY || attribute.rta_type == RTA_VIA)
+      route.is_on_link = false;
+    at += RTA_ALIGN(attribute.rta_len);
+  }
+  return route;
+}
+
+}  // namespace
+
+base::Result<RoutingTable, std::string> RoutingTable::open(const std::string& interface) {
+  client::Socket socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+  if (socket.get() < 0)
+    return base::fail(fmt::format("cannot read the routing table: {}", std::strerror(errno)));
+  return RoutingTable(std::move(socket),
+                      interface.empty() ? 0 : ::if_nametoindex(interface.c_str()));
+}
+
+Route RoutingTable::find(Ipv4 ip) const {
+  constexpr unsigned short attribute_bytes = sizeof(rtattr) + sizeof(std::uint32_t);
+  RouteRequest request{};
+  request.header.nlmsg_len = sizeof request;
+  request.header.nlmsg_type = RTM_GETROUTE;
+  request.header.nlmsg_flags = NLM_F_REQUEST;
+  request.route.rtm_family = AF_INET;
+  request.route.rtm_dst_len = 32;
+  request.destination_header = {attribute_bytes, RTA_DST};
+  request.destination = htonl(ip);
+  request.interface_header = {attribute_bytes, RTA_OIF};
+  request.interface_index = interface_index_;
+  if (::send(socket_.get(), &request, sizeof request, 0) < 0) return {.error = errno};
+  // The kernel has queued its response when send() returns.
+  std::array<char, 1024> buffer{};
+  const ssize_t size = ::recv(socket_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT);
+  if (size < 0) return {.error = errno};
+  return parse_route({buffer.data(), static_cast<std::size_t>(size)});
+}
+
+}  // namespace scan

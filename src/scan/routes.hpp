@@ -1,0 +1,30 @@
+// Looks up routes in the kernel of this machine, as `ip route get` does. It sends no packet.
+#pragma once
+
+#include <string>
+
+#include "base/result.hpp"
+#include "client/channel.hpp"
+#include "scan/targets.hpp"
+
+namespace scan {
+
+class RoutingTable {
+ public:
+  // Considers only routes through the interface, unless its name is empty. The error is a message
+  // for the user.
+  static base::Result<RoutingTable, std::string> open(const std::string& interface);
+
+  // If an interface was named and it has no route to the address, the kernel assumes that the
+  // address is on its link.
+  Route find(Ipv4 ip) const;
+
+ private:
+  RoutingTable(client::Socket socket, unsigned interface_index)
+      : socket_(std::move(socket)), interface_index_(interface_index) {}
+
+  client::Socket socket_;
+  unsigned interface_index_;  // 0 for any interface
+};
+
+}  // namespace scan
