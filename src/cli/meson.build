@@ -15,7 +15,7 @@ cli_sources = files(
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp', 'support/dry_run.cpp',
   'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp',
-  'support/observation_report.cpp', 'support/imported_file.cpp',
+  'support/observation_report.cpp', 'commands/imported_file.cpp',
   'commands/observation_commands.cpp', 'commands/adopt_command.cpp',
   'lists/list.cpp', 'lists/list_printer.cpp', 'lists/output_queue.cpp', 'lists/row_parser.cpp',
   'lists/sorter.cpp', 'lists/spool.cpp', 'commands/tree_command.cpp',

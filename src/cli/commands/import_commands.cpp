@@ -14,10 +14,10 @@
 #include "api/import/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "cli/commands.hpp"
+#include "cli/commands/imported_file.hpp"
 #include "cli/support/import_includes.hpp"
 #include "cli/support/import_output.hpp"
 #include "cli/support/import_spool.hpp"
-#include "cli/support/imported_file.hpp"
 #include "cli/support/xls_cells.hpp"
 #include "transfer/reader.hpp"
 

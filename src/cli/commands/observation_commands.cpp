@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/support/imported_file.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/sighting_reader.hpp"

@@ -1,4 +1,4 @@
-#include "cli/support/imported_file.hpp"
+#include "cli/commands/imported_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
