@@ -11,6 +11,7 @@ import {NetworkTable} from './tree.js';
 const requestsPerSecond = 4; // for what others do
 const retryMs = 3000;
 const observationsMs = 30_000; // between checks for new observations
+const servicesMs = 30_000; // between checks of the services
 const lettersName = 'ipam-letters'; // "off": single letters do nothing
 const schemeName = 'ipam-scheme'; // "light" or "dark"; none: as the system has it
 
@@ -138,7 +139,7 @@ async function showView(wanted, changes) {
   if (changes instanceof Set) return undefined;
   if (name === 'search') return screen.showResults(whole, q, actions);
   if (name === 'vlans') return screen.showVlans(whole, {place: wanted, linkTo, go, changed});
-  return screen.showSystem(whole);
+  return screen.showSystem(whole, readServices);
 }
 
 async function openSheet() {
@@ -294,13 +295,36 @@ const signOut = make('button', {class: 'plain', hidden: !token(), onclick: () =>
   location.reload();
 }}, 'Sign out');
 
+const serviceMark = make('span', {class: 'problem', role: 'img', hidden: true,
+  'aria-label': 'A service is failing or silent'}, ' ●');
+const systemLink = link('System', 'system');
+systemLink.append(serviceMark);
+
+/** Returns the services, and marks the System button if one of them does not work. */
+async function readServices() {
+  const {data} = await read('services');
+  serviceMark.hidden = data.every((/** @type {any} */ {state}) => /^(ok|pending)$/.test(state));
+  return data;
+}
+
+/** The change stream does not report services, so a visible page polls for them. */
+async function pollServices() {
+  try {
+    if (document.visibilityState === 'visible' && !signingIn) await readServices();
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    if (error.status === 401) return; // The user has declined to sign in.
+  }
+  setTimeout(pollServices, servicesMs);
+}
+
 function showBar() {
   fill(element('bar'), make('a', {class: 'home', href: '#/'}, 'ipam'), vrfs,
       make('div', {class: 'search'}, icon('search'), searchBox, make('kbd', {}, '/'), suggestions),
       when, link('Overview', 'net'), link('VLANs', 'vlans'), link('Activity', 'activity'),
       make('button', {class: 'plain', 'data-writes': true, onclick: async () =>
         (await screenOf('import')).importText(place().vrf, changed)}, 'Import'),
-      link('System', 'system'), dot, who, signOut,
+      systemLink, dot, who, signOut,
       make('button', {class: 'plain', 'aria-label': 'Keyboard shortcuts',
         title: 'Keyboard shortcuts (press ?)', onclick: showKeys}, '?'),
       make('button', {class: 'plain', 'aria-label': 'Switch color theme', onclick: changeScheme},
@@ -313,6 +337,7 @@ async function readWho() {
   const {user, role} = await identify();
   fill(who, user !== 'system' && user);
   who.title = `Your role is ${role}`;
+  await pollServices();
 }
 
 async function readVrfs() {

@@ -1,4 +1,4 @@
-// The System screen for administrators: cluster nodes, access tokens, exports and backups.
+// The System screen for administrators: cluster nodes, services, access tokens, exports and backups.
 import {Refusal, download, read, screenOf, write} from './api.js';
 import {copy, fill, localTime, make} from './elements.js';
 
@@ -56,6 +56,17 @@ async function nodes() {
         'Replication lag is not available because the cluster has no leader.'));
 }
 
+/** Any viewer can send a report, so nothing in it becomes a link. */
+function services(/** @type {any[]} */ list) {
+  if (list.length === 0) return make('div');
+  /** @type {Record<string, string>} */
+  const colors = {ok: 'good', pending: 'quiet'};
+  return table('Services', ['name', 'state', 'VRF', 'token', 'last success', 'message'],
+      list.map((one) => [one.name, make('span', {class: colors[one.state] ?? 'problem'}, one.state),
+        one.vrf ?? one.vrf_id, one.token,
+        one.last_success_at ? localTime(one.last_success_at) : 'never', one.messages[0]]));
+}
+
 /**
  * @param {() => Promise<void>} again
  * @param {boolean} isOpen whether the server accepts requests without a token
@@ -99,8 +110,11 @@ async function tokens(again, isOpen) {
   add);
 }
 
-/** @param {Element} element */
-export async function showSystem(element) {
+/**
+ * @param {Element} element
+ * @param {() => Promise<any[]>} readServices
+ */
+export async function showSystem(element, readServices) {
   document.title = 'System · ipam';
   const {data: {user, role}} = await read('whoami');
   const save = (/** @type {string} */ text, /** @type {string} */ path, /** @type {string} */ name,
@@ -111,7 +125,8 @@ export async function showSystem(element) {
   const access = make('div', {class: 'tokens'});
   const showTokens = async () =>
     fill(access, await part(() => tokens(showTokens, user === 'system')));
-  const showStatus = async () => fill(status, await part(nodes));
+  const showStatus = async () => fill(status,
+      ...await Promise.all([part(nodes), part(async () => services(await readServices()))]));
   await Promise.all([showStatus(), showTokens()]);
   fill(element, make('div', {class: 'screen system'},
       make('div', {class: 'title'}, make('h1', {}, 'System')), status, access,

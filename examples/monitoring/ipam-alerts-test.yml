@@ -168,6 +168,42 @@ tests:
               summary: "No node has sent a backup for more than 26 hours"
               description: "Check `journalctl -u ipam-backup` on the backup machine, or schedule backups as docs/backup.md describes."
 
+  - name: one service is silent, one is pending, and one node misses the reports of a third
+    interval: 5m
+    input_series:
+      - series: 'ipam_service_ok{job="ipam", instance="a", id="service-d", name="dead", kind="dhcp"}'
+        values: '0x20'
+      - series: 'ipam_service_last_success_timestamp_seconds{job="ipam", instance="a", id="service-d", name="dead", kind="dhcp"}'
+        values: '0x20'
+      - series: 'ipam_service_ok{job="ipam", instance="a", id="service-w", name="waiting", kind="dhcp"}'
+        values: '1x20'
+      - series: 'ipam_service_last_success_timestamp_seconds{job="ipam", instance="a", id="service-w", name="waiting", kind="dhcp"}'
+        values: '0x20'
+      - series: 'ipam_service_ok{job="ipam", instance="a", id="service-f", name="fine", kind="dhcp"}'
+        values: '1x20'
+      - series: 'ipam_service_last_success_timestamp_seconds{job="ipam", instance="a", id="service-f", name="fine", kind="dhcp"}'
+        values: '0+300x20'
+      - series: 'ipam_service_ok{job="ipam", instance="b", id="service-f", name="fine", kind="dhcp"}'
+        values: '0x20'
+      - series: 'ipam_service_last_success_timestamp_seconds{job="ipam", instance="b", id="service-f", name="fine", kind="dhcp"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: IpamServiceDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ipam, id: service-d, name: dead, kind: dhcp}
+            exp_annotations:
+              summary: "The service dead is failing or silent"
+              description: "Run `ipam service list` to see its state and its message."
+      - {eval_time: 85m, alertname: IpamServiceStuck}
+      - eval_time: 100m
+        alertname: IpamServiceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ipam, id: service-w, name: waiting, kind: dhcp}
+            exp_annotations:
+              summary: "The service waiting has had no success for more than an hour"
+              description: "Run `ipam service list` to see what it is waiting for."
+
   - name: idempotency keys are evicted on one of two nodes
     interval: 1m
     input_series:

@@ -215,6 +215,27 @@ groups:
           summary: "Hosts that use an address without an allocation: {{ $value }}"
           description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."
 
+      # max() ignores a node that misses reports because it is cut off. It also covers a new node,
+      # which has no series for a service that was already silent.
+      - alert: IpamServiceDown
+        expr: max by (job, id, name, kind) (ipam_service_ok) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The service {{ $labels.name }} is failing or silent"
+          description: "Run `ipam service list` to see its state and its message."
+
+      # Other kinds of services, such as a daily scan, may succeed less often.
+      - alert: IpamServiceStuck
+        expr: >
+          time() - max by (job, id, name, kind) (ipam_service_last_success_timestamp_seconds{kind=~"dns|dhcp"}) > 3600
+          and max by (job, id, name, kind) (ipam_service_ok) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The service {{ $labels.name }} has had no success for more than an hour"
+          description: "Run `ipam service list` to see what it is waiting for."
+
       # Each node reports the last backup that it sent. max_over_time() also counts a node that has
       # stopped or was replaced since then.
       - alert: IpamBackupMissing

@@ -121,8 +121,8 @@ node then responds with its local data, which may lack recent writes.
 
 **Retries.** Every write carries an idempotency key, so the command can send it again without
 applying it twice. This also holds for a single URL. If a response is lost or the server is
-temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations
-and the `cluster` commands are the exceptions, and use no key. See
+temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations,
+`service forget` and the `cluster` commands are the exceptions, and use no key. See
 [retries of the CLI](cluster-concepts.md#retries-of-the-cli).
 
 **Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
@@ -186,7 +186,7 @@ def example_of(schema):
 
 EXAMPLE_IDS = {'/networks/': 'net-1', '/allocations/': 'alloc-1', '/vrfs/': 'red', '/tokens/': 'ci',
                '/vlans/': 'vlan-1', '/labels/': 'label-1', '/revisions/': '8',
-               '/cluster/nodes/': '4', '/addresses/': '192.168.1.1'}
+               '/cluster/nodes/': '4', '/addresses/': '192.168.1.1', '/services/': 'dns-ns1'}
 # Of bodies that are not JSON, which have no examples in the document.
 EXAMPLE_TEXTS = {'text/plain': '10.9.0.0/16', 'text/csv': 'cidr,description'}
 # Where a request says something only with a parameter that is not required by itself.
@@ -199,6 +199,8 @@ def curl(method, path, operation):
     path = path.replace('{reservation_id}', 'res-1')
     if (method, path) == ('delete', '/networks/{id}'):
         path = '/networks/net-2'  # without allocations
+    if (method, path) == ('delete', '/services/{id}'):
+        path = '/services/service-868501b858293986'  # This is the ID of dns-ns1 without a token.
     for prefix, name in EXAMPLE_IDS.items():
         if path.startswith(prefix):
             path = path.replace('{id}', name)

@@ -38,6 +38,7 @@ MODULES = (
     'network_services.cni', 'network_services.cni_gc', 'network_services.cni_podman',
     'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
     'network_services.dns_sync', 'network_services.scanning',
+    'network_services.service_status',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',

@@ -13,6 +13,7 @@ fuzzers = [
   ['outcome', [ipam]],
   ['state_tags', [state]],
   ['key_records', [state]],
+  ['services', [api]],
   ['event_stream', [client]],
   ['dns_sync', [syncer_dns]],
   ['scan_reply', [scan_core]],

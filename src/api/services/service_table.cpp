@@ -86,7 +86,7 @@ void ServiceTable::advance_to(ipam::TimeMs now) {
     if (service.last_success_at > now) service.last_success_at = now;
   }
   const auto has_expired = [now](const auto& entry) {
-    return now >= silence_begins_at(entry.second) + service_silence_ms_max;
+    return now >= silence_begins_at(entry.second) + service_silence_days * 86'400'000;
   };
   if (std::erase_if(entries_, has_expired) > 0) unsaved_ = Unsaved::added_or_removed;
 }

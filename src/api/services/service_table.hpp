@@ -15,7 +15,7 @@
 namespace api {
 
 inline constexpr std::int64_t service_missed_reports_max = 3;
-inline constexpr ipam::TimeMs service_silence_ms_max = 30LL * 24 * 3600 * 1000;
+inline constexpr std::int64_t service_silence_days = 30;
 // This bounds one message to other nodes, which shares its connection with Raft's heartbeats.
 inline constexpr std::size_t service_news_max = 64;
 
@@ -53,7 +53,7 @@ class ServiceTable {
   ServiceBatch take_for_saving(ipam::TimeMs now);
   // REQUIRES: the table is empty.
   void load(ServiceBatch saved);
-  // Removes the entries that have been silent for too long. If the clock was set back, it also
+  // Removes the entries that have been silent for too long. If the clock jumped back, it also
   // moves times out of the future, because they would delay the detection of silence.
   void advance_to(ipam::TimeMs now);
 

@@ -266,6 +266,8 @@ def random_requests_find_no_500(env):
             answer = client.post(path, body)
             requests.known.learn(path, answer)
         network = answer.json()['id']
+        answer = client.request('PUT', '/services/fresh', {'kind': 'dns', 'state': 'ok'})
+        requests.known.learn('/services', answer)
         answer = client.post('/allocations', {'network_id': network, 'ttl': 600})
         requests.known.learn('/allocations', answer)
         answer = client.post(f'/networks/{network}/reservations', {'start': '192.168.1.9'})

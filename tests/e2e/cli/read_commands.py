@@ -40,6 +40,7 @@ READS = {
     'cluster status': ('', 'Role'),
     'watch': ('--since 1 --count 1', 'node'),
     'token list': ('', 'robot'),
+    'service list': ('', 'No services found'),
 }
 # These change something, or they contact no server. So does a command with one of WRITING_WORDS.
 OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore', 'allocate',
@@ -48,8 +49,8 @@ OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore'
           'cluster snapshot', 'completion', 'man', 'version', 'help', 'demo'}
 WRITING_WORDS = {'add', 'edit', 'delete', 'carve', 'split', 'merge', 'rename', 'release', 'renew',
                  'import', 'forget', 'apply', 'create', 'revoke', 'sync'}
-# These two respond without a leader even if --stale is missing.
-NEED_NO_LEADER = ('cluster status', 'watch')
+# These commands respond without a leader even if --stale is missing.
+NEED_NO_LEADER = ('cluster status', 'watch', 'service list')
 
 
 def line_of(command):

@@ -10,9 +10,10 @@ from cluster.cluster import make_networks
 from harness import ROOT, Cluster, check, check_equal, test, wait_until
 
 EXAMPLES = os.path.join(ROOT, 'examples', 'monitoring')
-# Made by Prometheus itself, there only while something is under way, or only with TLS.
+# Made by Prometheus itself, there only while something is under way, or only with TLS or services.
 NOT_ON_EVERY_PAGE = {'ipam_raft_snapshot_sent_bytes', 'ipam_raft_snapshot_bytes',
-                     'ipam_tls_certificate_expiry_seconds'}
+                     'ipam_tls_certificate_expiry_seconds', 'ipam_service_ok',
+                     'ipam_service_last_success_timestamp_seconds'}
 
 
 def scrape(node, path='/api/v1/metrics'):

@@ -50,6 +50,8 @@ std::string target_of(std::string_view pattern) {
 
 // The same with the parameters that the route requires.
 std::string target_of(const api::Route& route) {
+  if (route.method == http::Method::delete_ && route.pattern == "/services/{id}")
+    return "/api/v1/services/" + api::service_id({.name = "dns-ns1"});
   const bool needs_within =
       route.method == http::Method::delete_ && route.pattern == "/observations";
   return target_of(route.pattern) + (needs_within ? "?within=192.168.1.0/24" : "");
@@ -72,6 +74,9 @@ void fill_for_each_route(World& world) {
   };
   for (const auto& [target, body] : bodies)
     REQUIRE(world.perform(api_test::post(target, body)).status == 201);
+  const http::Request report = api_test::request(http::Method::put, "/api/v1/services/dns-ns1",
+                                                 R"({"kind":"dns","state":"ok"})");
+  REQUIRE(world.perform(report).status == 200);
 }
 
 const json::object& example_of(const json::value& document, const api::Route& route) {

@@ -173,7 +173,8 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
       CHECK((response.status == 403) == !may);
       if (!may) CHECK(text_at(response, "reason") == "FORBIDDEN");
       // What the roles mean, apart from the table.
-      if (role == 1 && route.method != Method::get) CHECK_FALSE(may);
+      const bool is_report = route.method == Method::put && route.pattern == "/services/{id}";
+      if (role == 1 && route.method != Method::get) CHECK(may == is_report);
       if (role < 3 && changes_cluster) CHECK_FALSE(may);
       if (role == 3) CHECK(may);
     }

@@ -101,6 +101,13 @@ class Teams {
     send(patch("networks/net-1/reservations/res-1", R"({"reason":"r"})"));
     send(del("networks/net-1/reservations/res-1"));
     send(post("networks/merge", R"({"ids":["net-1","net-2"]})"));
+    const auto report = [](const std::string& vrf) {
+      return request(http::Method::put, "/api/v1/services/of-" + vrf,
+                     R"({"kind":"dns","state":"ok","vrf":")" + vrf + R"("})");
+    };
+    REQUIRE(both_.perform(api::route(report("red"), red_)).status == 200);
+    send(report("red"));
+    send(report("blue"));
   }
 
   void send(const http::Request& wanted) {

@@ -111,9 +111,12 @@ TEST_CASE("every writing route of the API is known to honor the key or not") {
     request.path = "/api/v1" + std::string(route.pattern);
     CAPTURE(request.path);
     const bool is_read = route.method == http::Method::get || route.has(api::Trait::reads_data);
-    const bool is_report = route.method == http::Method::post && route.pattern == "/observations";
-    const bool has_no_key =
-        route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" || is_report;
+    const bool is_of_service = route.pattern == "/services/{id}";
+    const bool is_report =
+        (route.method == http::Method::post && route.pattern == "/observations") ||
+        (route.method == http::Method::put && is_of_service);
+    const bool has_no_key = route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" ||
+                            is_report || is_of_service;
     CHECK(client::is_read_only(request) == is_read);
     CHECK(client::honors_idempotency_key(request) == (!is_read && !has_no_key));
     CHECK(client::is_safe_to_resend(request) == (is_read || is_report));

@@ -3,6 +3,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "api/services/service_codec.hpp"
 #include "generators.hpp"
 #include "scope_oracle.hpp"
 
@@ -500,6 +501,10 @@ Parts create_token(Draw& draw) {
 
 Parts revoke_token(Draw& draw) { return {nullptr, to_string(draw.token().id)}; }
 
+Parts report_service(Draw& draw) {
+  return {json::object{{"kind", "dns"}, {"state", "ok"}, {"vrf", draw.vrf("vrf").name}}, "sync"};
+}
+
 std::function<Parts(Draw&)> always(const Parts& parts) {
   return [parts](Draw&) { return parts; };
 }
@@ -540,6 +545,9 @@ std::vector<Generator> table() {
       {post, "/revisions/{id}/undo", 170, undo},
       {post, "/tokens", 4, create_token},
       {delete_, "/tokens/{id}", 2, revoke_token},
+      // Services are not part of the address plan, so random steps need not send these.
+      {put, "/services/{id}", 0, report_service},
+      {delete_, "/services/{id}", 0, always({nullptr, api::service_id({.name = "sync"})})},
       // The harness only imitates the cluster. These routes must leave the address plan unchanged.
       {post, "/cluster/nodes", 1, always({json::object{{"node_id", 2}, {"addr", "node2:7000"}}})},
       {patch, "/cluster/nodes/{id}", 1, always({json::object{{"addr", "node2:7001"}}, "2"})},

@@ -1,0 +1,211 @@
+"""Tests the status that services report, with `ipam dhcp sync` as the service.
+
+The synchronizer writes a file for dnsmasq, and its reload command only checks that a file exists.
+"""
+import json
+import os
+import pathlib
+import signal
+import time
+from typing import Any, Dict, List
+
+from api.sign_in import start_guarded_cluster
+from cli.standalone import start_server
+from compat.promises import for_each_release
+from compat.rolling_update import install, released_program
+from harness import Client, Cluster, check, check_equal, metric, test, wait_until
+
+SYNC = ('dhcp', 'sync', 'dnsmasq', '--file', 'hosts', '--reload', 'test -e reload-works')
+REPORT = {'kind': 'dns', 'state': 'ok'}
+FAILURE_SECONDS_MAX = 10
+
+
+def url_of(port: int) -> str:
+    return f'http://127.0.0.1:{port}'
+
+
+def prepare_plan(env: Any, *target: str) -> None:
+    pathlib.Path(env.path('reload-works')).touch()
+    env.ipam('network', 'add', '10.0.0.0/24', '--tags', 'dhcp', *target)
+    add_host(env, 1, *target)
+
+
+def add_host(env: Any, number: int, *target: str) -> None:
+    env.ipam('allocate', '-c', '10.0.0.0/24', '-H', f'host-{number}', '--mac',
+             f'02:00:00:00:00:{number:02}', *target)
+
+
+def send(node: Any, token: str, method: str, path: str, body: Any = None) -> Any:
+    with node.connected() as client:
+        response = client.request(method, path, body, {'Authorization': f'Bearer {token}'})
+    check(response.status < 300, f'{method} {path}: {response!r}')
+    return response
+
+
+def wait_for_states(nodes: List[Any], token: str, expected: Dict[str, str]) -> None:
+    def states(node: Any) -> Dict[str, str]:
+        return {one['name']: one['state'] for one in send(node, token, 'GET', '/services').json()}
+    wait_until(f'every node lists {expected}',
+               lambda: all(states(node) == expected for node in nodes))
+
+
+def create_viewer(env: Any, node: Any) -> str:
+    created = env.ipam('token', 'create', 'sync', '--role', 'viewer', '--db', node.directory,
+                       '--output', 'json')
+    return str(json.loads(created.stdout)['secret'])
+
+
+@test()
+def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
+    cluster, follower = start_guarded_cluster(env, 'netops=admin')
+    nodes, admin = cluster.nodes, ('--db', follower.directory)
+    token = create_viewer(env, follower)
+    prepare_plan(env, *admin)
+    viewer = ('--server', ','.join(url_of(node.http_port) for node in nodes), '--token', token)
+    # The first process keeps the default interval, so only a change can cause its next report.
+    slow = env.start('slow', ['./ipam', *SYNC, '--name', 'slow', *viewer])
+    wait_for_states(nodes, token, {'slow': 'ok'})
+    env.ipam('service', 'list', '--check', *viewer)
+
+    os.remove(env.path('reload-works'))
+    began = time.monotonic()
+    add_host(env, 2, *admin)
+    wait_for_states(nodes, token, {'slow': 'failing'})
+    seconds = time.monotonic() - began
+    check(seconds < FAILURE_SECONDS_MAX, f'the failure appeared after {seconds:.1f} s')
+    env.notes.append(f'the failure appeared on every node after {seconds:.1f} s')
+    [entry] = send(follower, token, 'GET', '/services').json()
+    check_equal((entry['kind'], entry['token']), ('dhcp', 'sync'), 'the kind and the token')
+    check(entry['messages'] and entry['last_success_at'], entry)
+    listed = env.ipam('service', 'list', '--check', *viewer, expect=1)
+    check(entry['last_success_at'] in listed.stdout and 'slow is failing' in listed.stderr, listed)
+    labels = f'{{id="{entry["id"]}",name="slow",kind="dhcp"}}'
+    page = send(follower, token, 'GET', '/metrics').body.decode()
+    check(f'ipam_service_ok{labels} 0\n' in page, 'ipam_service_ok is not 0')
+    check(f'ipam_service_last_success_timestamp_seconds{labels} 1' in page, 'no last success')
+    check_equal(slow.stop(), 0, 'the exit code')
+    env.ipam('service', 'forget', 'slow', *viewer, expect=1)
+    env.ipam('service', 'forget', 'slow', *admin)
+    wait_for_states(nodes, token, {})
+
+    pathlib.Path(env.path('reload-works')).touch()
+    fast = env.start('fast', ['./ipam', *SYNC, '--name', 'fast', '--expect-every', '1', *viewer])
+    wait_for_states(nodes, token, {'fast': 'ok'})
+    fast.kill()
+    status = json.loads(env.ipam('cluster', 'status', '--output', 'json', *viewer).stdout)
+    leader = cluster.node(status['leader_id'])
+    check_equal(leader.process.stop(), 0, 'the exit code of the leader')
+    others = [node for node in nodes if node is not leader]
+    wait_for_states(others, token, {'fast': 'silent'})
+    for node in others:
+        node.kill()
+    # Each node starts without the others, so its entry can come only from its own file.
+    for node in nodes:
+        wait_for_states([node.start()], token, {'fast': 'silent'})
+        node.kill()
+
+
+@test()
+def service_reports_need_no_log_entry_and_no_leader(env: Any) -> None:
+    cluster, follower = start_guarded_cluster(env, 'netops=admin')
+    token = create_viewer(env, follower)
+
+    def records() -> Any:
+        def read(*words: str) -> Any:
+            return json.loads(env.ipam(*words, '--db', follower.directory, '--output',
+                                       'json').stdout)
+        return read('audit'), read('token', 'list'), read('cluster', 'status')['last_log_index']
+    before = records()
+    # Listing the services would record the token's use, so this waits for the nodes' files.
+    for state in ('ok', 'pending', 'failing'):
+        send(follower, token, 'PUT', '/services/a', {**REPORT, 'state': state})
+    wait_until('every node has saved the report', lambda: all(
+        os.path.exists(os.path.join(node.directory, 'services')) for node in cluster.nodes))
+    check_equal(records(), before, 'the audit log, the tokens and the length of the Raft log')
+
+    for node in cluster.nodes:
+        if node is not follower:
+            node.kill()
+    send(follower, token, 'PUT', '/services/b', REPORT)
+    wait_for_states([follower], token, {'a': 'failing', 'b': 'ok'})
+
+
+@test()
+def service_single_run_reports_only_if_it_is_expected(env: Any) -> None:
+    def listed() -> Any:
+        return json.loads(env.ipam('service', 'list', '--output', 'json').stdout)
+    prepare_plan(env)
+    env.ipam(*SYNC, '--once')
+    check_equal(listed(), [], 'the services after a run without --expect-every')
+    for option in (('--name', 'a/b'), ('--expect-every', '0')):
+        check(option[0] in env.ipam(*SYNC, '--once', *option, expect=2).stderr, option)
+    env.ipam(*SYNC, '--once', '--expect-every', '20m')
+    [first] = listed()
+    check_equal((first['state'], first['interval_seconds']), ('ok', 1200), 'the first report')
+    check(first['name'].startswith('dhcp-'), first)
+
+    server, client = start_server(env)
+    os.remove(env.path('reload-works'))
+    add_host(env, 2)
+    env.ipam(*SYNC, '--once', '--expect-every', '20m', expect=1)
+    check_equal([(one['id'], one['state'], one['last_success_at']) for one in listed()],
+                [(first['id'], 'failing', first['last_success_at'])], 'the second report')
+    check_equal(metric(client, 'ipam_service_ok'), 0, 'the metric')
+
+    check_equal(server.stop(), 0, 'the exit code of the server')
+    check_equal(listed()[0]['state'], 'failing', 'the state that was saved at exit')
+    pathlib.Path(env.path('ipam-data', 'services')).write_bytes(b'damaged')
+    server, client = start_server(env)
+    check_equal(client.get('/services').json(), [], 'the services of a damaged file')
+    wait_until('the damage is logged', lambda: 'the file is damaged' in server.log())
+
+
+@test()
+def service_reports_avoid_a_node_that_hangs(env: Any) -> None:
+    cluster = Cluster(env).form().start()
+    hung, healthy = cluster.follower(), cluster.leader()
+    prepare_plan(env, '--server', url_of(healthy.http_port))
+    sync = env.start('sync', ['./ipam', *SYNC, '--name', 'a', '--expect-every', '1', '--server',
+                              f'{url_of(hung.http_port)},{url_of(healthy.http_port)}'])
+
+    def reported_at() -> List[str]:
+        return [one['reported_at'] for one in healthy.get('/services').json()]
+    wait_until('the first report arrives', reported_at)
+    hung.process.popen.send_signal(signal.SIGSTOP)
+    seen = set()
+
+    def has_more_reports() -> bool:
+        seen.update(reported_at())
+        return len(seen) > 2  # The stopped node may have passed on one more report.
+    wait_until('reports arrive at the other node', has_more_reports, 20)
+    check('was not reported' not in sync.log(), sync.log())
+
+
+@for_each_release()
+def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
+    current = os.path.realpath(env.path('ipam'))
+    install(env, released_program(env, release))
+    cluster = Cluster(env).form().start()
+    old = cluster.leader()
+    upgraded = [node for node in cluster.nodes if node is not old]
+    install(env, current)
+    for node in upgraded:
+        node.process.stop()
+        node.start().wait_healthy()
+
+    def has_spread() -> bool:
+        with upgraded[0].connected() as client:
+            client.expect(200, 'PUT', '/services/a', REPORT)
+        return bool(upgraded[1].get('/services').json())
+    wait_until('the other upgraded node has the report', has_spread)
+    old.post('/networks', {'cidr': '10.1.0.0/24'})
+    check('malformed' not in old.process.log(), old.process.log())
+    check_equal(Client(old.http_port).request('PUT', '/services/a', REPORT).reason(), 'NOT_FOUND',
+                'the refusal of the older node')
+
+    # The oldest releases have no DHCP export, so the round may fail. It is reported in either case.
+    pathlib.Path(env.path('reload-works')).touch()
+    once = (*SYNC, '--once', '--server', url_of(old.http_port))
+    expected = env.ipam(*once, expect=None).returncode
+    done = env.ipam(*once, '--expect-every', '60', expect=expected)
+    check_equal(done.stderr.count('too old'), 1, f'the warnings in {done.stderr}')
