@@ -24,7 +24,7 @@ class DhcpSource final : public http::BodySource {
   DhcpSource(const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
              std::string tag)
       : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format) {
-    writer_.begin(out_);
+    if (!writer_.is_rehearsal()) writer_.begin(out_);
   }
 
   void next(std::function<void(Piece)> done) override {
@@ -33,6 +33,7 @@ class DhcpSource final : public http::BodySource {
       --left_;
       step();
     }
+    if (writer_.is_rehearsal()) out_.clear();
     done({std::exchange(out_, {}), stage_ == Stage::done ? After::end : After::more});
   }
   void cancel() override { is_cancelled_ = true; }
@@ -83,7 +84,12 @@ class DhcpSource final : public http::BodySource {
   }
 
   void search(const ipam::Network* network) {
-    if (network == nullptr) {
+    if (network == nullptr && writer_.is_rehearsal()) {
+      writer_.end_rehearsal();
+      out_.clear();
+      writer_.begin(out_);
+      next_ = {};
+    } else if (network == nullptr) {
       writer_.end(out_);
       stage_ = Stage::done;
     } else if (carries_tag(*network, tag_)) {
@@ -93,17 +99,19 @@ class DhcpSource final : public http::BodySource {
       unchecked_ = 0;
       stage_ = Stage::pools;
     } else {
+      writer_.pass_network(*network);
       pass(*network);
     }
   }
 
   void read(const ipam::Network& network) {
     const ipam::U128 from = resume_at_.value_or(network.prefix.base.value);
+    if (stage_ == Stage::allocations && !resume_at_) writer_.add_network(out_, network);
     resume_at_.reset();
     if (stage_ == Stage::pools) {
       plan_.visit_reservations_in(network.id, from, [this](const ipam::Reservation& reservation) {
         if (!has_time_for(reservation.first)) return false;
-        if (carries_tag(reservation, transfer::dhcp::dhcp_tag)) writer_.add_pool(reservation);
+        if (ipam::is_dhcp_pool(reservation)) writer_.add_pool(out_, reservation);
         return true;
       });
       const ipam::StateMachine& now = plan_.current();
@@ -112,14 +120,11 @@ class DhcpSource final : public http::BodySource {
     } else {
       plan_.visit_allocations_in(network.id, from, [this](const ipam::Allocation& allocation) {
         if (!has_time_for(allocation.first)) return false;
-        writer_.add_allocation(allocation);
+        writer_.add_allocation(out_, allocation);
         return true;
       });
     }
-    if (resume_at_) return;
-    const auto gateway = network.gateway();
-    if (gateway && stage_ == Stage::allocations) writer_.add_gateway(*gateway);
-    pass(network);
+    if (!resume_at_) pass(network);
   }
 
   // If this returns false, the next piece begins with the object at this address.

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
+#include <set>
 #include <utility>
 
 #include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
+#include "transfer/dhcp/kea_settings.hpp"
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
@@ -42,21 +44,34 @@ std::string serialized(const KeaNode& node) {
   return is_map ? "{" + members + "}" : "[" + members + "]";
 }
 
-// Returns the addresses in option data such as "C0000201", "0xc0000201" or "c0:0:2:1".
-std::vector<std::string> addresses_in_hex(std::string_view data) {
-  constexpr std::size_t address_digits = 8;
-  if (starts_with_any(data, {"0x", "0X"})) data.remove_prefix(2);
-  std::string digits;
-  for (const std::string_view group : base::split_list(data, ": "))
-    digits += (group.size() % 2 == 0 ? "" : "0") + std::string(group);
-  if (digits.size() % address_digits != 0 || !consists_of(digits, "0123456789abcdefABCDEF"))
-    return {};
-  std::vector<std::string> addresses;
-  for (std::size_t at = 0; at < digits.size(); at += address_digits) {
-    const auto value = *base::parse_integer<std::uint32_t>(digits.substr(at, address_digits), 16);
-    addresses.push_back(ipam::to_string(ipam::Address{ipam::Family::ipv4, value}));
+// Returns whether the server or shared network passes its settings on to any subnet.
+bool has_kea_subnets(const KeaNode& node) {
+  return std::ranges::any_of(node.children, [](const KeaNode* member) {
+    if (member->key == "subnet4") return !member->children.empty();
+    return member->key == "shared-networks" &&
+           std::ranges::any_of(member->children,
+                               [](const KeaNode* one) { return has_kea_subnets(*one); });
+  });
+}
+
+// Returns the options that the server's client classes set. Kea prefers them to the server's own
+// options but not to those of a subnet, so copying the server's to a subnet would disable them.
+std::set<Setting> options_of_kea_classes(const KeaNode& server) {
+  std::set<Setting> options;
+  for (const KeaNode* member : server.children) {
+    if (member->key != "client-classes") continue;
+    for (const KeaNode* one : member->children)
+      for (const KeaSetting& found : kea_settings_of(*one))
+        if (!found.kind->option_code.empty()) options.insert(found.kind->setting);
   }
-  return addresses;
+  return options;
+}
+
+ipam::Metadata with_dhcp_settings(ipam::Metadata metadata, const Settings& settings) {
+  for (const SettingKind& kind : setting_kinds)
+    if (const std::string_view value = value_of(settings, kind.setting); !value.empty())
+      metadata.insert_or_assign(std::string(kind.key), std::string(value));
+  return metadata;
 }
 
 class KeaConfiguration {
@@ -91,6 +106,7 @@ class KeaConfiguration {
     std::optional<ipam::Prefix> subnet = {};
     std::string shared_network = {};
     bool is_ipv4 = true;
+    Settings settings = {};  // They include those that Kea inherits from the outer levels.
   };
   // The comment becomes the description, and the members of the user context become metadata.
   struct Notes {
@@ -120,12 +136,41 @@ class KeaConfiguration {
   void read_document(const KeaNode& node) {
     for (const KeaNode* child : node.children) {
       if (child->key == "Dhcp4" || child->key == "Dhcp6")
-        read_level(*child, {.is_ipv4 = child->key == "Dhcp4"}, {});
+        read_group(*child, {.is_ipv4 = child->key == "Dhcp4"}, {});
       else if (node.kind == KeaNode::Kind::list || child->key == "arguments")
         read_document(*child);
       else
         findings_.ignore(setting_name(child->key));
     }
+  }
+
+  // Adds the node's own settings to the level, and notes that they are not ignored. A value that
+  // the plan cannot hold still ends the inheritance, because Kea does not use the outer one either.
+  void take_settings(const KeaNode& node, Level& level) {
+    if (!level.is_ipv4) return;
+    const std::set<Setting> of_classes = options_of_kea_classes(node);
+    for (const KeaSetting& found : kea_settings_of(node)) {
+      if (level.rank == RouterRank::of_client && !found.kind->applies_to_hosts) continue;
+      if (of_classes.contains(found.kind->setting)) continue;
+      level.settings[found.kind->setting] = found.value.value_or("");
+      if (found.value) stored_.insert(found.node);
+      if (found.value && found.node->text_of("always-send") == "true")
+        findings_.ignore("always-send of an option");
+    }
+  }
+
+  // Reads the server or a shared network.
+  void read_group(const KeaNode& node, Level level, std::initializer_list<std::string_view> known) {
+    if (has_kea_subnets(node)) take_settings(node, level);
+    read_level(node, level, known);
+  }
+
+  void warn_if_restriction(const KeaNode& member, std::string_view owner) {
+    if (!restricts_clients(member.key) || (member.text.empty() && member.children.empty())) return;
+    findings_.warn(at(member),
+                   fmt::format("the {} of a {} was not imported, so an export would serve every "
+                               "client: keep the setting in the --base file of `ipam dhcp sync`",
+                               member.key, owner));
   }
 
   // Reads the server, a shared network or a subnet. The caller reads the members in `known`.
@@ -138,7 +183,8 @@ class KeaConfiguration {
         for (const KeaNode* network : maps_in(*member)) {
           const std::string name =
               network->text_of("name").substr(0, 2 * ipam::metadata_value_bytes_max);
-          read_level(*network, {RouterRank::of_group, {}, name, level.is_ipv4}, {"name"});
+          read_group(*network, {RouterRank::of_group, {}, name, level.is_ipv4, level.settings},
+                     {"name"});
         }
       } else if (key == "subnet4" || key == "subnet6") {
         for (const KeaNode* subnet : maps_in(*member)) read_subnet(*subnet, level);
@@ -159,7 +205,9 @@ class KeaConfiguration {
 
   void read_other(const KeaNode& member, const Level& level) {
     const std::string& key = member.key;
-    findings_.ignore(setting_name(key));
+    if (!stored_.contains(&member)) findings_.ignore(setting_name(key));
+    if (level.is_ipv4 && level.rank != RouterRank::of_server)
+      warn_if_restriction(member, level.subnet ? "subnet" : "shared network");
     if (key == "next-server") add_setting_value(at(member), member.text, key, inventory_);
     if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
         !member.children.empty())
@@ -185,11 +233,13 @@ class KeaConfiguration {
     notes.fields.push_back({"", level.shared_network, "shared network"});
     level.rank = RouterRank::of_subnet;
     level.subnet = exact ? *exact : loose->network;
-    inventory_.add_network(
-        at(node), {.prefix = *level.subnet,
-                   .description = notes.comment,
-                   .metadata = metadata_of_fields(std::move(notes.fields), true, findings_),
-                   .is_served = true});
+    take_settings(node, level);
+    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), true, findings_);
+    inventory_.add_network(at(node),
+                           {.prefix = *level.subnet,
+                            .description = notes.comment,
+                            .metadata = with_dhcp_settings(std::move(metadata), level.settings),
+                            .is_served = true});
     read_level(node, level, {"id", "subnet", "comment", "user-context"});
   }
 
@@ -207,6 +257,11 @@ class KeaConfiguration {
       findings_.refuse(at(node), "pool: " + range.error());
     }
     read_options_of(node, level, RouterRank::of_pool);
+    for (const KeaNode* member : node.children) {
+      if (is_one_of(member->key, {"pool", "option-data"})) continue;
+      findings_.ignore(setting_name(member->key) + " of a pool");
+      if (level.is_ipv4) warn_if_restriction(*member, "pool");
+    }
   }
 
   void add_delegation(const KeaNode& node, const std::string& text, const std::string& setting) {
@@ -221,6 +276,8 @@ class KeaConfiguration {
     std::string hostname = node.text_of("hostname"), mac;
     std::vector<std::string> addresses;
     level.rank = RouterRank::of_client;
+    level.settings.clear();  // The host inherits from its network in the plan too.
+    take_settings(node, level);
     for (const KeaNode* member : node.children) {
       const std::string& key = member->key;
       if (key == "ip-address" || key == "ip-addresses") {
@@ -238,18 +295,20 @@ class KeaConfiguration {
         for (const KeaNode* option : member->children)
           if (hostname.empty() && is_option(*option, level, "host-name", "12"))
             hostname = option->text_of("data");
-      } else if (!is_one_of(key, {"hostname", "comment", "user-context"})) {
+      } else if (!is_one_of(key, {"hostname", "comment", "user-context"}) &&
+                 !stored_.contains(member)) {
         findings_.ignore(setting_name(key) + " of a host");
       }
     }
     // config-get writes 0.0.0.0 for a host without an address.
     std::erase_if(addresses, [](const auto& text) { return text.empty() || text == "0.0.0.0"; });
     if (addresses.empty()) return findings_.ignore("host without a fixed address");
+    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), false, findings_);
     const Host host{.name = hostname,
                     .identifiers = mac,
                     .description = notes.comment,
                     .kind = Host::Kind::declaration,
-                    .metadata = metadata_of_fields(std::move(notes.fields), false, findings_)};
+                    .metadata = with_dhcp_settings(std::move(metadata), level.settings)};
     for (const std::string& text : addresses) {
       if (findings_.is_over()) return;
       if (const auto range = read_range_ends(at(node), text, text, findings_))
@@ -259,9 +318,8 @@ class KeaConfiguration {
 
   static bool is_option(const KeaNode& option, const Level& level, std::string_view name,
                         std::string_view code) {
-    return level.is_ipv4 && is_one_of(option.text_of("space"), {"", "dhcp4"}) &&
-           option.text_of("never-send") != "true" &&
-           (option.text_of("name") == name || option.text_of("code") == code);
+    return level.is_ipv4 && option.text_of("never-send") != "true" &&
+           is_kea_option(option, name, code);
   }
 
   void read_options_of(const KeaNode& node, Level level, RouterRank rank) {
@@ -273,19 +331,13 @@ class KeaConfiguration {
   void read_options(const KeaNode& list, const Level& level, const std::string& ignored_kind) {
     for (const KeaNode* option : maps_in(list)) {
       const bool is_router = is_option(*option, level, "routers", "3");
-      if (!is_router) findings_.ignore(ignored_kind);
-      const std::string data = option->text_of("data");
-      if (data.size() > record_bytes_max) {
+      if (!is_router && !stored_.contains(option)) findings_.ignore(ignored_kind);
+      if (option->text_of("data").size() > record_bytes_max) {
         findings_.refuse(at(*option), fmt::format("the option has more than {} bytes of data",
                                                   record_bytes_max));
         continue;
       }
-      std::vector<std::string> values;
-      if (is_router && option->text_of("csv-format") == "false") values = addresses_in_hex(data);
-      if (values.empty())
-        for (const std::string_view value : base::split_list(data, ", "))
-          values.emplace_back(value);
-      for (const std::string& value : values) {
+      for (const std::string& value : kea_option_values(*option, is_router)) {
         if (is_router)
           add_router_option(at(*option), value, level.rank, level.subnet, inventory_);
         else
@@ -318,6 +370,7 @@ class KeaConfiguration {
   Inventory inventory_;
   Includes includes_;
   std::string text_;
+  std::set<const KeaNode*> stored_;  // The members and options that became DHCP settings.
 };
 
 }  // namespace

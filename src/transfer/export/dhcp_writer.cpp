@@ -1,10 +1,13 @@
 #include "transfer/export/dhcp_writer.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "base/ascii.hpp"
+#include "base/assert.hpp"
+#include "base/text.hpp"
 #include "ipam/model/mac.hpp"
 #include "transfer/export/zone.hpp"
 
@@ -33,7 +36,40 @@ bool is_safe_hostname(std::string_view name) {
          label != "infinite" && is_domain_name(name);
 }
 
+void write_setting_problems(std::string& out, const std::vector<OwnSettings::Problem>& problems,
+                            std::string_view owner) {
+  for (const auto& [key, reason] : problems)
+    out += fmt::format("{}{} of {}: {}.\n", left_out_comment, key, owner, reason);
+}
+
+void write_subnet_settings(std::string& out, const Settings& settings,
+                           const std::optional<ipam::Address>& gateway) {
+  std::vector<std::string> options;
+  const auto add_option = [&options](std::string_view name, std::string_view words) {
+    options.push_back(fmt::format(R"({{"name": "{}", "data": "{}"}})", name,
+                                  fmt::join(base::split_list(words, " "), ", ")));
+  };
+  if (gateway) add_option("routers", ipam::to_string(*gateway));
+  for (const SettingKind& kind : setting_kinds) {
+    const std::string_view value = value_of(settings, kind.setting);
+    if (value.empty() || kind.kea_name.empty()) continue;
+    if (kind.option_code.empty())
+      out += fmt::format("    \"{0}\": {2}{1}{2},\n", kind.kea_name, value,
+                         kind.setting == Setting::lease ? "" : "\"");
+    else
+      add_option(kind.kea_name, value);
+  }
+  if (!options.empty())
+    out += fmt::format("    \"option-data\": [{}],\n", fmt::join(options, ",\n      "));
+}
+
 }  // namespace
+
+void ExportWriter::end_rehearsal() {
+  ASSERT(is_rehearsal_ && used_.empty());
+  is_rehearsal_ = false;
+  networks_.clear();
+}
 
 // Kea's file has no such comment, so that it is plain JSON unless something is left out.
 void ExportWriter::begin(std::string& out) const {
@@ -44,21 +80,46 @@ void ExportWriter::end(std::string& out) const {
   if (format_ == ExportFormat::kea) out += "\n]\n";
 }
 
+void ExportWriter::pass_network(const ipam::Network& network) {
+  enter(network, SettingScope::subnet);
+}
+
+void ExportWriter::enter(const ipam::Network& network, SettingScope scope) {
+  while (!networks_.empty() && !networks_.back().prefix.contains(network.prefix))
+    networks_.pop_back();
+  if (!networks_.empty() && networks_.back().prefix == network.prefix) return;
+  OwnSettings own;
+  if (network.extras)
+    own = read_settings(network.extras->metadata, scope, format_ == ExportFormat::kea);
+  if (!networks_.empty()) own.values = inherit(std::move(own.values), networks_.back().settings);
+  networks_.push_back({network.prefix, std::move(own.values), std::move(own.problems)});
+}
+
+// A problem of a network appears only once, in the first subnet that it concerns.
+void ExportWriter::write_network_problems(std::string& out) {
+  for (EnclosingNetwork& one : networks_)
+    if (!one.problems.empty())
+      write_setting_problems(out, std::exchange(one.problems, {}), ipam::to_string(one.prefix));
+}
+
 void ExportWriter::open_subnet(std::string& out, const ipam::Network& network) {
   usable_ = ipam::usable_range(network.prefix);
   start_pass(Pass::duplicates);
+  enter(network, SettingScope::subnet);
+  subnet_settings_ = networks_.back().settings;
   if (format_ != ExportFormat::kea) return;
   // Kea stores the id with each lease, so it must not depend on the other subnets.
   out += fmt::format("{}\n  {{\n    \"id\": {},\n    \"subnet\": \"{}\",\n",
                      std::exchange(has_subnets_, true) ? "," : "",
                      ipv4_number(network.prefix.base), ipam::to_string(network.prefix));
-  if (const auto gateway = network.gateway())
-    out += fmt::format("    \"option-data\": [{{\"name\": \"routers\", \"data\": \"{}\"}}],\n",
-                       ipam::to_string(*gateway));
+  write_subnet_settings(out, subnet_settings_, network.gateway());
 }
 
 // Kea rejects overlapping pools, which a network and its child can have.
-void ExportWriter::add_pool(const ipam::Reservation& reservation) {
+void ExportWriter::add_pool(std::string& out, const ipam::Reservation& reservation) {
+  const OwnSettings own =
+      read_settings(reservation.metadata, SettingScope::pool, format_ == ExportFormat::kea);
+  write_setting_problems(out, own.problems, "the pool at " + ipam::to_string(reservation.first));
   Number first = ipv4_number(std::max(reservation.first, usable_.first));
   Number last = ipv4_number(std::min(reservation.last, usable_.last));
   if (first > last) return;
@@ -71,21 +132,52 @@ void ExportWriter::add_pool(const ipam::Reservation& reservation) {
   pools_.emplace(first, last);
 }
 
-void ExportWriter::add_gateway(const ipam::Address& gateway) {
-  add_used(ipv4_number(gateway), gateway_id, {.last = ipv4_number(gateway)});
+void ExportWriter::add_network(std::string& out, const ipam::Network& network) {
+  enter(network, SettingScope::hosts);
+  write_network_problems(out);
+  if (const auto gateway = network.gateway())
+    add_used(ipv4_number(*gateway), gateway_id, {.last = ipv4_number(*gateway)});
 }
 
-void ExportWriter::add_allocation(const ipam::Allocation& allocation) {
+void ExportWriter::add_allocation(std::string& out, const ipam::Allocation& allocation) {
+  ASSERT(!networks_.empty());
+  const Number first = ipv4_number(allocation.first);
   Used used{.last = ipv4_number(allocation.last)};
   const auto mac = ipam::mac_of(allocation);
-  if (mac && ipam::is_interface_mac(*mac) && allocation.first == allocation.last) {
+  if (!mac || !ipam::is_interface_mac(*mac) || allocation.first != allocation.last)
+    return add_used(first, allocation.id.value(), std::move(used));
+  OwnSettings own = read_settings(ipam::metadata_of(allocation), SettingScope::hosts,
+                                  format_ == ExportFormat::kea);
+  if (!own.problems.empty()) write_setting_problems(out, own.problems, dotted_quad(first));
+  const Settings settings = inherit(std::move(own.values), networks_.back().settings);
+  if (value_of(settings, Setting::sync).empty()) {
     if (allocation.first < usable_.first || allocation.first > usable_.last)
       used.problem = "it is the network or broadcast address of its subnet. Allocate another one";
     else
       used.mac = *mac;
     if (is_safe_hostname(allocation.hostname)) used.hostname = allocation.hostname;
+    used.boot = boot_members(out, settings, first);
   }
-  add_used(ipv4_number(allocation.first), allocation.id.value(), std::move(used));
+  add_used(first, allocation.id.value(), std::move(used));
+}
+
+// Kea gives a host the boot settings of its subnet unless the host has its own. It treats an empty
+// value as no value, so a host cannot be exempted.
+std::string ExportWriter::boot_members(std::string& out, const Settings& settings,
+                                       Number address) const {
+  std::string members;
+  for (const SettingKind& kind : setting_kinds) {
+    if (!kind.applies_to_hosts || kind.kea_name.empty()) continue;
+    const std::string_view value = value_of(settings, kind.setting);
+    if (value == value_of(subnet_settings_, kind.setting)) continue;
+    if (value.empty())
+      out += fmt::format("{}{}=none of {}: Kea sends the subnet's value to every host that has no "
+                         "other. Move the key from the subnet to the hosts that need it.\n",
+                         left_out_comment, kind.key, dotted_quad(address));
+    else
+      members += fmt::format(R"(, "{}": "{}")", kind.kea_name, value);
+  }
+  return members;
 }
 
 void ExportWriter::add_quarantine(const ipam::Quarantine& quarantine) {
@@ -198,7 +290,7 @@ void ExportWriter::write_next_host(std::string& out) {
   const Number first = used_.begin()->first.first;
   const Used& used = used_.begin()->second;
   if (!used.mac.empty()) {
-    write_host(out, first, used);
+    write_host(out, {ipam::AllocationId(used_.begin()->first.second), first}, used);
     cursor_ = first + 1;
   } else if (format_ == ExportFormat::dnsmasq) {
     // No client has this identifier, so dnsmasq leases the address to nobody.
@@ -212,15 +304,40 @@ void ExportWriter::write_next_host(std::string& out) {
   used_.erase(used_.begin());
 }
 
-void ExportWriter::write_host(std::string& out, Number address, const Used& host) {
-  const std::string ip = dotted_quad(address);
+// dnsmasq knows a lease by the first label of its name, and takes that name away from any other
+// lease. This is wanted only if the complete names are equal, as for a laptop in two subnets.
+bool ExportWriter::claims_label(std::string& out, const Holder& host, const std::string& hostname) {
+  const std::string name = base::lower_case(base::trim(hostname, "."));
+  const auto entry = labels_.try_emplace(name.substr(0, name.find('.'))).first;
+  LabelHolder& label = entry->second;
+  if (is_rehearsal_) {
+    if (label.host_count++ > 0 && label.oldest.id < host.id) return true;
+    label.oldest = host;
+    label.hostname = name;
+    return true;
+  }
+  ASSERT(label.host_count > 0);
+  const bool is_holder = label.hostname == name;
+  if (!is_holder)
+    out += fmt::format("{}the name of {}: dnsmasq uses only the first label of a name, and the "
+                       "older allocation {} has the same one. Rename one of them.\n",
+                       left_out_comment, dotted_quad(host.address),
+                       dotted_quad(label.oldest.address));
+  if (--label.host_count == 0) labels_.erase(entry);
+  return is_holder;
+}
+
+void ExportWriter::write_host(std::string& out, const Holder& holder, const Used& host) {
+  const std::string ip = dotted_quad(holder.address);
   const std::string& name = host.hostname;
   if (format_ == ExportFormat::kea) {
-    write_element(out, fmt::format(R"({{"hw-address": "{}", "ip-address": "{}"{}}})", host.mac, ip,
-                                   name.empty() ? "" : R"(, "hostname": ")" + name + '"'));
+    write_element(out, fmt::format(R"({{"hw-address": "{}", "ip-address": "{}"{}{}}})", host.mac,
+                                   ip, name.empty() ? "" : R"(, "hostname": ")" + name + '"',
+                                   host.boot));
   } else if (format_ == ExportFormat::dnsmasq) {
+    const bool has_name = !name.empty() && claims_label(out, holder, name);
     out += fmt::format("{},{}{}\n", host.mac, ip,
-                       name.empty() ? "" : ',' + name.substr(0, name.find('.')));
+                       has_name ? ',' + name.substr(0, name.find('.')) : "");
   } else {
     // The names of declarations must be unique, which hostnames are not.
     std::string label = ip;

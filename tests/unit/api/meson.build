@@ -11,7 +11,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'fullest_test.cpp', 'networks_by_cidr_test.cpp', 'network_places_test.cpp',
   'filters_test.cpp',
   'write_routes_test.cpp',
-  'dhcp_export_test.cpp', 'observations_test.cpp',
+  'dhcp_export_test.cpp', 'dhcp_settings_test.cpp', 'observations_test.cpp',
   dependencies: [calm, unit, api]), timeout: 120, priority: 1)
 
 # These tests use NetBox's routes as well.

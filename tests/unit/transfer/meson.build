@@ -3,6 +3,7 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'text_reader_test.cpp', 'detection_test.cpp',
   'values_test.cpp', 'writer_test.cpp', 'zone_test.cpp', 'vlan_rows_test.cpp',
   'dhcp_grammar_test.cpp',
+  'kea_settings_test.cpp',
   'device_readers_test.cpp',
   'inventory_test.cpp',
   'sheet_reader_test.cpp',

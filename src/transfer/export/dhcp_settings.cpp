@@ -1,0 +1,116 @@
+#include "transfer/export/dhcp_settings.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "base/text.hpp"
+#include "transfer/export/zone.hpp"
+#include "transfer/text/switch_word.hpp"
+
+namespace transfer::dhcp {
+namespace {
+
+constexpr std::string_view setting_key_prefix = "dhcp.";
+constexpr std::uint32_t dhcp_lease_seconds_min = 60;
+// The field of the DHCP header has 128 bytes, including the terminating zero (RFC 2131 §2).
+constexpr std::size_t boot_file_bytes_max = 127;
+
+bool is_plain_setting_character(char c) {
+  return base::is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+         std::string_view("._/:-").find(c) != std::string_view::npos;
+}
+
+std::optional<std::string> parse_server_list(std::string_view text) {
+  std::string list;
+  for (const std::string_view word : base::split_list(text, base::blanks)) {
+    const auto address = ipam::parse_address(word);
+    if (!address || address->family != ipam::Family::ipv4) return std::nullopt;
+    list += (list.empty() ? "" : " ") + ipam::to_string(*address);
+  }
+  return list;
+}
+
+// Kea refuses the broadcast address for a host, and uses 0.0.0.0 for "no server".
+std::optional<std::string> parse_next_server(std::string_view text) {
+  auto list = parse_server_list(text);
+  if (!list || list->find(' ') != std::string::npos || *list == "255.255.255.255")
+    return std::nullopt;
+  return *list == "0.0.0.0" ? std::string() : *list;
+}
+
+std::optional<std::string> parse_sync_switch(std::string_view text) {
+  if (means_off(text)) return "off";
+  for (const std::string_view word : {"on", "true", "yes", "1", "enabled"})
+    if (base::equal_ignoring_case(text, word)) return "";
+  return std::nullopt;
+}
+
+// Returns an empty string if the setting has an effect in this scope.
+std::string_view scope_problem(const SettingKind& kind, SettingScope scope) {
+  if (scope == SettingScope::pool) return "a pool has no settings. Set the key on its network";
+  if (scope == SettingScope::hosts && !kind.applies_to_hosts)
+    return "the key applies only to complete subnets. Set it on the outermost tagged network";
+  return "";
+}
+
+}  // namespace
+
+std::optional<std::string> parse_setting(Setting setting, std::string_view text) {
+  text = base::trim(text);
+  if (text.empty() || base::equal_ignoring_case(text, "none")) return "";
+  switch (setting) {
+    case Setting::dns:
+    case Setting::ntp: return parse_server_list(text);
+    case Setting::domain:
+      if (!is_domain_name(text)) break;
+      return base::lower_case(base::trim(text, "."));
+    case Setting::lease: {
+      const auto seconds = base::parse_integer<std::uint32_t>(text);
+      if (!seconds || *seconds < dhcp_lease_seconds_min) break;
+      return std::to_string(*seconds);
+    }
+    case Setting::next_server: return parse_next_server(text);
+    case Setting::boot_file:
+      if (text.size() > boot_file_bytes_max) break;
+      if (!std::ranges::all_of(text, is_plain_setting_character)) break;
+      return std::string(text);
+    case Setting::sync: return parse_sync_switch(text);
+  }
+  return std::nullopt;
+}
+
+std::string_view value_of(const Settings& settings, Setting setting) {
+  const auto found = settings.find(setting);
+  return found != settings.end() ? std::string_view(found->second) : std::string_view();
+}
+
+OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bool is_for_kea) {
+  OwnSettings own;
+  for (const auto& [key, text] : metadata) {
+    if (!key.starts_with(setting_key_prefix) || base::trim(text).empty()) continue;
+    const auto* const kind = std::ranges::find(setting_kinds, key, &SettingKind::key);
+    if (kind == setting_kinds.end()) {
+      std::string shown = key;
+      std::ranges::replace_if(
+          shown, [](char c) { return !is_plain_setting_character(c); }, '_');
+      own.problems.push_back({shown, "ipam has no such DHCP setting. Correct or remove the key"});
+      continue;
+    }
+    if (!is_for_kea && kind->setting != Setting::sync) continue;
+    if (const std::string_view problem = scope_problem(*kind, scope); !problem.empty())
+      own.problems.push_back({key, std::string(problem)});
+    else if (auto value = parse_setting(kind->setting, text))
+      own.values.emplace(kind->setting, *std::move(value));
+    else
+      own.problems.push_back({key, "its value must be " + std::string(kind->expected)});
+  }
+  return own;
+}
+
+Settings inherit(Settings own, const Settings& outer) {
+  own.insert(outer.begin(), outer.end());
+  return own;
+}
+
+}  // namespace transfer::dhcp
