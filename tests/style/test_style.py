@@ -71,7 +71,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/client/(?:attempts|endpoint|event_stream|json|problem|request|resend)\.|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
                   r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
-                  r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base)\.|'
+                  r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|reload_timing)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'

@@ -192,13 +192,16 @@ class Synchronizer {
     revision_.reset();
     auto text = fetch();
     if (!text) return unchanged(text.error());
-    warn_of_new_omissions(left_out_in(*text));
+    std::vector<std::string> omissions = left_out_in(*text);
+    for (std::string& omission : omissions) omission.insert(0, "left out ");
     warn_of_volatile_leases();
     if (const auto base_file = arguments_.get("base")) {
       auto merged = merge_with_base(*text, *base_file, read_file);
       if (!merged) return unchanged(cli::failed(merged.error()));
-      *text = *std::move(merged);
+      *text = std::move(merged->text);
+      omissions.insert(omissions.end(), merged->warnings.begin(), merged->warnings.end());
     }
+    warn_of_new_omissions(std::move(omissions));
     const std::uint64_t revision = revision_.value_or(0);
     const Installer::Guard guard = [&](const std::string& present) {
       return refusal_of(present, *text, revision);
@@ -290,7 +293,7 @@ class Synchronizer {
 
   void warn_of_new_omissions(std::vector<std::string> omissions) {
     for (const std::string& omission : omissions)
-      if (!std::ranges::binary_search(omissions_, omission)) warn("left out " + omission);
+      if (!std::ranges::binary_search(omissions_, omission)) warn(omission);
     std::ranges::sort(omissions);
     omissions_ = std::move(omissions);
   }
@@ -326,7 +329,7 @@ class Synchronizer {
   PlanReader plan_;
   cli::ServiceReporter reporter_;
   std::optional<std::uint64_t> revision_;  // It is set if the last round received an export.
-  std::vector<std::string> omissions_;     // The sorted warnings of the last export.
+  std::vector<std::string> omissions_;     // The sorted warnings of the last file.
   std::optional<std::string> problem_;     // It is empty after a success, and unset at the start.
   // The reason why the last round postponed a reload.
   std::optional<std::string> postponement_;

@@ -4,21 +4,16 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
-#include <deque>
-#include <map>
-#include <set>
+#include <utility>
 #include <vector>
 
-#include "base/text.hpp"
 #include "syncer/dhcp/config_text.hpp"
+#include "syncer/dhcp/subnet_merger.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
 namespace syncer::dhcp {
 namespace {
-
-using transfer::dhcp::KeaNode;
-using KeaNodes = std::vector<const KeaNode*>;
 
 // The list has one subnet per entry, and each subnet has one pool or host per line.
 constexpr std::size_t multiline_depth_max = 2;
@@ -53,46 +48,6 @@ class SubnetList {
   transfer::dhcp::KeaParser parser_{findings_, includes_};
 };
 
-// Kea also accepts a subnet with host bits, such as 10.0.0.1/24.
-std::optional<ipam::Prefix> prefix_of(const KeaNode& subnet) {
-  const std::string text = subnet.text_of("subnet");
-  const auto parts = base::split_list(text, "/");
-  if (parts.size() != 2) return std::nullopt;
-  const auto address = ipam::parse_address(parts[0]);
-  const auto length = base::parse_integer<std::int64_t>(parts[1]);
-  if (!address || !length || *length < 0 || *length > ipam::bits_of(address->family))
-    return std::nullopt;
-  ipam::Prefix prefix{*address, static_cast<int>(*length)};
-  prefix.base.value &= prefix.mask();
-  return prefix;
-}
-
-bool is_router_option(const KeaNode* option) {
-  const std::string space = option->text_of("space");
-  return (space.empty() || space == "dhcp4") &&
-         (option->text_of("name") == "routers" || option->text_of("code") == "3");
-}
-
-// The result may point to `options`, which holds the merged list of options.
-KeaNode merged_subnet(const KeaNode& local, const KeaNode& planned, KeaNode& options) {
-  KeaNode subnet = local;
-  for (const KeaNode* const member : planned.children) {
-    const auto same = std::ranges::find(subnet.children, member->key, &KeaNode::key);
-    if (same == subnet.children.end()) {
-      subnet.children.push_back(member);
-    } else if (member->key == "pools" || member->key == "reservations") {
-      *same = member;
-    } else if (member->key == "option-data" && (*same)->kind == KeaNode::Kind::list &&
-               std::ranges::none_of((*same)->children, is_router_option)) {
-      options = **same;
-      options.children.insert(options.children.end(), member->children.begin(),
-                              member->children.end());
-      *same = &options;
-    }
-  }
-  return subnet;
-}
-
 std::string json_string(const std::string& text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
@@ -122,9 +77,9 @@ void write_node(std::string& out, const KeaNode& node, std::size_t depth) {
 
 }  // namespace
 
-base::Result<std::string, std::string> merge_with_base(std::string_view exported,
-                                                       const std::string& base_file,
-                                                       const ReadFile& read_file) {
+base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
+                                                         const std::string& base_file,
+                                                         const ReadFile& read_file) {
   const auto base_text = read_file(base_file);
   if (!base_text) return base::fail(base_text.error());
   SubnetList base_list(read_file);
@@ -134,27 +89,17 @@ base::Result<std::string, std::string> merge_with_base(std::string_view exported
   const auto planned = export_list.parse(exported, "the export");
   if (!planned) return base::fail(planned.error());
 
-  std::map<std::optional<ipam::Prefix>, const KeaNode*> local_by_prefix;
-  for (const KeaNode* const subnet : *local) local_by_prefix.emplace(prefix_of(*subnet), subnet);
-  std::deque<KeaNode> made;
-  std::set<const KeaNode*> merged;
-  KeaNode list{.kind = KeaNode::Kind::list, .children = *planned};
-  for (const KeaNode*& subnet : list.children) {
-    const auto match = local_by_prefix.find(prefix_of(*subnet));
-    if (match == local_by_prefix.end()) continue;
-    merged.insert(match->second);
-    KeaNode& options = made.emplace_back();
-    subnet = &made.emplace_back(merged_subnet(*match->second, *subnet, options));
-  }
-  for (const KeaNode* const subnet : *local)
-    if (!merged.contains(subnet)) list.children.push_back(subnet);
+  SubnetMerger merger(base_file);
+  auto subnets = merger.merge(*planned, *local);
+  if (!subnets) return base::fail(subnets.error());
+  const KeaNode list{.kind = KeaNode::Kind::list, .children = *std::move(subnets)};
 
   std::string out;
   for (const std::string& comment : left_out_in(exported))
     out += fmt::format("{}{}\n", transfer::dhcp::left_out_comment, comment);
   write_node(out, list, 0);
   out += '\n';
-  return out;
+  return MergedSubnets{std::move(out), merger.warnings()};
 }
 
 bool forgets_leases_at_reload(const std::string& configuration_file, const ReadFile& read_file) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 
@@ -13,12 +14,17 @@ namespace syncer::dhcp {
 // Returns the text of a file, or the reason why it cannot be read.
 using ReadFile = std::function<base::Result<std::string, std::string>(std::string_view path)>;
 
-// An entry of the base file whose subnet is in the export keeps its id, options and other
-// settings. It gets the export's pools and hosts, and its router if it has none. The other entries
-// follow unchanged. The base file may use Kea's comments and includes.
-base::Result<std::string, std::string> merge_with_base(std::string_view exported,
-                                                       const std::string& base_file,
-                                                       const ReadFile& read_file);
+struct MergedSubnets {
+  std::string text;
+  // They name what differs from the plan, and what the base file adds or loses.
+  std::vector<std::string> warnings;
+};
+
+// Merges the export with the base file by the rules of subnet_merger.hpp. The base file may use
+// Kea's comments and includes.
+base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
+                                                         const std::string& base_file,
+                                                         const ReadFile& read_file);
 
 // Whether Kea keeps its leases only in memory, which a reload clears. Parts of the configuration
 // that cannot be read are passed over, because Kea's checker reports them.

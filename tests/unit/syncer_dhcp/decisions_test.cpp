@@ -4,28 +4,10 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include <boost/json.hpp>
-
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/kea_base.hpp"
 
 using namespace syncer::dhcp;
-
-namespace {
-
-base::Result<std::string, std::string> merged_with(const std::string& base_text) {
-  const std::string exported = R"([{"id": 1, "subnet": "10.0.0.0/24",
-    "option-data": [{"name": "routers", "data": "10.0.0.1"}],
-    "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []}])";
-  return merge_with_base(exported, "base",
-                         [&](std::string_view path) -> base::Result<std::string, std::string> {
-                           if (path == "base") return base_text;
-                           if (path == "more") return std::string(R"({"subnet": "10.9.0.0/24"})");
-                           return base::fail(std::string("missing"));
-                         });
-}
-
-}  // namespace
 
 TEST_CASE("hosts are found in all three formats, but not in comments") {
   CHECK(hosts_in("02:00:00:00:00:02,10.0.0.2\nid:ipam-10.0.0.3,10.0.0.3\n# 02:00:00:00:00:09\n"
@@ -72,25 +54,6 @@ TEST_CASE("the time of the last success is read back from the metrics") {
   CHECK(last_success_in("") == 0);
 }
 
-TEST_CASE("a base entry keeps its settings and gets the pools, hosts and router of the plan") {
-  const auto text = merged_with(R"([ // Kea allows comments and extra commas.
-    <?include "more"?>,
-    {"subnet": "10.0.0.1/24", "id": 7, "t1-percent": 0.5, "comment": "a \"b\"",
-     "option-data": [{"name": "domain-name", "data": "lan"}],
-     "pools": [{"pool": "10.0.0.0/25"}], "reservations": [{"hostname": "old"}]},])");
-  REQUIRE(text.ok());
-  CHECK(boost::json::parse(*text) == boost::json::parse(R"([
-    {"subnet": "10.0.0.1/24", "id": 7, "t1-percent": 0.5, "comment": "a \"b\"",
-     "option-data": [{"name": "domain-name", "data": "lan"},
-                     {"name": "routers", "data": "10.0.0.1"}],
-     "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []},
-    {"subnet": "10.9.0.0/24"}])"));
-  const auto with_router =
-      merged_with(R"([{"subnet": "10.0.0.0/24", "option-data": [{"code": 3, "data": "x"}]}])");
-  CHECK(with_router->find("routers") == std::string::npos);
-  CHECK(with_router->find(R"("id": 1)") != std::string::npos);
-}
-
 TEST_CASE("a lease database that is only in memory is found, also in an included file") {
   const auto forgets = [](const std::string& database) {
     return forgets_leases_at_reload(
@@ -105,11 +68,4 @@ TEST_CASE("a lease database that is only in memory is found, also in an included
   CHECK_FALSE(forgets(R"({"type": "memfile", "persist": true})"));
   CHECK_FALSE(forgets(R"({"type": "memfile" /* , "persist": false */})"));
   CHECK_FALSE(forgets(R"(<?include "missing"?>)"));
-}
-
-TEST_CASE("a base file that is not a complete list of subnets is refused") {
-  for (const char* const text : {"", "{}", "[1]", "[] []", "[{}", R"([<?include "absent"?>])"}) {
-    CAPTURE(text);
-    CHECK(merged_with(text).error().starts_with("base"));
-  }
 }

@@ -1,0 +1,55 @@
+// Combines the subnets of the address plan with the entries of the administrator's base file. Pure.
+//
+// - An entry belongs to the planned subnet with the same prefix, or else to one that it overlaps.
+//   It keeps its id, options and other settings, and gets the plan's prefix, pools and hosts, as
+//   well as the plan's settings that it does not have.
+// - No entry is copied beside a planned subnet that it overlaps. All other entries stay unchanged.
+// - A client class that restricts a subnet or a pool is kept, or the merge fails.
+// - Every setting that is lost, and every entry that is not in the plan, gets a warning.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "ipam/model/model.hpp"
+#include "transfer/dhcp/kea_parser.hpp"
+
+namespace syncer::dhcp {
+
+using transfer::dhcp::KeaNode;
+using KeaNodes = std::vector<const KeaNode*>;
+
+class SubnetMerger {
+ public:
+  // The name of the file appears in the messages.
+  explicit SubnetMerger(std::string base_file) : base_file_(std::move(base_file)) {}
+
+  // The result points to the given nodes and to nodes that this object owns.
+  // REQUIRES: the planned subnets do not overlap each other.
+  base::Result<KeaNodes, std::string> merge(const KeaNodes& planned, const KeaNodes& entries);
+  const std::vector<std::string>& warnings() const { return warnings_; }
+
+ private:
+  using Merged = base::Result<const KeaNode*, std::string>;
+
+  Merged merge_subnet(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
+  void drop_outdated_options(KeaNode& subnet, const ipam::Prefix& prefix);
+  void add_planned_settings(KeaNode& subnet, const KeaNode& planned);
+  Merged merge_pools(const KeaNode& entry, const KeaNode& planned);
+  const KeaNode* merge_hosts(const KeaNode& entry, const KeaNode& planned);
+  const KeaNode* make(KeaNode node) { return &made_.emplace_back(std::move(node)); }
+  const KeaNode* make_list(std::string_view key, KeaNodes elements);
+  // Returns a sentence whose subject is the entry.
+  std::string about(const KeaNode& entry, std::string_view predicate) const;
+  void warn(const KeaNode& entry, std::string_view predicate);
+
+  const std::string base_file_;
+  std::deque<KeaNode> made_;
+  std::vector<std::string> warnings_;
+};
+
+}  // namespace syncer::dhcp
