@@ -36,6 +36,7 @@ MODULES = (
     'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
     'netbox.netbox_objects', 'netbox.netbox_replays',
     'network_services.cni', 'network_services.cni_gc', 'network_services.cni_podman',
+    'network_services.dhcp_settings',
     'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
     'network_services.dns_sync', 'network_services.scanning',
     'network_services.service_status',

@@ -1,14 +1,18 @@
 // `ipam adopt` allocates observed addresses with their MAC addresses and hostnames. The API has no
 // route for this, so the command reads the observations and sends ordinary allocations.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <span>
 
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/export/dhcp_writer.hpp"
+#include "transfer/text/switch_word.hpp"
 
 namespace cli {
 namespace {
@@ -28,6 +32,8 @@ CommandResult check_adopt(const Arguments& arguments) {
     return base::fail(usage("--all requires a network, such as 10.0.0.0/24 or net-1"));
   if (arguments.has("all") && arguments.has("hostname"))
     return base::fail(usage("--hostname cannot be combined with --all"));
+  if (const auto pairs = arguments.get("metadata"))
+    if (auto read = read_metadata(*pairs, false); !read) return base::fail(read.error());
   return base::Ok{};
 }
 
@@ -45,6 +51,8 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
   if (const auto host = arguments.get("hostname")) put_host(*host, body);
   if (const auto text = arguments.get("description")) body["description"] = *text;
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
+  if (const auto pairs = arguments.get("metadata"))
+    if (auto read = read_metadata(*pairs, false)) body["metadata"] = *std::move(read);
   return body;
 }
 
@@ -55,11 +63,88 @@ std::vector<Column> adoption_columns() {
           {"ID", field("id")}};
 }
 
+bool has_dhcp_tag(const boost::json::object& record) {
+  return std::ranges::count(split_list(text_of(record, "tags")), transfer::dhcp::dhcp_tag) > 0;
+}
+
 bool is_in_dhcp_pool(const boost::json::object& address) {
-  const std::vector<std::string> tags =
-      split_list(text_of(member_object(address, "reservation"), "tags"));
-  return std::ranges::count(tags, transfer::dhcp::dhcp_tag) > 0 &&
+  return has_dhcp_tag(member_object(address, "reservation")) &&
          text_of(member_object(address, "network"), "gateway") != text_of(address, "ip");
+}
+
+base::Result<boost::json::array, CommandError> complete_list(Context& context,
+                                                             const std::string& path,
+                                                             const Query& query) {
+  const auto body = context.client.get_first(path, query, UINT64_MAX);
+  if (!body) return base::fail(body.error());
+  return context.client.list(*body);
+}
+
+// Returns the ids of the networks whose pools serve the hosts of this network. A DHCP subnet is the
+// outermost tagged network with all of its children.
+base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Context& context,
+                                                                          std::string id) {
+  std::set<std::string> ids;
+  Query subnet;
+  while (!id.empty() && ids.insert(id).second) {
+    const auto body = context.client.get("/networks/" + id);
+    if (!body) return base::fail(body.error());
+    const auto network = context.client.object(*body);
+    if (!network) return base::fail(network.error());
+    if (has_dhcp_tag(*network))
+      subnet = {{"within", text_of(*network, "cidr")}, {"vrf", text_of(*network, "vrf")}};
+    id = text_of(*network, "parent_id");
+  }
+  if (subnet.empty()) return ids;
+  const auto children = complete_list(context, "/networks", subnet);
+  if (!children) return base::fail(children.error());
+  for (const boost::json::value& child : *children) ids.insert(text_of(child.as_object(), "id"));
+  return ids;
+}
+
+// The pool addresses that each MAC address was seen with, or that an imported lease gave it.
+using PoolLeases = std::map<std::string, std::set<std::string>>;
+
+base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
+                                                        const std::string& network_id) {
+  const auto ids = networks_of_dhcp_subnet(context, network_id);
+  if (!ids) return base::fail(ids.error());
+  PoolLeases leases;
+  for (const std::string& id : *ids) {
+    const auto pools = complete_list(context, "/networks/" + id + "/reservations", {});
+    if (!pools) return base::fail(pools.error());
+    for (const boost::json::value& value : *pools) {
+      const boost::json::object& pool = value.as_object();
+      if (!has_dhcp_tag(pool)) continue;
+      const auto rows =
+          complete_list(context, "/networks/" + id + "/observations",
+                        {{"from", text_of(pool, "start")}, {"to", text_of(pool, "end")}});
+      if (!rows) return base::fail(rows.error());
+      for (const boost::json::value& row : *rows)
+        for (const char* key : {"mac", "other_mac", "planned_mac"})
+          if (const std::string mac = text_of(row.as_object(), key); !mac.empty())
+            leases[mac].insert(text_of(row.as_object(), "ip"));
+    }
+  }
+  return leases;
+}
+
+// The allocation becomes a host reservation, which is wrong if its address is a floating one.
+void warn_of_pool_lease(Context& context, const PoolLeases& leases,
+                        const boost::json::object& adoption) {
+  const std::string ip = text_of(adoption, "ip");
+  const auto found = leases.find(text_of(adoption, "mac"));
+  if (found == leases.end()) return;
+  if (transfer::means_off(text_of(member_object(adoption, "metadata"), "dhcp.sync"))) return;
+  std::set<std::string> others = found->second;
+  others.erase(ip);
+  if (others.empty()) return;
+  context.io.err << printable(fmt::format(
+                        "Warning: {1}, the MAC address of {0}, also has {2} in a DHCP pool, so "
+                        "`ipam dhcp sync` can move that host to {0}. To prevent this, run `ipam "
+                        "allocation edit {0} --metadata dhcp.sync=off`.",
+                        ip, found->first, fmt::join(others, " and ")))
+                 << '\n';
 }
 
 CommandResult adopt_one(Context& context) {
@@ -87,7 +172,10 @@ CommandResult adopt_one(Context& context) {
   boost::json::object body = adoption_of(seen, network_id, arguments);
   if (is_in_dhcp_pool(*address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
+  const auto leases = read_pool_leases(context, network_id);
+  if (!leases) return base::fail(leases.error());
   const auto created = context.client.post("/allocations", body);
+  if (created) warn_of_pool_lease(context, *leases, body);
   if (!created && created.error().message.find("--force") != std::string::npos)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
                                          created.error().message, printable(network_id), ip)));
@@ -130,13 +218,16 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
   return select_adoptable(context, operations.subspan(half), accepted);
 }
 
-CommandResult adopt_batch(Context& context, Adoptions operations, boost::json::array& adopted) {
+CommandResult adopt_batch(Context& context, Adoptions operations, const PoolLeases& leases,
+                          boost::json::array& adopted) {
   boost::json::array accepted;
   if (auto selected = select_adoptable(context, operations, accepted); !selected) return selected;
   if (accepted.empty()) return base::Ok{};
   const auto body = post_adoptions(context, Adoptions(accepted.data(), accepted.size()),
                                    context.arguments.has("dry-run"));
   if (!body) return base::fail(body.error());
+  for (const boost::json::value& one : accepted)
+    warn_of_pool_lease(context, leases, one.as_object());
   const auto results = context.client.list(*body);
   if (!results) return base::fail(results.error());
   adopted.insert(adopted.end(), results->begin(), results->end());
@@ -159,11 +250,11 @@ void print_adopted(Context& context, const boost::json::array& adopted) {
 CommandResult adopt_all(Context& context) {
   const auto id = find_observed_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  const auto body = context.client.get_first("/networks/" + *id + "/observations",
-                                             {{"status", "unknown,conflict"}}, UINT64_MAX);
-  if (!body) return base::fail(body.error());
-  const auto rows = context.client.list(*body);
+  const auto rows = complete_list(context, "/networks/" + *id + "/observations",
+                                  {{"status", "unknown,conflict"}});
   if (!rows) return base::fail(rows.error());
+  const auto leases = read_pool_leases(context, *id);
+  if (!leases) return base::fail(leases.error());
   boost::json::array operations, adopted;
   for (const boost::json::value& row : *rows) {
     const boost::json::object& seen = row.as_object();
@@ -179,7 +270,7 @@ CommandResult adopt_all(Context& context) {
   }
   for (Adoptions rest(operations.data(), operations.size()); !rest.empty();) {
     const std::size_t size = std::min(rest.size(), adoptions_per_transaction);
-    if (auto done = adopt_batch(context, rest.first(size), adopted); !done) {
+    if (auto done = adopt_batch(context, rest.first(size), *leases, adopted); !done) {
       if (!adopted.empty()) print_adopted(context, adopted);
       return done;
     }
@@ -207,6 +298,7 @@ std::vector<Command> adopt_commands() {
          {"hostname", 'H', "NAME", "hostname to record instead of the observed one"},
          {"description", 'd', "TEXT", "description of the new allocations"},
          {"tags", 't', "A,B", "tags of the new allocations, separated by commas"},
+         {"metadata", 0, "K=V,...", "metadata of the new allocations, such as dhcp.sync=off"},
          {"vrf", 0, "VRF", "VRF of the address or CIDR", {}, "default"},
          {"dry-run", 0, "", "show what would be adopted, without changing anything"}},
         {"ipam adopt 192.168.1.77 -H printer", "ipam adopt 192.168.1.0/24 --all --dry-run"}},

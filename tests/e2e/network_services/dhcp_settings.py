@@ -1,0 +1,114 @@
+"""Tests the DHCP settings of the address plan and the base file, with real servers and a client."""
+import json
+
+from cli.observation_commands import report
+from cli.standalone import start_server
+from harness import check, check_equal, test, wait_until
+from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
+from network_services.dhcp_lab import Lab
+
+SETTINGS = ('dhcp.dns=10.0.0.53 10.0.1.53,dhcp.domain=lab.test,dhcp.ntp=10.0.0.123,dhcp.lease=900,'
+            'dhcp.next-server=10.0.0.69,dhcp.boot-file=boot/x64.efi')
+
+
+def start_migration(env, entry):
+    """Imports one subnet, keeps it as the base file, and returns the lab and the sync command."""
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_server(env)
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    entries = [{'id': 7, 'subnet': NETWORK, **entry}]
+    lab.write('base.json', json.dumps(entries))
+    lab.write('former.conf', json.dumps({'Dhcp4': {'subnet4': entries}}))
+    env.ipam('import', 'former.conf')
+    return lab, [*lab.configure_kea(), '--base', 'base.json', '--once']
+
+
+@test()
+def dhcp_settings_of_an_untagged_parent_reach_a_client(env):
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_plan(env)
+    env.ipam('network', 'add', '10.0.0.0/8', '--metadata', SETTINGS)
+    add_host(client, 11, metadata={'dhcp.boot-file': 'own.efi', 'dhcp.lese': '1'})
+    sync = lab.configure_kea()
+    check('dhcp.lese of 10.77.0.11' in env.ipam(*sync, '--once').stderr, 'no warning of a typo')
+    lab.start_kea()
+    lab.write('bound.sh', '#!/bin/sh\n[ "$1" != bound ] || '
+                          'echo "$dns,$domain,$ntpsrv,$lease,$siaddr,$boot_file"\n')
+    inherited = '10.0.0.53 10.0.1.53,lab.test,10.0.0.123,900,10.0.0.69'
+    check_equal(lab.lease(mac(99)), f'{inherited},boot/x64.efi', 'a dynamic client')
+    check_equal(lab.lease(mac(11)), f'{inherited},own.efi', 'a host with its own boot file')
+
+    follower = env.start('sync', ['./ipam', *sync])
+    wait_until('the first round has ended', lambda: lab.file in follower.log())
+    env.ipam('network', 'edit', '10.0.0.0/8', '--metadata', 'dhcp.lease=1200')
+    wait_until('Kea has the new lease time', lambda: kea_subnets()[0]['valid-lifetime'] == 1200)
+
+
+@test()
+def dhcp_settings_can_keep_a_host_out_of_kea(env):
+    lab = Lab(env, 'kea-dhcp4')
+    start_plan(env)
+    env.ipam('allocation', 'edit', '10.77.0.100', '--mac', mac(1), '--metadata', 'dhcp.sync=No')
+    env.ipam(*lab.configure_kea(), '--once')
+    lab.start_kea()
+    check_equal(lab.address(mac(1)), '10.77.0.101', 'the host with dhcp.sync=off')
+    check_equal(lab.lease(mac(2), 2), '', 'a lease when only its allocated address is left')
+
+
+@test()
+def dhcp_base_entry_revives_no_host_and_keeps_its_restriction_after_a_resize(env):
+    lab, sync = start_migration(env, {
+        'pools': [{'pool': '10.77.0.100 - 10.77.0.199', 'client-class': 'KNOWN'}],
+        'reservations': [{'hw-address': mac(1), 'ip-address': '10.77.0.11'},
+                         {'hw-address': mac(3), 'ip-address': '10.77.0.13',
+                          'client-classes': ['DROP']}]})
+    env.ipam('release', '10.77.0.11')
+    env.ipam('release', '10.77.0.13')
+    env.ipam('allocate', NETWORK, '--ip', '10.77.0.11', '--mac', mac(2))
+    env.ipam(*sync)
+    lab.start_kea()
+    env.ipam('network', 'edit', NETWORK, '--cidr', '10.77.0.0/23')
+    warnings = env.ipam(*sync).stderr
+    check(f'{NETWORK} of base.json is used for the planned subnet' in warnings, warnings)
+    check_equal([(one['id'], one['subnet']) for one in kea_subnets()], [(7, '10.77.0.0/23')],
+                'the subnets')
+    check_equal(lab.address(mac(2)), '10.77.0.11', 'the present owner')
+    check_equal(lab.lease(mac(1), 1), '', 'the released host, for which the pool is closed')
+    check_equal(lab.lease(mac(3), 1), '', 'the blocked host')
+
+
+@test()
+def dhcp_dnsmasq_leaves_a_name_with_the_older_host(env):
+    lab = Lab(env, 'dnsmasq')
+    _, client = start_plan(env)
+    add_host(client, 12, hostname='web.one.test')
+    add_host(client, 11, hostname='web.two.test')
+    lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
+    sync = lab.start_dnsmasq('10.77.0.100,10.77.0.101')
+    check('the name of 10.77.0.11' in env.ipam(*sync, '--once').stderr, 'no warning of the name')
+    for number in (12, 11):
+        check_equal(lab.address(mac(number)), f'10.77.0.{number}', 'the address')
+    wait_until('both leases are stored', lambda: len(lab.read('leases').splitlines()) == 2)
+    check_equal(sorted(line.split()[2:4] for line in lab.read('leases').splitlines()),
+                [['10.77.0.11', '*'], ['10.77.0.12', 'web']], 'the names of the leases')
+
+
+@test()
+def dhcp_adoption_names_the_lease_that_a_host_would_lose(env):
+    start_server(env)
+    env.ipam('network', 'add', '10.7.0.0/23', '-t', 'dhcp')
+    for child in ('10.7.0.0/24', '10.7.1.0/24'):
+        env.ipam('network', 'add', child)
+    env.ipam('reservation', 'add', '10.7.0.0/24', '10.7.0.100', '10.7.0.199', '-t', 'dhcp')
+    env.ipam('reservation', 'add', '10.7.1.0/24', '10.7.1.100', '10.7.1.199', '-t', 'dhcp')
+    seen = {'0.40': 1, '0.100': 1, '0.41': 2, '1.100': 2, '0.42': 3, '0.101': 4}
+    report(env, [f'? (10.7.{ip}) at {mac(number)} on eth0' for ip, number in seen.items()])
+    warnings = env.ipam('adopt', '10.7.0.0/24', '--all', '--dry-run').stderr.splitlines()
+    check(len(warnings) == 2 and '10.7.0.100' in warnings[0] and '10.7.1.100' in warnings[1],
+          f'the warnings: {warnings}')
+    check_equal(env.ipam('adopt', '10.7.0.101').stderr, '', 'adopting the lease itself')
+    check_equal(env.ipam('adopt', '10.7.0.41', '--metadata', 'dhcp.sync=off').stderr, '',
+                'adopting without a reservation')
+    check('10.7.0.100' in env.ipam('adopt', '10.7.0.40').stderr, 'no warning for one address')
+    exported = env.ipam('export', '--format', 'dhcpd').stdout
+    check(mac(1) in exported and mac(2) not in exported, exported)
