@@ -1,5 +1,5 @@
 // The parsers of `ipam dns sync`: a key or a bookmark that is accepted survives a round trip, and
-// any event that is accepted can be applied to a plan.
+// any event that is accepted can be applied to a plan. No DNS response verifies without the key.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -8,6 +8,7 @@
 #include "syncer/dns/bookmark.hpp"
 #include "syncer/dns/key_file.hpp"
 #include "syncer/dns/plan_json.hpp"
+#include "syncer/dns/signed_message.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace syncer::dns;
@@ -20,5 +21,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (const auto bookmark = parse_bookmark(rdata))
       ASSERT(parse_bookmark(to_rdata(*bookmark)) == bookmark);
   if (const auto event = read_event(text)) Plan(1, "example.test", 0, 0).apply(*event);
+  if (const auto response = parse_response(text)) {
+    const Key key = *parse_key_file("hmac-sha256:ipam:c2VjcmV0");
+    ASSERT(!SignatureChain().take(text, response->signature, key));
+  }
   return 0;
 }

@@ -113,6 +113,18 @@ base::Result<Plan, SourceError> ApiSource::at(std::uint64_t vrf, std::uint64_t r
   return fill(Plan(vrf, domain_, revision, 0), false);
 }
 
+base::Result<std::optional<Allocation>, SourceError> ApiSource::latest(std::uint64_t id) {
+  constexpr int not_found = 404;
+  constexpr int gone = 410;
+  const auto body = client_.get(fmt::format("/allocations/alloc-{}", id));
+  if (!body && (body.error().status == not_found || body.error().status == gone))
+    return std::optional<Allocation>();
+  if (!body) return base::fail(source_error(body.error()));
+  auto allocation = read_allocation(client::parse_or_null(*body));
+  if (!allocation) return base::fail(malformed_response());
+  return allocation;
+}
+
 base::Result<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {
   cli::Query query = {{"limit", "1"}};
   if (revision) query.emplace_back("at", std::to_string(*revision));

@@ -5,9 +5,11 @@
 #include <algorithm>
 
 #include "base/file.hpp"
+#include "cli/support/service_reporter.hpp"
 #include "ipam/model/address.hpp"
 #include "syncer/dns/runner.hpp"
 #include "transfer/export/zone.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -97,11 +99,22 @@ cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
   return base::Ok{};
 }
 
+// Some providers name a classless zone after its first address, which hides the size of the zone.
+void warn_if_single(cli::Io& io, const std::string& zone) {
+  const auto address = transfer::pointer_address(zone);
+  if (!address || address->family != ipam::Family::ipv4) return;
+  io.err << fmt::format(
+      "Warning: the zone {} can hold only the PTR record of {}. A zone for a part of a /24 needs "
+      "its size in its name, as in 128/25.2.0.192.in-addr.arpa\n",
+      zone, ipam::to_string(*address));
+}
+
 cli::CommandResult perform_dns_sync(cli::Context& context) {
   Configuration configuration = *read_configuration(context.arguments);
   auto key = read_key_file(context.arguments.get("key-file").value_or(""));
   if (!key) return base::fail(key.error());
   configuration.key = *std::move(key);
+  for (const std::string& zone : configuration.options.zones) warn_if_single(context.io, zone);
   return run(context, configuration);
 }
 
@@ -112,7 +125,7 @@ bool keeps_running(const cli::Arguments& arguments) {
 cli::CommandSpec dns_sync_spec() {
   return {
       "dns sync",
-      "Keep the A, AAAA and PTR records of DNS zones equal to the address plan.",
+      "Keep the A, AAAA, CNAME and PTR records of DNS zones equal to the address plan.",
       {{.name = "ZONE",
         .help = "an existing forward or reverse zone, such as example.com or 10.in-addr.arpa",
         .repeats = true}},
@@ -139,7 +152,7 @@ cli::CommandSpec dns_sync_spec() {
 }  // namespace
 
 std::vector<cli::Command> commands() {
-  return {{.spec = dns_sync_spec(),
+  return {{.spec = cli::with_service_options(dns_sync_spec()),
            .check = check_dns_sync,
            .perform = perform_dns_sync,
            .needs_server = keeps_running}};

@@ -6,14 +6,10 @@
 
 #include <ldns/ldns.h>
 
-#include <algorithm>
 #include <array>
 #include <memory>
 
-#include "base/ascii.hpp"
 #include "base/assert.hpp"
-#include "ipam/model/address.hpp"
-#include "syncer/dns/signed_message.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -25,20 +21,8 @@ constexpr std::chrono::seconds dns_connect_timeout(3);
 constexpr std::chrono::seconds dns_silence_timeout(15);
 // An older connection is not reused, because a firewall may have forgotten it.
 constexpr std::chrono::seconds dns_idle_max(5);
-constexpr std::size_t tsig_mac_field = 3;
-constexpr std::size_t tsig_error_field = 5;
 
-// The order is that of Type, whose last value stands for all remaining types.
-constexpr std::array<ldns_rr_type, 7> wire_types = {
-    LDNS_RR_TYPE_A,     LDNS_RR_TYPE_AAAA, LDNS_RR_TYPE_PTR, LDNS_RR_TYPE_CNAME,
-    LDNS_RR_TYPE_DNAME, LDNS_RR_TYPE_NS,   LDNS_RR_TYPE_TXT};
-
-ldns_rr_type wire_type(Type type) { return wire_types.at(static_cast<std::size_t>(type)); }
-
-std::string_view field_bytes(const ldns_rdf* field) {
-  if (field == nullptr) return {};
-  return {reinterpret_cast<const char*>(ldns_rdf_data(field)), ldns_rdf_size(field)};
-}
+ldns_rr_type wire_type(Type type) { return static_cast<ldns_rr_type>(type_number(type)); }
 
 // ---- requests ----
 
@@ -48,7 +32,7 @@ ldns_rdf* name_field(const std::string& name) {
 }
 
 ldns_rdf* value_field(Type type, const std::string& value) {
-  if (type == Type::ptr) return name_field(value);
+  if (type == Type::ptr || type == Type::cname) return name_field(value);
   if (type == Type::txt)
     return ldns_rdf_new_frm_data(LDNS_RDF_TYPE_UNKNOWN, value.size(), value.data());
   return ldns_rdf_new_frm_str(type == Type::a ? LDNS_RDF_TYPE_A : LDNS_RDF_TYPE_AAAA,
@@ -82,11 +66,12 @@ bool push_change(ldns_pkt* packet, const RRsetChange& change) {
                   ttl);
   };
   push_values(LDNS_SECTION_ANSWER, LDNS_RR_CLASS_IN, change.before, 0);
-  if (change.is_name_unused)
-    push_record(packet, LDNS_SECTION_ANSWER, owner.get(), LDNS_RR_TYPE_ANY, LDNS_RR_CLASS_NONE);
-  else if (change.before.empty())
-    for (const ldns_rr_type absent : {type, LDNS_RR_TYPE_CNAME})
-      push_record(packet, LDNS_SECTION_ANSWER, owner.get(), absent, LDNS_RR_CLASS_NONE);
+  const auto require_absent = [&](ldns_rr_type absent) {
+    push_record(packet, LDNS_SECTION_ANSWER, owner.get(), absent, LDNS_RR_CLASS_NONE);
+  };
+  require_absent(change.is_name_unused ? LDNS_RR_TYPE_ANY : LDNS_RR_TYPE_DHCID);
+  if (!change.is_name_unused && change.before.empty())
+    for (const ldns_rr_type absent : {type, LDNS_RR_TYPE_CNAME}) require_absent(absent);
   if (change.deletes_rrset())
     push_record(packet, LDNS_SECTION_AUTHORITY, owner.get(), type, LDNS_RR_CLASS_ANY);
   else
@@ -115,56 +100,11 @@ Packet request_packet(const Request& request) {
 
 // ---- responses ----
 
-// Unusual bytes become \DDD, so that a name has no spaces and its dots always separate labels.
-std::string name_text(std::string_view wire) {
-  std::string text;
-  while (!wire.empty() && wire.front() != 0) {
-    const std::string_view label = wire.substr(1, static_cast<unsigned char>(wire.front()));
-    if (!text.empty()) text += '.';
-    for (const char c : label) {
-      if (c > ' ' && c <= '~' && c != '.' && c != '\\')
-        text += base::lower_case(c);
-      else
-        text += fmt::format("\\{:03}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-    }
-    wire.remove_prefix(label.size() + 1);
-  }
-  return text;
-}
-
-// If the synchronization does not know the type of a record, only its name is kept.
-Record decoded_record(const ldns_rr* wire) {
-  const auto* const found = std::ranges::find(wire_types, ldns_rr_get_type(wire));
-  Record record{name_text(field_bytes(ldns_rr_owner(wire))), Type::other, {}, ldns_rr_ttl(wire)};
-  if (found == wire_types.end() || ldns_rr_rd_count(wire) == 0) return record;
-  record.type = static_cast<Type>(found - wire_types.begin());
-  const std::string_view data = field_bytes(ldns_rr_rdf(wire, 0));
-  if (record.type == Type::a || record.type == Type::aaaa) {
-    ipam::Address address{record.type == Type::a ? ipam::Family::ipv4 : ipam::Family::ipv6};
-    for (const char byte : data)
-      address.value = address.value << 8 | static_cast<unsigned char>(byte);
-    record.value = ipam::to_string(address);
-  } else if (record.type == Type::txt) {
-    for (std::size_t i = 0; i < ldns_rr_rd_count(wire); ++i)
-      record.value += field_bytes(ldns_rr_rdf(wire, i));
-  } else {
-    record.value = name_text(data);
-  }
-  return record;
-}
-
-std::string_view tsig_field(const ldns_pkt* packet, std::size_t index) {
-  const ldns_rr* const tsig = ldns_pkt_tsig(packet);
-  return tsig != nullptr ? field_bytes(ldns_rr_rdf(tsig, index)) : std::string_view();
-}
-
 // RFC 8945 §3.
-std::string tsig_problem(const ldns_pkt* packet) {
+std::string tsig_problem(unsigned error) {
   constexpr unsigned bad_signature = 16;
   constexpr unsigned bad_key = 17;
   constexpr unsigned bad_time = 18;
-  const std::string_view bytes = tsig_field(packet, tsig_error_field);
-  const unsigned error = bytes.size() == 2 ? ldns_read_uint16(bytes.data()) : 0;
   if (error == bad_signature)
     return "TSIG error BADSIG. Check that the server has the secret that is in --key-file";
   if (error == bad_key)
@@ -172,7 +112,7 @@ std::string tsig_problem(const ldns_pkt* packet) {
            "it allows the key to transfer and update the zone";
   if (error == bad_time)
     return "TSIG error BADTIME. Synchronize the clocks of this machine and the DNS server";
-  return error == 0 ? "" : fmt::format("TSIG error {}", error);
+  return fmt::format("TSIG error {}", error);
 }
 
 std::string rcode_name(ldns_pkt_rcode rcode) {
@@ -209,7 +149,6 @@ void DnsConnection::start(const Request& request) {
   kind_ = request.kind;
   response_ = {};
   input_.clear();
-  is_first_ = true;
   is_complete_ = false;
   soa_count_ = 0;
   const Packet packet = request_packet(request);
@@ -220,7 +159,7 @@ void DnsConnection::start(const Request& request) {
     return fail("the request does not fit into a DNS message, because the zone's name is too long "
                 "or one name has thousands of records. Reduce those records manually");
   id_ = ldns_pkt_id(packet.get());
-  mac_ = message->mac;
+  chain_ = SignatureChain(message->mac);
   const std::string& wire = message->wire;
   output_ = {static_cast<char>(wire.size() >> 8), static_cast<char>(wire.size())};
   output_ += wire;
@@ -293,39 +232,30 @@ void DnsConnection::take_buffered() {
 }
 
 void DnsConnection::take_message(std::string_view wire) {
-  const auto* const data = reinterpret_cast<const std::uint8_t*>(wire.data());
-  ldns_pkt* parsed = nullptr;
-  const bool is_parsed = ldns_wire2pkt(&parsed, data, wire.size()) == LDNS_STATUS_OK;
-  const Packet packet(is_parsed ? parsed : nullptr, ldns_pkt_free);
-  if (!packet || ldns_pkt_id(parsed) != id_ || !ldns_pkt_qr(parsed))
+  auto message = parse_response(wire);
+  if (!message || message->id != id_)
     return fail(fmt::format("{} did not send a valid DNS response. Check --dns-server",
                             client::to_string(server_)));
-  const ldns_pkt_rcode rcode = ldns_pkt_get_rcode(parsed);
+  const auto rcode = static_cast<ldns_pkt_rcode>(message->rcode);
   const std::string returned =
       fmt::format("the DNS server returned {} for the {}", rcode_name(rcode), request_name(kind_));
-  if (const std::string problem = tsig_problem(parsed); !problem.empty())
-    return fail(fmt::format("{}, with {}", returned, problem));
-  const Field previous(ldns_rdf_new_frm_data(LDNS_RDF_TYPE_INT16_DATA, mac_.size(), mac_.data()),
-                       ldns_rdf_deep_free);
-  if (!ldns_pkt_tsig_verify_next(parsed, data, wire.size(), key_.name.c_str(), key_.secret.c_str(),
-                                 previous.get(), std::exchange(is_first_, false) ? 0 : 1))
+  if (message->signature && message->signature->error != 0)
+    return fail(fmt::format("{}, with {}", returned, tsig_problem(message->signature->error)));
+  // A transfer begins and ends with the SOA record (RFC 5936 §2.2).
+  soa_count_ += message->soa_count;
+  const bool is_last =
+      kind_ != Request::Kind::transfer || soa_count_ >= 2 || rcode != LDNS_RCODE_NOERROR;
+  if (!chain_.take(wire, message->signature, key_) || (is_last && !chain_.is_verified()))
     return fail(returned + ", without a valid TSIG signature. Check that the server has the zone "
                            "and the key that is in --key-file");
-  mac_ = tsig_field(parsed, tsig_mac_field);
   if (auto refusal = refusal_of(kind_, rcode, returned))
     return fail(std::move(refusal->error), refusal->kind);
-  const ldns_rr_list* const answers = ldns_pkt_answer(parsed);
-  const std::size_t count = kind_ == Request::Kind::update ? 0 : ldns_rr_list_rr_count(answers);
-  for (std::size_t i = 0; i < count; ++i) {
-    const ldns_rr* const answer = ldns_rr_list_rr(answers, i);
-    if (ldns_rr_get_type(answer) == LDNS_RR_TYPE_SOA) ++soa_count_;
-    response_.records.push_back(decoded_record(answer));
-  }
-  // A transfer begins and ends with the SOA record (RFC 5936 §2.2).
   if (kind_ == Request::Kind::transfer && soa_count_ == 0)
     return fail("the zone transfer does not begin with an SOA record. Check that the server is the "
                 "primary of this zone");
-  is_complete_ = kind_ != Request::Kind::transfer || soa_count_ >= 2;
+  if (kind_ != Request::Kind::update)
+    for (Record& record : message->answers) response_.records.push_back(std::move(record));
+  is_complete_ = is_last;
 }
 
 }  // namespace syncer::dns

@@ -1,5 +1,5 @@
-// Sends signed DNS requests over one reusable TCP connection and verifies every response. ldns
-// encodes and decodes the messages. One request is in flight at a time.
+// Sends signed DNS requests over one reusable TCP connection and verifies every response.
+// One request is in flight at a time.
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,7 @@
 #include "client/channel.hpp"
 #include "syncer/dns/key_file.hpp"
 #include "syncer/dns/message.hpp"
+#include "syncer/dns/signed_message.hpp"
 
 namespace syncer::dns {
 
@@ -43,9 +44,8 @@ class DnsConnection {
   std::uint16_t id_ = 0;
   std::string output_;
   std::string input_;
-  std::string mac_;          // The signature of each message covers that of the previous one.
+  SignatureChain chain_;
   bool may_resend_ = false;  // The connection is reused, and the server may have closed it.
-  bool is_first_ = true;
   bool is_complete_ = false;
   int soa_count_ = 0;
   Response response_;

@@ -1,5 +1,6 @@
 // Defines what the decision logic exchanges with a DNS server, independently of the wire format.
-// Names are in lower case and have no final dot.
+// Names have no final dot. They are in lower case, except that the values of transferred and of
+// deleted PTR records are spelled as the server has them.
 #pragma once
 
 #include <array>
@@ -10,13 +11,19 @@
 
 namespace syncer::dns {
 
-// The synchronization manages the first three types and only reads the others.
-enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt, other };
+// The synchronization manages the first four types and only reads the others.
+enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt, dhcid, other };
 
 inline std::string_view type_name(Type type) {
-  constexpr std::array<std::string_view, 8> names = {"A",     "AAAA", "PTR", "CNAME",
-                                                     "DNAME", "NS",   "TXT", "other"};
+  constexpr std::array<std::string_view, 9> names = {"A",  "AAAA", "PTR",   "CNAME", "DNAME",
+                                                     "NS", "TXT",  "DHCID", "other"};
   return names.at(static_cast<std::size_t>(type));
+}
+
+// Returns the number of a type on the wire. REQUIRES: it is not Type::other.
+inline std::uint16_t type_number(Type type) {
+  constexpr std::array<std::uint16_t, 8> numbers = {1, 28, 12, 5, 39, 2, 16, 49};
+  return numbers.at(static_cast<std::size_t>(type));
 }
 
 struct Record {
@@ -34,7 +41,8 @@ struct RRsetChange {
   std::vector<std::string> before = {};
   std::vector<std::string> deletions = {};
   std::vector<std::string> additions = {};
-  // The name must have no record of any type. This takes one prerequisite instead of two.
+  // The name must have no record of any type, which takes a single prerequisite. Otherwise, it must
+  // also have no DHCID record.
   bool is_name_unused = false;
 
   bool deletes_rrset() const { return !before.empty() && deletions.size() == before.size(); }

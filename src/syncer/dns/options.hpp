@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/random.hpp"
@@ -27,16 +29,46 @@ struct Options {
   std::size_t message_rrsets_max = 500;
 };
 
-// The action is add, delete, conflict, skip or unknown.
+// The action is add, delete, adopt, keep, conflict, skip, shared or unknown.
 struct Row {
   std::string_view action;
   Record record;
   std::string reason = {};
 };
 
+// Lets a lasting problem be reported when it appears, and not by every comparison.
+class SeenRows {
+ public:
+  // Rows that do not recur between these two calls are forgotten.
+  void begin_comparison() { earlier_ = std::exchange(current_, {}); }
+  void end_comparison() { earlier_.clear(); }
+  bool is_new(const Row& row) {
+    const std::string key =
+        std::string(row.action) + ' ' + row.record.name + ' ' + row.record.value;
+    return current_.insert(key).second && !earlier_.contains(key);
+  }
+
+ private:
+  std::set<std::string> current_;
+  std::set<std::string> earlier_;
+};
+
+// Counts what the first successful pass over a zone did, or what a dry run would do.
+struct Summary {
+  std::uint64_t revision = 0;
+  std::uint64_t planned = 0;
+  std::uint64_t found = 0;  // The zone had this many A, AAAA, PTR and CNAME records.
+  std::uint64_t added = 0;
+  std::uint64_t deleted = 0;
+  std::uint64_t adopted = 0;
+  std::uint64_t conflicts = 0;
+};
+
 struct Observer {
+  // The zone is empty if the row concerns no particular zone.
   std::function<void(const std::string& zone, const Row& row)> on_row;
   std::function<void(const std::string& message)> on_error;
+  std::function<void(const std::string& zone, const Summary& summary)> on_summary;
 };
 
 struct ZoneStatus {

@@ -1,14 +1,41 @@
 #include "syncer/dns/plan.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <array>
 
+#include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/export/zone_record.hpp"
+#include "transfer/text/switch_word.hpp"
 
 namespace syncer::dns {
+namespace {
+
+bool is_word_for_on(std::string_view value) {
+  constexpr std::array<std::string_view, 5> words = {"on", "true", "yes", "1", "enabled"};
+  return std::ranges::any_of(words, [trimmed = base::trim(value)](std::string_view word) {
+    return base::equal_ignoring_case(trimmed, word);
+  });
+}
+
+// A misspelled word must neither publish a host nor delete its records.
+Publication publication_of(std::string_view sync) {
+  if (sync.empty() || is_word_for_on(sync)) return Publication::on;
+  if (transfer::means_off(sync)) return Publication::off;
+  return base::equal_ignoring_case(base::trim(sync), "keep") ? Publication::keep
+                                                             : Publication::unknown_word;
+}
+
+// Returns the key of a name in Plan::by_name_. The key of a zone begins the keys of its names.
+std::string backwards(std::string_view name) {
+  return std::string(name.rbegin(), name.rend()) + '.';
+}
+
+}  // namespace
 
 void Plan::load(const Network& network) {
   networks_[network.id] = network;
+  prefixes_.insert(network.prefix);
   if (network.settings != Settings()) configured_[network.prefix] = network.id;
 }
 
@@ -17,6 +44,7 @@ void Plan::erase_network(std::uint64_t id) {
   // During a split or a merge, another network may already have taken the prefix.
   const auto configured = configured_.find(network->second.prefix);
   if (configured != configured_.end() && configured->second == id) configured_.erase(configured);
+  prefixes_.erase(prefixes_.find(network->second.prefix));
   networks_.erase(network);
 }
 
@@ -48,24 +76,39 @@ std::optional<std::vector<HostChange>> Plan::apply(const Event& event) {
 
 void Plan::put(const Allocation& allocation, std::vector<HostChange>* changes) {
   const auto network = networks_.find(allocation.network);
-  const bool is_kept = network != networks_.end() && !allocation.hostname.empty();
-  Entry entry{allocation};
-  if (is_kept) entry.name = name_of(allocation, network->second);
+  std::optional<Host> host;
+  if (network != networks_.end() && !allocation.hostname.empty())
+    host = host_of(allocation, network->second);
   if (const auto known = allocations_.find(allocation.id); known != allocations_.end()) {
-    const Allocation& old = known->second.allocation;
-    if (old.address == allocation.address && old.is_lease == allocation.is_lease &&
-        known->second.name == entry.name)
-      changes = nullptr;
-    if (changes != nullptr && known->second.name)
-      changes->push_back({{old.address, *known->second.name, old.is_lease}, false});
-    by_address_.erase({old.address, old.id});
+    const Host& old = known->second.host;
+    if (host == old) changes = nullptr;
+    if (changes != nullptr) changes->push_back({old, ending_of(allocation)});
+    by_address_.erase({old.address, allocation.id});
+    index(old, false);
     allocations_.erase(known);
   }
-  if (!is_kept) return;
-  if (changes != nullptr && entry.name)
-    changes->push_back({{allocation.address, *entry.name, allocation.is_lease}, true});
+  if (!host) return;
+  if (changes != nullptr) changes->push_back({*host});
   by_address_.emplace(allocation.address, allocation.id);
-  allocations_.emplace(allocation.id, std::move(entry));
+  index(*host, true);
+  allocations_.emplace(allocation.id, Entry{allocation, *std::move(host)});
+}
+
+void Plan::index(const Host& host, bool is_added) {
+  if (!has_name_index_) return;
+  const auto update = [&](std::string_view name) {
+    if (is_added)
+      by_name_.emplace(backwards(name), host.allocation);
+    else
+      by_name_.erase({backwards(name), host.allocation});
+  };
+  update(host.name);
+  for (const std::string& alias : host.aliases) update(alias);
+}
+
+void Plan::index_names() {
+  if (std::exchange(has_name_index_, true)) return;
+  for (const auto& [id, entry] : allocations_) index(entry.host, true);
 }
 
 void Plan::refresh(const ipam::Prefix& prefix, std::vector<HostChange>& changes) {
@@ -77,45 +120,91 @@ void Plan::refresh(const ipam::Prefix& prefix, std::vector<HostChange>& changes)
   }
 }
 
-std::optional<std::string> Plan::name_of(const Allocation& allocation,
-                                         const Network& network) const {
+Settings Plan::settings_of(const Allocation& allocation) const {
   Settings settings = allocation.settings;
-  for (ipam::Prefix prefix = network.prefix; prefix.length >= 0 && !configured_.empty();
-       --prefix.length) {
-    prefix.base.value &= prefix.mask();
-    const auto found = configured_.find(prefix);
+  const auto network = configured_.empty() ? networks_.end() : networks_.find(allocation.network);
+  if (network == networks_.end()) return settings;
+  const ipam::Prefix& prefix = network->second.prefix;
+  for (int length = prefix.length; length >= 0; --length) {
+    const auto found = configured_.find(prefix_around(prefix.base, length));
     if (found == configured_.end()) continue;
     const Settings& outer = networks_.at(found->second).settings;
-    if (settings.domain.empty()) settings.domain = outer.domain;
-    if (!settings.is_synced) settings.is_synced = outer.is_synced;
+    for (const auto setting : {&Settings::domain, &Settings::sync, &Settings::shared})
+      if ((settings.*setting).empty()) settings.*setting = outer.*setting;
   }
-  if (!settings.is_synced.value_or(true)) return std::nullopt;
-  return transfer::qualified_name(allocation.hostname,
-                                  settings.domain.empty() ? domain_ : settings.domain);
+  return settings;
 }
 
-void Plan::for_each_host(const std::function<void(const Host&)>& visit) const {
-  Host host;
-  for (const auto& [id, entry] : allocations_) {
-    if (!entry.name) continue;
-    host.address = entry.allocation.address;
-    host.name = *entry.name;
-    host.is_lease = entry.allocation.is_lease;
-    visit(host);
+Host Plan::host_of(const Allocation& allocation, const Network& network) const {
+  const Settings settings = settings_of(allocation);
+  const std::string& domain = settings.domain.empty() ? domain_ : settings.domain;
+  Host host{.address = allocation.address,
+            .name = transfer::qualified_name(allocation.hostname, domain),
+            .allocation = allocation.id,
+            .network = network.id,
+            .prefix = network.prefix,
+            .publication = publication_of(settings.sync),
+            .is_lease = allocation.is_lease,
+            .is_shared = !settings.shared.empty() && is_word_for_on(settings.shared)};
+  if (allocation.pod_namespace) {
+    auto name =
+        transfer::qualified_pod_name(allocation.hostname, *allocation.pod_namespace, domain);
+    if (name)
+      host.name = *std::move(name);
+    else if (host.is_published())
+      host.publication = Publication::incomplete_pod;
   }
+  host.aliases = transfer::qualified_aliases(allocation.aliases, host.name, domain);
+  return host;
 }
 
-std::function<bool(const ipam::Address&)> Plan::address_space() const {
-  std::set<ipam::Prefix> sorted;
-  for (const auto& [id, network] : networks_) sorted.insert(network.prefix);
-  std::map<ipam::Address, ipam::Prefix> outermost;
-  for (const ipam::Prefix& prefix : sorted)
-    if (outermost.empty() || !outermost.rbegin()->second.contains(prefix))
-      outermost.emplace(prefix.base, prefix);
-  return [outermost = std::move(outermost)](const ipam::Address& address) {
-    const auto after = outermost.upper_bound(address);
-    return after != outermost.begin() && std::prev(after)->second.contains(address);
-  };
+Host Plan::by_former_rules(const Host& host) const {
+  const Allocation& allocation = allocations_.at(host.allocation).allocation;
+  const Settings settings = settings_of(allocation);
+  Host former = host;
+  former.name = transfer::qualified_name(allocation.hostname,
+                                         settings.domain.empty() ? domain_ : settings.domain);
+  former.aliases.clear();
+  former.publication =
+      base::equal_ignoring_case(settings.sync, "off") ? Publication::off : Publication::on;
+  return former;
+}
+
+const Allocation* Plan::find(std::uint64_t id) const {
+  const auto found = allocations_.find(id);
+  return found != allocations_.end() ? &found->second.allocation : nullptr;
+}
+
+Ending Plan::ending_of(const Allocation& latest) const {
+  const Publication publication = publication_of(settings_of(latest).sync);
+  return {latest.is_lease,
+          publication == Publication::keep || publication == Publication::unknown_word};
+}
+
+void Plan::for_each_host(const HostVisitor& visit) const {
+  for (const auto& [id, entry] : allocations_) visit(entry.host);
+}
+
+void Plan::for_each_host_in(const ipam::Prefix& prefix, const HostVisitor& visit) const {
+  for (auto next = by_address_.lower_bound({prefix.base, 0});
+       next != by_address_.end() && prefix.contains(next->first); ++next)
+    visit(allocations_.at(next->second).host);
+}
+
+void Plan::for_each_host_below(std::string_view zone, const HostVisitor& visit) const {
+  if (!has_name_index_) return for_each_host(visit);
+  const std::string start = backwards(zone);
+  std::set<std::uint64_t> ids;
+  for (auto next = by_name_.lower_bound({start, 0});
+       next != by_name_.end() && next->first.starts_with(start); ++next)
+    ids.insert(next->second);
+  for (const std::uint64_t id : ids) visit(allocations_.at(id).host);
+}
+
+bool Plan::contains(const ipam::Address& address) const {
+  for (int length = 0; length <= ipam::bits_of(address.family); ++length)
+    if (prefixes_.contains(prefix_around(address, length))) return true;
+  return false;
 }
 
 }  // namespace syncer::dns

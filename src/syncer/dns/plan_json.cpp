@@ -2,6 +2,7 @@
 
 #include "base/text.hpp"
 #include "client/json.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -12,12 +13,10 @@ std::string_view json_string(const boost::json::value& object, std::string_view 
   return client::view_of(member(object, key));
 }
 
-Settings read_settings(const boost::json::value& object) {
-  const boost::json::value& metadata = member(object, "metadata");
-  Settings settings{std::string(json_string(metadata, "dns.domain"))};
-  if (const std::string_view sync = json_string(metadata, "dns.sync"); !sync.empty())
-    settings.is_synced = !base::equal_ignoring_case(sync, "off");
-  return settings;
+Settings read_settings(const boost::json::value& metadata) {
+  return {std::string(json_string(metadata, "dns.domain")),
+          std::string(json_string(metadata, "dns.sync")),
+          std::string(json_string(metadata, "dns.shared"))};
 }
 
 bool add_to_event(const boost::json::value& change, Event& event) {
@@ -51,7 +50,8 @@ std::optional<Network> read_network(const boost::json::value& object) {
   const auto id = read_id(object, "id");
   const auto prefix = ipam::parse_prefix(json_string(object, "cidr"));
   if (!id || !prefix) return std::nullopt;
-  return Network{*id, read_id(object, "vrf_id").value_or(0), *prefix, read_settings(object)};
+  return Network{*id, read_id(object, "vrf_id").value_or(0), *prefix,
+                 read_settings(member(object, "metadata"))};
 }
 
 std::optional<Allocation> read_allocation(const boost::json::value& object) {
@@ -60,12 +60,17 @@ std::optional<Allocation> read_allocation(const boost::json::value& object) {
   const auto address = ipam::parse_address(json_string(object, "ip"));
   const std::string_view status = json_string(object, "status");
   if (!id || !network || !address || status.empty()) return std::nullopt;
-  return Allocation{*id,
-                    *network,
-                    *address,
-                    std::string(status == "allocated" ? json_string(object, "hostname") : ""),
-                    !member(object, "expires_at").is_null(),
-                    read_settings(object)};
+  Allocation allocation{*id, *network, *address,
+                        std::string(status == "allocated" ? json_string(object, "hostname") : ""),
+                        !member(object, "expires_at").is_null()};
+  const boost::json::value& metadata = member(object, "metadata");
+  if (metadata.is_null()) return allocation;
+  allocation.settings = read_settings(metadata);
+  allocation.aliases = json_string(metadata, "dns.aliases");
+  if (transfer::is_pod_name(allocation.hostname, json_string(object, "owner"),
+                            json_string(metadata, "pod")))
+    allocation.pod_namespace = json_string(metadata, "namespace");
+  return allocation;
 }
 
 std::optional<Event> read_event(std::string_view json) {

@@ -1,5 +1,7 @@
 #include "syncer/dns/report.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
@@ -50,6 +52,15 @@ void Report::add(const std::string& zone, const Row& row) {
   }
 }
 
+void Report::reserve_widths(const std::vector<std::string>& zones) {
+  constexpr std::size_t host_width = 20;
+  std::size_t zone_width = 0;
+  for (const std::string& zone : zones) zone_width = std::max(zone_width, zone.size());
+  const std::size_t name_width = zone_width + host_width;
+  widths_ = {zone_width, std::string_view("conflict").size(), name_width,
+             type_name(Type::cname).size(), name_width, 0};
+}
+
 void Report::print() {
   if (format_ == cli::OutputFormat::json)
     out_ << '[' << rows_ << "]\n";
@@ -64,14 +75,13 @@ void Report::print() {
 
 void Report::print_table() {
   const std::string_view titles = has_titles_ ? "" : "Zone\tAction\tName\tType\tValue\tReason\t";
-  std::array<std::size_t, report_fields.size()> widths{};
-  const auto measure = [&widths](std::size_t column, std::string_view text) {
-    widths.at(column) = std::max(widths.at(column), cli::width_of(text));
+  const auto measure = [this](std::size_t column, std::string_view text) {
+    widths_.at(column) = std::max(widths_.at(column), cli::width_of(text));
   };
   std::string line;
   const auto write = [&](std::size_t column, std::string_view text) {
-    line.append(text).append(widths.at(column) - cli::width_of(text) + 2, ' ');
-    if (column + 1 < widths.size()) return;
+    line.append(text).append(widths_.at(column) - cli::width_of(text) + 2, ' ');
+    if (column + 1 < widths_.size()) return;
     line.erase(line.find_last_not_of(' ') + 1);
     out_ << line << '\n';
     line.clear();
@@ -80,6 +90,16 @@ void Report::print_table() {
   visit_cells(rows_, measure);
   visit_cells(titles, write);
   visit_cells(rows_, write);
+}
+
+std::string summary_text(const std::string& zone, const Summary& summary, Mode mode) {
+  const bool is_dry_run = mode == Mode::dry_run;
+  return fmt::format(
+      "Compared {} (records: {}) with revision {} of the address plan (records: {}). "
+      "{} {}, {} {}, {} {}. Conflicts: {}.",
+      zone, summary.found, summary.revision, summary.planned, is_dry_run ? "Would add" : "Added",
+      summary.added, is_dry_run ? "delete" : "deleted", summary.deleted,
+      is_dry_run ? "adopt" : "adopted", summary.adopted, summary.conflicts);
 }
 
 std::string metrics_text(const std::vector<ZoneStatus>& statuses) {

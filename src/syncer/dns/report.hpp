@@ -2,6 +2,7 @@
 // first pass can have hundreds of thousands of them. Pure.
 #pragma once
 
+#include <array>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -17,6 +18,8 @@ class Report {
   Report(std::ostream& out, cli::OutputFormat format) : out_(out), format_(format) {}
 
   void add(const std::string& zone, const Row& row);
+  // Makes the columns wide enough for usual rows, so that a running log stays aligned.
+  void reserve_widths(const std::vector<std::string>& zones);
   bool has_rows() const { return !rows_.empty(); }
   // Prints the rows since the last call. JSON is one array. Only the first call prints titles.
   void print();
@@ -27,9 +30,11 @@ class Report {
   std::ostream& out_;
   const cli::OutputFormat format_;
   std::string rows_;  // It has the final format, except that a tab ends each cell of a table.
+  std::array<std::size_t, 6> widths_ = {};  // A column never becomes narrower.
   bool has_titles_ = false;
 };
 
+std::string summary_text(const std::string& zone, const Summary& summary, Mode mode);
 std::string metrics_text(const std::vector<ZoneStatus>& statuses);
 
 }  // namespace syncer::dns

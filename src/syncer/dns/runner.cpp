@@ -1,12 +1,14 @@
 #include "syncer/dns/runner.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>
 #include <random>
 
 #include "base/file.hpp"
+#include "cli/support/service_reporter.hpp"
 #include "syncer/dns/api_source.hpp"
 #include "syncer/dns/dns_connection.hpp"
 #include "syncer/dns/plan_json.hpp"
@@ -23,6 +25,7 @@ constexpr std::chrono::milliseconds foreground_patience(200);
 constexpr std::chrono::milliseconds background_patience(5);
 // BIND allows ten concurrent transfers by default, and the secondaries need some of them.
 constexpr std::size_t dns_connections_max = 4;
+constexpr std::size_t recent_errors_max = 10;  // A status report holds this many messages.
 constexpr std::int64_t wait_max_ms = 60'000;
 
 Now read_clocks() {
@@ -46,26 +49,37 @@ class Runner {
         configuration_(configuration),
         follows_(configuration.options.mode == Mode::follow),
         follower_(context.client),
+        reporter_(context, {"dns", configuration.vrf,
+                            fmt::to_string(fmt::join(configuration.options.zones, " ")), !follows_}),
         source_(context.client, configuration.vrf, configuration.domain),
         report_(context.io.out, context.format),
         synchronizer_(configuration.options, source_,
                       {[this](const std::string& zone, const Row& row) { report_.add(zone, row); },
-                       [this](const std::string& message) { note_error(message); }},
+                       [this](const std::string& message) { note_error(message); },
+                       [this](const std::string& zone, const Summary& summary) {
+                         summaries_ += summary_text(zone, summary, configuration_.options.mode);
+                         summaries_ += '\n';
+                       }},
                       std::random_device()()) {}
 
   cli::CommandResult run() {
+    if (follows_) report_.reserve_widths(configuration_.options.zones);
     while (!follower_.is_stopping()) {
       exchange();
       if (synchronizer_.is_finished()) break;
       if (follows_) {
         if (report_.has_rows()) report_.print();
+        print_summaries();
         write_metrics();
+        if (has_unreported_error_ || is_idle()) report_status();
         if (const auto revision = synchronizer_.take_stream_start()) follower_.follow(*revision);
       }
       wait();
     }
     if (!follows_) report_.print();
+    print_summaries();
     if (configuration_.options.mode == Mode::once) write_metrics();
+    if (!follows_ && !follower_.is_stopping()) report_status();
     if (last_error_.empty()) return base::Ok{};
     return base::fail(cli::CommandError{
         synchronizer_.was_unreachable() ? cli::ExitCode::not_reachable : cli::ExitCode::failed,
@@ -122,12 +136,40 @@ class Runner {
     synchronizer_.apply({wakeup.revision});
   }
 
+  // Standard output has only rows, so that programs can read it.
+  void print_summaries() {
+    if (!summaries_.empty()) io_.err << std::exchange(summaries_, {}) << std::flush;
+  }
+
   // A single pass keeps its last error, which becomes the result of the command.
   void note_error(const std::string& message) {
     if (follower_.is_stopping()) return;  // A signal interrupts the requests to ipam.
     const std::string line = follows_ ? message : std::exchange(last_error_, message);
     if (!line.empty()) io_.err << "Error: " << line << '\n' << std::flush;
-    has_new_error_ = true;
+    has_new_error_ = has_unreported_error_ = true;
+    std::erase(recent_errors_, message);
+    recent_errors_.push_front(message);
+    if (recent_errors_.size() > recent_errors_max) recent_errors_.pop_back();
+  }
+
+  bool is_idle() const {
+    return in_flight() == 0 && synchronizer_.due_ms() > read_clocks().steady_ms;
+  }
+
+  void report_status() {
+    has_unreported_error_ = false;
+    const std::vector<ZoneStatus> statuses = synchronizer_.statuses();
+    if (std::ranges::all_of(statuses, &ZoneStatus::is_in_sync)) recent_errors_.clear();
+    cli::ServiceStatus status;
+    status.state = recent_errors_.empty() ? cli::ServiceState::ok : cli::ServiceState::failing;
+    status.messages.assign(recent_errors_.begin(), recent_errors_.end());
+    status.counts["zones"] = statuses.size();
+    for (const ZoneStatus& zone : statuses) {
+      status.counts["records"] += zone.records;
+      status.counts["conflicts"] += zone.conflicts;
+      if (!zone.is_in_sync && recent_errors_.empty()) status.state = cli::ServiceState::pending;
+    }
+    reporter_.update(std::move(status));
   }
 
   void write_metrics() {
@@ -144,12 +186,16 @@ class Runner {
   const Configuration& configuration_;
   const bool follows_;
   Follower follower_;
+  cli::ServiceReporter reporter_;
   ApiSource source_;
   Report report_;
   Synchronizer synchronizer_;
   std::deque<Slot> slots_;
+  std::string summaries_;
   std::string last_error_;
   std::vector<ZoneStatus> written_ = synchronizer_.statuses();
+  std::deque<std::string> recent_errors_;  // The newest comes first.
+  bool has_unreported_error_ = false;
   bool has_new_error_ = false;
   bool has_metrics_error_ = false;
 };

@@ -1,12 +1,19 @@
-// Serializes a DNS request and signs it with TSIG (RFC 8945). ldns_pkt_tsig_sign() is not used,
-// because it always compresses names, which took more than half of the CPU time of a first pass.
+// Signs DNS requests with TSIG (RFC 8945), and reads and verifies the responses. Pure.
+//
+// ldns_pkt_tsig_sign() is not used, because it always compresses names, which took more than half
+// of the CPU time of a first pass. ldns_wire2pkt() is not used, because it rejects a whole message
+// for one rare record, and ldns cannot verify a signature that covers several messages.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "syncer/dns/key_file.hpp"
+#include "syncer/dns/message.hpp"
 
 struct ldns_struct_pkt;
 
@@ -22,5 +29,47 @@ struct SignedMessage {
 // records.
 std::optional<SignedMessage> sign_message(const ldns_struct_pkt* packet, const Key& key,
                                           std::uint64_t unix_seconds);
+
+// The views refer to the message.
+struct Signature {
+  std::size_t offset = 0;   // The TSIG record begins here.
+  std::string_view timers;  // These are the fields "time signed" and "fudge".
+  std::string_view mac;     // It begins with its length.
+  std::string_view original_id;
+  std::string_view trailer;  // These are the fields "error", "other length" and "other data".
+  unsigned error = 0;
+};
+
+struct ParsedResponse {
+  std::uint16_t id = 0;
+  unsigned rcode = 0;
+  // Only the name is kept of an unknown type (RFC 3597). RRSIG and NSEC records are dropped,
+  // because the server maintains them, and they can share a name with a CNAME.
+  std::vector<Record> answers = {};
+  int soa_count = 0;
+  std::optional<Signature> signature = {};
+};
+
+// Returns nothing if the bytes are not a DNS response.
+std::optional<ParsedResponse> parse_response(std::string_view wire);
+
+// RFC 8945 §5.3.1 lets a transfer have this many unsigned messages in a row.
+inline constexpr int unsigned_messages_max = 99;
+
+// Verifies the messages of one response, in their order.
+class SignatureChain {
+ public:
+  explicit SignatureChain(std::string request_mac = {}) : covered_(std::move(request_mac)) {}
+
+  // Returns false if the signature is wrong, or if it is required and missing.
+  bool take(std::string_view wire, const std::optional<Signature>& signature, const Key& key);
+  // The messages can be trusted only if this is true after the last one.
+  bool is_verified() const { return !is_first_ && unsigned_count_ == 0; }
+
+ private:
+  std::string covered_;  // It holds the previous MAC and the unsigned messages after it.
+  bool is_first_ = true;
+  int unsigned_count_ = 0;
+};
 
 }  // namespace syncer::dns

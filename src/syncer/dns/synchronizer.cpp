@@ -13,11 +13,12 @@ constexpr std::int64_t healthy_stream_ms = 5000;
 Synchronizer::Synchronizer(Options options, PlanSource& source, Observer observer,
                            std::uint64_t seed)
     : options_(std::move(options)),
+      listed_(options_.zones),
       source_(source),
       observer_(std::move(observer)),
       backoff_(seed) {
   for (const std::string& zone : options_.zones)
-    zones_.emplace_back(zone, options_, observer_, ++seed);
+    zones_.emplace_back(zone, listed_, options_, observer_, ++seed);
 }
 
 std::optional<Task> Synchronizer::next(Now now) {
@@ -48,9 +49,9 @@ void Synchronizer::take(std::size_t zone, Response response, Now now) {
     if (*latest >= revision) load_plan(now);
     if (!plan_) return;
   }
-  const auto error = sync.compare(
-      std::move(response.records), *plan_,
-      [this](std::uint64_t at, bool is_needed) { return past_plan(at, is_needed); }, now);
+  const Past past{[this](std::uint64_t at, bool is_needed) { return past_plan(at, is_needed); },
+                  [this](const Host& host) { return ending_of(host); }};
+  const auto error = sync.compare(std::move(response.records), *plan_, past, now);
   if (error && error->kind == SourceError::Kind::not_reachable) was_unreachable_ = true;
 }
 
@@ -66,16 +67,39 @@ base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t rev
   past_.reset();
   auto past = source_.at(plan_->vrf(), revision);
   if (!past) return base::fail(past.error());
-  return &past_.emplace(*std::move(past));
+  past_ = *std::move(past);
+  if (listed_.forward_count() > 1) past_->index_names();
+  return &*past_;
+}
+
+base::Result<Ending, SourceError> Synchronizer::ending_of(const Host& host) {
+  if (const Allocation* const active = plan_->find(host.allocation))
+    return plan_->ending_of(*active);
+  auto known = ended_.find(host.allocation);
+  if (known == ended_.end()) {
+    auto latest = source_.latest(host.allocation);
+    if (!latest) return base::fail(latest.error());
+    known = ended_.emplace(host.allocation, *std::move(latest)).first;
+  }
+  return known->second ? plan_->ending_of(*known->second) : Ending{.is_lease = host.is_lease};
+}
+
+void Synchronizer::report_omissions(const Host& host) {
+  for (const Row& row : listed_.omissions_of(host, options_.mode == Mode::dry_run))
+    if (seen_.is_new(row)) observer_.on_row("", row);
 }
 
 void Synchronizer::apply(const Event& event) {
   if (!plan_) return;
+  for (const Allocation& allocation : event.allocations) ended_.erase(allocation.id);
   const auto changes = plan_->apply(event);
   if (!changes) return drop_plan();
   if (changes->empty()) return;
   backoff_.reset();
-  for (ZoneSync& zone : zones_) zone.note(*changes);
+  for (const HostChange& change : *changes) {
+    for (const std::size_t zone : listed_.zones_of(change.host)) zones_[zone].note(change);
+    if (!change.ending) report_omissions(change.host);
+  }
 }
 
 // The next node may have another database, so nothing is written before a new comparison.
@@ -92,6 +116,7 @@ void Synchronizer::lose_stream(const std::string& reason, Now now) {
 void Synchronizer::drop_plan() {
   plan_.reset();
   past_.reset();
+  ended_.clear();
   stream_start_.reset();
   load_ms_ = 0;
   for (ZoneSync& zone : zones_) zone.invalidate();
@@ -102,6 +127,11 @@ void Synchronizer::load_plan(Now now) {
   auto plan = source_.current();
   if (!plan) return fail_plan(plan.error(), now);
   plan_ = *std::move(plan);
+  // With a single forward zone, one pass over all hosts is cheaper than an index.
+  if (listed_.forward_count() > 1) plan_->index_names();
+  seen_.begin_comparison();
+  plan_->for_each_host([this](const Host& host) { report_omissions(host); });
+  seen_.end_comparison();
   stream_start_ = plan_->revision();
   loaded_ms_ = now.steady_ms;
   load_ms_ = never;

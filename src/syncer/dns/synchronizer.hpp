@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -49,8 +50,11 @@ class Synchronizer {
   void load_plan(Now now);
   void fail_plan(const SourceError& error, Now now);
   base::Result<const Plan*, SourceError> past_plan(std::uint64_t revision, bool is_needed);
+  base::Result<Ending, SourceError> ending_of(const Host& host);
+  void report_omissions(const Host& host);
 
   const Options options_;
+  const ZoneList listed_;
   PlanSource& source_;
   const Observer observer_;
   Backoff backoff_;
@@ -58,6 +62,9 @@ class Synchronizer {
   std::size_t turn_ = 0;
   std::optional<Plan> plan_;
   std::optional<Plan> past_;  // It is kept during a comparison, because bookmarks often agree.
+  // It caches PlanSource::latest(), because a zone that the guard stops is compared repeatedly.
+  std::map<std::uint64_t, std::optional<Allocation>> ended_;
+  SeenRows seen_;
   std::int64_t load_ms_ = 0;  // The plan is read again at this time.
   std::int64_t loaded_ms_ = 0;
   std::optional<std::uint64_t> stream_start_;

@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "syncer/dns/bookmark.hpp"
-#include "transfer/export/zone.hpp"
-#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -26,6 +25,7 @@ std::string line_of(const Record& record) {
 
 // Names and values contain no spaces, because a transfer escapes them.
 std::string_view name_in(std::string_view line) { return line.substr(0, line.find(' ')); }
+std::string_view owner_in(std::string_view line) { return line.substr(0, line.find(' ') + 1); }
 std::string_view rrset_in(std::string_view line) { return line.substr(0, line.rfind(' ') + 1); }
 std::string_view value_in(std::string_view line) { return line.substr(line.rfind(' ') + 1); }
 
@@ -37,54 +37,28 @@ Record record_in(std::string_view line, Type type) {
 std::size_t wire_bytes(const RRsetChange& change, std::string_view value) {
   constexpr std::size_t fixed_bytes = 12;
   const std::size_t address_bytes = change.type == Type::a ? 4 : 16;
-  const std::size_t value_bytes = change.type == Type::ptr ? value.size() + 2 : address_bytes;
+  const std::size_t value_bytes = change.type >= Type::ptr ? value.size() + 2 : address_bytes;
   return change.name.size() + fixed_bytes + (value.empty() ? 0 : value_bytes);
 }
 
 }  // namespace
 
-Scope::Scope(std::string zone, const std::vector<std::string>& listed)
-    : zone_(std::move(zone)), reverse_(transfer::reverse_prefix(zone_)) {
-  for (const std::string& other : listed) {
-    const auto prefix = transfer::reverse_prefix(other);
-    if (reverse_ && prefix && prefix->length > reverse_->length && reverse_->contains(*prefix))
-      inner_prefixes_.push_back(*prefix);
-    if (!reverse_ && other != zone_ && transfer::is_in_zone(other, zone_))
-      inner_zones_.push_back(other);
-  }
-}
-
-std::optional<Row> Scope::row_of(const Host& host) const {
-  auto found = transfer::zone_record(zone_, reverse_, host.address, host.name);
-  if (!found) return std::nullopt;
-  const Type address_type = host.address.family == ipam::Family::ipv4 ? Type::a : Type::aaaa;
-  Record record{std::move(found->name), reverse_ ? Type::ptr : address_type,
-                std::move(found->value)};
-  if (found->defect.empty()) return Row{"add", std::move(record)};
-  return Row{"skip", std::move(record), fmt::format("the hostname {}", found->defect)};
-}
-
-bool Scope::is_covered(std::string_view name) const {
-  for (const std::string& inner : inner_zones_)
-    if (transfer::is_in_zone(name, inner)) return true;
-  if (inner_prefixes_.empty()) return false;
-  const auto address = transfer::pointer_address(name);
-  return address && std::ranges::any_of(inner_prefixes_, [&address](const ipam::Prefix& prefix) {
-           return prefix.contains(*address);
-         });
-}
-
 Zone::Zone(const Scope& scope, std::vector<Record> present) : scope_(scope) {
   for (Record& each : present) {
-    const Record record = std::move(each);  // This frees the transfer while the zone grows.
-    if (record.type > Type::ptr) otherwise_used_.insert(record.name);
-    if (record.type == Type::cname) {
-      aliases_.insert(record.name);
+    Record record = std::move(each);  // This frees the transfer while the zone grows.
+    if (record.type > Type::cname) otherwise_used_.insert(record.name);
+    if (record.type == Type::dhcid) {
+      dhcp_names_.insert(record.name);
     } else if (record.type == Type::ns && record.name == scope_.zone()) {
       name_servers_.insert(record.value);
     } else if (record.type == Type::ns || record.type == Type::dname) {
       cuts_.insert(record.name);
-    } else if (record.type <= Type::ptr) {
+    } else if (record.type <= Type::cname) {
+      const auto is_capital = [](char c) { return c != base::lower_case(c); };
+      if (record.type == Type::ptr && std::ranges::any_of(record.value, is_capital)) {
+        std::string spelling = std::exchange(record.value, base::lower_case(record.value));
+        spellings_.emplace(line_of(record), std::move(spelling));
+      }
       State& state = touch(record);
       state.is_present = true;
       state.ttl = record.ttl;
@@ -95,21 +69,37 @@ Zone::Zone(const Scope& scope, std::vector<Record> present) : scope_(scope) {
 Zone::State& Zone::touch(const Record& record) {
   const auto entry = records_.try_emplace(line_of(record)).first;
   entry->second.type = record.type;
-  if (is_reviewed_) touched_.emplace(rrset_in(entry->first));
+  if (is_reviewed_) touched_.emplace(owner_in(entry->first));
   return entry->second;
 }
 
-void Zone::imply(const Record& record, bool is_added, bool is_lease) {
+void Zone::imply(const Record& record, const Host& host) {
   State& state = touch(record);
-  state.implied += is_added ? 1 : -1;
-  ASSERT(state.implied >= 0);
-  if (is_added) state.is_lease = is_lease;
+  const bool has_older_host =
+      record.type == Type::cname && state.implied > 0 && state.allocation < host.allocation;
+  if (!has_older_host) state.allocation = host.allocation;
+  ++state.implied;
+  if (record.type > Type::aaaa) return;
+  state.network = host.network;
+  state.is_shared = host.is_shared;
+  prefixes_[host.network] = host.prefix;
 }
 
-void Zone::own(const Record& record, bool is_lease) {
+void Zone::withdraw(const Record& record, Ending ending) {
   State& state = touch(record);
-  state.is_owned = true;
-  if (state.implied == 0) state.is_lease = is_lease;
+  ASSERT(state.implied > 0);
+  --state.implied;
+  state.ending = ending;
+}
+
+void Zone::own(const Record& record, const Host& host, Ending ending) {
+  State& state = touch(record);
+  if (state.implied == 0 && (!state.is_owned || host.allocation < state.allocation))
+    state.allocation = host.allocation;
+  // If two hosts had the same alias, the more careful ending applies.
+  if (std::exchange(state.is_owned, true))
+    ending = {ending.is_lease && state.ending.is_lease, ending.is_kept || state.ending.is_kept};
+  state.ending = ending;
 }
 
 void Zone::own_implied() {
@@ -121,55 +111,93 @@ void Zone::own_implied() {
   for (const std::string_view line : unsettled_) {
     State& state = records_.find(line)->second;
     state.is_owned = state.implied > 0;
-    touched_.emplace(rrset_in(line));
+    touched_.emplace(owner_in(line));
   }
+}
+
+void Zone::own_nothing() {
+  for (auto& [line, state] : records_) state.is_owned = false;
+  is_reviewed_ = false;
+}
+
+bool Zone::is_leftover(const Record& record) const {
+  const auto found = records_.find(line_of(record));
+  return found != records_.end() && found->second.is_present && found->second.implied == 0;
 }
 
 void Zone::review() {
   if (!std::exchange(is_reviewed_, true)) {
     touched_.clear();
     unsettled_.clear();
-    for (auto next = records_.begin(); next != records_.end();) review_rrset(next);
+    for (auto next = records_.begin(); next != records_.end();) review_name(next);
   }
-  for (const std::string& rrset : std::exchange(touched_, {})) {
-    auto first = records_.lower_bound(rrset);
-    review_rrset(first);
+  for (const std::string& owner : std::exchange(touched_, {})) {
+    auto first = records_.lower_bound(owner);
+    review_name(first);
   }
 }
 
-Zone::Verdict Zone::verdict_on_deletion(std::string_view name, const State& state) const {
-  if (!state.is_present || !state.is_owned || state.implied > 0) return Verdict::none;
+Zone::Verdict Zone::verdict_on_present(std::string_view name, const State& state) const {
+  if (!state.is_owned && state.implied == 0) return Verdict::none;
+  if (dhcp_names_.contains(name)) return Verdict::keep_dhcp;
+  if (state.implied > 0)
+    return state.is_owned || scope_.is_covered(name) ? Verdict::none : Verdict::adopt;
+  if (state.ending.is_kept) return Verdict::hand_back;
   if (is_delegated(name)) return Verdict::keep_delegated;
-  if (state.type != Type::ptr && name_servers_.contains(name)) return Verdict::keep_name_server;
-  return state.is_lease ? Verdict::remove_lease : Verdict::remove;
+  if (state.type <= Type::aaaa && name_servers_.contains(name)) return Verdict::keep_name_server;
+  return state.ending.is_lease ? Verdict::remove_lease : Verdict::remove;
 }
 
-// Reviews the RRset that begins at `next`, and moves `next` past it.
-void Zone::review_rrset(Records::iterator& next) {
-  const std::string rrset(rrset_in(next->first));
-  const std::string_view name = name_in(rrset);
-  auto end = next;
-  std::size_t size = 0;  // It counts the records that the RRset will have.
-  Verdict missing = Verdict::add;
-  for (; end != records_.end() && end->first.starts_with(rrset); ++end) {
-    const Verdict verdict = verdict_on_deletion(name, end->second);
-    if (!end->second.is_present || verdict == Verdict::remove || verdict == Verdict::remove_lease)
-      continue;
-    ++size;
-    if (end->second.implied == 0) missing = Verdict::foreign;
+// Decides whether the name can get a record of this type, without looking at the RRset itself.
+Zone::Verdict Zone::verdict_on_name(std::string_view name, Type type, Usage aliases,
+                                    Usage others) const {
+  if (scope_.is_covered(name)) return Verdict::none;
+  if (is_delegated(name)) return Verdict::delegated;
+  if (dhcp_names_.contains(name)) return Verdict::dhcp;
+  if (type != Type::cname) {
+    if (aliases.stays) return Verdict::aliased;
+    return aliases.is_present ? Verdict::add_later : Verdict::add;
   }
-  if (aliases_.contains(name)) missing = Verdict::alias;
-  if (is_delegated(name)) missing = Verdict::delegated;
+  if (name == scope_.zone()) return Verdict::apex;
+  // A hostname wins against an alias unless the alias is already there.
+  if (others.stays || (others.is_implied && !aliases.stays) || otherwise_used_.contains(name))
+    return Verdict::name_in_use;
+  return others.is_present ? Verdict::add_later : Verdict::add;
+}
+
+// Reviews the name that begins at `next`, and moves `next` past it.
+void Zone::review_name(Records::iterator& next) {
+  const std::string_view owner = owner_in(next->first);
+  const std::string_view name = name_in(owner);
+  Usage aliases;
+  Usage others;
+  bool has_missing = false;
+  auto end = next;
+  for (; end != records_.end() && end->first.starts_with(owner); ++end) {
+    const State& state = end->second;
+    Usage& usage = state.type == Type::cname ? aliases : others;
+    usage.is_implied = usage.is_implied || state.implied > 0;
+    if (state.is_present) {
+      set_verdict(*end, verdict_on_present(name, state));
+      usage.is_present = true;
+      usage.stays = usage.stays || !state.is_leaving();
+    } else if (state.implied == 0) {
+      set_verdict(*end, Verdict::none);
+    } else {
+      has_missing = true;
+    }
+  }
+  const auto holder = aliases.is_present ? renamed_holder(next, end) : std::nullopt;
+  aliases.stays = aliases.stays || holder.has_value();
+  for (auto first = next, last = next; has_missing && first != end; first = last) {
+    const Type type = first->second.type;
+    while (last != end && last->second.type == type) ++last;
+    review_additions(first, last, verdict_on_name(name, type, aliases, others), holder);
+  }
   while (next != end) {
     State& state = next->second;
-    Verdict verdict = verdict_on_deletion(name, state);
-    if (state.implied > 0 && !state.is_present && !scope_.is_covered(name)) {
-      verdict = state.verdict == Verdict::rejected ? Verdict::rejected : missing;
-      if (verdict == Verdict::add && ++size > rrset_records_max) verdict = Verdict::too_many;
-    }
-    set_verdict(next->first, state, verdict);
     owned_count_ -= state.is_counted ? 1 : 0;
-    state.is_counted = state.is_owned && state.is_present;
+    state.is_counted = state.is_owned && state.is_present && state.verdict != Verdict::keep_dhcp;
     owned_count_ += state.is_counted ? 1 : 0;
     if (state.is_owned != (state.implied > 0))
       unsettled_.insert(next->first);
@@ -180,28 +208,104 @@ void Zone::review_rrset(Records::iterator& next) {
   }
 }
 
-void Zone::set_verdict(const std::string& line, State& state, Verdict verdict) {
-  const Verdict old = std::exchange(state.verdict, verdict);
+// Returns the allocation whose alias at this name only gets a new target. It keeps the name even if
+// a hostname or an older alias is waiting for it.
+std::optional<std::uint64_t> Zone::renamed_holder(Records::iterator first, Records::iterator end) {
+  const auto old = std::find_if(first, end, [](const Entry& entry) {
+    return entry.second.type == Type::cname && entry.second.is_leaving();
+  });
+  if (old == end) return std::nullopt;
+  const std::uint64_t holder = old->second.allocation;
+  const bool has_successor = std::any_of(first, end, [holder](const Entry& entry) {
+    const State& state = entry.second;
+    return state.type == Type::cname && state.implied > 0 && state.allocation == holder;
+  });
+  return has_successor ? std::optional(holder) : std::nullopt;
+}
+
+// Decides about the missing records of one RRset. `verdict` is the one for its name.
+void Zone::review_additions(Records::iterator first, Records::iterator end, Verdict verdict,
+                            std::optional<std::uint64_t> preferred) {
+  const auto is_missing = [](const State& state) {
+    return state.implied > 0 && !state.is_present && state.verdict != Verdict::rejected;
+  };
+  if (std::next(first) == end) {
+    if (is_missing(first->second)) set_verdict(*first, verdict);
+    return;
+  }
+  const Type type = first->second.type;
+  std::vector<const Entry*> members;  // These are the records that the RRset will have.
+  std::vector<Entry*> missing;
+  for (auto next = first; next != end; ++next) {
+    if (is_missing(next->second)) missing.push_back(&*next);
+    if (next->second.is_present && !next->second.is_leaving()) members.push_back(&*next);
+  }
+  const auto is_addition = [](Verdict one) {
+    return one == Verdict::add || one == Verdict::add_later;
+  };
+  const bool has_foreign =
+      std::ranges::any_of(members, [](const Entry* one) { return one->second.implied == 0; });
+  if (has_foreign && is_addition(verdict) && type != Type::cname) verdict = Verdict::foreign;
+  // The oldest allocation comes first, so that it gets an RRset that is still empty.
+  std::ranges::sort(missing, {}, [preferred](const Entry* one) {
+    return std::pair(one->second.allocation != preferred, one->second.allocation);
+  });
+  for (Entry* const entry : missing) {
+    const State& state = entry->second;
+    const auto rival = std::ranges::find_if(members, [&](const Entry* member) {
+      const State& held = member->second;
+      return type == Type::cname ||
+             (held.network != state.network && !(held.is_shared && state.is_shared));
+    });
+    if (is_addition(verdict) && rival != members.end()) {
+      set_verdict(*entry, type == Type::cname ? Verdict::other_alias : Verdict::other_network,
+                  *rival);
+    } else if (is_addition(verdict) && members.size() >= rrset_records_max) {
+      set_verdict(*entry, Verdict::too_many);
+    } else {
+      set_verdict(*entry, verdict);
+      if (is_addition(verdict)) members.push_back(entry);
+    }
+  }
+}
+
+void Zone::set_verdict(Entry& entry, Verdict verdict, const Entry* rival) {
+  const std::string& line = entry.first;
+  const Verdict old = std::exchange(entry.second.verdict, verdict);
   if (old == verdict) return;
   if (old == Verdict::add) additions_.erase(line);
+  if (old == Verdict::adopt) adoptions_.erase(line);
   if (old == Verdict::remove || old == Verdict::remove_lease) deletions_.erase(line);
   if (old == Verdict::remove) --guarded_deletions_;
   if (old >= Verdict::foreign) --conflict_count_;
   if (verdict == Verdict::add) additions_.insert(line);
-  if (verdict == Verdict::remove || verdict == Verdict::remove_lease) deletions_.insert(line);
+  if (verdict == Verdict::adopt) adoptions_.insert(line);
+  if (entry.second.is_leaving()) deletions_.insert(line);
   if (verdict == Verdict::remove) ++guarded_deletions_;
   if (verdict >= Verdict::foreign) ++conflict_count_;
-  if (verdict < Verdict::keep_name_server || scope_.is_covered(name_in(line))) return;
-  notes_.push_back({verdict >= Verdict::foreign ? "conflict" : "skip", record_in(line, state.type),
-                    reason_of(verdict)});
+  if (verdict < Verdict::hand_back || scope_.is_covered(name_in(line))) return;
+  const std::string_view exception = verdict == Verdict::hand_back ? "keep" : "skip";
+  notes_.push_back({verdict >= Verdict::foreign ? "conflict" : exception,
+                    record_in(line, entry.second.type), reason_of(verdict, rival)});
 }
 
-std::string Zone::reason_of(Verdict verdict) {
+std::string Zone::reason_of(Verdict verdict, const Entry* rival) const {
   switch (verdict) {
+    case Verdict::hand_back: return "the record stays, and ipam no longer owns it";
     case Verdict::keep_name_server: return "the address of the zone's name server is never deleted";
     case Verdict::keep_delegated: return "a record below a delegation or DNAME is never deleted";
+    case Verdict::keep_dhcp:
+    case Verdict::dhcp: return "the name has a DHCID record, so it belongs to a DHCP server";
     case Verdict::foreign: return "the name has a record of this type that ipam does not own";
-    case Verdict::alias: return "the name has a CNAME record";
+    case Verdict::other_network:
+      return fmt::format("the name belongs to {} in the network {}; to share it, set "
+                         "dns.shared=on on both allocations",
+                         value_in(rival->first),
+                         ipam::to_string(prefixes_.at(rival->second.network)));
+    case Verdict::aliased: return "the name has a CNAME record";
+    case Verdict::apex: return "the apex of a zone cannot be an alias";
+    case Verdict::name_in_use: return "the name belongs to a host or has another record";
+    case Verdict::other_alias: return fmt::format("the name points to {}", value_in(rival->first));
     case Verdict::delegated: return "the name is at or below a delegation or DNAME";
     case Verdict::too_many:
       return fmt::format("the name already has {} records of this type", rrset_records_max);
@@ -219,8 +323,19 @@ bool Zone::is_delegated(std::string_view name) const {
   return true;
 }
 
-bool Zone::is_redirected(std::string_view name) const {
-  return aliases_.contains(name) || is_delegated(name);
+bool Zone::is_redirected(const std::string& name) const {
+  const std::string rrset = line_of({name, Type::cname, ""});
+  const auto alias = records_.lower_bound(rrset);
+  return (alias != records_.end() && alias->first.starts_with(rrset)) || is_delegated(name);
+}
+
+Summary Zone::count() const {
+  Summary summary;
+  for (const auto& [line, state] : records_) {
+    summary.planned += state.implied > 0 && !scope_.is_covered(name_in(line)) ? 1 : 0;
+    summary.found += state.is_present ? 1 : 0;
+  }
+  return summary;
 }
 
 // The records of a name are adjacent, so `member` can be any one of them.
@@ -232,17 +347,12 @@ bool Zone::is_unused(Records::const_iterator member) const {
   return !otherwise_used_.contains(name);
 }
 
-void Zone::mark_stale() {
-  is_fresh_ = false;
-  otherwise_used_.clear();
-}
-
 // Returns a change that only states what the RRset of `line` holds. An existing TTL is kept.
 RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   const std::string_view rrset = rrset_in(line);
   auto next = records_.lower_bound(rrset);
   RRsetChange change{std::string(name_in(line)), next->second.type, ttl};
-  change.is_name_unused = is_fresh_ && is_unused(next);
+  change.is_name_unused = (is_fresh_ || change.type == Type::cname) && is_unused(next);
   for (; next != records_.end() && next->first.starts_with(rrset); ++next) {
     if (!next->second.is_present) continue;
     change.before.emplace_back(value_in(next->first));
@@ -260,7 +370,7 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
     const auto [position, is_new] = positions.try_emplace(rrset_in(line), batch.changes.size());
     if (is_new) {
       const RRsetChange& fresh = batch.changes.emplace_back(unchanged(line, options.ttl_seconds));
-      if (fresh.before.empty()) bytes += (fresh.is_name_unused ? 1 : 2) * wire_bytes(fresh, "");
+      bytes += (fresh.before.empty() && !fresh.is_name_unused ? 3 : 1) * wire_bytes(fresh, "");
       for (const std::string& value : fresh.before) bytes += wire_bytes(fresh, value);
     }
     RRsetChange& change = batch.changes[position->second];
@@ -271,7 +381,8 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
       if (is_new) batch.changes.pop_back();
       return false;
     }
-    (change.*list).emplace_back(value_in(line));
+    const auto spelling = spellings_.find(line);
+    (change.*list).emplace_back(spelling != spellings_.end() ? spelling->second : value_in(line));
     ++batch.records;
     return true;
   };
@@ -286,8 +397,11 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
 void Zone::accept(const Batch& batch) {
   if (batch.moves_revision) own_implied();
   for (const RRsetChange& change : batch.changes) {
-    for (const std::string& value : change.deletions)
-      touch({change.name, change.type, value}).is_present = false;
+    for (const std::string& value : change.deletions) {
+      const Record record{change.name, change.type, base::lower_case(value)};
+      touch(record).is_present = false;
+      if (!spellings_.empty()) spellings_.erase(line_of(record));
+    }
     for (const std::string& value : change.additions) {
       State& state = touch({change.name, change.type, value});
       state.is_present = true;
@@ -307,22 +421,47 @@ void Zone::retract(const Batch& batch) {
 }
 
 void Zone::reject(const Record& record, const std::string& reason) {
-  State& state = touch(record);
-  set_verdict(records_.find(line_of(record))->first, state, Verdict::rejected);
+  touch(record);
+  set_verdict(*records_.find(line_of(record)), Verdict::rejected);
   notes_.back().reason = reason;
   review();
 }
 
 std::vector<Row> Zone::take_notes() { return std::exchange(notes_, {}); }
 
+void Zone::for_each_adoption(const std::function<void(const Row&)>& visit) const {
+  for (const std::string_view line : adoptions_)
+    visit({"adopt", record_in(line, records_.find(line)->second.type),
+           "the record exists, and ipam will delete it when the allocation ends"});
+}
+
 void Zone::preview(const std::function<void(const Row&)>& visit) const {
   for (const std::string_view line : deletions_)
     visit({"delete", record_in(line, records_.find(line)->second.type)});
-  for (const std::string_view line : additions_)
-    visit({"add", record_in(line, records_.find(line)->second.type)});
+  for (const auto& [line, state] : records_)
+    if (state.verdict == Verdict::add || state.verdict == Verdict::add_later)
+      visit({"add", record_in(line, state.type)});
+  for_each_adoption(visit);
+  preview_shared(visit);
   for (const auto& [line, state] : records_)
     if (!state.is_owned && state.implied == 0 && !scope_.is_covered(name_in(line)))
       visit({"unknown", record_in(line, state.type), "no allocation implies this record"});
+}
+
+void Zone::preview_shared(const std::function<void(const Row&)>& visit) const {
+  std::vector<const Entry*> members;
+  for (auto next = records_.begin(); next != records_.end(); members.clear()) {
+    const std::string_view rrset = rrset_in(next->first);
+    for (; next != records_.end() && next->first.starts_with(rrset); ++next)
+      if (next->second.is_present && next->second.implied > 0) members.push_back(&*next);
+    const auto is_elsewhere = [&members](const Entry* member) {
+      return member->second.network != members.front()->second.network;
+    };
+    if (std::ranges::none_of(members, is_elsewhere) || scope_.is_covered(name_in(rrset))) continue;
+    for (const Entry* const member : members)
+      visit({"shared", record_in(member->first, member->second.type),
+             "the name has addresses in several networks, so a new one needs dns.shared=on"});
+  }
 }
 
 std::string Zone::implied_sum() const {

@@ -17,29 +17,13 @@
 #include "syncer/dns/message.hpp"
 #include "syncer/dns/options.hpp"
 #include "syncer/dns/plan.hpp"
+#include "syncer/dns/scope.hpp"
 
 namespace syncer::dns {
 
 inline constexpr std::size_t message_bytes_max = 62 * 1024;
 // A message must be able to list an RRset twice, as a prerequisite and as deletions.
 inline constexpr std::size_t rrset_records_max = 500;
-
-// Knows which hosts belong to a zone, and which records a more specific listed zone covers.
-class Scope {
- public:
-  Scope(std::string zone, const std::vector<std::string>& listed);
-
-  const std::string& zone() const { return zone_; }
-  // The row has the action "skip" if the name is unusable, and "add" otherwise.
-  std::optional<Row> row_of(const Host& host) const;
-  bool is_covered(std::string_view name) const;
-
- private:
-  std::string zone_;
-  std::optional<ipam::Prefix> reverse_;
-  std::vector<std::string> inner_zones_;
-  std::vector<ipam::Prefix> inner_prefixes_;
-};
 
 // Holds the records of one update message, without the bookmark.
 struct Batch {
@@ -55,28 +39,34 @@ class Zone {
   Zone(const Zone&) = delete;
   Zone& operator=(const Zone&) = delete;
 
-  // After a series of these three, review() must be called.
-  void imply(const Record& record, bool is_added, bool is_lease);
-  void own(const Record& record, bool is_lease);
+  // After a series of these five, review() must be called.
+  void imply(const Record& record, const Host& host);
+  void withdraw(const Record& record, Ending ending);
+  void own(const Record& record, const Host& host, Ending ending);
   void own_implied();
-  // Decides about the RRsets that have changed.
+  void own_nothing();
+  // Returns whether the record is present although the current plan does not imply it.
+  bool is_leftover(const Record& record) const;
+  // Decides about the names that have changed.
   void review();
 
   // Returns the next message: deletions first, and additions only together with the last deletion
-  // or after it. REQUIRES: no imply() before the message is accepted or abandoned.
+  // or after it. REQUIRES: no imply() or withdraw() before the message is accepted or abandoned.
   Batch next_batch(std::size_t records_max, const Options& options) const;
   void accept(const Batch& batch);
   // Undoes accept(). REQUIRES: the batch only adds, and owns_exactly_implied() held before it.
   void retract(const Batch& batch);
   // Stops assuming that a name is unused because the transfer did not have it. Others may add
   // records of any type later, which must not fail an update.
-  void mark_stale();
+  void mark_stale() { is_fresh_ = false; }
   // Turns an addition into a conflict.
   void reject(const Record& record, const std::string& reason);
 
   // Returns the conflicts and the protected records that were found since the last call.
   std::vector<Row> take_notes();
-  // Visits all outstanding deletions and additions, and then the foreign records.
+  // Visits the records that become owned when the bookmark's revision moves.
+  void for_each_adoption(const std::function<void(const Row&)>& visit) const;
+  // Visits the outstanding changes, the RRsets that span networks, and the foreign records.
   void preview(const std::function<void(const Row&)>& visit) const;
 
   std::string implied_sum() const;
@@ -84,52 +74,87 @@ class Zone {
   bool owns_exactly_implied() const { return unsettled_.empty(); }
   bool has_changes() const { return !deletions_.empty() || !additions_.empty(); }
   // Returns whether the name has a CNAME or lies at or below a delegation or a DNAME.
-  bool is_redirected(std::string_view name) const;
+  bool is_redirected(const std::string& name) const;
+  // Returns the numbers of planned and of present records. It takes time in proportion to the zone.
+  Summary count() const;
   std::size_t owned_count() const { return owned_count_; }  // It counts only present records.
   std::size_t conflict_count() const { return conflict_count_; }
   std::size_t guarded_deletions() const { return guarded_deletions_; }  // It excludes leases.
 
  private:
   enum class Verdict : std::uint8_t {
-    none, add, remove, remove_lease, keep_name_server, keep_delegated,
+    none, add, adopt, remove, remove_lease,
+    // A CNAME and another record cannot replace each other within one message, because the server
+    // checks the prerequisites first.
+    add_later,
+    // From here on, the verdicts are reported.
+    hand_back, keep_name_server, keep_delegated, keep_dhcp,
     // The others are conflicts.
-    foreign, alias, delegated, too_many, rejected,
+    foreign, other_network, aliased, apex, name_in_use, other_alias, dhcp, delegated, too_many,
+    rejected,
   };
   struct State {
+    std::uint64_t allocation = 0;  // This and the next field describe the host that implies it.
+    std::uint64_t network = 0;
     std::uint32_t ttl = 0;
-    std::int32_t implied = 0;  // Two allocations can imply the record in the middle of an event.
+    // Two allocations can imply an alias, and any record in the middle of an event.
+    std::int32_t implied = 0;
     Type type = Type::a;
     Verdict verdict = Verdict::none;
+    Ending ending = {};  // It is relevant once the record is no longer implied.
+    bool is_shared = false;
     bool is_present = false;
     bool is_owned = false;
-    bool is_lease = false;
     bool is_counted = false;  // It is included in owned_count_.
+
+    bool is_leaving() const {
+      return verdict == Verdict::remove || verdict == Verdict::remove_lease;
+    }
   };
-  // The key is the line "name type value", so the records of an RRset are adjacent.
+  // The key is the line "name type value", so the records of a name and of an RRset are adjacent.
   using Records = std::map<std::string, State, std::less<>>;
+  using Entry = Records::value_type;
   using Names = std::set<std::string, std::less<>>;
 
+  // Describes the CNAME records, or all other records, that one name has.
+  struct Usage {
+    bool is_present = false;
+    bool stays = false;  // A present record is not being deleted, or it follows a rename.
+    bool is_implied = false;
+  };
+
   State& touch(const Record& record);
-  void review_rrset(Records::iterator& next);
-  Verdict verdict_on_deletion(std::string_view name, const State& state) const;
-  void set_verdict(const std::string& line, State& state, Verdict verdict);
-  static std::string reason_of(Verdict verdict);
+  void review_name(Records::iterator& next);
+  Verdict verdict_on_present(std::string_view name, const State& state) const;
+  Verdict verdict_on_name(std::string_view name, Type type, Usage aliases, Usage others) const;
+  static std::optional<std::uint64_t> renamed_holder(Records::iterator first,
+                                                     Records::iterator end);
+  void review_additions(Records::iterator first, Records::iterator end, Verdict verdict,
+                        std::optional<std::uint64_t> preferred);
+  // `rival` is the record that causes a conflict.
+  void set_verdict(Entry& entry, Verdict verdict, const Entry* rival = nullptr);
+  std::string reason_of(Verdict verdict, const Entry* rival) const;
   bool is_delegated(std::string_view name) const;
   bool is_unused(Records::const_iterator member) const;
   RRsetChange unchanged(std::string_view line, std::uint32_t ttl) const;
+  void preview_shared(const std::function<void(const Row&)>& visit) const;
 
   const Scope& scope_;
   Records records_;
-  Names aliases_;
   Names cuts_;  // These names have a delegation or a DNAME.
   Names name_servers_;
+  Names dhcp_names_;      // These names have a DHCID record (RFC 4701).
   Names otherwise_used_;  // These names have a type that the synchronization does not manage.
-  bool is_fresh_ = true;  // It is cleared by mark_stale().
-  bool is_reviewed_ = false;  // The first review covers every RRset, so nothing is tracked before.
-  Names touched_;             // Each is the beginning "name type " of an RRset that needs a review.
+  // PowerDNS deletes a single PTR value only if its letter case matches. The key is the line.
+  std::map<std::string, std::string, std::less<>> spellings_;
+  std::map<std::uint64_t, ipam::Prefix> prefixes_;  // A conflict names the network by its prefix.
+  bool is_fresh_ = true;      // It is cleared by mark_stale().
+  bool is_reviewed_ = false;  // The first review covers every name, so nothing is tracked before.
+  Names touched_;             // Each is the beginning "name " of the lines that need a review.
   // These refer to the keys of records_.
   std::set<std::string_view> deletions_;
   std::set<std::string_view> additions_;
+  std::set<std::string_view> adoptions_;
   std::set<std::string_view> unsettled_;  // Each is either owned or implied, but not both.
   std::vector<Row> notes_;
   std::size_t owned_count_ = 0;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -19,14 +20,18 @@ constexpr std::string_view reset_advice =
     "Nothing was written to the zone. Check --server, --vrf and --domain. If they are right, as "
     "after a restore, run the command with --once --reset, which adopts the matching records and "
     "deletes none";
+constexpr std::string_view domain_advice =
+    "Nothing was written to the zone. No forward zone is listed, so hostnames without a dot have "
+    "no domain. If the zone is usually synchronized together with forward zones, add --domain with "
+    "the first of them. Otherwise, check --server and --vrf, and then use --once --reset";
 
 }  // namespace
 
-ZoneSync::ZoneSync(const std::string& zone, const Options& options, const Observer& observer,
-                   std::uint64_t seed)
+ZoneSync::ZoneSync(const std::string& zone, const ZoneList& listed, const Options& options,
+                   const Observer& observer, std::uint64_t seed)
     : options_(options),
       observer_(observer),
-      scope_(zone, options.zones),
+      scope_(zone, listed),
       status_{zone},
       backoff_(seed) {}
 
@@ -76,15 +81,8 @@ bool ZoneSync::take(const Response& response, Now now) {
   return false;
 }
 
-void ZoneSync::note(const std::vector<HostChange>& changes) {
-  if (!zone_) return;
-  for (const HostChange& change : changes) {
-    auto row = scope_.row_of(change.host);
-    if (row && row->action == "add")
-      pending_.push_back({std::move(row->record), change.is_added, change.host.is_lease});
-    else if (row && change.is_added)
-      report_once(*row);
-  }
+void ZoneSync::note(const HostChange& change) {
+  if (zone_ && change.host.is_published()) pending_.push_back(change);
 }
 
 void ZoneSync::invalidate() {
@@ -116,29 +114,40 @@ std::optional<std::uint64_t> ZoneSync::revision_in(const std::vector<Record>& re
 }
 
 std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const Plan& plan,
-                                             const PastPlan& past_plan, Now now) {
+                                             const Past& past, Now now) {
   bookmark_name_ = bookmark_name(plan.vrf(), scope_.zone());
   bookmark_rdata_ = bookmarks_in(records, plan.vrf());
   bookmark_ = bookmark_rdata_.size() == 1 ? parse_bookmark(bookmark_rdata_.front()) : std::nullopt;
   zone_ = std::make_unique<Zone>(scope_, std::move(records));
+  std::vector<Row> rows;
   std::vector<Row> skipped;
-  plan.for_each_host([&](const Host& host) {
-    auto row = scope_.row_of(host);
-    if (row && row->action == "add")
-      zone_->imply(row->record, true, host.is_lease);
-    else if (row)
-      skipped.push_back(*std::move(row));
+  scope_.for_each_host(plan, [&](const Host& host) {
+    if (!host.is_published()) return;
+    scope_.find_rows(host, rows);
+    for (Row& row : rows) {
+      if (row.action == "add")
+        zone_->imply(row.record, host);
+      else
+        skipped.push_back(std::move(row));
+    }
   });
-  if (auto error = find_owned(plan, past_plan)) {
+  if (auto error = find_owned(plan, past)) {
     const bool needs_reset = error->kind == SourceError::Kind::no_such_revision;
-    fail(needs_reset ? fmt::format("{}. {}", error->message, reset_advice) : error->message, now);
+    const std::string_view advice = plan.has_domain() ? reset_advice : domain_advice;
+    fail(needs_reset ? fmt::format("{}. {}", error->message, advice) : error->message, now);
     return error;
   }
   zone_->review();
-  reported_earlier_ = std::exchange(reported_, {});
+  if (summary_) {
+    const Summary counts = zone_->count();
+    summary_->revision = plan.revision();
+    summary_->planned = counts.planned;
+    summary_->found = counts.found;
+  }
+  seen_.begin_comparison();
   for (const Row& row : skipped) report_once(row);
   report_notes();
-  reported_earlier_.clear();
+  seen_.end_comparison();
   is_passing_ = true;
   records_max_ = batch_records_max;
   is_probed_ = is_probe_due_ = was_unserved_ = false;
@@ -146,7 +155,7 @@ std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const 
   return std::nullopt;
 }
 
-std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const PastPlan& past_plan) {
+std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& past) {
   const auto unusable = [this](const std::string& why) {
     return SourceError{SourceError::Kind::no_such_revision,
                        fmt::format("the bookmark {} {}", bookmark_name_, why)};
@@ -160,7 +169,7 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const PastPlan
   if (options_.resets) {
     needs_bookmark_ = !bookmark_ || bookmark_->revision != plan.revision() ||
                       bookmark_->sum != zone_->implied_sum();
-    zone_->own_implied();
+    if (!needs_bookmark_) zone_->own_implied();
     return std::nullopt;
   }
   if (!bookmark_) return unusable("is not a single TXT record in a format that this version knows");
@@ -169,32 +178,75 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const PastPlan
     return unusable(fmt::format("has revision {}, which this database has not reached", revision));
   // An equal sum proves that the plan implied the same records then as it does now.
   const bool is_unchanged = bookmark_->sum == zone_->implied_sum();
-  const auto past = past_plan(revision, !is_unchanged);
-  if (!past && past.error().kind != SourceError::Kind::no_such_revision) return past.error();
-  if (!past)
+  const auto earlier = past.plan_at(revision, !is_unchanged);
+  if (!earlier && earlier.error().kind != SourceError::Kind::no_such_revision)
+    return earlier.error();
+  if (!earlier)
     return unusable(fmt::format("has revision {}, whose history was compacted or lost", revision));
   if (is_unchanged) {
     zone_->own_implied();
     return std::nullopt;
   }
-  (*past)->for_each_host([this](const Host& host) {
-    const auto row = scope_.row_of(host);
-    if (row && row->action == "add") zone_->own(row->record, host.is_lease);
-  });
-  if (bookmark_->sum == zone_->owned_sum()) return std::nullopt;
+  for (const bool by_former_rules : {false, true}) {
+    zone_->own_nothing();
+    if (auto error = own_hosts(**earlier, past, by_former_rules)) return error;
+    if (bookmark_->sum == zone_->owned_sum()) return std::nullopt;
+  }
   return unusable(fmt::format("does not match the address plan at revision {}, so it was written "
                               "for another database or another domain", revision));
 }
 
-void ZoneSync::preview(const Plan& plan, Now now) {
-  const auto is_in_plan = plan.address_space();
-  zone_->preview([&](const Row& row) {
-    if (row.action == "unknown") {
-      const auto address = row.record.type == Type::ptr ? transfer::pointer_address(row.record.name)
-                                                        : ipam::parse_address(row.record.value);
-      if (!address || !is_in_plan(*address)) return;
+std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& past,
+                                               bool by_former_rules) {
+  std::optional<SourceError> error;
+  std::vector<Row> rows;
+  const auto own = [&](const Host& host) {
+    if (error || !host.is_published()) return;
+    scope_.find_rows(host, rows);
+    for (const Row& row : rows) {
+      if (row.action != "add") continue;
+      Ending ending{.is_lease = host.is_lease};
+      if (zone_->is_leftover(row.record)) {
+        const auto latest = past.ending_of(host);
+        if (latest)
+          ending = *latest;
+        else
+          error = latest.error();
+      }
+      zone_->own(row.record, host, ending);
     }
-    observer_.on_row(scope_.zone(), row);
+  };
+  if (!by_former_rules) {
+    scope_.for_each_host(earlier, own);
+    return error;
+  }
+  // A pod whose name has a dot may formerly have been in another forward zone.
+  const auto own_former = [&](const Host& host) { own(earlier.by_former_rules(host)); };
+  if (scope_.is_reverse())
+    scope_.for_each_host(earlier, own_former);
+  else
+    earlier.for_each_host(own_former);
+  return error;
+}
+
+void ZoneSync::preview(const Plan& plan, Now now) {
+  // The records of kept hosts are foreign, but they are not unknown.
+  std::set<std::pair<std::string, std::string>> kept;
+  std::vector<Row> rows;
+  scope_.for_each_host(plan, [&](const Host& host) {
+    if (host.publication != Publication::keep) return;
+    scope_.find_rows(host, rows);
+    for (const Row& row : rows) kept.emplace(row.record.name, row.record.value);
+  });
+  zone_->preview([&](const Row& row) {
+    const Record& record = row.record;
+    if (row.action == "unknown") {
+      if (record.type == Type::cname || kept.contains({record.name, record.value})) return;
+      const auto address = record.type == Type::ptr ? transfer::pointer_address(record.name)
+                                                    : ipam::parse_address(record.value);
+      if (!address || !plan.contains(*address)) return;
+    }
+    report(row);
   });
   if (check_guard(now)) succeed(now);
 }
@@ -220,8 +272,18 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
   is_passing_ = true;
   std::optional<Batch> prepared = std::exchange(ahead_, {});
   if (!pending_.empty()) prepared.reset();
-  for (const Pending& change : std::exchange(pending_, {}))
-    zone_->imply(change.record, change.is_added, change.is_lease);
+  std::vector<Row> rows;
+  for (const HostChange& change : std::exchange(pending_, {})) {
+    scope_.find_rows(change.host, rows);
+    for (const Row& row : rows) {
+      if (row.action == "add" && change.ending)
+        zone_->withdraw(row.record, *change.ending);
+      else if (row.action == "add")
+        zone_->imply(row.record, change.host);
+      else if (!change.ending)
+        report_once(row);
+    }
+  }
   zone_->review();
   report_notes();
   if (!check_guard(now)) return std::nullopt;
@@ -247,12 +309,13 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
 void ZoneSync::take_accepted(Now now) {
   for (const RRsetChange& change : batch_.changes)
     for (const std::string& value : change.deletions)
-      observer_.on_row(scope_.zone(), {"delete", {change.name, change.type, value}});
+      report({"delete", {change.name, change.type, value}});
   for (const RRsetChange& change : batch_.changes)
     for (const std::string& value : change.additions)
-      observer_.on_row(scope_.zone(), {"add", {change.name, change.type, value}});
+      report({"add", {change.name, change.type, value}});
   awaited_since_ms_ = now.steady_ms;
   if (!zone_) return;
+  if (batch_.moves_revision) zone_->for_each_adoption([this](const Row& row) { report(row); });
   if (!ahead_) zone_->accept(batch_);
   bookmark_ = sent_;
   bookmark_rdata_ = {to_rdata(sent_)};
@@ -265,17 +328,20 @@ void ZoneSync::take_accepted(Now now) {
 void ZoneSync::take_rejected(const Response& response, Now now) {
   if (batch_.records == 0)
     return fail(response.error + ". Check the server's log, and check that the key may update A, "
-                                 "AAAA, PTR and TXT records in the zone", now);
+                                 "AAAA, CNAME, PTR and TXT records in the zone", now);
   needs_bookmark_ = true;
   records_max_ = (batch_.records + 1) / 2;
   is_probe_due_ = !std::exchange(is_probed_, true);
   if (is_probe_due_ || batch_.records > 1) return;
   const RRsetChange& change = batch_.changes.front();
+  const std::string error =
+      response.error +
+      (change.type == Type::cname ? ", perhaps because the key may not update CNAME records" : "");
   if (change.deletions.empty())
-    return zone_->reject({change.name, change.type, change.additions.front()}, response.error);
+    return zone_->reject({change.name, change.type, change.additions.front()}, error);
   fail(fmt::format("cannot delete {} {} {}: {}. Check the server's log, or delete the record "
                    "manually", change.name, type_name(change.type), change.deletions.front(),
-                   response.error),
+                   error),
        now);
 }
 
@@ -302,11 +368,15 @@ void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
 
 // ---- results ----
 
+void ZoneSync::report(const Row& row) {
+  if (summary_ && row.action == "add") ++summary_->added;
+  if (summary_ && row.action == "delete") ++summary_->deleted;
+  if (summary_ && row.action == "adopt") ++summary_->adopted;
+  observer_.on_row(scope_.zone(), row);
+}
+
 void ZoneSync::report_once(const Row& row) {
-  if (scope_.is_covered(row.record.name)) return;
-  const std::string key = fmt::format("{} {} {}", row.action, row.record.name, row.record.value);
-  if (reported_.insert(key).second && !reported_earlier_.contains(key))
-    observer_.on_row(scope_.zone(), row);
+  if (!scope_.is_covered(row.record.name) && seen_.is_new(row)) report(row);
 }
 
 void ZoneSync::report_notes() {
@@ -315,6 +385,10 @@ void ZoneSync::report_notes() {
 
 void ZoneSync::succeed(Now now) {
   status_ = {scope_.zone(), true, zone_->owned_count(), zone_->conflict_count(), now.wall_ms};
+  if (auto summary = std::exchange(summary_, {})) {
+    summary->conflicts = status_.conflicts;
+    observer_.on_summary(scope_.zone(), *summary);
+  }
   has_result_ = true;
   is_passing_ = is_probed_ = false;
   records_max_ = batch_records_max;

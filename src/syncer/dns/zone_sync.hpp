@@ -7,7 +7,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -26,16 +25,21 @@ inline constexpr std::int64_t served_timeout_ms = 10'000;
 inline constexpr std::int64_t bookmark_age_max_ms = 86'400'000;
 inline constexpr int once_attempts_max = 3;
 
-// Returns the plan at a bookmark's revision. If `is_needed` is false, it may return nullptr after
-// it has checked that the revision can be read.
-using PastPlan =
-    std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>;
+// Gives a comparison access to what the current plan does not contain.
+struct Past {
+  // Returns the plan at a bookmark's revision. If `is_needed` is false, it may return nullptr after
+  // it has checked that the revision can be read.
+  std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
+      plan_at;
+  // Returns how the records end that a host of that plan no longer has.
+  std::function<base::Result<Ending, SourceError>(const Host& host)> ending_of;
+};
 
 class ZoneSync {
  public:
-  // `options` and `observer` outlive this object.
-  ZoneSync(const std::string& zone, const Options& options, const Observer& observer,
-           std::uint64_t seed);
+  // `listed`, `options` and `observer` outlive this object.
+  ZoneSync(const std::string& zone, const ZoneList& listed, const Options& options,
+           const Observer& observer, std::uint64_t seed);
   ZoneSync(const ZoneSync&) = delete;
   ZoneSync& operator=(const ZoneSync&) = delete;
 
@@ -52,9 +56,9 @@ class ZoneSync {
                                            std::uint64_t vrf) const;
   // Returns the error if ipam could not be read. The zone has failed in that case.
   std::optional<SourceError> compare(std::vector<Record> records, const Plan& plan,
-                                     const PastPlan& past_plan, Now now);
+                                     const Past& past, Now now);
 
-  void note(const std::vector<HostChange>& changes);
+  void note(const HostChange& change);
   // Forgets the zone's records, so that it is compared again.
   void invalidate();
   void mark_out_of_sync() { status_.is_in_sync = false; }
@@ -66,22 +70,18 @@ class ZoneSync {
   const ZoneStatus& status() const { return status_; }
 
  private:
-  struct Pending {
-    Record record;
-    bool is_added = false;
-    bool is_lease = false;
-  };
-
   bool is_finished() const { return options_.mode != Mode::follow && has_result_; }
   std::vector<std::string> bookmarks_in(const std::vector<Record>& records,
                                         std::uint64_t vrf) const;
-  std::optional<SourceError> find_owned(const Plan& plan, const PastPlan& past_plan);
+  std::optional<SourceError> find_owned(const Plan& plan, const Past& past);
+  std::optional<SourceError> own_hosts(const Plan& earlier, const Past& past, bool by_former_rules);
   void preview(const Plan& plan, Now now);
   bool check_guard(Now now);
   std::optional<Request> next_update(const Plan& plan, Now now);
   void take_accepted(Now now);
   void take_rejected(const Response& response, Now now);
   void take_served(const std::vector<Record>& records, Now now);
+  void report(const Row& row);
   void report_once(const Row& row);
   void report_notes();
   void succeed(Now now);
@@ -96,16 +96,15 @@ class ZoneSync {
   int attempts_ = 0;
   bool has_result_ = false;
   std::optional<Request::Kind> in_flight_;
-  // Conflicts and skipped names are reported when they appear, not by every comparison.
-  std::set<std::string> reported_;
-  std::set<std::string> reported_earlier_;
+  SeenRows seen_;
+  std::optional<Summary> summary_ = Summary();  // It is reported once, and then cleared.
 
   // These describe the zone as it was last seen. zone_ is null until it has been compared.
   std::unique_ptr<Zone> zone_;
   std::string bookmark_name_;
   std::vector<std::string> bookmark_rdata_;
   std::optional<Bookmark> bookmark_;
-  std::vector<Pending> pending_;  // These wait while an update is in flight.
+  std::vector<HostChange> pending_;  // These wait while an update is in flight.
   bool is_passing_ = false;  // A pass has begun and has no result yet.
   bool needs_bookmark_ = false;
 

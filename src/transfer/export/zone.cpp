@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <vector>
 
 #include "base/text.hpp"
@@ -86,6 +87,11 @@ std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view 
       return ipam::Prefix{{whole.base.family, whole.base.value | *first}, length};
   }
   return std::nullopt;
+}
+
+std::string_view zone_metadata(const AllocationRow& row, const std::string& key) {
+  const auto found = row.metadata.find(key);
+  return found != row.metadata.end() ? std::string_view(found->second) : std::string_view();
 }
 
 }  // namespace
@@ -176,7 +182,15 @@ void ZoneWriter::begin(std::string& out) const {
 void ZoneWriter::write(std::string& out, const Object& object) {
   const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->hostname.empty()) return;
-  const std::string host = qualified_name(row->hostname, options_.domain);
+  std::string host = qualified_name(row->hostname, options_.domain);
+  if (is_pod_name(row->hostname, row->owner, zone_metadata(*row, "pod"))) {
+    auto pod = qualified_pod_name(row->hostname, zone_metadata(*row, "namespace"),
+                                  options_.domain);
+    if (!pod && reverse_ && !reverse_->contains(row->first)) return;
+    if (!pod) return leave_out(out, *row, "is a pod without a namespace or a domain");
+    host = *std::move(pod);
+  }
+  if (!reverse_) note_aliases(out, *row, host);
   const auto record = zone_record(options_.name, reverse_, row->first, host);
   if (!record) return;
   if (!record->defect.empty()) return leave_out(out, *row, record->defect);
@@ -185,18 +199,54 @@ void ZoneWriter::write(std::string& out, const Object& object) {
     return;
   }
   const auto relative = without_suffix(host, options_.name);
+  host_hashes_.push_back(std::hash<std::string>()(host));
   has_server_address_ = has_server_address_ || host == options_.name_server;
   out += fmt::format("{} IN {} {}\n", relative->empty() ? "@" : *relative,
                      row->first.family == ipam::Family::ipv4 ? "A" : "AAAA", record->value);
 }
 
+void ZoneWriter::note_aliases(std::string& out, const AllocationRow& row, const std::string& host) {
+  const std::string_view listed = zone_metadata(row, "dns.aliases");
+  for (const std::string& alias : qualified_aliases(listed, host, options_.domain)) {
+    const auto record = alias_record(options_.name, alias, host);
+    if (!record) continue;
+    std::string_view defect = record->defect;
+    if (alias == options_.name) defect = "is the apex of the zone";
+    if (alias == options_.name_server && is_server_named_) defect = "is the zone's name server";
+    if (defect.empty() && aliases_.try_emplace(alias, host).first->second != host)
+      defect = "already points to another host";
+    if (defect.empty()) continue;
+    ++left_out_;
+    out += fmt::format("; left out: the alias {:?} {}\n", alias, defect);
+  }
+}
+
+std::uint64_t ZoneWriter::write_aliases(std::string& out) const {
+  if (aliases_.empty()) return 0;
+  std::unordered_map<std::size_t, bool> is_host;
+  for (const auto& [alias, host] : aliases_) is_host[std::hash<std::string>()(alias)] = false;
+  for (const std::size_t hash : host_hashes_)
+    if (const auto found = is_host.find(hash); found != is_host.end()) found->second = true;
+  std::uint64_t left_out = 0;
+  for (const auto& [alias, host] : aliases_) {
+    if (is_host.at(std::hash<std::string>()(alias))) {
+      ++left_out;
+      out += fmt::format("; left out: the alias {:?} is the name of a host\n", alias);
+    } else {
+      out += fmt::format("{} IN CNAME {}.\n", *without_suffix(alias, options_.name), host);
+    }
+  }
+  return left_out;
+}
+
 void ZoneWriter::end(std::string& out) const {
+  const std::uint64_t left_out = left_out_ + write_aliases(out);
   const std::string& server = options_.name_server;
   if (!is_server_named_)
     out += fmt::format("@ IN NS {}.\n", has_server_address_ ? server : no_name_server);
-  if (left_out_ > 0)
+  if (left_out > 0)
     out += fmt::format("; {} left out: see the \"left out\" comments in the zone file\n",
-                       left_out_);
+                       left_out);
   if (!is_server_named_ && !has_server_address_)
     out += "; no name server was specified: replace localhost with your name server\n";
   const bool is_inside = !reverse_ && without_suffix(server, options_.name);

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "transfer/rows/row.hpp"
@@ -41,6 +43,9 @@ class ZoneWriter {
 
  private:
   void leave_out(std::string& out, const AllocationRow& row, std::string_view why);
+  void note_aliases(std::string& out, const AllocationRow& row, const std::string& host);
+  // Returns the number of aliases that it has left out.
+  std::uint64_t write_aliases(std::string& out) const;
 
   ZoneOptions options_;
   // Of a reverse zone: the addresses in it.
@@ -48,6 +53,10 @@ class ZoneWriter {
   bool is_server_named_;  // by whoever wants the zone
   bool has_server_address_ = false;
   std::uint64_t left_out_ = 0;
+  // Aliases are written last, because a later host can have the same name. Each maps to its host.
+  std::map<std::string, std::string> aliases_;
+  // The hashes of all hostnames take less memory than the names. A collision leaves an alias out.
+  std::vector<std::size_t> host_hashes_;
 };
 
 // What a resolver can use, with or without a dot at its end.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "transfer/export/zone.hpp"
 
 namespace transfer {
@@ -28,6 +29,30 @@ std::string qualified_name(std::string_view hostname, std::string_view domain) {
   return base::lower_case(fmt::format("{}.{}", hostname, domain));
 }
 
+bool is_pod_name(std::string_view hostname, std::string_view owner, std::string_view pod) {
+  return owner.starts_with("cni/") && base::equal_ignoring_case(hostname, pod);
+}
+
+std::optional<std::string> qualified_pod_name(std::string_view pod, std::string_view pod_namespace,
+                                              std::string_view domain) {
+  if (domain.ends_with('.')) domain.remove_suffix(1);
+  if (pod_namespace.empty() || domain.empty()) return std::nullopt;
+  return base::lower_case(fmt::format("{}.{}.{}", pod, pod_namespace, domain));
+}
+
+std::vector<std::string> qualified_aliases(std::string_view aliases, std::string_view host,
+                                           std::string_view domain) {
+  std::vector<std::string> names;
+  if (aliases.empty()) return names;
+  if (domain.ends_with('.')) domain.remove_suffix(1);
+  if (!base::equal_ignoring_case(host, domain)) base::take_until(host, '.');
+  for (const std::string_view alias : base::split_list(aliases, " \t,")) {
+    std::string name = qualified_name(alias, host);
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return names;
+}
+
 bool is_in_zone(std::string_view name, std::string_view zone) {
   return name == zone || (name.size() > zone.size() + 1 && name.ends_with(zone) &&
                           name[name.size() - zone.size() - 1] == '.');
@@ -49,6 +74,18 @@ std::optional<ZoneRecord> zone_record(std::string_view zone,
     record.defect = "has no domain";
   else if (name.ends_with('.') || !parse_host_name(name))
     record.defect = "is not a valid host name";
+  return record;
+}
+
+std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view alias,
+                                       std::string_view host) {
+  // An alias follows the rules for the name of an address record.
+  auto record = zone_record(zone, std::nullopt, {}, alias);
+  if (!record) return std::nullopt;
+  record->value = host;
+  const bool is_valid_target =
+      host.find('.') != std::string_view::npos && !host.ends_with('.') && parse_host_name(host);
+  if (record->defect.empty() && !is_valid_target) record->defect = "points to an invalid host name";
   return record;
 }
 

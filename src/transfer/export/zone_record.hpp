@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ipam/model/address.hpp"
 
@@ -19,6 +20,20 @@ struct ZoneRecord {
 // Appends `domain`, which may be empty, to a hostname that has no dot.
 std::string qualified_name(std::string_view hostname, std::string_view domain);
 
+// Returns whether `hostname` is the name that the CNI plugin gave to a pod. `pod` is the metadata
+// of that name.
+bool is_pod_name(std::string_view hostname, std::string_view owner, std::string_view pod);
+
+// Returns POD.NAMESPACE.DOMAIN, or nothing if a part is missing. Anyone who can start a pod chooses
+// its name, so the domain is appended even if the name has a dot.
+std::optional<std::string> qualified_pod_name(std::string_view pod, std::string_view pod_namespace,
+                                              std::string_view domain);
+
+// Returns the distinct names in the metadata dns.aliases. A name without a dot gets the domain of
+// `host`, which is `host` itself if it is equal to `domain`, and otherwise its parent.
+std::vector<std::string> qualified_aliases(std::string_view aliases, std::string_view host,
+                                           std::string_view domain);
+
 // Returns whether `name` is `zone` or lies below it.
 bool is_in_zone(std::string_view name, std::string_view zone);
 
@@ -27,6 +42,10 @@ bool is_in_zone(std::string_view name, std::string_view zone);
 std::optional<ZoneRecord> zone_record(std::string_view zone,
                                       const std::optional<ipam::Prefix>& reverse,
                                       const ipam::Address& address, std::string_view host);
+
+// Returns the CNAME record of an alias in a forward zone, or nothing if it belongs to another zone.
+std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view alias,
+                                       std::string_view host);
 
 // Returns the address that an owner name in a reverse zone stands for.
 std::optional<ipam::Address> pointer_address(std::string_view owner);

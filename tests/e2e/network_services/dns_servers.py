@@ -19,6 +19,7 @@ FORWARD, REVERSE = 'example.com', '10.in-addr.arpa'
 EMPTY_ZONE = ('$TTL 3600\n@ SOA ns.example.net. admin.example.net. 1 3600 600 604800 60\n'
               '@ NS ns.example.net.\n')
 MAINTAINED_BY_THE_SERVER = {'SOA', 'NS', 'RRSIG', 'NSEC', 'DNSKEY', 'CDS', 'CDNSKEY', 'TYPE65534'}
+ACTIONS = ('add', 'delete', 'adopt', 'keep', 'conflict', 'skip', 'shared', 'unknown')
 POWERDNS_SCHEMA = '/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql'
 
 
@@ -144,7 +145,7 @@ class Bind(DnsServer):
                 '  recursion no; dnssec-validation no; notify no; };\n')
         for zone, path in self.zone_files.items():
             text += (f'zone "{zone}" {{ type primary; file "{path}"; {self.zone_options}\n'
-                     f'  update-policy {{ {self.policy} grant ipam zonesub A AAAA PTR TXT; }};\n'
+                     f'  update-policy {{ {self.policy} grant ipam zonesub A AAAA CNAME PTR TXT; }};\n'
                      '  allow-transfer { key ipam; }; };\n')
         return ['named', '-g', '-c', self.write('named.conf', text)]
 
@@ -203,7 +204,7 @@ class Sync:
     def run(self, *options, expect=0):
         """Makes one pass, and returns {action: records} and the text on standard error."""
         done = self.env.ipam(*self.arguments('--output', 'json', *options), expect=expect)
-        report = {action: set() for action in ('add', 'delete', 'conflict', 'skip', 'unknown')}
+        report = {action: set() for action in ACTIONS}
         for row in json.loads(done.stdout):
             report[row['action']].add((row['name'], row['type'], row['value']))
         return report, done.stderr

@@ -1,5 +1,6 @@
 // Two processes run under random changes, crashes, lost and late messages, foreign records and
-// restored zones. Safety is checked after every update, and equality with the plan at the end.
+// restored zones. Hosts of two networks and their aliases compete for few names. Safety is checked
+// after every update, and equality with the plan at the end.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -14,6 +15,10 @@ namespace {
 
 // It is below the default, so that a small plan already needs several messages.
 constexpr std::size_t simulated_rrsets_max = 200;
+
+bool is_in_lab(const std::string& ip) {
+  return ipam::parse_prefix("10.0.128.0/17")->contains(*ipam::parse_address(ip));
+}
 
 class Simulation {
  public:
@@ -42,6 +47,7 @@ class Simulation {
 
   std::size_t split_deletions = 0;  // It counts the updates that left deletions for later.
   std::size_t lost_races = 0;
+  std::size_t moved_aliases = 0;  // It counts the updates that gave an alias another target.
 
  private:
   struct Exchange {
@@ -58,7 +64,9 @@ class Simulation {
   };
 
   const std::string& any_zone() { return random_.chance(50) ? forward_zone : reverse_zone; }
-  std::uint64_t any_host() { return random_.below(is_large_ ? 700 : 24); }
+  std::uint64_t any_host() {
+    return random_.below(is_large_ ? 600 : 20) + (random_.chance(15) ? lab : 0);
+  }
   std::string any_name() { return fmt::format("h{}", random_.below(is_large_ ? 5000 : 16)); }
 
   // A request of a crashed process can still reach the server later.
@@ -75,8 +83,10 @@ class Simulation {
 
   void change_plan() {
     Ipam::Hosts changes;
-    for (auto count = random_.between(1, is_large_ ? 600 : 3); count > 0; --count)
-      changes[any_host()] = random_.chance(30) ? "" : any_name();
+    for (auto count = random_.between(1, is_large_ ? 600 : 3); count > 0; --count) {
+      Machine& machine = changes[any_host()] = random_.chance(30) ? "" : any_name();
+      if (random_.chance(30)) machine.alias = any_name();
+    }
     ipam_.write(changes);
   }
 
@@ -152,9 +162,32 @@ class Simulation {
     const Lines present = server_.records(request.zone);
     REQUIRE(std::ranges::includes(allowed, present));
     REQUIRE(std::ranges::includes(present, foreign));
-    for (const RRsetChange& change : request.changes)
-      REQUIRE((change.additions.empty() || !is_blocked(request.zone, change.name)));
+    for (const RRsetChange& change : request.changes) {
+      if (change.additions.empty()) continue;
+      REQUIRE_FALSE(is_blocked(request.zone, change.name));
+      REQUIRE(is_consistent(request.zone, change.name));
+      if (change.type != Type::cname) continue;
+      REQUIRE(change.is_name_unused == change.before.empty());
+      moved_aliases += change.before.size();
+    }
     return response;
+  }
+
+  // A name has either one CNAME record or the addresses of one network.
+  bool is_consistent(const std::string& zone, const std::string& name) const {
+    std::set<bool> networks;
+    for (const std::string& ip : server_.values(zone, name, Type::a))
+      networks.insert(is_in_lab(ip));
+    return networks.size() + server_.values(zone, name, Type::cname).size() <= 1;
+  }
+
+  // A planned record may be missing only if another record has a claim to its name.
+  bool is_displaced(const std::string& zone, const Line& line) {
+    const auto& [name, type, value] = line;
+    if (is_blocked(zone, name) || !server_.values(zone, name, Type::cname).empty()) return true;
+    const std::vector<std::string> addresses = server_.values(zone, name, Type::a);
+    return !addresses.empty() &&
+           (type == Type::cname || is_in_lab(addresses.front()) != is_in_lab(value));
   }
 
   bool is_blocked(const std::string& zone, const std::string& name) {
@@ -173,7 +206,7 @@ class Simulation {
       const Lines present = server_.records(zone);
       Lines expected = foreign_[zone];
       for (const Line& line : ipam_.implied(zone))
-        if (!is_blocked(zone, std::get<0>(line)) || present.contains(line)) expected.insert(line);
+        if (present.contains(line) || !is_displaced(zone, line)) expected.insert(line);
       REQUIRE(present == expected);
     }
     for (const ZoneStatus& status : actor.process->sync.statuses()) {
@@ -207,6 +240,7 @@ TEST_CASE("zones converge to the plan under faults, and no foreign record change
   const std::uint64_t count = seed_setting("IPAM_TEST_SEEDS", unit::rounds(200));
   std::size_t split_deletions = 0;
   std::size_t lost_races = 0;
+  std::size_t moved_aliases = 0;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     INFO("replay: IPAM_TEST_SEED=", seed,
          " IPAM_TEST_SEEDS=1 build/tests/unit/syncer_dns/test_syncer_dns");
@@ -214,8 +248,10 @@ TEST_CASE("zones converge to the plan under faults, and no foreign record change
     simulation.run();
     split_deletions += simulation.split_deletions;
     lost_races += simulation.lost_races;
+    moved_aliases += simulation.moved_aliases;
   }
   if (count < 20) return;
   CHECK(split_deletions > 0);
   CHECK(lost_races > 0);
+  CHECK(moved_aliases > 0);
 }

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <memory>
 
 #include "base/sha256.hpp"
 #include "model.hpp"
@@ -8,36 +7,12 @@ using namespace dns_model;
 
 namespace {
 
-struct Site {
-  Ipam ipam;
-  Server server;
-  Now now{0, 1'000'000};
-  Options options{.zones = {forward_zone}, .mode = Mode::once};
-
-  std::unique_ptr<Process> run() {
-    auto process = std::make_unique<Process>(ipam, options);
-    process->settle(server, now);
-    return process;
-  }
-  void write_many(std::uint64_t count, const std::string& prefix) {
-    Ipam::Hosts hosts;
-    for (std::uint64_t host = 0; host < count; ++host)
-      hosts[host] = prefix.empty() ? "" : prefix + std::to_string(host);
-    ipam.write(hosts);
-  }
-  bool is_equal() const { return server.records(forward_zone) == ipam.implied(forward_zone); }
-};
-
-bool has_error(const Process& process, std::string_view part) {
-  return process.errors.size() == 1 && process.errors.front().find(part) != std::string::npos;
-}
-
 std::multiset<std::string> host_changes(Plan& plan, const Event& event) {
   const auto changes = plan.apply(event);
   REQUIRE(changes);
   std::multiset<std::string> names;
   for (const HostChange& change : *changes)
-    names.insert((change.is_added ? "+" : "-") + change.host.name);
+    if (change.host.is_published()) names.insert((change.ending ? "-" : "+") + change.host.name);
   return names;
 }
 
@@ -257,10 +232,10 @@ TEST_CASE("the nearest dns.domain and dns.sync count, and network changes reach 
   plan.load(network(1, "10.0.0.0/8"));
   plan.load(network(2, "10.1.0.0/16"));
   plan.load(Allocation{1, 2, *ipam::parse_address("10.1.0.1"), "A"});
-  plan.load(Allocation{2, 2, *ipam::parse_address("10.1.0.2"), "b", false, {"own.test.", true}});
+  plan.load(Allocation{2, 2, *ipam::parse_address("10.1.0.2"), "b", false, {"own.test.", "on"}});
   CHECK(host_changes(plan, {2, {network(1, "10.0.0.0/8", {"outer.test"})}}) ==
         Names{"-a.example.test", "+a.outer.test"});
-  CHECK(host_changes(plan, {3, {network(6, "10.0.0.0/12", {"", false})}}) ==
+  CHECK(host_changes(plan, {3, {network(6, "10.0.0.0/12", {"", "off"})}}) ==
         Names{"-a.outer.test"});
   CHECK(host_changes(plan, {4, {Network{6}}}) == Names{"+a.outer.test"});
   CHECK(host_changes(plan, {5, {network(2, "10.1.0.0/16", {}, 2)}}) ==

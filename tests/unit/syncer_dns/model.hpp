@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -35,38 +36,79 @@ inline Line address_line(const std::string& name, std::uint64_t host) {
   return {name + "." + forward_zone, Type::a, ip_of(host)};
 }
 
-// Has one network. A host is identified by the last two bytes of its address.
+inline Line alias_line(const std::string& alias, const std::string& name) {
+  return {alias + "." + forward_zone, Type::cname, name + "." + forward_zone};
+}
+
+// An empty name means that the host was released.
+struct Machine {
+  Machine(std::string hostname = {}) : name(std::move(hostname)) {}  // NOLINT(*-explicit-*)
+  Machine(const char* hostname) : name(hostname) {}                  // NOLINT(*-explicit-*)
+
+  Machine with_alias(std::string text) const { return with(&Machine::alias, std::move(text)); }
+  Machine with_sync(std::string text) const { return with(&Machine::sync, std::move(text)); }
+  Machine shared() const { return with(&Machine::sharing, std::string("on")); }
+  Machine leased() const { return with(&Machine::is_lease, true); }
+  template <class Value>
+  Machine with(Value Machine::* member, Value value) const {
+    Machine copy = *this;
+    copy.*member = std::move(value);
+    return copy;
+  }
+
+  std::string name;
+  std::string alias;
+  std::string sync;
+  std::string sharing;
+  bool is_lease = false;
+};
+
+// A host is identified by the last two bytes of its address, and a lower number is older.
+inline constexpr std::uint64_t lab = 0x8000;  // The hosts from here on are in a second network.
+
 struct Ipam : PlanSource {
-  using Hosts = std::map<std::uint64_t, std::string>;
+  using Hosts = std::map<std::uint64_t, Machine>;
   std::vector<Hosts> history = {{}};  // The index is the revision.
   std::vector<Event> events = {{}};
+  std::map<std::uint64_t, Allocation> latest_states;
   std::uint64_t oldest = 0;
   bool is_down = false;
   bool has_leases = false;
 
-  Allocation allocation(std::uint64_t host, const std::string& name) const {
-    return {host + 1, 1, *ipam::parse_address(ip_of(host)), name, has_leases};
+  Allocation allocation(std::uint64_t host, const Machine& machine) const {
+    return {host + 1,     host < lab ? 1U : 2U,           *ipam::parse_address(ip_of(host)),
+            machine.name, has_leases || machine.is_lease, {"", machine.sync, machine.sharing},
+            machine.alias};
   }
 
-  // An empty name releases the host.
   void write(const Hosts& changes) {
     Hosts hosts = history.back();
     Event event{history.size()};
-    for (const auto& [host, name] : changes) {
-      hosts[host] = name;
-      if (name.empty()) hosts.erase(host);
-      event.allocations.push_back(allocation(host, name));
+    for (const auto& [host, machine] : changes) {
+      // A released allocation keeps its metadata and its expiry.
+      const bool is_released = machine.name.empty();
+      if (!is_released) hosts[host] = machine;
+      Allocation state = allocation(host, hosts[host]);
+      if (is_released) state.hostname.clear();
+      if (is_released) hosts.erase(host);
+      latest_states[state.id] = state;
+      event.allocations.push_back(state);
     }
     history.push_back(hosts);
     events.push_back(event);
   }
 
+  // It ignores dns.sync.
   Lines implied(const std::string& zone, std::uint64_t revision) const {
     Lines lines;
-    for (const auto& [host, name] : history.at(revision))
-      lines.insert(zone == forward_zone
-                       ? address_line(name, host)
-                       : Line{pointer_of(host), Type::ptr, name + "." + forward_zone});
+    for (const auto& [host, machine] : history.at(revision)) {
+      if (zone != forward_zone) {
+        lines.emplace(pointer_of(host), Type::ptr, machine.name + "." + forward_zone);
+        continue;
+      }
+      lines.insert(address_line(machine.name, host));
+      if (!machine.alias.empty()) lines.insert(alias_line(machine.alias, machine.name));
+    }
     return lines;
   }
   Lines implied(const std::string& zone) const { return implied(zone, history.size() - 1); }
@@ -74,10 +116,16 @@ struct Ipam : PlanSource {
   base::Result<Plan, SourceError> current() override { return at(1, history.size() - 1); }
   base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override {
     if (const auto probed = probe(revision); !probed) return base::fail(probed.error());
-    Plan plan(vrf, forward_zone, revision, 1);
-    plan.load(Network{1, vrf, *ipam::parse_prefix("10.0.0.0/16")});
-    for (const auto& [host, name] : history.at(revision)) plan.load(allocation(host, name));
+    Plan plan(vrf, forward_zone, revision, 2);
+    plan.load(Network{1, vrf, *ipam::parse_prefix("10.0.0.0/17")});
+    plan.load(Network{2, vrf, *ipam::parse_prefix("10.0.128.0/17")});
+    for (const auto& [host, machine] : history.at(revision)) plan.load(allocation(host, machine));
     return plan;
+  }
+  base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override {
+    if (const auto probed = probe({}); !probed) return base::fail(probed.error());
+    const auto found = latest_states.find(id);
+    return found != latest_states.end() ? std::optional(found->second) : std::nullopt;
   }
   base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override {
     if (is_down) return base::fail(SourceError{SourceError::Kind::not_reachable, "down"});
@@ -136,6 +184,8 @@ struct Server {
       if (values(request.zone, change.name, change.type) != change.before ||
           (change.before.empty() && !values(request.zone, change.name, Type::cname).empty()))
         return {Response::Kind::prerequisite_failed, "NXRRSET"};
+      if (!values(request.zone, change.name, Type::dhcid).empty())
+        return {Response::Kind::prerequisite_failed, "YXRRSET"};
       if (change.is_name_unused && is_used(request.zone, change.name))
         return {Response::Kind::prerequisite_failed, "YXDOMAIN"};
       if (rejects(change)) return {Response::Kind::rejected, "REFUSED"};
@@ -157,7 +207,8 @@ struct Process {
       : ipam(source),
         sync(std::move(options), source,
              {[this](const std::string&, const Row& row) { rows.push_back(row); },
-              [this](const std::string& message) { errors.push_back(message); }},
+              [this](const std::string& message) { errors.push_back(message); },
+              [this](const std::string& zone, const Summary& one) { summaries[zone] = one; }},
              1) {}
 
   void read_events(std::size_t count) {
@@ -189,8 +240,33 @@ struct Process {
   Ipam& ipam;
   std::vector<Row> rows;
   std::vector<std::string> errors;
+  std::map<std::string, Summary> summaries;
   Synchronizer sync;
   std::uint64_t position = 0;
 };
+
+struct Site {
+  Ipam ipam;
+  Server server;
+  Now now{0, 1'000'000};
+  Options options{.zones = {forward_zone}, .mode = Mode::once};
+
+  std::unique_ptr<Process> run() {
+    auto process = std::make_unique<Process>(ipam, options);
+    process->settle(server, now);
+    return process;
+  }
+  void write_many(std::uint64_t count, const std::string& prefix) {
+    Ipam::Hosts hosts;
+    for (std::uint64_t host = 0; host < count; ++host)
+      hosts[host] = prefix.empty() ? "" : prefix + std::to_string(host);
+    ipam.write(hosts);
+  }
+  bool is_equal() const { return server.records(forward_zone) == ipam.implied(forward_zone); }
+};
+
+inline bool has_error(const Process& process, std::string_view part) {
+  return process.errors.size() == 1 && process.errors.front().find(part) != std::string::npos;
+}
 
 }  // namespace dns_model

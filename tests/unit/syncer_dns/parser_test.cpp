@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <set>
 #include <sstream>
 
 #include "syncer/dns/bookmark.hpp"
@@ -57,11 +58,47 @@ TEST_CASE("an event yields its networks and allocations") {
   REQUIRE(event);
   REQUIRE(event->networks.size() == 2);
   CHECK(event->networks[0].vrf == 0);
-  CHECK(event->networks[1].settings == Settings{"lab.test", false});
+  CHECK(event->networks[1].settings == Settings{"lab.test", "OFF"});
   CHECK(event->allocations.at(0).hostname.empty());
   CHECK(event->allocations.at(0).is_lease);
   CHECK_FALSE(read_event(R"({"revision":7,"changes":[{"type":"allocation_put"}]})"));
   CHECK_FALSE(read_event("[]"));
+}
+
+TEST_CASE("only an allocation of the CNI plugin that still has its pod's name is a pod") {
+  const auto name_of = [](const std::string& fields) {
+    Plan plan(1, "example.test", 0, 1);
+    plan.load(Network{1, 1, *ipam::parse_prefix("10.0.0.0/8")});
+    const auto allocation = read_allocation(boost::json::parse(
+        R"({"id":"alloc-1","network_id":"net-1","ip":"10.0.0.1","status":"allocated",)" + fields));
+    plan.load(allocation.value());
+    std::string name;
+    plan.for_each_host([&name](const Host& host) { name = host.is_published() ? host.name : ""; });
+    return name;
+  };
+  const std::string plugin = R"("owner":"cni/node/pods/c1/eth0",)";
+  const std::string metadata = R"("metadata":{"pod":"db","namespace":"team"}})";
+  CHECK(name_of(plugin + R"("hostname":"db",)" + metadata) == "db.team.example.test");
+  CHECK(name_of(plugin + R"("hostname":"chosen",)" + metadata) == "chosen.example.test");
+  CHECK(name_of(R"("hostname":"db",)" + metadata) == "db.example.test");
+  CHECK(name_of(plugin + R"("hostname":"db","metadata":{"pod":"db"}})").empty());
+  CHECK(name_of(plugin + R"("hostname":"a.test","metadata":{"pod":"a.test","namespace":"x"}})") ==
+        "a.test.x.example.test");
+}
+
+TEST_CASE("the columns of a running log keep their positions") {
+  std::ostringstream out;
+  Report report(out, cli::OutputFormat::table);
+  report.reserve_widths({"example.test"});
+  std::set<std::size_t> positions;
+  for (const Row& row : {Row{"add", {"a.example.test", Type::a, "10.0.0.1"}},
+                         Row{"conflict", {"longer.example.test", Type::aaaa, "10.0.0.1"}}}) {
+    report.add("example.test", row);
+    report.print();
+    const std::string text = out.str();
+    positions.insert(text.rfind("10.0.0.1") - text.rfind('\n', text.size() - 2));
+  }
+  CHECK(positions.size() == 1);
 }
 
 TEST_CASE("a report escapes its cells in every format") {

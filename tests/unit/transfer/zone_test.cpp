@@ -116,6 +116,34 @@ TEST_CASE("a part of a /24 has a reverse zone of its own") {
   CHECK(reverse_prefix("0/31.2.0.192.in-addr.arpa") == ipam::parse_prefix("192.0.2.0/31").value());
 }
 
+TEST_CASE("aliases are exported unless they would make the zone invalid") {
+  std::vector<AllocationRow> hosts = {host_of("10.0.0.1", "web"), host_of("2001:db8::1", "web"),
+                                      host_of("10.0.0.2", "db")};
+  hosts[0].metadata["dns.aliases"] = "WWW db example.com shop.example.org";
+  hosts[1].metadata["dns.aliases"] = "www";
+  hosts[2].metadata["dns.aliases"] = "www a_b";
+  CHECK(zone_of({"example.com", "ns.example.org"}, hosts)
+            .ends_with("\n; left out: the alias \"example.com\" is the apex of the zone\n"
+                       "web IN A 10.0.0.1\nweb IN AAAA 2001:db8::1\n"
+                       "; left out: the alias \"www.example.com\" already points to another host\n"
+                       "; left out: the alias \"a_b.example.com\" is not a valid host name\n"
+                       "db IN A 10.0.0.2\n"
+                       "; left out: the alias \"db.example.com\" is the name of a host\n"
+                       "www IN CNAME web.example.com.\n"
+                       "; 4 left out: see the \"left out\" comments in the zone file\n"));
+  CHECK(zone_of({"10.in-addr.arpa", "ns.example.org", 1, "example.com"}, hosts).find("www") ==
+        std::string::npos);
+}
+
+TEST_CASE("a pod is exported only with its namespace") {
+  std::vector<AllocationRow> pods = {host_of("10.0.0.1", "db"), host_of("10.0.0.2", "db")};
+  pods[0].owner = pods[1].owner = "cni/node/pods/container/eth0";
+  pods[0].metadata = {{"pod", "db"}, {"namespace", "team"}};
+  pods[1].metadata = {{"pod", "db"}};
+  const std::string text = zone_of({"example.com", "ns.example.org"}, pods);
+  CHECK(text.find("\ndb.team IN A 10.0.0.1\n; left out: 10.0.0.2") != std::string::npos);
+}
+
 TEST_CASE("names of zones") {
   CHECK(*parse_zone_name("Example.COM.") == "example.com");
   CHECK(*parse_zone_name("2.0.192.in-addr.arpa") == "2.0.192.in-addr.arpa");

@@ -1,0 +1,223 @@
+// Tests who gets a name, and which records ipam adopts, hands back or protects.
+#include <algorithm>
+
+#include "model.hpp"
+
+using namespace dns_model;
+
+namespace {
+
+// Each step is applied either by one running process or by a new process, which must agree.
+struct Steps : Site {
+  explicit Steps(bool follows) {
+    if (follows) options.mode = Mode::follow;
+    process = run();
+  }
+
+  const Process& apply(const Ipam::Hosts& changes) {
+    ipam.write(changes);
+    if (options.mode == Mode::once)
+      process = run();
+    else
+      process->settle(server, now, 0);
+    return *process;
+  }
+  Lines records() const { return server.records(forward_zone); }
+
+  std::unique_ptr<Process> process;
+};
+
+Ipam::Hosts numbered_hosts(std::uint64_t count, bool is_lease) {
+  Ipam::Hosts hosts;
+  for (std::uint64_t host = 0; host < count; ++host)
+    hosts[host] = Machine(fmt::format("h{}", host)).with(&Machine::is_lease, is_lease);
+  return hosts;
+}
+
+std::string reason_for(const Process& process, const Line& line) {
+  for (const Row& row : process.rows)
+    if (Line{row.record.name, row.record.type, row.record.value} == line) return row.reason;
+  return {};
+}
+
+}  // namespace
+
+TEST_CASE("an alias follows a rename although others wait for its name, and ends with its host") {
+  for (const bool follows : {false, true}) {
+    CAPTURE(follows);
+    Steps steps(follows);
+    steps.apply({{5, Machine("web").with_alias("www")}});
+    CHECK(steps.apply({{1, Machine("old").with_alias("www")}, {2, "www"}}).reported("conflict") ==
+          Lines{alias_line("www", "old"), address_line("www", 2)});
+    steps.apply({{5, Machine("shop").with_alias("www")}});
+    CHECK(steps.records() ==
+          Lines{address_line("old", 1), address_line("shop", 5), alias_line("www", "shop")});
+    steps.apply({{5, ""}});
+    CHECK(steps.records() == Lines{address_line("old", 1), address_line("www", 2)});
+    CHECK(steps.apply({{2, ""}}).errors.empty());
+    CHECK(steps.records() == Lines{address_line("old", 1), alias_line("www", "old")});
+  }
+}
+
+TEST_CASE("an alias needs an unused name, and the oldest allocation gets it") {
+  Site site;
+  site.server.zones[forward_zone] = {{"mail.example.test", Type::other, ""},
+                                     alias_line("manual", "elsewhere"),
+                                     alias_line("same", "a")};
+  site.ipam.write({{1, Machine("a").with_alias("example.test mail manual same b x bad_ y.other")},
+                   {2, Machine("b").with_alias("x")}});
+  const auto process = site.run();
+  CHECK(process->reported("add") ==
+        Lines{address_line("a", 1), address_line("b", 2), alias_line("x", "a")});
+  CHECK(process->reported("adopt") == Lines{alias_line("same", "a")});
+  CHECK(process->reported("conflict") == Lines{{forward_zone, Type::cname, "a.example.test"},
+                                               alias_line("mail", "a"),
+                                               alias_line("manual", "a"),
+                                               alias_line("b", "a"),
+                                               alias_line("x", "b")});
+  CHECK(process->reported("skip") ==
+        Lines{alias_line("bad_", "a"), {"y.other", Type::cname, "a.example.test"}});
+}
+
+TEST_CASE("a record set belongs to the network whose address is already in it") {
+  for (const bool follows : {false, true}) {
+    CAPTURE(follows);
+    Steps steps(follows);
+    steps.apply({{1, "older"}, {lab, "www"}, {2, "new"}, {lab + 2, "new"}});
+    CHECK(steps.records() ==
+          Lines{address_line("older", 1), address_line("www", lab), address_line("new", 2)});
+    const Process& renamed = steps.apply({{1, "www"}, {lab + 1, "www"}, {2, ""}, {lab + 2, ""}});
+    CHECK(reason_for(renamed, address_line("www", 1)).find("10.0.128.0/17") != std::string::npos);
+    const Lines held = {address_line("www", lab), address_line("www", lab + 1)};
+    CHECK(steps.records() == held);
+    steps.apply({{1, Machine("www").shared()}, {lab, Machine("www").shared()}});
+    CHECK(steps.records() == held);
+    steps.apply({{lab + 1, Machine("www").shared()}});
+    CHECK(steps.is_equal());
+    steps.apply({{1, "www"}});
+    CHECK(steps.is_equal());
+    steps.options.mode = Mode::dry_run;
+    CHECK(steps.run()->reported("shared") == steps.records());
+  }
+}
+
+TEST_CASE("every word for off excludes a host, and an unknown word changes nothing") {
+  Steps steps(false);
+  steps.apply({{1, "published"}, {2, "removed"}});
+  Ipam::Hosts hosts = {{1, Machine("published").with_sync("of")},
+                       {2, Machine("removed").with_sync("No")},
+                       {3, Machine("typo").with_sync("of")}};
+  for (const char* word : {"OFF", "false", "no", "0", "Disabled"})
+    hosts.emplace(hosts.size() + 1, Machine("hidden").with_sync(word));
+  CHECK(steps.apply(hosts).reported("skip") ==
+        Lines{address_line("published", 1), address_line("typo", 3)});
+  CHECK(steps.records() == Lines{address_line("published", 1)});
+  steps.options.mode = Mode::dry_run;
+  CHECK(steps.run()->reported("skip").size() == hosts.size());
+}
+
+TEST_CASE("dns.sync=keep hands records back, even if the host ends before the next pass") {
+  for (const bool follows : {false, true}) {
+    CAPTURE(follows);
+    Steps steps(follows);
+    const Machine web = Machine("web").with_alias("www");
+    steps.apply({{1, web}, {2, "db"}});
+    const Lines before = steps.records();
+    CHECK(steps.apply({{1, web.with_sync("keep")}}).reported("keep").size() == 2);
+    steps.ipam.write({{2, Machine("db").with_sync("keep")}});
+    steps.apply({{1, ""}, {2, ""}, {3, Machine("absent").with_sync("keep")}});
+    CHECK(steps.records() == before);
+    CHECK(steps.process->sync.statuses().front().records == 0);
+  }
+}
+
+TEST_CASE("the guard judges a host by whether it was a lease when it ended") {
+  for (const bool follows : {false, true}) {
+    for (const bool ends_as_lease : {false, true}) {
+      for (const bool sees_the_change : {false, true}) {
+        INFO(follows, " ", ends_as_lease, " ", sees_the_change);
+        Steps steps(follows);
+        steps.apply(numbered_hosts(30, !ends_as_lease));
+        steps.ipam.write(numbered_hosts(30, ends_as_lease));
+        if (sees_the_change) steps.apply({});
+        steps.write_many(30, "");
+        CHECK(has_error(steps.apply({}), "--max-deletions") == !ends_as_lease);
+        steps.options.mode = Mode::once;
+        CHECK(has_error(*steps.run(), "--max-deletions") == !ends_as_lease);
+        CHECK(steps.records().size() == (ends_as_lease ? 0 : 30));
+      }
+    }
+  }
+}
+
+TEST_CASE("a name with a DHCID record is neither adopted, extended nor deleted") {
+  Steps steps(true);
+  Lines& lines = steps.server.zones[forward_zone];
+  steps.apply({{3, "late"}});
+  lines.insert({address_line("laptop", 1),
+                {"laptop.example.test", Type::dhcid, ""},
+                {"late.example.test", Type::dhcid, ""}});
+  const Lines before = steps.records();
+  steps.apply({{1, "laptop"}, {2, "laptop"}, {3, ""}});
+  steps.process->settle(steps.server, steps.now);
+  CHECK(steps.process->reported("adopt").empty());
+  CHECK(steps.process->reported("conflict") == Lines{address_line("laptop", 2)});
+  steps.apply({{1, ""}});
+  CHECK(steps.records() == before);
+  CHECK(steps.process->sync.statuses().front().is_in_sync);
+}
+
+TEST_CASE("a bookmark that was written by the former rules needs no reset") {
+  Site site;
+  site.ipam.write({{1, "a"}, {2, "b"}, {3, "c"}});
+  site.run();
+  // The previous release wrote the same zone and the same bookmark for this plan.
+  site.ipam.history[1] = {{1, Machine("a").with_alias("www")},
+                          {2, Machine("b").with_sync("false")},
+                          {3, Machine("c").with_sync("keep")}};
+  CHECK(site.run()->errors.empty());
+  CHECK(site.server.records(forward_zone) ==
+        Lines{address_line("a", 1), alias_line("www", "a"), address_line("c", 3)});
+  const std::size_t updates = site.server.updates;
+  CHECK(site.run()->errors.empty());
+  CHECK(site.server.updates == updates);
+}
+
+TEST_CASE("a pass and a dry run report what they compare, adopt and leave out") {
+  Site site;
+  site.server.zones[forward_zone] = {address_line("manual", 1), address_line("stray", 9)};
+  site.ipam.write({{1, "manual"}, {2, "new"}, {3, "sw1.rack3"}});
+  for (const Mode mode : {Mode::dry_run, Mode::once}) {
+    site.options.mode = mode;
+    const auto process = site.run();
+    CHECK(process->reported("adopt") == Lines{address_line("manual", 1)});
+    CHECK(process->reported("skip") == Lines{{"sw1.rack3", Type::a, ip_of(3)}});
+    const Summary& summary = process->summaries.at(forward_zone);
+    CHECK(std::tuple(summary.planned, summary.found, summary.added, summary.adopted) ==
+          std::tuple(2U, 2U, 1U, 1U));
+  }
+  CHECK(site.run()->reported("adopt").empty());
+}
+
+TEST_CASE("a zone visits only its own hosts") {
+  Ipam ipam;
+  ipam.write({{1, "a.one.test"},
+              {257, Machine("b.two.test").with_alias("b.one.test")},
+              {2, "c.someone.test"}});
+  Plan plan = *ipam.current();
+  plan.index_names();
+  const ZoneList listed({"one.test", "two.test", "1.0.10.in-addr.arpa", "test"});
+  const auto visited = [&](const std::string& zone) {
+    std::set<std::string> names;
+    Scope(zone, listed).for_each_host(plan, [&](const Host& host) { names.insert(host.name); });
+    return names;
+  };
+  CHECK(visited("one.test") == std::set<std::string>{"a.one.test", "b.two.test"});
+  CHECK(visited("1.0.10.in-addr.arpa") == std::set<std::string>{"b.two.test"});
+  ipam.write({{1, "a.two.test"}});
+  const auto changes = plan.apply(ipam.events.back());
+  CHECK(listed.zones_of(changes.value().back().host) == std::set<std::size_t>{1, 3});
+  CHECK(visited("one.test") == std::set<std::string>{"b.two.test"});
+  CHECK(Scope("test", listed).is_covered("a.one.test"));
+  CHECK_FALSE(Scope("test", listed).is_covered("c.someone.test"));
+}
