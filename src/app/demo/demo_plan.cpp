@@ -80,9 +80,9 @@ DemoRequest company_networks() {
                    {"description", "Link between two sites"}},
       json::object{{"op", "vrf.create"}, {"name", "lab"}, {"description", "Isolated test lab"}},
       json::object{{"op", "network.create"},
-                   {"cidr", "10.10.10.0/24"},
+                   {"cidr", "10.10.0.0/22"},
                    {"vrf", "lab"},
-                   {"description", "Copy of the server network"}},
+                   {"description", "Lab network that overlaps London"}},
   });
 }
 
@@ -95,8 +95,11 @@ DemoRequest site_networks(const DemoSite& site) {
     operations.push_back(std::move(block));
   }
   for (const DemoVlan& vlan : demo_vlans) {
-    operations.push_back(
-        {{"op", "vlan.create"}, {"vid", vlan.vid}, {"site", site.name}, {"name", vlan.name}});
+    operations.push_back({{"op", "vlan.create"},
+                          {"vid", vlan.vid},
+                          {"group", site.name},
+                          {"name", vlan.name},
+                          {"metadata", {{"site", site.name}}}});
     const std::string prefix = fmt::format("10.{}.{}", site.number, vlan.vid);
     json::object network{{"op", "network.create"},
                          {"cidr", fmt::format("2001:db8:{}:{}::/64", site.number, vlan.vid)},

@@ -23,7 +23,7 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
     before = env.ipam('export', '--db', 'real').stdout
     demo, client = start_demo(env, IPAM_DB_PATH='real', IPAM_HOST='0.0.0.0', IPAM_CLUSTER_MODE='1')
     check_equal([site['name'] for site in client.get('/labels?kind=site').json()],
-                ['Frankfurt', 'London', 'Singapore'], 'sites')
+                ['London', 'Frankfurt', 'Singapore'], 'sites')
     check_equal(len(client.get('/vlans').json()), 12, 'VLANs')
     check(client.get('/allocations?within=2001:db8::/32').json(), 'there is no IPv6 host')
     summary = client.get('/observations/summary').json()
