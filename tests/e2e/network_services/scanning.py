@@ -177,7 +177,9 @@ def scan_uses_arp_on_an_interface_without_an_address(env):
 @test()
 def scan_reports_conflicts_on_a_gateway_in_a_pool_and_on_its_own_address(env):
     lab = Lab(env)
-    for number, last in ((1, 1), (2, 100), (3, 100), (4, 101), (5, 254), (6, 254)):
+    lab.add_namespace('twin')
+    lab.add_host(mac(1), lab.own, namespace='twin')
+    for number, last in ((2, 100), (3, 100), (4, 101), (5, 254), (6, 254)):
         lab.add_host(mac(number), f'10.77.0.{last}/24')
     _, client = start_server(env)
     client.post('/networks', {'cidr': NETWORK, 'gateway': '10.77.0.254'})
@@ -211,7 +213,8 @@ def scan_resolves_names_and_survives_a_dead_name_server(env):
     lab.add_host(mac(2), *(f'10.77.0.{last}/24' for last in (2, 3, 4, 5)))
     bind = Bind(env, {REVERSE: '2.0.77 PTR Printer.example.com.\n2.0.77 PTR zebra.example.com.\n'
                                '3.0.77 CNAME 3.0-15.0.77\n3.0-15.0.77 PTR nas.example.com.\n'
-                               '4.0.77 PTR two\\032words.example.com.\n'}).start()
+                               '4.0.77 PTR two\\032words.example.com.\n'},
+                zone_options='check-names ignore;').start()
     _, client = start_server(env)
     client.post('/networks', {'cidr': network})
     names = {'10.77.0.1': None, '10.77.0.2': 'printer.example.com', '10.77.0.3': 'nas.example.com',

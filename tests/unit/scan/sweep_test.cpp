@@ -53,8 +53,8 @@ Trace finish(Sweep& sweep, Time now = {}, const std::function<void(Ipv4)>& on_pr
 }  // namespace
 
 TEST_CASE("attached addresses get ARP, routed ones get ICMP, and own addresses are reported") {
-  const Targets targets =
-      choose_targets({{lan + 1, lan + 510}, {lan + 1, lan + 254}}, attached(), true, through_router);
+  const Targets targets = choose_targets({{lan + 1, lan + 510}, {lan + 1, lan + 254}}, attached(),
+                                         true, through_router);
   CHECK(targets.own == std::vector<Host>{{lan + 1, own_mac}});
   CHECK(std::ranges::count(targets.probed, Method::arp, &Target::method) == 253);
   CHECK(std::ranges::count(targets.probed, Method::echo, &Target::method) == 255);
