@@ -55,7 +55,7 @@ bool is_open(const http::Request& request) {
 }
 
 api::Action route(const http::Request& request, const api::Identity& identity,
-                  Bookmarks* bookmarks) {
+                  Bookmarks* bookmarks, bool is_strict) {
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller == nullptr) return api::route(request, identity);  // refuses, whatever the path
   std::string_view path = std::string_view(request.path).substr(root.size());
@@ -63,7 +63,7 @@ api::Action route(const http::Request& request, const api::Identity& identity,
   const api::RouteMatch found = netbox_routes().find(request.method, path);
   if (found.route == nullptr)
     return {0, api::Answer{without_route(request, netbox_routes().allowed_methods(path))}};
-  api::Action action = api::action_of(*found.route, request, *caller, found.id);
+  api::Action action = api::action_of(*found.route, request, *caller, found.id, {}, {}, is_strict);
   if (bookmarks != nullptr) use_bookmarks(action.body, *bookmarks);
   return action;
 }

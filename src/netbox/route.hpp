@@ -17,9 +17,10 @@ bool has_path(std::string_view path);
 bool is_open(const http::Request& request);
 
 // Without `bookmarks`, each page scans its whole list. They must outlive the action.
+// docs/netbox.md describes the strict mode.
 // REQUIRES: has_path().
 api::Action route(const http::Request& request, const api::Identity& identity,
-                  Bookmarks* bookmarks = nullptr);
+                  Bookmarks* bookmarks = nullptr, bool is_strict = false);
 // Each answer goes through here, those of the shell too: a problem gets NetBox's form.
 http::Response translated(http::Response response);
 

@@ -145,6 +145,7 @@ class Process {
     std::string secret;
     instance_options_.gate.requests_per_second = options_.requests_per_second;
     instance_options_.gate.has_page = options_.has_page;
+    instance_options_.gate.is_netbox_strict = options_.is_netbox_strict;
     instance_options_.gate.sign_in.proxy = options_.sign_in;
     instance_options_.gate.sign_in.origins = options_.cors_origins;
     if (options_.auth_required) {

@@ -25,6 +25,7 @@ struct Call {
   // In place of the request's body, where that has been parsed; whoever reads it takes it.
   boost::json::object* object = nullptr;
   std::optional<ipam::TimeMs> now = {};  // as given to route()
+  bool is_netbox_strict = false;         // The server runs with --netbox-strict.
   // call_handler() sets the following members.
   Fields* body = nullptr;
   bool is_dry_run = false;  // Only a handler whose response differs in a dry run needs this.

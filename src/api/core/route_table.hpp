@@ -160,7 +160,7 @@ const Route* find_route(const http::Request& request);
 // route may belong to another table.
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
                  std::string_view id, std::string_view inner_id = {},
-                 std::optional<ipam::TimeMs> now = {});
+                 std::optional<ipam::TimeMs> now = {}, bool is_netbox_strict = false);
 
 // Parses the body if the route has fields. call_handler() checks their names.
 Fields read_fields(const Route& route, const Call& call);

@@ -94,7 +94,7 @@ Body finish_action(const Route& route, const Conditions& conditions, const http:
 
 Body body_of_action(const Route& route, const http::Request& request, const Caller& caller,
                     std::string_view id, std::string_view inner_id,
-                    std::optional<ipam::TimeMs> now) {
+                    std::optional<ipam::TimeMs> now, bool is_netbox_strict) {
   const auto query = read_query(route, request);
   if (!query) return Answer{query.error()};
   const auto consistency = query->consistency();
@@ -102,7 +102,8 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
   const auto conditions = Conditions::read(request);
   if (!conditions) return Answer{conditions.error()};
   if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
-  const Call call{request, id, *query, *consistency, caller, inner_id, nullptr, now};
+  const Call call{request, id, *query, *consistency, caller, inner_id, nullptr, now,
+                  is_netbox_strict};
   Fields fields = read_fields(route, call);
   if (has_cidrs(route, call, fields))
     return with_networks_by_cidr(route, call, std::move(fields),
@@ -117,13 +118,14 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
 }  // namespace
 
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
-                 std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now) {
+                 std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now,
+                 bool is_netbox_strict) {
   if (auto refused = refuse_without_access(route, caller))
     return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
-  return {*revision, body_of_action(route, request, caller, id, inner_id, now), &route,
-          caller.token};
+  return {*revision, body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict),
+          &route, caller.token};
 }
 
 }  // namespace api

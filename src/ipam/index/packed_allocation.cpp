@@ -62,7 +62,7 @@ std::string_view PackedAllocation::hostname() const {
 }
 
 // The rest: hostname; time and revision as varints; then, where the flags say so, description,
-// tags, AllocationExtras, the end of its lease as a varint.
+// tags, AllocationExtras, the end of its lease and the time of its last edit as varints.
 void PackedAllocation::unpack(Allocation& allocation) const {
   const std::uint8_t has = flags();
   allocation.first = first();
@@ -85,6 +85,7 @@ void PackedAllocation::unpack(Allocation& allocation) const {
   }
   allocation.expires_at = std::nullopt;
   if (has & has_expiry) allocation.expires_at = static_cast<TimeMs>(reader.varint());
+  allocation.updated_at = has & has_update_time ? static_cast<TimeMs>(reader.varint()) : 0;
   allocation.status = AllocationStatus::allocated;
   allocation.released_at = std::nullopt;
   ASSERT(reader.at_end());
@@ -118,6 +119,10 @@ PackedAllocation AllocationTable::make(const Allocation& allocation) {
   if (allocation.expires_at) {
     flags |= Packed::has_expiry;
     rest.varint(static_cast<std::uint64_t>(*allocation.expires_at));
+  }
+  if (allocation.updated_at != 0) {
+    flags |= Packed::has_update_time;
+    rest.varint(static_cast<std::uint64_t>(allocation.updated_at));
   }
   if (allocation.last != allocation.first) flags |= Packed::is_block;
   head_.clear();

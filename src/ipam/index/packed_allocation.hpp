@@ -46,6 +46,7 @@ class PackedAllocation {
   static constexpr std::uint8_t has_tags = 8;
   static constexpr std::uint8_t has_extras = 16;
   static constexpr std::uint8_t has_expiry = 32;
+  static constexpr std::uint8_t has_update_time = 64;
 
   explicit PackedAllocation(const char* bytes) : bytes_(bytes) {}
   std::uint8_t flags() const { return static_cast<std::uint8_t>(*bytes_); }

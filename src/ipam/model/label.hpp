@@ -36,10 +36,12 @@ struct Label {
   // It exists only because objects use the name, and it is deleted with the last of them. An edit
   // makes it permanent.
   bool is_implicit = false;
+  TimeMs created_at = 0;  // It is 0 if the record is older than command version 4.
+  TimeMs updated_at = 0;  // It is 0 until an edit.
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.kind, it.name, it.slug, it.description, it.metadata, it.revision,
-          it.is_implicit);
+          it.is_implicit, base::since(4, it.created_at), base::since(4, it.updated_at));
   }
   friend bool operator==(const Label&, const Label&) = default;
 };

@@ -221,12 +221,14 @@ struct Allocation {
   std::optional<TimeMs> released_at;
   Revision revision;
   base::Boxed<AllocationExtras> extras = {};
+  TimeMs updated_at = 0;  // It is 0 until an edit or a move. A renewal does not set it.
 
   std::uint64_t fence() const { return fence_of(id); }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.network_id, it.first, it.last, it.hostname, it.description, it.tags, it.status,
-          it.allocated_at, it.expires_at, it.released_at, it.revision, it.extras);
+          it.allocated_at, it.expires_at, it.released_at, it.revision, it.extras,
+          base::since(4, it.updated_at));
   }
   friend bool operator==(const Allocation&, const Allocation&) = default;
 };
@@ -242,14 +244,23 @@ struct Reservation {
   std::vector<std::string> tags;
   Metadata metadata;
   TimeMs created_at = 0;
-  Revision revision;  // of its last change
+  Revision revision;      // of its last change
+  TimeMs updated_at = 0;  // It is 0 until an edit or a move.
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.network_id, it.first, it.last, it.reason, it.tags, it.metadata, it.created_at,
-          it.revision);
+          it.revision, base::since(4, it.updated_at));
   }
   friend bool operator==(const Reservation&, const Reservation&) = default;
 };
+
+// These return the times of any object of the address plan. Both are 0 for a VLAN or a label that
+// was last written before command version 4 (rules/records/change_times.hpp).
+inline TimeMs creation_of(const Allocation& allocation) { return allocation.allocated_at; }
+TimeMs creation_of(const auto& object) { return object.created_at; }
+TimeMs last_change_of(const auto& object) {
+  return object.updated_at != 0 ? object.updated_at : creation_of(object);
+}
 
 // Addresses of an allocation that ended, which wait before they are handed out again.
 struct Quarantine {

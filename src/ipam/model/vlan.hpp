@@ -67,6 +67,8 @@ struct Vlan {
   // It exists because networks name it. Without a name, it is deleted with the last of them, unless
   // an edit has made it permanent. catalog/named_vlan.hpp explains the flag of one with a name.
   bool is_implicit = false;
+  TimeMs created_at = 0;  // It is 0 if the record is older than command version 4.
+  TimeMs updated_at = 0;  // It is 0 until an edit.
 
   VlanPlace place() const { return {group, vid}; }
   // Whether `group` is the VLAN's site and not a VLAN group.
@@ -74,7 +76,8 @@ struct Vlan {
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.group, it.vid, it.name, it.status, it.description, it.tags, it.metadata,
-          it.revision, it.is_implicit);
+          it.revision, it.is_implicit, base::since(4, it.created_at),
+          base::since(4, it.updated_at));
   }
   friend bool operator==(const Vlan&, const Vlan&) = default;
 };

@@ -1,5 +1,7 @@
 #include "ipam/rules/holdings.hpp"
 
+#include "ipam/rules/records/change_times.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,6 +14,7 @@ namespace {
 void put_allocation(Decision& decision, Allocation allocation, const Home& home) {
   allocation.network_id = home(allocation.first)->id;
   allocation.revision = decision.revision;
+  note_change(allocation, allocation, decision.counters.now, decision.version);
   decision.plan.add_allocation(allocation);
   decision.changes.push_back(AllocationPut{std::move(allocation)});
 }
@@ -45,6 +48,7 @@ void put_last_held(Decision& decision, LastHeld held, const Home& home) {
 void put_reservation(Decision& decision, Reservation reservation, const Home& home) {
   reservation.network_id = home(reservation.first)->id;
   reservation.revision = decision.revision;
+  note_change(reservation, reservation, decision.counters.now, decision.version);
   decision.changes.push_back(
       ReservationPut{decision.plan.add_reservation(std::move(reservation))});
 }

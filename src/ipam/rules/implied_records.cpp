@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
 namespace {
@@ -35,6 +36,11 @@ std::uint64_t ImpliedRecords::next_number(std::uint64_t Counters::* counter) {
   const std::uint64_t number = with_provisional_ids(counters_, plan_.catalog()).*counter;
   if (changes_ != nullptr) counters_.*counter = number + 1;
   return number;
+}
+
+// A record that was provisional is older than this command, so its time is unknown.
+TimeMs ImpliedRecords::creation_time() const {
+  return has_version_4_ && !is_renumbering_ ? counters_.now : 0;
 }
 
 bool ImpliedRecords::may_change(const Label& label) const {
@@ -97,6 +103,7 @@ void ImpliedRecords::create_label(const LabelName& name) {
   Label label{.id = next_id<Label>(), .kind = name.kind, .name = name.name, .is_implicit = true};
   label.slug = free_slug(label.kind, label.name, label.id);
   label.revision = revision_;
+  label.created_at = creation_time();
   plan_.add_record(label);
   if (changes_ != nullptr) changes_->push_back(LabelPut{std::move(label)});
 }
@@ -115,9 +122,12 @@ void ImpliedRecords::create_if_missing(const VlanPlace& place) {
   vlan.revision = revision_;
   if (const Vlan* const existing = catalog.vlan(place)) {
     if (has_version_4_ || !may_change(*existing) || existing->name == vlan.name) return;
+    vlan.created_at = existing->created_at;
+    vlan.updated_at = existing->updated_at;
     vlan.id = plan_.remove_record(existing->id).id;
   } else {
     vlan.id = next_id<Vlan>();
+    vlan.created_at = creation_time();
   }
   plan_.add_record(vlan);
   if (changes_ != nullptr) changes_->push_back(VlanPut{std::move(vlan)});
@@ -152,6 +162,7 @@ void ImpliedRecords::keep_site(const VlanPlace& place) {
   Vlan kept = plan_.remove_record(vlan->id);
   kept.metadata.emplace(site_key, kept.group);
   kept.revision = revision_;
+  note_change(kept, kept, counters_.now, command_version_with_change_times);
   plan_.add_record(kept);
   changes_->push_back(VlanPut{std::move(kept)});
 }

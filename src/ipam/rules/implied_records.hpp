@@ -50,6 +50,7 @@ class ImpliedRecords {
 
  private:
   std::uint64_t next_number(std::uint64_t Counters::* counter);
+  TimeMs creation_time() const;
   void create_label(const LabelName& name);
   void keep_site(const VlanPlace& place);
   void create_if_missing(const LabelName& name);

@@ -7,6 +7,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
 
@@ -112,6 +113,7 @@ Outcome Decision::decide(const UpdateAllocation& command) {
   if (command.expires_at) after.expires_at = *command.expires_at;
   const std::string fields = changed_fields(before, after);
   if (fields.empty()) return before;
+  note_change(after, before, counters.now, version);
   put_allocation(after);
   audit("allocation_updated", to_string(after.id),
         sentence("Updated", after, network_of(after, plan)) + ": " + fields);

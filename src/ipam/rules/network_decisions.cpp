@@ -6,6 +6,7 @@
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/holdings.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/records/change_times.hpp"
 #include "ipam/rules/selection.hpp"
 
 namespace ipam {
@@ -277,7 +278,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   const bool is_moved = network.vrf != vrf_before;
   if (is_moved)
     if (auto error = check_vrf_change(*this, *state, network.vrf)) return *std::move(error);
-  network.updated_at = counters.now;
+  note_change(network, state->network, counters.now, version);
   network.revision = revision;
   const std::string fields = changed_fields(state->network, network);
   const bool was_reached = state->is_threshold_reached();

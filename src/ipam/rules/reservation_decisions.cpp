@@ -102,6 +102,7 @@ Outcome Decision::decide(const UpdateReservation& command) {
   const std::string fields = changed_fields(*before, after);
   if (fields.empty()) return *before;
   after.revision = revision;
+  note_change(after, *before, counters.now, version);
   const Reservation former = *before;
   if (is_resized) plan.remove_reservation(former.id);
   const Reservation& changed = is_resized ? plan.add_reservation(std::move(after))

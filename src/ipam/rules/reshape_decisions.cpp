@@ -17,6 +17,7 @@
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/holdings.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
 
@@ -266,7 +267,7 @@ void tell_vrf_change(Decision& decision, const Network& network, VrfId before) {
   const std::string vrfs = fmt::format("from VRF {} to VRF {}", plan.vrf(before)->vrf.name,
                                        plan.vrf(network.vrf)->vrf.name);
   for (Network& one : within) {
-    one.updated_at = decision.counters.now;
+    note_change(one, one, decision.counters.now, decision.version);
     one.revision = decision.revision;
     const Network& subnet = plan.replace_network(std::move(one));
     decision.changes.push_back(NetworkPut{subnet, before});

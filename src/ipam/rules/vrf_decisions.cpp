@@ -55,7 +55,7 @@ Outcome Decision::decide(const UpdateVrf& command) {
   if (auto error = apply_update(vrf, command)) return *std::move(error);
   const VrfId id = vrf.id;
   if (vrf == state->vrf) return view_of(plan, id);
-  vrf.updated_at = counters.now;
+  note_change(vrf, state->vrf, counters.now, version);
   vrf.revision = revision;
   changes.push_back(VrfPut{vrf});
   audit("vrf_updated", to_string(id), "Updated VRF " + vrf.name);

@@ -162,7 +162,8 @@ void Undoing::put_vrfs() {
       conflict(vrf, fmt::format("cannot be restored, because there are {} VRFs", vrfs_max));
     } else {
       vrf.id = VrfId(step.now ? step.reversal->id.number : decision_.counters.next_vrf++);
-      vrf.updated_at = decision_.counters.now;
+      note_change(vrf, step.now ? *step.current<Vrf>() : vrf, decision_.counters.now,
+                  decision_.version);
       vrf.revision = decision_.revision;
       plan_.put_vrf(vrf);
       decision_.changes.push_back(VrfPut{vrf});
@@ -236,7 +237,7 @@ void Undoing::put_records() {
     if (has_address_rules() && now != nullptr && is_permanent(*now) && !is_permanent(earlier))
       decision_.changes.push_back(RecordDeleted<Record>{now->id, false});
     earlier.id = now != nullptr ? now->id : decision_.implied.next_id<Record>();
-    earlier = put_record(decision_, std::move(earlier));
+    earlier = put_record(decision_, std::move(earlier), now);
     if constexpr (std::is_same_v<Record, Vlan>) plan_.touch(earlier.place());
     if constexpr (std::is_same_v<Record, Label>) plan_.touch(LabelName{earlier.kind, earlier.name});
     audit(step, earlier);

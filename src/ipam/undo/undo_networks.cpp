@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
 
 namespace ipam {
@@ -103,7 +104,8 @@ void Undoing::put_networks() {
     network.vrf = VrfId(number_now({ObjectKind::vrf, network.vrf.value()}));
     if (!stays && !make_room_for(network)) continue;
     network.id = now != nullptr ? now->id : NetworkId(decision_.counters.next_network++);
-    network.updated_at = decision_.counters.now;
+    note_change(network, now != nullptr ? *now : network, decision_.counters.now,
+                decision_.version);
     network.revision = decision_.revision;
     if (stays)
       plan_.replace_network(network);

@@ -8,6 +8,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/taking.hpp"
+#include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
 
 namespace ipam {
@@ -253,6 +254,8 @@ void Undoing::put_reservation(const Step& step) {
   reservation.id =
       ReservationId(step.now ? step.reversal->id.number : decision_.counters.next_reservation++);
   reservation.revision = decision_.revision;
+  note_change(reservation, step.now ? *step.current<Reservation>() : reservation,
+              decision_.counters.now, decision_.version);
   decision_.changes.push_back(ReservationPut{plan_.add_reservation(reservation)});
   audit(step, reservation);
   enter_dhcp_pool(decision_, reservation);
@@ -276,6 +279,8 @@ void Undoing::put_allocation(const Step& step) {
   allocation.id = now != nullptr ? now->id : AllocationId(decision_.counters.next_allocation);
   allocation.allocated_at = now != nullptr ? now->allocated_at : decision_.counters.now;
   allocation.revision = decision_.revision;
+  allocation.updated_at = now != nullptr ? now->updated_at : 0;
+  if (now != nullptr) note_change(allocation, *now, decision_.counters.now, decision_.version);
   // An active allocation has held these addresses since before the write.
   const Overrides overrides =
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);

@@ -42,6 +42,7 @@ struct ServerOptions {
   std::string proxy_secret_file;
   std::vector<std::string> cors_origins;
   bool has_page = true;        // the web page is served
+  bool is_netbox_strict = false;
   bool peer_auth_required = false;  // nodes need to prove the cluster's secret
   std::string cluster_secret_file;
   std::string cluster_secret;  // empty: none

@@ -211,6 +211,11 @@ std::vector<Setting> make_settings() {
       {.option = "web", .value_name = "MODE", .variable = "IPAM_WEB", .file_key = "web",
        .kind = web_kind(),
        .help = "'on' serves the web UI at /; 'off' serves only the API"},
+      {.option = "netbox-strict", .variable = "IPAM_NETBOX_STRICT", .file_key = "netbox_strict",
+       .kind = flag(&ServerOptions::is_netbox_strict),
+       .help = "in the NetBox-compatible API, do not repeat the site, tenant, role and VLAN in "
+               "custom_fields, and list only tags that exist; Terraform needs this",
+       .must_match = true},
       {.option = "raft-listen", .value_name = "ADDRESS", .variable = "IPAM_RAFT_LISTEN",
        .file_key = "raft_listen",
        .kind = SpecialKind{read_raft_listen, [](const ServerOptions& o) { return o.raft_listen; },

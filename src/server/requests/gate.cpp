@@ -103,7 +103,8 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
       std::chrono::system_clock::now().time_since_epoch());
   api::Action action;
   try {
-    action = visit.is_netbox ? netbox::route(request, identity, &bookmarks_)
+    action = visit.is_netbox ? netbox::route(request, identity, &bookmarks_,
+                                             options_.is_netbox_strict)
                              : api::route(request, identity, now.count());
   } catch (const std::exception& error) {  // no session is below a turn to catch it
     action.body = api::Answer{api::problem_for_status(500, error.what())};

@@ -25,6 +25,7 @@ struct GateOptions {
   // Of each token and person, or of each address where nobody needs a token; 0: as many as they
   // like. Who has the secret of the data directory is not held up.
   std::uint32_t requests_per_second = 0;
+  bool is_netbox_strict = false;
 };
 
 class Gate {

@@ -3,14 +3,15 @@
 // numbers, enums and flags are INTEGER columns. Strings are TEXT, and so are tags and metadata,
 // which are stored as JSON. The schemas are in migrations.cpp.
 //
-// A field that is marked with base::since() does not compile here, because a released table cannot
-// get another column. README.md explains the alternatives.
+// A released table cannot get another column, so a field that is marked with base::since() has
+// none. The two times of a VLAN or a label are stored next to its metadata (Extended in tags.hpp).
 #pragma once
 
 #include <fmt/format.h>
 
 #include <cstdint>
 #include <string>
+#include <tuple>
 #include <type_traits>
 
 #include "ipam/model/records/kinds.hpp"
@@ -21,14 +22,54 @@
 
 namespace state {
 
+// Returns the values that a field adds to a row, as a tuple of references.
 template <class Value>
-auto to_column(const Value& value) {
+std::tuple<Value&> as_columns(Value& value) {
+  return {value};
+}
+template <class Time>
+requires std::is_same_v<const Time, const ipam::TimeMs> std::tuple<> as_columns(
+    base::Since<Time>&) {
+  return {};
+}
+
+// Calls `visit` once, with all fields that have a column.
+// REQUIRES: Record::fields() passes all fields in one call.
+template <class Record>
+void with_columns(Record& record, auto visit) {
+  Record::fields(record, [&visit](auto&&... fields) {
+    std::apply(visit, std::tuple_cat(as_columns(fields)...));
+  });
+}
+
+template <class Record>
+std::string metadata_with_times(const Record& record) {
+  Extended extended{record.metadata, {}};
+  extended.set_time("created_at", record.created_at);
+  extended.set_time("updated_at", record.updated_at);
+  return extended_to_json(extended);
+}
+
+template <class Record>
+bool read_metadata_with_times(std::string_view text, Record& record) {
+  auto extended = extended_from_json(text);
+  if (!extended) return false;
+  const auto created_at = extended->time("created_at");
+  const auto updated_at = extended->time("updated_at");
+  record.metadata = std::move(extended->metadata);
+  record.created_at = created_at.value_or(0);
+  record.updated_at = updated_at.value_or(0);
+  return created_at && updated_at;
+}
+
+template <class Record, class Value>
+auto to_column([[maybe_unused]] const Record& record, const Value& value) {
   if constexpr (std::is_same_v<Value, std::string>)
     return std::string_view(value);
   else if constexpr (std::is_same_v<Value, ipam::Tags>)
     return to_json(value);
   else if constexpr (std::is_same_v<Value, ipam::Metadata>)
-    return map_to_json(value);
+    return metadata_with_times(record);
   else if constexpr (std::is_integral_v<Value> || std::is_enum_v<Value>)
     return static_cast<std::int64_t>(value);
   else
@@ -36,18 +77,16 @@ auto to_column(const Value& value) {
 }
 
 // Returns false if the column holds no value of this type.
-template <class Value>
-bool from_column(const Row& row, int column, Value& value) {
-  const auto assign = [&value](auto parsed) {
-    if (parsed) value = *std::move(parsed);
-    return parsed.has_value();
-  };
+template <class Record, class Value>
+bool from_column(const Row& row, int column, [[maybe_unused]] Record& record, Value& value) {
   if constexpr (std::is_same_v<Value, std::string>) {
     value = row.text(column);
   } else if constexpr (std::is_same_v<Value, ipam::Tags>) {
-    return assign(tags_from_json(row.text(column)));
+    auto tags = tags_from_json(row.text(column));
+    if (!tags) return false;
+    value = *std::move(tags);
   } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
-    return assign(map_from_json(row.text(column)));
+    return read_metadata_with_times(row.text(column), record);
   } else if constexpr (std::is_enum_v<Value>) {
     value = static_cast<Value>(row.number(column));
     return static_cast<std::uint64_t>(value) == row.number(column) && is_valid(value);
@@ -61,16 +100,15 @@ bool from_column(const Row& row, int column, Value& value) {
 template <ipam::CatalogRecord Record>
 int value_columns(const Record& record) {
   int count = 0;
-  Record::fields(record, [&count](const auto&... values) { count += int{sizeof...(values)}; });
+  with_columns(record, [&count](const auto&... values) { count += int{sizeof...(values)}; });
   return count;
 }
 
-// REQUIRES: Record::fields() passes all fields in one call.
 template <ipam::CatalogRecord Record>
 void put(sqlite::Statement& statement, const Record& record) {
-  Record::fields(record, [&](const auto&... values) {
+  with_columns(record, [&](const auto&... values) {
     ASSERT(int{sizeof...(values)} == value_columns(record));
-    put_row(statement, ipam::RecordKind<Record>::collection, to_column(values)...);
+    put_row(statement, ipam::RecordKind<Record>::collection, to_column(record, values)...);
   });
 }
 
@@ -82,7 +120,7 @@ Record read_record(const Row& row) {
   check_row(Kind::collection, row, value_columns(record));
   int column = 0;
   const auto read = [&](auto& value) {
-    if (from_column(row, column++, value)) return;
+    if (from_column(row, column++, record, value)) return;
     std::string name = fmt::format("number {}", column);
     Kind::for_each_field([&](const auto& field) {
       if (static_cast<const void*>(&(record.*field.member)) == &value) name = field.name;
@@ -90,7 +128,7 @@ Record read_record(const Row& row) {
     throw Damage(fmt::format("row {} of table {}: its {} column cannot be read", row.number(0),
                              Kind::collection, name));
   };
-  Record::fields(record, [&read](auto&... values) { (read(values), ...); });
+  with_columns(record, [&read](auto&... values) { (read(values), ...); });
   return record;
 }
 

@@ -41,12 +41,17 @@ std::optional<std::string> extended_text(Extended extended) {
   return extended_to_json(extended);
 }
 
-base::Boxed<ipam::AllocationExtras> read_extras(const Row& row) {
+ipam::TimeMs read_update_time(std::string_view table, const Row& row, const Extended& extended) {
+  const auto time = extended.time("updated_at");
+  if (!time) damaged(table, row, "metadata");
+  return *time;
+}
+
+base::Boxed<ipam::AllocationExtras> read_extras(const Row& row, Extended extended) {
   if (row.is_null(12) && row.is_null(13)) return {};
   ipam::AllocationExtras extras;
   if (!row.is_null(12)) extras.owner = row.text(12);
   if (row.is_null(13)) return extras;
-  Extended extended = read_extended("allocations", row, 13);
   extras.metadata = std::move(extended.metadata);
   for (const ipam::Attribute& one : ipam::attributes_after_owner)
     extras.*one.member = std::move(extended.fields[std::string(one.name)]);
@@ -104,15 +109,16 @@ template <class Target>
 void put_allocation(Target& target, const ipam::Allocation& allocation) {
   const std::optional<std::string> end = end_text(allocation.first, allocation.last);
   std::optional<std::string_view> owner;
-  std::optional<std::string> metadata;
+  Extended extended;
   if (allocation.extras) {
     const ipam::AllocationExtras& extras = *allocation.extras;
     if (!extras.owner.empty()) owner = extras.owner;
-    Extended extended{extras.metadata, {}};
+    extended.metadata = extras.metadata;
     for (const ipam::Attribute& one : ipam::attributes_after_owner)
       extended.fields.emplace(one.name, extras.*one.member);
-    metadata = extended_text(std::move(extended));
   }
+  extended.set_time("updated_at", allocation.updated_at);
+  const std::optional<std::string> metadata = extended_text(std::move(extended));
   put_row(target, "allocations", allocation.id.value(), allocation.network_id.value(),
           ipam::to_string(allocation.first), end, allocation.hostname,
           allocation.description, to_json(allocation.tags),
@@ -198,8 +204,9 @@ void put(sqlite::Statement& statement, const ipam::LastHeld& held) {
 
 void put(sqlite::Statement& statement, const ipam::Reservation& reservation) {
   const std::optional<std::string> end = end_text(reservation.first, reservation.last);
-  std::optional<std::string> metadata;
-  if (!reservation.metadata.empty()) metadata = map_to_json(reservation.metadata);
+  Extended extended{reservation.metadata, {}};
+  extended.set_time("updated_at", reservation.updated_at);
+  const std::optional<std::string> metadata = extended_text(std::move(extended));
   put_row(statement, "reservations", reservation.id.value(), reservation.network_id.value(),
           ipam::to_string(reservation.first), end, reservation.reason,
           to_json(reservation.tags), metadata, reservation.created_at,
@@ -269,6 +276,8 @@ ipam::Allocation read_allocation(const Row& row) {
   if (!first) damaged("allocations", row, "ip");
   const auto last = row.is_null(3) ? first : ipam::parse_address(row.text(3));
   if (!last) damaged("allocations", row, "end_ip");
+  Extended extended = row.is_null(13) ? Extended() : read_extended("allocations", row, 13);
+  const ipam::TimeMs updated_at = read_update_time("allocations", row, extended);
   return {.id = ipam::AllocationId(row.number(0)),
           .network_id = ipam::NetworkId(row.number(1)),
           .first = *first,
@@ -281,7 +290,8 @@ ipam::Allocation read_allocation(const Row& row) {
           .expires_at = optional_time(row, 9),
           .released_at = optional_time(row, 10),
           .revision = ipam::Revision(row.number(11)),
-          .extras = read_extras(row)};
+          .extras = read_extras(row, std::move(extended)),
+          .updated_at = updated_at};
 }
 
 base::Sha256 read_hash(const Row& row, int column) {
@@ -306,17 +316,18 @@ ipam::Reservation read_reservation(const Row& row) {
   if (!first) damaged("reservations", row, "ip");
   const auto last = row.is_null(3) ? first : ipam::parse_address(row.text(3));
   if (!last) damaged("reservations", row, "end_ip");
-  auto metadata = row.is_null(6) ? ipam::Metadata() : map_from_json(row.text(6));
-  if (!metadata) damaged("reservations", row, "metadata");
+  Extended extended = row.is_null(6) ? Extended() : read_extended("reservations", row, 6);
+  const ipam::TimeMs updated_at = read_update_time("reservations", row, extended);
   return {.id = ipam::ReservationId(row.number(0)),
           .network_id = ipam::NetworkId(row.number(1)),
           .first = *first,
           .last = *last,
           .reason = std::string(row.text(4)),
           .tags = read_tags("reservations", row, 5),
-          .metadata = *std::move(metadata),
+          .metadata = std::move(extended.metadata),
           .created_at = row.integer(7),
-          .revision = ipam::Revision(row.number(8))};
+          .revision = ipam::Revision(row.number(8)),
+          .updated_at = updated_at};
 }
 
 ipam::Token read_token(const Row& row) {

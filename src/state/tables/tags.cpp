@@ -1,5 +1,7 @@
 #include "state/tables/tags.hpp"
 
+#include "base/text.hpp"
+
 namespace state {
 namespace {
 
@@ -111,6 +113,16 @@ std::optional<std::map<std::string, std::string>> map_from_json(std::string_view
   std::map<std::string, std::string> texts;
   if (!take_map(text, texts) || !text.empty()) return std::nullopt;
   return texts;
+}
+
+void Extended::set_time(const std::string& name, std::int64_t time) {
+  if (time != 0) fields[name] = std::to_string(time);
+}
+
+std::optional<std::int64_t> Extended::time(const std::string& name) const {
+  const auto found = fields.find(name);
+  if (found == fields.end()) return 0;
+  return base::parse_integer<std::int64_t>(found->second);
 }
 
 std::string extended_to_json(const Extended& value) {

@@ -3,6 +3,7 @@
 // Only what to_json() writes is read back.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -23,6 +24,9 @@ struct Extended {
   std::map<std::string, std::string> fields;
 
   bool empty() const { return metadata.empty() && fields.empty(); }
+  // A time is stored as its milliseconds, and 0 is left out. Reading an invalid one gives nullopt.
+  void set_time(const std::string& name, std::int64_t time);
+  std::optional<std::int64_t> time(const std::string& name) const;
 };
 std::string extended_to_json(const Extended& value);
 std::optional<Extended> extended_from_json(std::string_view text);

@@ -522,7 +522,8 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
     if constexpr (requires { object.vrf; }) line += place_of(object), object.vrf = {};
     if constexpr (requires { object.network_id; })
       line += place_of(*state.network(std::exchange(object.network_id, {})));
-    if constexpr (requires { object.updated_at; }) object.created_at = object.updated_at = 0;
+    if constexpr (requires { object.created_at; }) object.created_at = 0;
+    object.updated_at = 0;
     if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
     // The suffix of an implicit slug and the name of an implicit VLAN depend on the order of ids.
     if constexpr (requires { object.is_implicit; })

@@ -138,7 +138,8 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     plan.remove_record(vlan.id);
     if (stays)
       put_record(decision,
-                 Vlan{.id = vlan.id, .group = vlan.group, .vid = vlan.vid, .is_implicit = true});
+                 Vlan{.id = vlan.id, .group = vlan.group, .vid = vlan.vid, .is_implicit = true},
+                 &vlan);
     const std::string title = display_name(vlan);
     decision.audit(stays ? "vlan_updated" : "vlan_deleted", to_string(vlan.id),
                    fmt::format("{} {}", stays ? "Reverted" : "Deleted", title));

@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "ipam/model/records/kinds.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
 
@@ -56,12 +57,16 @@ std::string changed_fields(const Record& before, const Record& after) {
   return names.names();
 }
 
-// Adds the record or replaces the one with its id. Returns it with the current revision.
+// Adds the record or replaces the one with its id. Returns it with the current revision and times.
+// `removed` is its current version, if the caller has already taken that out of the address plan.
 template <CatalogRecord Record>
-Record put_record(Decision& decision, Record record) {
+Record put_record(Decision& decision, Record record, const Record* removed = nullptr) {
   ASSERT(record.id);
   record.revision = decision.revision;
-  if (decision.plan.catalog().find(record.id)) decision.plan.remove_record(record.id);
+  const std::optional<Record> existing = decision.plan.catalog().find(record.id);
+  note_record_times(record, existing ? &*existing : removed, decision.counters.now,
+                    decision.version);
+  if (existing) decision.plan.remove_record(record.id);
   decision.plan.add_record(record);
   decision.changes.emplace_back(RecordPut<Record>{record});
   return record;

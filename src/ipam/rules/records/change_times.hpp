@@ -1,0 +1,44 @@
+// The times at which objects were created and last edited. Command versions 1 to 3 record them only
+// for VRFs and networks, and leave those of other objects as they are. Pure.
+#pragma once
+
+#include "ipam/model/command.hpp"
+
+namespace ipam {
+
+inline constexpr CommandVersion command_version_with_change_times = 4;
+// A time that is further ahead of the clock than this was set before a correction of the clock.
+inline constexpr TimeMs change_time_lead_ms_max = 60'000;
+
+// Clients detect an edit by comparing times, so two edits must not get the same millisecond.
+constexpr TimeMs time_of_change(TimeMs previous, TimeMs now) {
+  const bool is_ahead = previous >= now && previous - now < change_time_lead_ms_max;
+  return is_ahead && previous < time_ms_max ? previous + 1 : now;
+}
+
+// Gives `object` the time of an edit. `before` is its current version, and may be the same object.
+template <class Object>
+void note_change(Object& object, const Object& before, TimeMs now, CommandVersion version) {
+  if (version >= command_version_with_change_times)
+    object.updated_at = time_of_change(last_change_of(before), now);
+  else if constexpr (std::is_same_v<Object, Vrf> || std::is_same_v<Object, Network>)
+    object.updated_at = now;
+}
+
+// Gives a VLAN or a label both of its times. `before` is its current version, or nullptr if it gets
+// a new id. A record that an undo restores keeps the time of its creation.
+template <class Record>
+void note_record_times(Record& record, const Record* before, TimeMs now, CommandVersion version) {
+  if (before != nullptr) {
+    record.created_at = before->created_at;
+    record.updated_at = before->updated_at;
+    note_change(record, *before, now, version);
+  } else if (record.created_at != 0) {
+    note_change(record, record, now, version);
+  } else if (version >= command_version_with_change_times) {
+    record.created_at = now;
+    record.updated_at = 0;
+  }
+}
+
+}  // namespace ipam
