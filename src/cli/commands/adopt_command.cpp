@@ -111,7 +111,9 @@ base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
   if (!ids) return base::fail(ids.error());
   PoolLeases leases;
   for (const std::string& id : *ids) {
-    const auto pools = complete_list(context, "/networks/" + id + "/reservations", {});
+    const auto body = context.client.get("/networks/" + id + "/reservations");
+    if (!body) return base::fail(body.error());
+    const auto pools = context.client.list(*body);
     if (!pools) return base::fail(pools.error());
     for (const boost::json::value& value : *pools) {
       const boost::json::object& pool = value.as_object();
