@@ -65,6 +65,7 @@ void Reader::finish() {
   format_reader_->finish(findings_);
   findings_.set_source({});
   if (findings_.error_count() == 0) check_result();
+  if (findings_.error_count() == 0) findings_.warn_about_skipped();
 }
 
 const FormatEntry& Reader::entry() const {

@@ -122,7 +122,14 @@ class DhcpdParser {
       }
     }
     if (statement.end == '{') return begin_block(statement);
-    if (statement.words.empty() || current().kind == Kind::opaque) return;
+    if (statement.words.empty()) return;
+    // These statements name a failover peer, or the name servers of a zone.
+    if (current().kind == Kind::opaque) {
+      if (is_one_of(statement.keyword(0), {"address", "peer", "primary", "secondary", "primary6",
+                                           "secondary6"}))
+        note_skipped(statement, "a failover or zone declaration");
+      return;
+    }
     if (current().kind == Kind::lease)
       return read_lease_statement(statement, blocks_.back().lease, findings_);
     if (current().kind == Kind::association) return;
@@ -274,8 +281,13 @@ class DhcpdParser {
     findings_.ignore(setting);
     if (name.starts_with("ldap-server"))
       findings_.warn(statement.line, "the subnets and hosts in LDAP were not imported");
+    note_skipped(statement, setting);
+  }
+
+  void note_skipped(const Statement& statement, std::string_view setting) {
+    if (is_secret_name(statement.keyword(0)) || is_secret_name(setting)) return;
     for (const Statement::Word& word : statement.words)
-      if (!word.is_quoted) add_setting_value(statement.line, word.text, setting, inventory_);
+      findings_.note_skipped(statement.line, setting, word.text);
   }
 
   // Reads "range [dynamic-bootp] A [B]", "range6 A B", "range6 P [temporary]" and
@@ -315,7 +327,7 @@ class DhcpdParser {
     const std::string start =
         is_pool ? std::string(statement.text(1)) : ipam::to_string(last->address);
     if (const auto range = read_range_ends(statement.line, start, end, findings_))
-      inventory_.add_named_addresses(statement.line, {*range, name, true});
+      inventory_.add_delegation(statement.line, {*range, name});
   }
 
   void include(const Statement& statement) {

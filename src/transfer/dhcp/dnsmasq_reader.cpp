@@ -129,9 +129,8 @@ class DnsmasqParser {
       if (setting == "listen-address" && ipam::parse_address(value) &&
           value.find(':') == std::string::npos)
         add_router_option(number, value, RouterRank::listen_address, std::nullopt, inventory_);
-      else if (is_one_of(setting, {"listen-address", "address", "server", "dhcp-boot"}))
-        add_setting_value(number, std::string_view(value).substr(value.rfind('/') + 1), setting,
-                          inventory_);
+      else
+        findings_.note_skipped(number, setting_name(setting), value);
     }
   }
 
@@ -169,18 +168,18 @@ class DnsmasqParser {
     const auto parsed = read_interface(text);
     if (!parsed) return findings_.refuse(number, parsed.error());
     if (is_suffix(parsed->address) || parsed->address.value == 0)
-      return skip_suffix(parsed->address, number);
+      return skip_suffix({parsed->address, parsed->address}, number);
     const bool is_block = parsed->has_network && parsed->address.family == ipam::Family::ipv6;
     if (is_block) host.last = parsed->network.last();
     inventory_.add_host(number, is_block ? parsed->network.base : parsed->address, host);
   }
 
-  void skip_suffix(const ipam::Address& address, std::uint64_t number) {
+  void skip_suffix(const Range& range, std::uint64_t number) {
     findings_.ignore("address without a prefix");
-    if (address.value == 0) return;
+    if (range.last.value == 0) return;
     findings_.warn(number, fmt::format("{} was not imported, because dnsmasq takes its prefix from "
                                        "an interface: allocate or reserve the full address "
-                                       "manually", ipam::to_string(address)));
+                                       "manually", range_text(range)));
   }
 
   // Reads "name[,name…],address[,address][,TTL]".
@@ -225,7 +224,7 @@ class DnsmasqParser {
     if (addresses.empty()) return findings_.refuse(number, "the dhcp-range has no address");
     const auto range = read_range_ends(number, addresses.front(), addresses.back(), findings_);
     if (!range) return;
-    if (is_suffix(range->first) || range->last.value == 0) return skip_suffix(range->last, number);
+    if (is_suffix(range->first) || range->last.value == 0) return skip_suffix(*range, number);
     if (mask.empty() && range->first.family == ipam::Family::ipv6) mask = "64";
     if (mask.empty())
       ranges_without_mask_.push_back({number, range->first, tag});
@@ -266,7 +265,7 @@ class DnsmasqParser {
           index == 1 && range_tags_.contains(tag) ? RouterRank::of_subnet : RouterRank::of_client;
     for (std::size_t i = index + 1; i < values.size(); ++i) {
       if (!is_router)
-        add_setting_value(number, without_brackets(values[i]), line.setting, inventory_);
+        findings_.note_skipped(number, line.setting, values[i]);
       else if (values[i] == "0.0.0.0")
         findings_.warn(number, "the router 0.0.0.0 stands for the machine that runs dnsmasq: "
                                "check the gateway of its network");

@@ -22,10 +22,7 @@ namespace {
 
 // The parser limits the depth of these two recursions.
 bool has_secret(const KeaNode& node) {
-  const std::string key = base::lower_case(node.key);
-  for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
-    if (key.find(word) != std::string::npos) return true;
-  return key.ends_with("key") || is_one_of(key, {"psk", "pwd", "pass", "community"}) ||
+  return is_secret_name(node.key) ||
          std::ranges::any_of(node.children, [](const KeaNode* one) { return has_secret(*one); });
 }
 
@@ -208,18 +205,21 @@ class KeaConfiguration {
     if (!stored_.contains(&member)) findings_.ignore(setting_name(key));
     if (level.is_ipv4 && level.rank != RouterRank::of_server)
       warn_if_restriction(member, level.subnet ? "subnet" : "shared network");
-    if (key == "next-server") add_setting_value(at(member), member.text, key, inventory_);
     if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
         !member.children.empty())
       findings_.warn(at(member), fmt::format("the subnets or reservations in the database of {} "
                                              "were not imported", key));
-    for (const KeaNode* child : member.children) {
-      if (key == "client-classes") read_options_of(*child, level, RouterRank::of_client);
-      if (key != "relay") continue;
-      add_setting_value(at(*child), child->text, key, inventory_);
-      for (const KeaNode* relay : child->children)
-        add_setting_value(at(*relay), relay->text, key, inventory_);
-    }
+    if (key == "client-classes")
+      for (const KeaNode* child : member.children)
+        read_options_of(*child, level, RouterRank::of_client);
+    note_skipped(member, setting_name(key));
+  }
+
+  // The parser limits the depth of this recursion.
+  void note_skipped(const KeaNode& node, std::string_view setting) {
+    if (is_secret_name(node.key) || node.key == "comment") return;
+    if (node.kind == KeaNode::Kind::string) findings_.note_skipped(at(node), setting, node.text);
+    for (const KeaNode* child : node.children) note_skipped(*child, setting);
   }
 
   void read_subnet(const KeaNode& node, Level level) {
@@ -268,7 +268,7 @@ class KeaConfiguration {
     const auto block = read_interface(text);
     if (!block) return findings_.refuse(at(node), fmt::format("{}: {}", setting, block.error()));
     const ipam::Address last = block->has_network ? block->network.last() : block->address;
-    inventory_.add_named_addresses(at(node), {{block->address, last}, setting, true});
+    inventory_.add_delegation(at(node), {{block->address, last}, setting});
   }
 
   void read_host(const KeaNode& node, Level level) {
@@ -298,6 +298,7 @@ class KeaConfiguration {
       } else if (!is_one_of(key, {"hostname", "comment", "user-context"}) &&
                  !stored_.contains(member)) {
         findings_.ignore(setting_name(key) + " of a host");
+        note_skipped(*member, setting_name(key) + " of a host");
       }
     }
     // config-get writes 0.0.0.0 for a host without an address.
@@ -341,7 +342,7 @@ class KeaConfiguration {
         if (is_router)
           add_router_option(at(*option), value, level.rank, level.subnet, inventory_);
         else
-          add_setting_value(at(*option), value, "option-data", inventory_);
+          findings_.note_skipped(at(*option), "option-data", value);
       }
     }
   }

@@ -34,10 +34,4 @@ void add_router_option(std::uint64_t line, std::string_view value, RouterRank ra
   inventory.add_router(line, {std::nullopt, rank, subnet, std::string(value)});
 }
 
-void add_setting_value(std::uint64_t line, std::string_view value, std::string_view setting,
-                       Inventory& inventory) {
-  if (const auto address = ipam::parse_address(value))
-    inventory.add_named_addresses(line, {{*address, *address}, std::string(setting)});
-}
-
 }  // namespace transfer::dhcp

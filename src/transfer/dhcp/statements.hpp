@@ -19,8 +19,4 @@ std::optional<Range> read_range_ends(std::uint64_t line, std::string_view first,
 void add_router_option(std::uint64_t line, std::string_view value, RouterRank rank,
                        const std::optional<ipam::Prefix>& subnet, Inventory& inventory);
 
-// Notes the value of another setting if it is an address.
-void add_setting_value(std::uint64_t line, std::string_view value, std::string_view setting,
-                       Inventory& inventory);
-
 }  // namespace transfer::dhcp

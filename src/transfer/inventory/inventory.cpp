@@ -165,8 +165,8 @@ void Inventory::add_lease(std::uint64_t line, const ipam::Address& at, const Lea
   hosts_.insert_or_assign(at, *std::move(entry));
 }
 
-void Inventory::add_named_addresses(std::uint64_t line, NamedAddresses named) {
-  if (const auto place = admit(line)) named_.push_back({*place, std::move(named)});
+void Inventory::add_delegation(std::uint64_t line, Delegation delegation) {
+  if (const auto place = admit(line)) delegations_.push_back({*place, std::move(delegation)});
 }
 
 bool Inventory::has_content() const {

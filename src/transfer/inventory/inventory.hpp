@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "transfer/inventory/items.hpp"
-#include "transfer/inventory/range_set.hpp"
 #include "transfer/inventory/rules.hpp"
 #include "transfer/rows/findings.hpp"
+#include "transfer/rows/range_set.hpp"
 
 namespace transfer {
 
@@ -55,7 +55,7 @@ class Inventory {
   void add_host(std::uint64_t line, const ipam::Address& at, const Host& host);
   // A host with the same address replaces the lease, even if it was added earlier.
   void add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease);
-  void add_named_addresses(std::uint64_t line, NamedAddresses named);
+  void add_delegation(std::uint64_t line, Delegation delegation);
 
   // Whether the file has anything that can become a row.
   bool has_content() const;
@@ -121,7 +121,7 @@ class Inventory {
   void write_network(std::uint64_t line, const NetworkEntry& network);
   void write_pool(std::uint64_t line, const Pool& pool);
   void write_host(std::uint64_t line, const ipam::Address& at, HostEntry host);
-  void write_named_addresses(std::uint64_t line, const NamedAddresses& named);
+  void write_delegation(std::uint64_t line, const Delegation& delegation);
 
   Findings& findings_;
   const InventoryRules rules_;
@@ -130,7 +130,7 @@ class Inventory {
   std::map<ipam::Address, HostEntry> hosts_;
   std::vector<Placed<Router>> routers_;
   std::vector<Placed<Pool>> pools_;
-  std::vector<Placed<NamedAddresses>> named_;
+  std::vector<Placed<Delegation>> delegations_;
   // Interface addresses without a subnet. Each gets its own network unless another contains it.
   std::vector<Placed<ipam::Address>> singles_;
   std::set<std::string> sources_;

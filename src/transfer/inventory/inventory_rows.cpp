@@ -22,11 +22,6 @@ ipam::Prefix block_around(const ipam::Address& address, int length) {
   return prefix;
 }
 
-std::string range_text(const Range& range) {
-  if (range.first == range.last) return to_string(range.first);
-  return fmt::format("{}-{}", to_string(range.first), to_string(range.last));
-}
-
 // Returns pointers to the elements of a map whose keys are addresses or prefixes.
 template <class Map>
 auto entries_in_order(Map& map, InventoryRules::Order order) {
@@ -70,7 +65,7 @@ void Inventory::finish() {
   }
   if (reserves_routers)
     for (const auto& [place, router] : routers_) reserve_router(go_to(place), router);
-  for (const auto& [place, named] : named_) write_named_addresses(go_to(place), named);
+  for (const auto& [place, delegation] : delegations_) write_delegation(go_to(place), delegation);
   findings_.set_source(outer_source);
 }
 
@@ -166,7 +161,7 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
   if (!router.address) return;
   const ipam::Address& at = *router.address;
   if (router.rank == RouterRank::listen_address)
-    return write_named_addresses(line, {{at, at}, "listen-address"});
+    return findings_.note_skipped(line, "listen-address", to_string(at));
   const NetworkEntry* const network = network_of(router);
   if (network != nullptr && network->row.gateway == at) return;
   // If pools or hosts are nearby, the import needs an existing network there anyway.
@@ -281,25 +276,16 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
   findings_.add(line, std::move(row), {}, std::move(derived));
 }
 
-void Inventory::write_named_addresses(std::uint64_t line, const NamedAddresses& named) {
-  const Range& addresses = named.range;
+void Inventory::write_delegation(std::uint64_t line, const Delegation& delegation) {
+  const Range& addresses = delegation.range;
   const NetworkEntry* const network = network_of(addresses.first);
-  const bool is_inside = network != nullptr && network->row.prefix.contains(addresses.last);
-  if (named.is_delegated) {
-    if (is_inside)
-      return write_pool(
-          line, {.range = addresses, .reason = "DHCP prefix delegation", .is_leased = false});
-    findings_.ignore(named.setting);
-    return findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the "
-                                            "file and were not imported: add a network for them",
-                                            range_text(addresses)));
-  }
-  if (!is_inside || is_recorded(addresses.first)) return;
-  const ipam::UsableRange usable = ipam::usable_range(network->row.prefix);
-  if (addresses.first < usable.first || addresses.first > usable.last) return;
-  findings_.warn(line, fmt::format("{} names {}, which is not a host of the file and remains free: "
-                                   "allocate or reserve it if it is in use",
-                                   named.setting, range_text(addresses)));
+  if (network != nullptr && network->row.prefix.contains(addresses.last))
+    return write_pool(line,
+                      {.range = addresses, .reason = "DHCP prefix delegation", .is_leased = false});
+  findings_.ignore(delegation.setting);
+  findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the file and "
+                                   "were not imported: add a network for them",
+                                   range_text(addresses)));
 }
 
 }  // namespace transfer

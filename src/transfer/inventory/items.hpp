@@ -95,11 +95,10 @@ struct Router {
   std::string name = {};  // It is set if the file has a name in place of the address.
 };
 
-// Addresses that a setting names without assigning them to a host.
-struct NamedAddresses {
+// Prefixes that a DHCP server delegates to routers. They usually lie outside all subnets.
+struct Delegation {
   Range range;
-  std::string setting;        // It appears in messages, so it must not be free text of the file.
-  bool is_delegated = false;  // Prefixes for routers usually lie outside all subnets.
+  std::string setting;  // It appears in messages, so it must not be free text of the file.
 };
 
 }  // namespace transfer

@@ -62,6 +62,7 @@ void Findings::add(std::uint64_t position, Object object, std::vector<std::strin
   if (has_too_many_bytes())
     return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
                                       "the file", bytes_max_));
+  skipped_.add_row(object);
   rows_.push_back({position, std::move(object), std::move(resets), source_, std::move(derived)});
   ++row_count_;
 }
@@ -91,8 +92,28 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
 }
 
 void Findings::warn(std::uint64_t position, std::string text) {
-  if (warnings_.size() < errors_max && std::ranges::count(warnings_, text, &ReadError::text) == 0)
-    warnings_.push_back({position, std::move(text), source_});
+  if (warnings_.size() > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0)
+    return;
+  if (warnings_.size() == errors_max)
+    text = fmt::format("there are more than {} warnings, and those from here on are not shown",
+                       errors_max);
+  warnings_.push_back({position, std::move(text), source_});
+}
+
+void Findings::note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
+                            std::optional<std::string_view> vrf) {
+  skipped_.add_text({position, source_, place, vrf}, text, false);
+}
+
+void Findings::note_dropped(std::uint64_t position, std::string_view place, std::string_view text,
+                            std::optional<std::string_view> vrf) {
+  skipped_.add_text({position, source_, place, vrf}, text, true);
+}
+
+// These warnings have their own limit, so that other warnings cannot displace them.
+void Findings::warn_about_skipped() {
+  for (SkippedAddresses::Warning& warning : std::exchange(skipped_, {}).warnings(errors_max))
+    warnings_.push_back({warning.position, std::move(warning.text), std::move(warning.source)});
 }
 
 void Findings::set_source(std::string source) {

@@ -13,6 +13,7 @@
 
 #include "base/result.hpp"
 #include "transfer/rows/row.hpp"
+#include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/rows/workbook_options.hpp"
 
 namespace transfer {
@@ -93,8 +94,19 @@ class Findings {
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
   // Reports something that was imported, but possibly not as the user meant it. Equal texts are
-  // reported once.
+  // reported once. After errors_max warnings, a last one says that there are more.
   void warn(std::uint64_t position, std::string text);
+  // Notes the addresses in a statement or cell that is not imported. warn_about_skipped() reports
+  // those that no row takes and that lie in a network of the file. It never quotes `text`. `place`
+  // is the subject of the warning, such as "a NAT rule". `vrf` is nullopt if it is not known.
+  void note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
+                    std::optional<std::string_view> vrf = std::nullopt);
+  // Does the same for ranges and networks that are known to be in use. They are also reported if
+  // they are outside the networks of the file.
+  void note_dropped(std::uint64_t position, std::string_view place, std::string_view text,
+                    std::optional<std::string_view> vrf = std::nullopt);
+  // Reader calls this once, after the last row.
+  void warn_about_skipped();
   // Reports how a column was read. Equal uses in several tables are reported once.
   void note_column(ColumnUse use);
   // The following positions are in this sheet or included file. Empty means the file itself.
@@ -132,6 +144,7 @@ class Findings {
   std::size_t column_name_bytes_ = 0;
   std::vector<Row> rows_;
   std::vector<ReadError> errors_, warnings_;
+  SkippedAddresses skipped_;
   std::vector<ColumnUse> columns_;
   std::set<std::size_t> used_corrections_;  // indexes of options_.columns
   std::string source_;

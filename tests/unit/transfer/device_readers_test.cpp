@@ -61,6 +61,7 @@ Result read_device(Format format, std::string_view text, transfer::ReadOptions o
   const auto reader = device_entry_of(format).make(text);
   reader->feed(text, findings);
   reader->finish(findings);
+  findings.warn_about_skipped();
   Result result;
   for (const transfer::Row& row : findings.rows())
     std::visit(

@@ -83,6 +83,7 @@ Outcome read_in_pieces(Format format, std::string_view text, const Files& files,
   for (std::size_t at = 0; at < text.size() && !findings.is_over(); at += piece)
     reader->feed(text.substr(at, piece), findings);
   if (!findings.is_over()) reader->finish(findings);
+  findings.warn_about_skipped();
   Outcome outcome;
   for (const transfer::Row& row : findings.rows()) outcome.rows += summary(row.object);
   for (const auto& one : findings.warnings()) outcome.warnings += one.text + "\n";

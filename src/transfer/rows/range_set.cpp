@@ -1,4 +1,4 @@
-#include "transfer/inventory/range_set.hpp"
+#include "transfer/rows/range_set.hpp"
 
 #include <algorithm>
 #include <iterator>

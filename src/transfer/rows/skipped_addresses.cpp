@@ -1,0 +1,284 @@
+#include "transfer/rows/skipped_addresses.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <span>
+
+#include "base/assert.hpp"
+#include "base/stable_sort.hpp"
+#include "base/text.hpp"
+#include "transfer/rows/range_set.hpp"
+
+namespace transfer {
+namespace {
+
+// A place with many free addresses lists several in each warning, so that few warnings name all.
+constexpr std::size_t warnings_per_place = 20;
+constexpr std::size_t addresses_per_warning_max = 100;
+
+bool is_address_word_byte(char c) {
+  const char lower = base::lower_case(c);
+  return base::is_digit(c) || (lower >= 'a' && lower <= 'z') || c == '.' || c == ':';
+}
+
+// Removes the first word from the text, and returns it without the full stop of a sentence.
+std::string_view take_address_word(std::string_view& text) {
+  std::size_t size = 0;
+  while (size < text.size() && is_address_word_byte(text[size])) ++size;
+  const std::string_view word = text.substr(0, size);
+  text.remove_prefix(size);
+  return base::trim(word, ".");
+}
+
+ipam::Prefix prefix_around(const ipam::Address& address, int length) {
+  ipam::Prefix prefix{address, length};
+  prefix.base.value &= prefix.mask();
+  return prefix;
+}
+
+// Reads the "/24" or "-10.0.0.9" that may follow an address, and returns the resulting range.
+Range take_range_after(const ipam::Address& address, std::string_view& text) {
+  const bool has_length = text.starts_with('/');
+  const std::size_t separator_bytes = text.starts_with(" - ") ? 3 : 1;
+  if (!has_length && !text.starts_with('-') && separator_bytes == 1) return {address, address};
+  std::string_view rest = text.substr(separator_bytes);
+  const std::string_view word = take_address_word(rest);
+  if (has_length) {
+    const auto length = base::parse_integer<int>(word);
+    if (!length || *length > ipam::bits_of(address.family)) return {address, address};
+    const ipam::Prefix prefix = prefix_around(address, *length);
+    return {prefix.base, prefix.last()};
+  }
+  const auto last = ipam::parse_address(word);
+  if (!last || last->family != address.family || *last < address) return {address, address};
+  text = rest;
+  return {address, *last};
+}
+
+// Returns the range in CIDR notation if it is a prefix.
+std::string block_or_range_text(const Range& range) {
+  for (int length = 0; length < ipam::bits_of(range.first.family); ++length) {
+    const ipam::Prefix prefix = prefix_around(range.first, length);
+    if (prefix.base == range.first && prefix.last() == range.last) return to_string(prefix);
+  }
+  return range_text(range);
+}
+
+std::string skipped_warning_text(std::string_view place, std::string_view addresses,
+                                 bool is_dropped, bool is_one) {
+  if (is_dropped)
+    return fmt::format(
+        "{} uses {}, which {} not imported: add a network or a reservation, so that "
+        "these addresses are not allocated again",
+        place, addresses, is_one ? "was" : "were");
+  if (is_one && addresses.find('-') == std::string_view::npos)
+    return fmt::format(
+        "{} names {}, which is not a host of the file and remains free: allocate "
+        "or reserve it if it is in use",
+        place, addresses);
+  return fmt::format(
+      "{} names {}, which are not hosts of the file and remain free: allocate or "
+      "reserve them if they are in use",
+      place, addresses);
+}
+
+}  // namespace
+
+bool is_secret_name(std::string_view name) {
+  const std::string lower = base::lower_case(name);
+  for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
+    if (lower.find(word) != std::string::npos) return true;
+  return lower.ends_with("key") || is_one_of(lower, {"psk", "pwd", "pass", "community"});
+}
+
+std::string range_text(const Range& range) {
+  if (range.first == range.last) return to_string(range.first);
+  return fmt::format("{}-{}", to_string(range.first), to_string(range.last));
+}
+
+// The networks and the taken addresses against which the notes of one VRF are checked.
+class SkippedAddresses::Plan {
+ public:
+  void add(const Rows& rows) {
+    for (const auto& [prefix, is_pool] : rows.networks) {
+      networks_.emplace(prefix, is_pool);
+      lengths_.insert(prefix.length);
+    }
+    for (const Range& range : rows.taken) taken_.add(range);
+  }
+
+  // Returns the addresses to report. They count as taken afterward, which also keeps the total
+  // work linear if many notes overlap.
+  std::vector<std::string> report(Kind kind, const Range& range) {
+    const auto* const network = network_of(range.first);
+    if (kind == Kind::dropped_range) {
+      const bool is_imported = network != nullptr && network->first.base == range.first &&
+                               network->first.last() == range.last;
+      if (is_imported || taken_.add(range).empty()) return {};
+      return {block_or_range_text(range)};
+    }
+    if (network == nullptr) return {};
+    const ipam::UsableRange usable = ipam::usable_range(network->first, network->second);
+    const Range inside{std::max(range.first, usable.first), std::min(range.last, usable.last)};
+    if (inside.last < inside.first) return {};
+    if (kind == Kind::range && stands_for_network(range, inside, usable)) return {};
+    std::vector<std::string> texts;
+    for (const Range& part : taken_.add(inside)) texts.push_back(range_text(part));
+    return texts;
+  }
+
+ private:
+  using Networks = std::map<ipam::Prefix, bool>;
+
+  // Returns the smallest network that contains the address.
+  const Networks::value_type* network_of(const ipam::Address& address) const {
+    for (const int length : lengths_) {
+      if (length > ipam::bits_of(address.family)) continue;
+      const auto found = networks_.find(prefix_around(address, length));
+      if (found != networks_.end()) return &*found;
+    }
+    return nullptr;
+  }
+
+  // A rule or a route for whole networks does not show that their addresses are in use.
+  bool stands_for_network(const Range& range, const Range& inside,
+                          const ipam::UsableRange& usable) const {
+    if (inside.first == usable.first && inside.last == usable.last) return true;
+    const auto next = networks_.upper_bound({range.first, ipam::bits_of(range.first.family)});
+    return next != networks_.end() && next->first.last() <= range.last;
+  }
+
+  Networks networks_;
+  std::set<int, std::greater<>> lengths_;
+  RangeSet taken_;
+};
+
+void SkippedAddresses::add_row(const Object& object) {
+  const auto take = [this](const std::string& vrf, const Range& range) {
+    std::vector<Range>& taken = rows_[vrf].taken;
+    // Most files list their hosts in order, so a run of them needs only one entry.
+    const bool is_next = !taken.empty() && taken.back().last.family == range.first.family &&
+                         range.first.value > 0 && taken.back().last.value == range.first.value - 1;
+    if (is_next)
+      taken.back().last = range.last;
+    else
+      taken.push_back(range);
+  };
+  const auto is_range = [](const auto* row) {
+    return row != nullptr && row->first.family == row->last.family && row->first <= row->last;
+  };
+  if (const auto* const network = std::get_if<NetworkRow>(&object)) {
+    rows_[network->vrf].networks.emplace_back(network->prefix, network->is_pool);
+    if (network->gateway) take(network->vrf, {*network->gateway, *network->gateway});
+  }
+  if (const auto* const host = std::get_if<AllocationRow>(&object); is_range(host))
+    take(host->vrf, {host->first, host->last});
+  if (const auto* const reserved = std::get_if<ReservationRow>(&object); is_range(reserved))
+    take(reserved->vrf, {reserved->first, reserved->last});
+}
+
+void SkippedAddresses::add_text(const Place& place, std::string_view text, bool is_dropped) {
+  while (!text.empty()) {
+    if (!is_address_word_byte(text.front())) {
+      text.remove_prefix(1);
+      continue;
+    }
+    std::string_view word = take_address_word(text);
+    if (word.find_first_of(".:") == std::string_view::npos) continue;
+    if (const auto address = ipam::parse_address(word)) {
+      const Range range = take_range_after(*address, text);
+      const bool is_single = range.first == range.last;
+      // In 10.0.0.5/24, the address is a host, and the range is its network.
+      const bool is_host = is_single || range.first != *address;
+      if (is_host) add_note(place, Kind::address, {*address, *address});
+      if (is_single || range.first.value == 0) continue;
+      if (is_dropped)
+        add_note(place, Kind::dropped_range, range);
+      else if (!is_host)
+        add_note(place, Kind::range, range);
+      continue;
+    }
+    // An IPv4 address can have a port or a label, as in "10.0.0.5:8080".
+    while (!word.empty())
+      if (const auto address = ipam::parse_address(base::take_until(word, ':')))
+        add_note(place, Kind::address, {*address, *address});
+  }
+}
+
+void SkippedAddresses::add_note(const Place& place, Kind kind, const Range& range) {
+  ASSERT(range.first.family == range.last.family && range.first <= range.last);
+  if (note_count_ >= skipped_addresses_max) {
+    has_unchecked_ = true;
+    return;
+  }
+  const auto [note, is_new] = notes_[Vrf(place.vrf)].try_emplace({kind, range.first, range.last});
+  if (!is_new) return;
+  ++note_count_;
+  const auto known =
+      places_.try_emplace({std::string(place.source), std::string(place.name)}, places_.size());
+  note->second = {place.position, known.first->second};
+}
+
+SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses() const {
+  FindingsByPlace found;
+  for (const auto& [vrf, notes] : notes_) {
+    // If the VRF is not known, an address that any VRF takes is not reported.
+    Plan plan;
+    if (!vrf)
+      for (const auto& entry : rows_) plan.add(entry.second);
+    else if (const auto rows = rows_.find(*vrf); rows != rows_.end())
+      plan.add(rows->second);
+    for (const auto& [key, note] : notes) {
+      const auto& [kind, first, last] = key;
+      for (std::string& text : plan.report(kind, {first, last}))
+        found[{note.place, kind == Kind::dropped_range}].push_back(
+            {note.position, std::move(text)});
+    }
+  }
+  return found;
+}
+
+std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t count_max) const {
+  std::vector<const std::pair<std::string, std::string>*> places(places_.size());
+  for (const auto& [place, number] : places_) places.at(number) = &place;
+  std::vector<Warning> result;
+  std::size_t unnamed_count = 0;
+  for (auto& [key, found] : free_addresses()) {
+    const auto& [source, name] = *places.at(key.first);
+    base::stable_sort(found,
+                      [](const Finding& a, const Finding& b) { return a.position < b.position; });
+    const std::size_t step =
+        std::min((found.size() - 1) / warnings_per_place + 1, addresses_per_warning_max);
+    std::span<const Finding> rest = found;
+    while (!rest.empty() && result.size() < count_max) {
+      const std::span<const Finding> listed = rest.first(std::min(step, rest.size()));
+      rest = rest.subspan(listed.size());
+      std::string addresses;
+      for (const Finding& one : listed)
+        addresses += (addresses.empty() ? "" : ", ") + one.addresses;
+      result.push_back({listed.front().position,
+                        skipped_warning_text(name, addresses, key.second, listed.size() == 1),
+                        source});
+    }
+    unnamed_count += rest.size();
+  }
+  if (has_unchecked_)
+    result.push_back({0,
+                      fmt::format("the parts of the file that are not imported have more than "
+                                  "{} addresses, and the others were not checked: some "
+                                  "addresses that are in use may remain free",
+                                  skipped_addresses_max),
+                      {}});
+  else if (unnamed_count > 0)
+    result.push_back({0,
+                      fmt::format("{} more addresses or ranges in the parts of the file that "
+                                  "are not imported remain free",
+                                  unnamed_count),
+                      {}});
+  return result;
+}
+
+}  // namespace transfer
