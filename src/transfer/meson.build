@@ -19,6 +19,7 @@ transfer_sources = files(
   'syntax/line_reader.cpp',
   'syntax/text_reader.cpp',
   'syntax/xml_tree.cpp',
+  'export/ansible_inventory.cpp',
   'export/dhcp_settings.cpp',
   'export/dhcp_writer.cpp',
   'export/writer.cpp',

@@ -155,7 +155,7 @@ class ExportSource final : public http::BodySource {
       }
       --left;
       if (selection_.admits(allocation, network))
-        write(out, export_row(vrf_of(network), network, allocation));
+        file_.write(out, vrf_of(network), network, allocation);
       return !selection_.within || selection_.within->contains(allocation.first);
     });
     if (!next_allocation_) next_ = ipam::NetworkId(network.id.value() + 1);
@@ -216,6 +216,7 @@ std::string file_name(const WantedExport& wanted) {
     case transfer::ExportFormat::kea: return "ipam.json";
     case transfer::ExportFormat::dnsmasq: return "dnsmasq.hosts";
     case transfer::ExportFormat::dhcpd: return "ipam.conf";
+    case transfer::ExportFormat::ansible: return "inventory.ini";
     case transfer::ExportFormat::zone: break;
   }
   std::string name = wanted.zone.name + ".zone";
@@ -223,10 +224,10 @@ std::string file_name(const WantedExport& wanted) {
   return name;
 }
 
-// hosts(5), DNS and DHCP know one address space: the default VRF's where none is named.
+// hosts(5), DNS, DHCP and Ansible know one address space: the default VRF's where none is named.
 bool knows_vrfs(transfer::ExportFormat format) {
   return format != transfer::ExportFormat::hosts && format != transfer::ExportFormat::zone &&
-         !transfer::is_dhcp_format(format);
+         format != transfer::ExportFormat::ansible && !transfer::is_dhcp_format(format);
 }
 
 base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
@@ -249,6 +250,8 @@ base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& s
 ExportFile file_of(const WantedExport& wanted, ipam::TimeMs time) {
   if (wanted.format == transfer::ExportFormat::xlsx)
     return ExportFile(transfer::workbook::XlsxWriter());
+  if (wanted.format == transfer::ExportFormat::ansible)
+    return ExportFile(transfer::AnsibleWriter());
   if (wanted.format != transfer::ExportFormat::zone)
     return ExportFile(transfer::Writer(wanted.format, wanted.readers));
   transfer::ZoneOptions zone = wanted.zone;
@@ -370,7 +373,7 @@ class PastExport final : public ReaderAt {
     for (; !allocations_.empty(); allocations_.erase(allocations_.begin())) {
       if (is_full(output)) return Yield{};
       if (output.selection.admits(allocations_.begin()->second, network))
-        output.file.write(out_, export_row(vrf, network, allocations_.begin()->second));
+        output.file.write(out_, vrf, network, allocations_.begin()->second);
     }
     if (is_read(allocation_query_)) network_.reset();
     return Yield{};
@@ -519,8 +522,8 @@ Routes export_routes() {
                 .parameters = {"format", "vrf", "network_id", "within", "zone", "name_server",
                                "domain", "raw", "at"},
                 .group = "bulk",
-                .summary = "Export data as CSV, JSON, a workbook, a hosts file, a DNS zone or a "
-                           "DHCP configuration",
+                .summary = "Export data as CSV, JSON, a workbook, a hosts file, a DNS zone, an "
+                           "Ansible inventory or a DHCP configuration",
                 .returns = "@text/csv application/x-ndjson text/plain text/dns "
                            "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
                 .problems = {invalid_parameter, invalid_cidr, vrf_not_found, network_not_found}},

@@ -75,10 +75,21 @@ void ExportFile::write(std::string& out, const transfer::Object& object) {
   std::visit([&](auto& writer) { writer.write(out, object); }, writer_);
 }
 
+void ExportFile::write(std::string& out, const ipam::Vrf& vrf, const ipam::Network& network,
+                       const ipam::Allocation& allocation) {
+  transfer::AllocationRow row = export_row(vrf, network, allocation);
+  // As in a filter, a host without a site, tenant or role of its own has that of its network.
+  if (std::holds_alternative<transfer::AnsibleWriter>(writer_) && network.extras)
+    row.metadata.insert(network.extras->metadata.begin(), network.extras->metadata.end());
+  write(out, std::move(row));
+}
+
 void ExportFile::end(std::string& out) {
   begin(out);
-  if (auto* const zone = std::get_if<transfer::ZoneWriter>(&writer_)) zone->end(out);
-  if (auto* const book = std::get_if<transfer::workbook::XlsxWriter>(&writer_)) book->end(out);
+  const auto end_file = [&out](auto& writer) {
+    if constexpr (requires { writer.end(out); }) writer.end(out);
+  };
+  std::visit(end_file, writer_);
 }
 
 std::size_t ExportFile::piece_size(const std::string& out) const {

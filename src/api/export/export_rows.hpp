@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "transfer/export/ansible_inventory.hpp"
 #include "transfer/export/writer.hpp"
 #include "transfer/export/zone.hpp"
 #include "transfer/workbook/xlsx_writer.hpp"
@@ -22,12 +23,14 @@ transfer::LabelRow export_row(const ipam::Label& label);
 // and labels only if it has such rows.
 class ExportFile {
  public:
-  using AnyWriter =
-      std::variant<transfer::Writer, transfer::ZoneWriter, transfer::workbook::XlsxWriter>;
+  using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter, transfer::AnsibleWriter,
+                                 transfer::workbook::XlsxWriter>;
   explicit ExportFile(AnyWriter writer) : writer_(std::move(writer)) {}
 
   // REQUIRES: VLANs and labels precede all other rows.
   void write(std::string& out, const transfer::Object& object);
+  void write(std::string& out, const ipam::Vrf& vrf, const ipam::Network& network,
+             const ipam::Allocation& allocation);
   void end(std::string& out);
 
   // The size of the current piece of the response before compression, which bounds its work.

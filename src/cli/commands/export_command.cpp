@@ -88,9 +88,9 @@ std::vector<Command> export_commands() {
         {},
         {{"format", 'f', "FORMAT",
           "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file), "
-          "zone (a DNS zone file), or kea, dnsmasq or dhcpd (a file for that DHCP server). "
-          "ipam import restores the data from json, csv and xlsx",
-          {"json", "csv", "xlsx", "hosts", "zone", "kea", "dnsmasq", "dhcpd"}},
+          "zone (a DNS zone file), ansible (an inventory), or kea, dnsmasq or dhcpd (a file for "
+          "that DHCP server). ipam import restores the data from json, csv and xlsx",
+          {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",
           "export only objects with this tag. For a DHCP server, it selects the networks, and the "

@@ -208,6 +208,7 @@ std::optional<ExportFormat> parse_export_format(std::string_view text) {
   if (text == "hosts") return ExportFormat::hosts;
   if (text == "zone") return ExportFormat::zone;
   if (text == "xlsx") return ExportFormat::xlsx;
+  if (text == "ansible") return ExportFormat::ansible;
   if (text == "kea") return ExportFormat::kea;
   if (text == "dnsmasq") return ExportFormat::dnsmasq;
   if (text == "dhcpd") return ExportFormat::dhcpd;
@@ -221,6 +222,7 @@ std::string_view media_type(ExportFormat format) {
     case ExportFormat::kea:  // Its comments are not JSON.
     case ExportFormat::dnsmasq:
     case ExportFormat::dhcpd:
+    case ExportFormat::ansible:
     case ExportFormat::hosts: return "text/plain; charset=utf-8";
     case ExportFormat::zone: return "text/dns";
     case ExportFormat::xlsx:

@@ -22,9 +22,10 @@ enum class ExportFormat : std::uint8_t {
   kea,    // the value of subnet4 in Kea's configuration
   dnsmasq,  // a file for dhcp-hostsfile
   dhcpd,    // host declarations for ISC dhcpd
+  ansible,  // an inventory in INI format
 };
 inline constexpr std::string_view export_format_names =
-    "csv, json, xlsx, hosts, zone, kea, dnsmasq or dhcpd";
+    "csv, json, xlsx, hosts, zone, ansible, kea, dnsmasq or dhcpd";
 // export/dhcp_writer.hpp writes these formats.
 inline bool is_dhcp_format(ExportFormat format) {
   return format == ExportFormat::kea || format == ExportFormat::dnsmasq ||
