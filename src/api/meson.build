@@ -95,6 +95,7 @@ api_sources = files(
   'routes/vrfs.cpp',
   'routes/watch.cpp',
   'openapi.cpp',
+  'openapi_operations.cpp',
   'openapi_records.cpp',
   'openapi_schemas.cpp',
   'openapi_text.cpp',

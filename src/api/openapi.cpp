@@ -10,6 +10,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/openapi_operations.hpp"
 #include "api/openapi_records.hpp"
 #include "api/openapi_text.hpp"
 #include "base/text.hpp"
@@ -19,13 +20,7 @@ namespace api {
 
 namespace {
 
-const FieldText* find(std::span<const FieldText> texts, std::string_view name) {
-  const auto it = std::find_if(texts.begin(), texts.end(),
-                               [&](const FieldText& text) { return text.name == name; });
-  return it == texts.end() ? nullptr : &*it;
-}
-
-// "get_networks_id_stats"
+// Returns a name such as "get_networks_id_stats". Released clients derive their methods from it.
 std::string operation_id(const Route& route) {
   std::string id = base::lower_case(http::to_string(route.method));
   for (const char c : route.pattern)
@@ -46,25 +41,20 @@ std::vector<std::string_view> route_groups() {
   return groups;
 }
 
-// What holds for a name on one route alone stands behind the route: "/search limit".
-const FieldText* text_of(const Route& route, std::string_view name) {
-  const FieldText* own = find(parameter_texts(), fmt::format("{} {}", route.pattern, name));
-  return own != nullptr ? own : find(parameter_texts(), name);
-}
-
 void write_parameter(JsonWriter& json, const Route& route, std::string_view in,
                      std::string_view name, bool required) {
   json.begin_object();
   json.text("name", name);
   json.text("in", in);
   json.boolean("required", required);
-  const FieldText* text = text_of(route, name);
+  const FieldText* text = parameter_text(route, name);
   const std::string_view schema = text ? text->schema : R"({"type":"string"})";
   // In words: Swagger UI and Postman would send an `example` with every request.
   if (text && text->example.starts_with('"') && schema.find("enum") == std::string_view::npos)
     json.text("description", fmt::format("{}. Example: `{}`", text->description, text->example));
   else if (text)
     json.text("description", text->description);
+  if (name == "metadata") json.text("style", "deepObject"), json.boolean("explode", true);
   json.key("schema");
   if (std::find(route.filters.begin(), route.filters.end(), name) == route.filters.end())
     json.raw(schema);
@@ -83,6 +73,8 @@ void write_parameters(JsonWriter& json, const Route& route) {
   }
   for (const std::string_view name : route.parameters)
     write_parameter(json, route, "query", name, name == route.required_parameter);
+  if (std::ranges::count(route.parameters, metadata_filter) > 0)
+    write_parameter(json, route, "query", "metadata", false);
   if (route.has_vrf_for_cidr()) write_parameter(json, route, "query", "vrf", false);
   if (route.has(Trait::reads_data)) write_parameter(json, route, "query", "consistency", false);
   constexpr std::pair<Trait, std::string_view> headers[] = {
@@ -237,6 +229,7 @@ void write_operation(JsonWriter& json, const Route& route) {
   json.key(base::lower_case(http::to_string(route.method)));
   json.begin_object();
   json.text("operationId", operation_id(route));
+  json.text("x-operation-name", readable_name(route));
   json.key("tags");
   ASSERT(std::ranges::count(route_groups(), route.group) == 1);
   json.raw(fmt::format(R"(["{}"])", route.group));

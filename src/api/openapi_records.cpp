@@ -212,6 +212,15 @@ std::optional<FieldDescription> describe_field(const Route& route, std::string_v
   return listed_field(name);
 }
 
+const FieldText* parameter_text(const Route& route, std::string_view name) {
+  const std::span<const FieldText> texts = parameter_texts();
+  for (const std::string& key : {fmt::format("{} {}", route.pattern, name), std::string(name)}) {
+    const auto text = std::ranges::find(texts, key, &FieldText::name);
+    if (text != texts.end()) return &*text;
+  }
+  return nullptr;
+}
+
 std::vector<RecordSchema> record_schemas() {
   std::vector<RecordSchema> all;
   ipam::PlanKinds::for_each([&all]<class Record>() {

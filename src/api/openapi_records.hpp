@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/core/route_table.hpp"
+#include "api/openapi_text.hpp"
 
 namespace api {
 
@@ -24,6 +25,9 @@ struct FieldDescription {
 // 2. the table of fields or the attributes of the record that the route returns,
 // 3. the row "NAME" of field_texts(), which means the same in every route.
 std::optional<FieldDescription> describe_field(const Route& route, std::string_view name);
+
+// Returns the row "PATTERN NAME" of parameter_texts(), or else the row "NAME", or else nullptr.
+const FieldText* parameter_text(const Route& route, std::string_view name);
 
 struct RecordSchema {
   std::string name;

@@ -2,6 +2,7 @@
 // the kinds of records.
 #include <vector>
 
+#include "api/openapi_operations.hpp"
 #include "api/openapi_records.hpp"
 #include "api/openapi_text.hpp"
 
@@ -142,8 +143,6 @@ const SchemaText schemas[] = {
 "object":{"type":"string"},"action":{"type":"string","enum":["create","update","keep"]},
 "fields":{"description":"The old and new values of an updated record",
 "type":"object"}}}}}})"},
-    {"TransactionResult", R"({"description":"The response that the operation returns on its own",
-"type":["object","array","null"],"required":["id"]})"},
     {"AddressInfo", R"({"type":"object",
 "required":["ip","status","network","allocation","quarantine_ends_at","reservation","observation",
 "history"],
@@ -310,9 +309,11 @@ const SchemaText schemas[] = {
 
 std::span<const SchemaText> schema_texts() {
   static const std::vector<RecordSchema> of_records = record_schemas();
+  static const std::vector<RecordSchema> of_operations = operation_schemas();
   static const std::vector<SchemaText> all = [] {
     std::vector<SchemaText> texts(std::begin(schemas), std::end(schemas));
     for (const RecordSchema& one : of_records) texts.push_back({one.name, one.schema});
+    for (const RecordSchema& one : of_operations) texts.push_back({one.name, one.schema});
     return texts;
   }();
   return all;

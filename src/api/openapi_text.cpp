@@ -125,8 +125,8 @@ constexpr FieldText fields[] = {
     {"dry_run", flag_schema,
      "If true, return the expected result with status 200 and change nothing", "true"},
     {"operations",
-     R"({"type":"array","minItems":1,"maxItems":10000,"items":{"type":"object","required":["op"],)"
-     R"("properties":{"op":{"type":"string"}}}})",
+     R"({"type":"array","minItems":1,"maxItems":10000,)"
+     R"("items":{"$ref":"#/components/schemas/TransactionOperation"}})",
      "The writes to apply. Each has an op and the fields of that write. $N.id, $N.cidr and $N.ip "
      "refer to the result of operation N, counted from 0",
      R"([{"op":"network.create","cidr":"10.7.0.0/24"},)"
@@ -246,7 +246,7 @@ const FieldText parameters[] = {
      "Report the expected result without changing anything", "true"},
     {"format",
      R"({"type":"string","default":"json",)"
-     R"("enum":["json","csv","xlsx","hosts","zone","kea","dnsmasq","dhcpd"]})",
+     R"("enum":["json","csv","xlsx","hosts","zone","ansible","kea","dnsmasq","dhcpd"]})",
      "The file format", R"("json")"},
     {"encoding", R"({"type":"string"})",
      "The character encoding of a non-Unicode file, by any name that iconv knows",
@@ -308,6 +308,9 @@ const FieldText parameters[] = {
     {"role", R"({"type":"string"})", "Return only results with this role", R"("servers")"},
     {"metadata.KEY", R"({"type":"string"})",
      "Return only results whose metadata has this value. Replace KEY with the name of the key", ""},
+    {"metadata", R"({"type":"object","additionalProperties":{"type":"string"}})",
+     "Return only results whose metadata has these values. metadata[rack]=7 is the same as "
+     "metadata.rack=7, and suits generated clients", ""},
     {"/vlans status", R"({"type":"string","enum":["active","reserved","deprecated"]})",
      "Return only VLANs with this status", ""},
     {"/networks/{id}/observations status", R"({"type":"string"})",

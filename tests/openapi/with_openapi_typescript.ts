@@ -37,6 +37,22 @@ async function main(): Promise<void> {
   assert.equal((await change()).error?.reason, 'PRECONDITION_FAILED');
   await api.POST('/allocations/{id}/release', {params: {path}});
 
+  const {data: results} = await api.POST('/transactions', {body: {operations: [
+    {op: 'network.create', cidr: '10.1.1.0/24', metadata: {site: 'London'}},
+    {op: 'allocation.create', network_id: '$0.id', hostname: 'e', metadata: {rack: '7'}},
+  ]}});
+  const made = results?.[1];
+  assert(made && 'ip' in made);
+  assert.equal(made.ip, '10.1.1.1');
+  // @ts-expect-error: the types know the fields of each operation
+  const wrong: components['schemas']['TransactionOperation'] = {op: 'vrf.create', cidr: ''};
+  assert.equal((await api.POST('/transactions', {body: {operations: [wrong]}})).error?.operation, 0);
+  const {data: one} = await api.POST('/allocations', {body: {network_id: made.network_id}});
+  assert(one && !Array.isArray(one));
+  assert.equal(one.ip, '10.1.1.2');
+  const {data: racked} = await api.GET('/allocations', {params: {query: {metadata: {rack: '7'}}}});
+  assert.deepEqual(racked?.map((found) => found.id), [made.id]);
+
   // openapi-fetch gives the bytes of a stream, and the document the type of its events.
   const seen: string[] = [];
   const texts = stream.pipeThrough(new TextDecoderStream());

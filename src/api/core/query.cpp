@@ -42,7 +42,13 @@ base::Result<Query, http::Response> Query::parse(
                               "parameters"));
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
-    const std::string& name = query.pairs_[i].first;
+    std::string& name = query.pairs_[i].first;
+    // Generated clients write an object in this form, which OpenAPI calls deepObject.
+    constexpr std::string_view object_start = "metadata[";
+    if (name.starts_with(object_start) && name.ends_with(']')) {
+      name.pop_back();
+      name[object_start.size() - 1] = '.';
+    }
     if (is_other_filter && is_other_filter(name)) continue;
     if (!is_among(name, known)) {
       const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));

@@ -27,8 +27,8 @@ def resolved(document, schema):
 def complaint(document, schema, value, where='the answer'):
     """What is wrong first, or an empty text."""
     schema = resolved(document, schema)
-    if 'oneOf' in schema:
-        complaints = [complaint(document, one, value, where) for one in schema['oneOf']]
+    if alternatives := schema.get('oneOf') or schema.get('anyOf'):
+        complaints = [complaint(document, one, value, where) for one in alternatives]
         return '' if '' in complaints else '; '.join(complaints)
     kinds = schema.get('type', [])
     kinds = kinds if isinstance(kinds, list) else [kinds]
