@@ -122,11 +122,13 @@ void Plan::refresh(const ipam::Prefix& prefix, std::vector<HostChange>& changes)
 
 Settings Plan::settings_of(const Allocation& allocation) const {
   Settings settings = allocation.settings;
-  const auto network = configured_.empty() ? networks_.end() : networks_.find(allocation.network);
-  if (network == networks_.end()) return settings;
-  const ipam::Prefix& prefix = network->second.prefix;
-  for (int length = prefix.length; length >= 0; --length) {
-    const auto found = configured_.find(prefix_around(prefix.base, length));
+  if (configured_.empty()) return settings;
+  // The network of an ended allocation may be gone, but the enclosing networks still apply.
+  const auto network = networks_.find(allocation.network);
+  const int own_length = network != networks_.end() ? network->second.prefix.length
+                                                    : ipam::bits_of(allocation.address.family);
+  for (int length = own_length; length >= 0; --length) {
+    const auto found = configured_.find(prefix_around(allocation.address, length));
     if (found == configured_.end()) continue;
     const Settings& outer = networks_.at(found->second).settings;
     for (const auto setting : {&Settings::domain, &Settings::sync, &Settings::shared})

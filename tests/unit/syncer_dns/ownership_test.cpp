@@ -131,6 +131,13 @@ TEST_CASE("dns.sync=keep hands records back, even if the host ends before the ne
   }
 }
 
+TEST_CASE("dns.sync=keep on an enclosing network also covers the hosts of a deleted network") {
+  Plan plan(1, forward_zone, 1, 2);
+  plan.load(Network{1, 1, *ipam::parse_prefix("10.0.0.0/8"), {"", "keep"}});
+  CHECK(plan.ending_of({1, 2, *ipam::parse_address("10.1.0.1")}).is_kept);
+  CHECK_FALSE(plan.ending_of({2, 2, *ipam::parse_address("192.0.2.1")}).is_kept);
+}
+
 TEST_CASE("the guard judges a host by whether it was a lease when it ended") {
   for (const bool follows : {false, true}) {
     for (const bool ends_as_lease : {false, true}) {
