@@ -145,7 +145,8 @@ class Bind(DnsServer):
                 '  recursion no; dnssec-validation no; notify no; };\n')
         for zone, path in self.zone_files.items():
             text += (f'zone "{zone}" {{ type primary; file "{path}"; {self.zone_options}\n'
-                     f'  update-policy {{ {self.policy} grant ipam zonesub A AAAA CNAME PTR TXT; }};\n'
+                     f'  update-policy {{ {self.policy}\n'
+                     '    grant ipam zonesub A AAAA CNAME PTR TXT; };\n'
                      '  allow-transfer { key ipam; }; };\n')
         return ['named', '-g', '-c', self.write('named.conf', text)]
 
