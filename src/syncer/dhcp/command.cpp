@@ -174,7 +174,7 @@ class Synchronizer {
         header != nullptr ? base::parse_integer<std::uint64_t>(*header) : std::nullopt;
     if (!revision || text.empty())
       return base::fail(cli::failed("the response is not an ipam export. Check --server"));
-    revision_ = *revision;
+    revision_ = revision;
     return text;
   }
 

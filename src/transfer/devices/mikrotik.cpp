@@ -167,7 +167,7 @@ class RouterExport {
     const auto router = ipam::parse_address(gateway.substr(0, gateway.find_first_of("%@,")));
     if (!router) return inventory_.findings().ignore("other RouterOS setting");
     inventory_.add_router(
-        line, {*router, is_default ? RouterRank::default_route : RouterRank::never_gateway});
+        line, {router, is_default ? RouterRank::default_route : RouterRank::never_gateway});
   }
 
   void add_pool(const RouterProperties& item, std::uint64_t line) {

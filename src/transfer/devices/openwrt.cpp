@@ -224,7 +224,7 @@ class OpenWrtConfig {
     for (const std::string_view option : {"gateway", "ip6gw"})
       if (!port[option].empty())
         if (const auto router = inventory_.address(port.line, option, port[option]))
-          inventory_.add_router(port.line, {*router, RouterRank::default_route});
+          inventory_.add_router(port.line, {router, RouterRank::default_route});
   }
 
   void read_pool(const UciSection& pool) {

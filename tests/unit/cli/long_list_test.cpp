@@ -48,7 +48,8 @@ struct BreakingConnection : client::Connection {
     cli::Client client(*this, "server", "");
     cli::Io io{out, out, 0};
     const cli::Hooks hooks;
-    cli::Context context{*arguments, client, format, io, hooks};
+    const cli::Environment environment{};
+    cli::Context context{*arguments, client, format, io, hooks, environment};
     return cli::print_list(context, {"/allocations"},
                            {{{"ID", cli::field("id")}, {"Note", cli::field("note")}}});
   }
