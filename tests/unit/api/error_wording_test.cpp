@@ -79,7 +79,7 @@ void cause_allocation_errors(Refusals& refusals) {
   refusals.refuse("allocations/alloc-1/release", R"("fence":99)");
   refusals.accept("allocations/alloc-1/release");
   refusals.refuse_allocation(R"("ip":"10.0.0.1")");
-  refusals.accept("networks/net-1/reservations", R"("first":"10.0.0.9","last":"10.0.0.9")");
+  refusals.accept("networks/net-1/reservations", R"("start":"10.0.0.9","end":"10.0.0.9")");
   refusals.refuse_allocation(R"("ip":"10.0.0.9")");
   refusals.refuse_allocation(R"("count":250)");
   refusals.refuse_allocation(R"("count":20,"range_end":"10.0.0.8")");
@@ -108,7 +108,7 @@ void cause_reshaping_errors(Refusals& refusals) {
   refusals.refuse("networks", R"("cidr":"10.0.0.0/25")");
 
   refusals.begin(R"("cidr":"10.0.0.0/24")");
-  refusals.accept("networks/net-1/reservations", R"("first":"10.0.0.120","last":"10.0.0.135")");
+  refusals.accept("networks/net-1/reservations", R"("start":"10.0.0.120","end":"10.0.0.135")");
   refusals.refuse("networks/net-1/split", R"("prefix_length":25)");
   refusals.accept("vrfs", R"("name":"blue")");
   refusals.accept("networks", R"("cidr":"10.0.0.0/25","vrf":"blue")");
@@ -122,13 +122,13 @@ void cause_limit_errors(Refusals& refusals) {
   refusals.begin(R"("cidr":"10.0.0.0/16")");
   const auto reserve = [](int i) {
     return fmt::format(R"("op":"reservation.create","network_id":"net-1",)"
-                       R"("first":"10.0.{0}.{1}","last":"10.0.{0}.{1}")",
+                       R"("start":"10.0.{0}.{1}","end":"10.0.{0}.{1}")",
                        i / 200, i % 200 + 1);
   };
   refusals.accept("transactions", operations_of(ipam::reservations_max, reserve));
-  refusals.refuse("networks/net-1/reservations", R"("first":"10.0.99.1","last":"10.0.99.1")");
+  refusals.refuse("networks/net-1/reservations", R"("start":"10.0.99.1","end":"10.0.99.1")");
   refusals.accept("networks", R"("cidr":"10.1.0.0/16")");
-  refusals.accept("networks/net-2/reservations", R"("first":"10.1.0.1","last":"10.1.0.1")");
+  refusals.accept("networks/net-2/reservations", R"("start":"10.1.0.1","end":"10.1.0.1")");
   refusals.refuse("networks/merge", R"("ids":["net-1","net-2"])");
 
   // Each of these subnets is about 8 KiB of changes.

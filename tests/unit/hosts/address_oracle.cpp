@@ -160,9 +160,14 @@ void AddressOracle::follow_pools(const Step& step) {
   for (const Spot& spot : step.before.leasable) {
     const Spot later = followed(step, spot);
     if (is_in_pool(step.after, later)) continue;
-    // A transaction may first have made it the gateway, which is never leased.
-    const ipam::Network* const home = step.after.network_of(later);
-    if (home != nullptr && home->gateway() == spot.address) continue;
+    // A transaction may first have made it the gateway or an unusable address. As between two
+    // requests, it is then no longer leasable when it leaves the pool.
+    if (const ipam::Network* const home = step.after.network_of(later)) {
+      const ipam::UsableRange usable = ipam::usable_range(home->prefix, home->is_pool());
+      if (home->gateway() == spot.address || spot.address < usable.first ||
+          usable.last < spot.address)
+        continue;
+    }
     pool_quarantines_[spot] = {step.now + quarantine_ms(step, spot)};
     just_left_pool_.insert(later);
   }

@@ -57,6 +57,7 @@ TEST_CASE("a network that is made over hosts holds them from then on, as they we
   Allocation moved = web;
   moved.network_id = made.id;
   moved.revision = Revision(plan.revision);
+  moved.updated_at = web.allocated_at + 1;  // The clock stands still, but each change is later.
   CHECK(plan.machine.allocation(web.id) == moved);
   CHECK(plan.machine.allocation(beside.id)->network_id == made.id);
   CHECK(plan.machine.allocation(other.id) == other);

@@ -43,6 +43,13 @@ class NaivePlan {
   std::map<std::pair<NetworkId, Address>, Waiting> waiting;
   std::map<std::pair<VrfId, Address>, Observation> observations;
   Day today = 0;
+  TimeMs time = 0;  // of the last command
+
+  // Each edit or move is at least one millisecond later than the one before it.
+  void change(auto& object, Revision revision) const {
+    object.updated_at = std::max(time, last_change_of(object) + 1);
+    object.revision = revision;
+  }
 
   bool was_seen(NetworkId id, U128 value) const {
     const Place& place = networks.at(id);
@@ -182,13 +189,13 @@ class NaivePlan {
     for (auto& [id, held] : allocations) {
       if (held.network_id != *parent || !place.prefix.contains(held.first)) continue;
       held.network_id = to;
-      held.revision = revision;
+      change(held, revision);
       ++count;
     }
     for (auto& [id, reservation] : reservations) {
       if (reservation.network_id != *parent || !place.prefix.contains(reservation.first)) continue;
       reservation.network_id = to;
-      reservation.revision = revision;
+      change(reservation, revision);
     }
     const auto waits = waiting;
     for (const auto& [key, wait] : waits) {
@@ -205,7 +212,7 @@ class NaivePlan {
     for (auto& [id, held] : allocations) {
       if (held.network_id != from) continue;
       held.network_id = *home(held.first);
-      held.revision = revision;
+      change(held, revision);
     }
     const auto waits = waiting;
     for (const auto& [key, wait] : waits) {
@@ -228,7 +235,7 @@ class NaivePlan {
     for (auto& [id, reservation] : reservations) {
       if (reservation.network_id != from) continue;
       reservation.network_id = *home(reservation.first);
-      reservation.revision = revision;
+      change(reservation, revision);
     }
     networks.erase(from);
     gateways.erase(from);

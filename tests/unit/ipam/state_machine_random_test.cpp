@@ -225,6 +225,7 @@ class Comparison {
     if (std::holds_alternative<Error>(applied.outcome)) REQUIRE(applied.changes.empty());
     stored_.follow(applied.changes);
     naive_.today = day_of(now_);
+    naive_.time = now_;
     return applied.outcome;
   }
 
@@ -462,7 +463,7 @@ class Comparison {
       const Outcome outcome = apply(update);
       REQUIRE(error_of(outcome).has_value() == is_other);
       if (is_other) return;
-      if (there.reason != *update.reason) there.revision = Revision(revision_);
+      if (there.reason != *update.reason) naive_.change(there, Revision(revision_));
       there.reason = *update.reason;
       REQUIRE(std::get<Reservation>(outcome) == there);
       return;
@@ -626,8 +627,10 @@ class Comparison {
       REQUIRE(error_of(outcome) == ErrorCode::stale_fence);
       return;
     }
-    const bool is_changed = renews || !(expected == held);
-    if (is_changed) expected.revision = Revision(revision_);
+    if (renews)
+      expected.revision = Revision(revision_);
+    else if (expected != held)
+      naive_.change(expected, Revision(revision_));
     REQUIRE(std::get<Allocation>(outcome) == expected);
     held = expected;
   }

@@ -130,7 +130,9 @@ TEST_CASE("cluster.json may give the settings that have a key there, below varia
     REQUIRE(by_file);
     CHECK(server::show_setting(setting, *by_file) == values->first);
     CHECK(by_file->origins.at(std::string(setting.option)).name == file);
-    const auto by_option = parse({"--cluster", "--config", file, option, values->second});
+    const auto by_option = setting.value_name.empty()
+                               ? parse({"--cluster", "--config", file, option})
+                               : parse({"--cluster", "--config", file, option, values->second});
     REQUIRE(by_option);
     CHECK(server::show_setting(setting, *by_option) == values->second);
     const auto by_variable =
