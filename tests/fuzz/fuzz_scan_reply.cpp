@@ -1,9 +1,33 @@
-// The packet parsers of `ipam scan`. Any host on a scanned network can send these bytes.
+// The packet parsers of `ipam scan`. Any host on a scanned network can send these bytes, and so can
+// the name server of --resolve.
+#include <algorithm>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "base/assert.hpp"
 #include "scan/packets.hpp"
+#include "scan/ptr_messages.hpp"
+
+namespace {
+
+// Names must be printable and in lower case, whatever bytes their labels contain.
+void check_ptr_response(std::string_view message) {
+  const scan::PtrQuestion question{0x1234, "1.2.0.192.in-addr.arpa"};
+  const auto result = scan::parse_ptr_response(message, question);
+  if (!result) return;
+  ASSERT(message.starts_with("\x12\x34"));
+  ASSERT(!scan::parse_ptr_response(message, {0x1235, question.name}).has_value());
+  if (!result->ok()) {
+    ASSERT(!result->error().empty());
+    return;
+  }
+  ASSERT(std::ranges::is_sorted(**result));
+  const auto is_allowed = [](char c) { return c > ' ' && c <= '~' && (c < 'A' || c > 'Z'); };
+  for (const std::string& name : **result) ASSERT(std::ranges::all_of(name, is_allowed));
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace scan;
@@ -19,5 +43,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const std::string_view message : {packet, ip_payload(packet)})
     if (is_echo_reply(message, sender, token))
       ASSERT(message.substr(8) == echo_request(sender, token).substr(8));
+  check_ptr_response(packet);
   return 0;
 }
