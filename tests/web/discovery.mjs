@@ -131,6 +131,20 @@ await flow('a selection is adopted in one write, forced only in a DHCP pool', as
   checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
 }, at(office));
 
+await flow('a conflict is forced only in a DHCP pool, and never on the gateway', async (page) => {
+  await observe(...[1, 51, 61].flatMap((host) => [70, 71].map((number) =>
+    ({ip: ip(host), mac: mac(number), seen_at: now}))));
+  await page.reload();
+  for (const host of [1, 20, 51, 61]) await marked(page, ip(host), 'conflict');
+  await select(page, 1, 20, 51, 61);
+  const sent = page.waitForRequest(/transactions/);
+  await press(page, 'Adopt selected');
+  checkEqual((await sent).postDataJSON().operations.map((one) => [one.ip, one.force ?? false]),
+      [[ip(20), false], [ip(51), true]]);
+  await page.getByText('Adopted 2 hosts. Skipped 2 hosts').waitFor();
+  checkEqual([await holder(1), await holder(61)], [null, null]);
+}, at(office));
+
 await flow('an address in quarantine is not forced, and nothing is adopted', async (page) => {
   await api(`networks/${id}`, {quarantine_seconds: 3600}, 'PATCH');
   const released = await api('allocations', {network_id: id, ip: ip(5)});
