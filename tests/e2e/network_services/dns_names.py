@@ -1,7 +1,9 @@
 """Tests aliases and the ownership of names with real DNS servers."""
 import base64
+import os
 
-from harness import check, check_equal, test
+from compat.rolling_update import install, released_program
+from harness import check, check_equal, test, wait_until
 from network_services.cni_runtime import Runtime
 from network_services.dns_servers import (FORWARD, REVERSE, Bind, Knot, PowerDns, Sync,
                                           check_records, records_of)
@@ -62,9 +64,23 @@ def dns_aliases_work_with_powerdns(env):
     exercise_names(env, PowerDns)
 
 
-@test()
-def dns_keeps_other_networks_and_pods_out_of_a_name(env):
-    dns = Bind(env, {FORWARD: 'legacy NSAP-PTR host.example.net.\n'}).start()
+def for_each_server(function):
+    """Registers the tests NAME_with_bind, NAME_with_knot and NAME_with_powerdns.
+
+    NAME must be short, because it is part of the path of the servers' control sockets.
+    """
+    for server in (Bind, Knot, PowerDns):
+        def run(env, server=server):
+            function(env, server)
+        run.__name__ = f'{function.__name__}_with_{server.__name__.lower()}'
+        test()(run)
+
+
+@for_each_server
+def dns_protects_names(env, server):
+    """Neither an older host of another network nor a pod can join the name of a server."""
+    # ldns cannot parse an NSAP-PTR record, which is given in the generic form of RFC 3597.
+    dns = server(env, {FORWARD: 'legacy TYPE23 \\# 6 04686f737400\n', REVERSE: ''}).start()
     foreign = dns.records()
     plan = Plan(env, '10.8.0.0/24', '10.9.0.0/24', '10.88.0.0/24')
     plan.name({'10.9.0.1': 'lab'})
@@ -78,12 +94,90 @@ def dns_keeps_other_networks_and_pods_out_of_a_name(env):
     report = sync.once()
     check_records(report['conflict'], forward(records_of({'10.9.0.1': 'www'})), 'conflicts')
     check_records(report['skip'], forward(records_of({'10.88.0.2': 'www'})), 'skipped names')
-    expected = foreign | forward(records_of({'10.8.0.1': 'www', '10.88.0.1': 'www.team'}))
+    # The PTR record of the conflicting host is in a record set of its own, so it is added.
+    expected = foreign | plan.records() | records_of({'10.88.0.1': 'www.team'})
+    expected -= report['conflict']
     check_records(dns.records(), expected, 'zone')
     for network in ('10.8.0.0/24', '10.9.0.0/24'):
         plan.run('network', 'edit', network, '--metadata', 'dns.shared=on')
     sync.once()
-    check_records(dns.records(), expected | forward(plan.records()), 'zone with a shared name')
+    check_records(dns.records(), expected | plan.records(), 'zone with a shared name')
+
+
+@for_each_server
+def dns_upgrades_zones(env, server):
+    """Zones that version 1.1.0 wrote continue without --reset, although the rules have changed."""
+    current = os.path.realpath(env.path('ipam'))
+    install(env, released_program(env, 'e8b47cd'))
+    dns = server(env).start()
+    plan = Plan(env, '10.8.0.0/24', '10.9.0.0/24', '10.88.0.0/24')
+    plan.name({'10.8.0.1': 'www', '10.9.0.1': 'www', '10.8.0.2': 'hidden', '10.8.0.3': 'app',
+               '10.8.0.4': 'gone'})
+    plan.run('allocation', 'edit', '10.8.0.2', '--metadata', 'dns.sync=false')
+    plan.run('allocation', 'edit', '10.8.0.3', '--metadata', 'dns.aliases=shop')
+    Runtime(env, [plan.port], [{'cidr': '10.88.0.0/24'}]).add(
+        'first', variables={'CNI_ARGS': 'K8S_POD_NAMESPACE=team;K8S_POD_NAME=db'})
+    sync = Sync(dns, plan.port)
+    sync.once()
+    former = plan.records() | records_of({'10.88.0.1': 'db'})
+    check_records(dns.records(), former, 'zones of the release')
+
+    check_equal(plan.process.stop(), 0, 'exit code of the released server')
+    install(env, current)
+    plan.start()
+    plan.release('10.8.0.4')
+    del plan.hosts['10.8.0.2']
+    expected = plan.records() | records_of({'10.88.0.1': 'db.team'}) | {alias('shop', 'app')}
+    preview, _ = sync.run('--dry-run')
+    check_records(preview['shared'], forward(records_of({'10.8.0.1': 'www', '10.9.0.1': 'www'})),
+                  'names that span networks')
+    check_records(preview['delete'], former - expected, 'deletions of a dry run')
+    sync.once()
+    check_records(dns.records(), expected, 'zones after the upgrade')
+    settled = dns.serials()
+    sync.once()
+    check_equal(dns.serials(), settled, 'serial numbers after a second pass')
+
+
+@test()
+def dns_undo_of_an_import_deletes_adopted_records_unless_they_are_kept(env):
+    hosts = {'10.8.0.1': 'www', '10.9.0.1': 'mail'}
+    dns = Bind(env, {FORWARD: 'www A 10.8.0.1\nmail A 10.9.0.1\n'}).start()
+    plan = Plan(env, '10.8.0.0/24', '10.9.0.0/24')
+    plan.name(hosts)
+    revision = plan.client.get('/vrfs').headers['x-ipam-revision']
+    sync = Sync(dns, plan.port)
+    check_records(sync.run('--dry-run')[0]['adopt'], forward(records_of(hosts)), 'a dry run')
+    sync.once()
+    plan.run('network', 'edit', '10.9.0.0/24', '--metadata', 'dns.sync=keep')
+    plan.run('undo', revision)
+    sync.once()
+    check_records(dns.records(), forward(records_of({'10.9.0.1': 'mail'})), 'zone after the undo')
+
+
+@test()
+def dns_reports_an_outage_of_its_server_and_the_recovery(env):
+    dns = Bind(env).start()
+    plan = Plan(env, '10.8.0.0/24')
+    plan.name({'10.8.0.1': 'web'})
+    sync = Sync(dns, plan.port)
+    sync.run('--dry-run', '--expect-every', '60')
+    check_equal(plan.client.get('/services').json(), [], 'services after a dry run')
+    sync.start('--expect-every', '1')
+
+    def reported(state, records):
+        def find():
+            return [one for one in plan.client.get('/services').json()
+                    if (one['state'], one['counts']['records']) == (state, records)]
+        wait_until(f'the service is {state} with {records} records', find)
+        return plan.client.get('/services').json()[0]
+    check_equal(reported('ok', 2)['target'], f'{FORWARD} {REVERSE}', 'target')
+    dns.process.stop()
+    plan.name({'10.8.0.2': 'app'})
+    failure = reported('failing', 2)
+    check(failure['last_success_at'] and str(dns.port) in failure['messages'][0], failure)
+    dns.start()
+    check_equal(reported('ok', 4)['messages'], [], 'messages after the recovery')
 
 
 @test()
