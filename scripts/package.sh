@@ -72,6 +72,8 @@ install -D -m 644 /dev/stdin "$tree/usr/share/lintian/overrides/ipam" <<'TEXT'
 # The binary is linked statically, so that the same file runs on other distributions.
 ipam: embedded-library expat [usr/bin/ipam]
 ipam: embedded-library zlib [usr/bin/ipam]
+# dpkg has known this field since 1.21.3, but the lintian of Debian 12 does not.
+ipam: unknown-field Static-Built-Using
 TEXT
 
 cat >"$doc/copyright" <<'TEXT'
