@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/sightings/parsers.hpp"
 
 namespace transfer {
 namespace {
@@ -36,6 +37,9 @@ constexpr auto unsupported_signatures = std::to_array<Signature>({
     {"\x89PNG", image_message},
     {"\xff\xd8\xff", image_message},
     {"{\\rtf", "this is a rich text (RTF) document: save it as plain text"},
+    {{"\0\0\0\2\0\0\0", 7},
+     "this is a zone file in BIND's raw format: convert it with "
+     "`named-compilezone -f raw -F text -o zone.txt ZONE FILE`"},
     {"SQLite format 3", "this is an SQLite database, which cannot be imported: if it is a backup "
                         "of ipam, use `ipam restore`"},
 });
@@ -162,6 +166,10 @@ std::string undecided_format(std::string_view text, const Candidates& candidates
   if (!start.empty())
     return "this is an XML document of a kind that cannot be imported: convert it to CSV with a "
            "header line";
+  if (sightings::is_neighbor_table(text))
+    return fmt::format("the format of the file was not recognized. If it is a table, add a header "
+                       "line with column names such as ip and mac, and separate the columns with "
+                       "commas. If it is an ARP table, {} as neighbors", format_advice);
   names = format_choices();
   names.erase(names.begin());
   return fmt::format("the format of the file was not recognized. If it is a table, add a header "

@@ -137,7 +137,9 @@ Match match_own_json(std::string_view head) {
 
 Match match_netbox_json(std::string_view head) {
   const std::string_view text = json_after_comments(head);
-  if (std::ranges::any_of(first_members(text), is_netbox_member)) return Match::certain;
+  const std::vector<SampledMember> members = first_members(text);
+  const bool is_api_error = members.size() == 1 && members.front().key == "detail";
+  if (is_api_error || std::ranges::any_of(members, is_netbox_member)) return Match::certain;
   return mentions_netbox_key(text) ? Match::likely : Match::none;
 }
 

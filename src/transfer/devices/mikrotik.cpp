@@ -4,6 +4,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/devices/router_vrfs.hpp"
 #include "transfer/inventory/inventory.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
@@ -93,19 +94,54 @@ class RouterProperties {
   std::map<std::string_view, std::string> values_;
 };
 
+// Messages use these phrases, because they must not quote the file.
+std::string_view router_place(std::string_view menu) {
+  if (menu == "interface wireguard peers") return "a WireGuard peer";
+  if (menu == "ipv6 pool") return "an IPv6 pool";
+  if (menu.starts_with("ppp ")) return "a PPP user or profile";
+  if (has_text(menu, " firewall ")) return "a firewall rule or address list";
+  return has_text(menu, " dhcp-") ? "a DHCP setting" : "a RouterOS setting";
+}
+
+// Passes the values of any command to the check for addresses that remain free. Unlike
+// RouterProperties, this accepts every syntax, such as "set [ find default=yes ] name=value".
+void note_router_values(std::string_view menu, std::string_view text, std::uint64_t line,
+                        Findings& findings) {
+  const std::string_view place = router_place(menu);
+  while (!(text = base::trim(text)).empty()) {
+    std::size_t end = 0;
+    for (bool is_quoted = false; end < text.size() && (is_quoted || text[end] != ' '); ++end) {
+      if (text[end] == '"') is_quoted = !is_quoted;
+      if (text[end] == '\\') ++end;
+    }
+    std::string_view value = text.substr(0, end);
+    text.remove_prefix(value.size());
+    const std::string_view key = has_text(value, "=") ? base::take_until(value, '=') : "";
+    if (key == "comment" || is_secret_name(key)) continue;
+    if (menu == "ipv6 pool")
+      findings.note_dropped(line, place, value);
+    else
+      findings.note_skipped(line, place, router_string(value));
+  }
+}
+
 class RouterExport {
  public:
-  explicit RouterExport(Inventory& inventory) : inventory_(inventory) {}
+  explicit RouterExport(Inventory& inventory) : inventory_(inventory), vrfs_(inventory) {}
 
   void statement(std::string_view text, std::uint64_t line) {
     const RouterCommand command = router_command(text);
     if (command.verb.empty()) {
-      add_ = adder_of(command.menu);
+      // Each command searches the name of its menu, so a long one would cost much time.
+      constexpr std::size_t menu_bytes_max = 100;
+      menu_ = command.menu.substr(0, menu_bytes_max);
       return;
     }
     // A command with its own menu leaves the current menu unchanged.
-    const Adder add = text.starts_with('/') ? adder_of(command.menu) : add_;
+    const std::string& menu = text.starts_with('/') ? command.menu : menu_;
+    const Adder add = adder_of(menu);
     Findings& findings = inventory_.findings();
+    note_router_values(menu, text, line, findings);
     if (add == nullptr || command.verb != "add") return findings.ignore("other RouterOS setting");
     RouterProperties item;
     if (!item.parse(command.arguments))
@@ -121,6 +157,7 @@ class RouterExport {
       if (const auto vid = vids_.find(port.name); vid != vids_.end())
         inventory_.add_network(port.line,
                                {port.network, {}, {{"vlan", std::to_string(vid->second)}}});
+    vrfs_.check();
   }
 
  private:
@@ -135,6 +172,8 @@ class RouterExport {
     if (menu == "interface vlan") return &RouterExport::add_vlan;
     if (menu == "ip address" || menu == "ipv6 address") return &RouterExport::add_address;
     if (menu == "ip route" || menu == "ipv6 route") return &RouterExport::add_route;
+    if (menu == "ip vrf" || menu == "ip route vrf") return &RouterExport::add_vrf;
+    if (menu == "interface list member") return &RouterExport::add_list_member;
     if (menu == "ip pool") return &RouterExport::add_pool;
     if (menu == "ip dhcp-server network") return &RouterExport::add_subnet;
     if (is_one_of(menu, {"ip dhcp-server lease", "ip arp", "ip dns static"}))
@@ -145,6 +184,17 @@ class RouterExport {
   void add_vlan(const RouterProperties& item, std::uint64_t /*line*/) {
     const auto vid = ipam::parse_vid(item["vlan-id"]);
     if (vid && vids_.size() < entries_max) vids_[std::string(item["name"])] = *vid;
+  }
+
+  // RouterOS 6 names a VRF by its routing mark.
+  void add_vrf(const RouterProperties& item, std::uint64_t line) {
+    vrfs_.define(line, item[item["name"].empty() ? "routing-mark" : "name"],
+                 base::split_list(item["interfaces"], ","));
+  }
+
+  void add_list_member(const RouterProperties& item, std::uint64_t /*line*/) {
+    inventory_.findings().ignore("other RouterOS setting");
+    vrfs_.add_to_list(item["list"], item["interface"]);
   }
 
   void add_address(const RouterProperties& item, std::uint64_t line) {
@@ -158,6 +208,7 @@ class RouterExport {
     if (item["eui-64"] == "yes" && own->has_network) own->address = own->network.base;
     const std::string name(item["interface"]);
     inventory_.add_interface(line, *own, item["comment"], {{"interface", name}});
+    vrfs_.add_network(line, name, own->network);
     if (own->has_network) ports_.push_back({line, name, own->network});
   }
 
@@ -207,7 +258,8 @@ class RouterExport {
   }
 
   Inventory& inventory_;
-  Adder add_ = nullptr;  // for the current menu
+  RouterVrfs vrfs_;
+  std::string menu_;
   std::map<std::string, std::uint32_t> vids_;  // by interface
   std::vector<Port> ports_;
 };

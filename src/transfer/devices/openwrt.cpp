@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/devices/router_vrfs.hpp"
 #include "transfer/inventory/inventory.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
@@ -80,6 +81,15 @@ std::vector<std::string_view> uci_path(std::string_view line) {
   return parts;
 }
 
+// Messages use these phrases, because they must not quote the file.
+std::string_view uci_place(std::string_view type) {
+  if (type.starts_with("wireguard_")) return "a WireGuard peer";
+  if (is_one_of(type, {"redirect", "rule", "nat"})) return "a firewall or routing rule";
+  if (is_one_of(type, {"route", "route6"})) return "a route";
+  return is_one_of(type, {"dhcp", "dnsmasq", "tag", "boot"}) ? "a DHCP or DNS setting"
+                                                             : "an OpenWrt setting";
+}
+
 // Collects the known options of the known sections.
 class UciSections {
  public:
@@ -147,6 +157,7 @@ class UciSections {
   }
 
   void begin(std::string_view type, std::string_view name, std::uint64_t line) {
+    place_ = uci_place(type);
     is_wanted_ =
         is_one_of(type, {"interface", "alias", "device", "dhcp", "host", "domain", "hostrecord"});
     if (!is_wanted_) return findings_.ignore("other UCI section");
@@ -155,11 +166,15 @@ class UciSections {
   }
 
   void set(std::string_view option, std::string_view value, bool is_list, std::uint64_t line) {
+    if (is_one_of(option, {"ula_prefix", "ip6prefix"}))
+      findings_.note_dropped(line, "IPv6 prefix delegation", value);
+    else if (!is_secret_name(option) && !is_one_of(option, {"name", "description"}))
+      findings_.note_skipped(line, place_, value);
     if (!is_wanted_ ||
         !is_one_of(option, {"proto", "device", "ifname", "ipaddr", "netmask", "ip6addr", "gateway",
                             "ip6gw", "addresses", "disabled", "name", "vid", "interface", "start",
                             "limit", "ignore", "dynamicdhcp", "dhcpv4", "dhcp_option", "mac",
-                            "duid", "ip", "enable"}))
+                            "duid", "ip", "enable", "type", "ports"}))
       return;
     // These options have one line, so a longer value has swallowed other options, such as a key.
     if (has_text(value, "\n")) return refuse_quote(line);
@@ -179,6 +194,7 @@ class UciSections {
 
   Findings& findings_;
   std::vector<UciSection> sections_;
+  std::string_view place_ = uci_place({});  // It describes the current section.
   bool is_wanted_ = false;     // The current section is the last one of sections_.
   std::string shown_section_;  // the current "package.section" of `uci show`
   std::size_t statement_count_ = 0;
@@ -186,7 +202,7 @@ class UciSections {
 
 class OpenWrtConfig {
  public:
-  explicit OpenWrtConfig(Inventory& inventory) : inventory_(inventory) {}
+  explicit OpenWrtConfig(Inventory& inventory) : inventory_(inventory), vrfs_(inventory) {}
 
   void read(const std::vector<UciSection>& sections) {
     for (const UciSection& section : sections)
@@ -197,10 +213,20 @@ class OpenWrtConfig {
     for (const UciSection& section : sections) {
       if (section.type == "dhcp") read_pool(section);
       if (is_one_of(section.type, {"host", "domain", "hostrecord"})) read_host(section);
+      if (section.type == "device" && section["type"] == "vrf")
+        vrfs_.define(section.line, section["name"], members_of(section));
     }
+    vrfs_.check();
   }
 
  private:
+  // The device of a VRF can have addresses too.
+  static std::vector<std::string_view> members_of(const UciSection& vrf) {
+    std::vector<std::string_view> members = base::split_list(vrf["ports"], base::blanks);
+    members.push_back(vrf["name"]);
+    return members;
+  }
+
   void read_port(const UciSection& port) {
     if (port.is_on("disabled")) return inventory_.findings().ignore("disabled entry");
     // For other protocols, ipaddr is a requested address or the endpoint of a tunnel.
@@ -218,6 +244,7 @@ class OpenWrtConfig {
             inventory_.interface(port.line, option, text, option == "ipaddr" ? netmask : "");
         if (!own) continue;
         inventory_.add_interface(port.line, *own, port.name, metadata, Origin::made_up);
+        vrfs_.add_network(port.line, device, own->network);
         if (own->address.family == ipam::Family::ipv4 && own->has_network)
           networks_.emplace(port.name, own->network);
       }
@@ -233,9 +260,10 @@ class OpenWrtConfig {
     const auto found = networks_.find(pool["interface"]);
     if (found == networks_.end()) {
       findings.ignore("DHCP pool without a network");
-      return findings.warn(pool.line, "a DHCP pool was not imported, because the file does not "
-                                      "have the address of its interface. Import the output of "
-                                      "`uci export network; uci export dhcp` as one file");
+      return findings.warn(
+          pool.line, fmt::format("the DHCP pool in line {} was not imported, because the file does "
+                                 "not have the address of its interface. Import the output of "
+                                 "`uci export network; uci export dhcp` as one file", pool.line));
     }
     const ipam::Prefix& network = found->second;
     for (const std::string_view option : base::split_list(pool["dhcp_option"], base::blanks))
@@ -271,6 +299,7 @@ class OpenWrtConfig {
   }
 
   Inventory& inventory_;
+  RouterVrfs vrfs_;
   std::map<std::string_view, std::string_view> vids_;  // by device
   std::map<std::string_view, ipam::Prefix> networks_;  // the first IPv4 network of each interface
 };

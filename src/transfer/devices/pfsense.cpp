@@ -1,10 +1,13 @@
 // Reads the config.xml of pfSense and OPNsense, or a backup of one of its sections. A DHCP server
 // that is switched off is read too, because its clients keep their addresses.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
 
 #include "base/text.hpp"
+#include "transfer/devices/pfsense_skipped.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/inventory/inventory.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -147,12 +150,24 @@ class FirewallConfig {
 
   void add_range(const XmlElement& from, const XmlElement& to, std::string_view port) {
     if (from.text.empty() || to.text.empty()) return;
+    const std::uint64_t error_count = inventory_.findings().error_count();
     const auto first = resolve(from, from.text, port);
     const auto last = resolve(to, to.text, port);
-    if (!first || !last) return;
+    if (inventory_.findings().error_count() > error_count) return;
+    if (!first || !last) return warn_of_dynamic_range(from, to);
     if (const auto pool =
             inventory_.range(from.line, "the DHCP range", to_string(*first), to_string(*last)))
       inventory_.add_pool(from.line, {*pool});
+  }
+
+  void warn_of_dynamic_range(const XmlElement& from, const XmlElement& to) {
+    const auto first = read_address(from.text);
+    const auto last = read_address(to.text);
+    if (!first || !last) return;
+    inventory_.findings().warn(
+        from.line, fmt::format("the DHCP range {} was not imported, because its interface has no "
+                               "fixed IPv6 prefix: reserve the full addresses manually",
+                               range_text({*first, *last})));
   }
 
   // pfSense uses this section for Kea too.
@@ -262,7 +277,9 @@ Match match_pfsense(std::string_view head) {
 void read_pfsense(std::string_view text, Inventory& inventory) {
   if (text.starts_with(encrypted_backup))
     return inventory.findings().stop(1, "the backup is encrypted: download it without encryption");
-  auto root = read_xml_tree(text, is_firewall_element, inventory.findings());
+  FirewallValues values(inventory.findings());
+  const SeeValue see = [&values](const XmlValue& value) { values.note(value); };
+  auto root = read_xml_tree(text, is_firewall_element, see, inventory.findings());
   if (!root) return;
   XmlElement config;
   if (is_firewall_section(root->name))

@@ -15,8 +15,9 @@ sightings::TakeHost seen_hosts_into(Inventory& inventory) {
 }  // namespace
 
 Match match_neighbors(std::string_view head) {
-  return sightings::has_neighbor_signature(head) && !sightings::is_nmap_xml(head) ? Match::certain
-                                                                                  : Match::none;
+  if (sightings::is_nmap_xml(head)) return Match::none;
+  if (sightings::has_neighbor_signature(head)) return Match::certain;
+  return sightings::has_neighbor_columns(head) ? Match::likely : Match::none;
 }
 
 void read_neighbors(std::string_view text, Inventory& inventory) {

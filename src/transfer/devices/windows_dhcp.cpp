@@ -1,6 +1,7 @@
 // Reads a Windows DHCP server from the XML of Export-DhcpServer, or from the script that
 // `netsh dhcp server dump` writes.
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "transfer/devices/readers.hpp"
@@ -114,8 +115,20 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
   for (const XmlElement& lease : scope["Leases"].children) read_export_lease(lease, inventory);
 }
 
+// The addresses of old leases and of exclusions are meant to remain free.
+void note_export_value(const XmlValue& value, Findings& findings) {
+  if (value.is_in("Leases") || is_secret_name(value.name()) ||
+      is_one_of(value.name(), {"StartRange", "EndRange", "Name", "Description"}))
+    return;
+  findings.note_skipped(value.line,
+                        value.is_in("OptionValue") ? "a DHCP option" : "a setting of the server",
+                        value.text);
+}
+
 void read_export(std::string_view text, Inventory& inventory) {
-  const auto root = read_xml_tree(text, is_export_element, inventory.findings());
+  Findings& findings = inventory.findings();
+  const SeeValue see = [&findings](const XmlValue& value) { note_export_value(value, findings); };
+  const auto root = read_xml_tree(text, is_export_element, see, findings);
   if (!root) return;
   read_export_options((*root)["IPv4"], std::nullopt, inventory);
   for (const std::string_view family : {"IPv4", "IPv6"})
@@ -128,6 +141,7 @@ void read_export(std::string_view text, Inventory& inventory) {
 // [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT ARGUMENT...
 struct NetshCommand {
   std::string action = {};  // the verb and the object in lower case, such as "add scope"
+  std::string_view server = {};
   std::string_view scope = {};
   std::vector<std::string_view> arguments = {};
   bool is_ipv6 = false;
@@ -164,8 +178,9 @@ std::optional<NetshCommand> netsh_command(std::string_view line) {
   const auto is_verb = [&] { return is_one_of(word(), {"add", "set", "delete"}); };
   skip("netsh");
   if (!skip("dhcp") || !skip("server")) return std::nullopt;
-  if (!is_verb() && !is_one_of(word(), {"scope", "mscope", "v4", "v6"})) ++at;
   NetshCommand command;
+  if (at < words.size() && !is_verb() && !is_one_of(word(), {"scope", "mscope", "v4", "v6"}))
+    command.server = words[at++];
   command.is_ipv6 = !skip("v4") && skip("v6");
   if (skip("scope") && at < words.size()) command.scope = words[at++];
   if (!is_verb() || at + 1 >= words.size()) return command;
@@ -180,11 +195,12 @@ class NetshScript {
 
   void run(const NetshCommand& command, std::uint64_t line) {
     const std::string& action = command.action;
+    inventory_.findings().note_skipped(line, "the netsh command", command.server);
     if (action == "add scope") return define_scope(command, line);
     if (action == "set optionvalue" && !command.is_ipv6 &&
         base::parse_integer<std::uint32_t>(command.argument(0)) == router_option)
       return set_routers(command, line);
-    if (command.scope.empty()) return inventory_.findings().ignore("server setting");
+    if (command.scope.empty()) return skip(command, "server setting", line);
     if (action == "add iprange" || action == "add excluderange") {
       const auto range = inventory_.range(line, action, command.argument(0), command.argument(1));
       if (range && action == "add iprange") inventory_.add_pool(line, {*range});
@@ -202,11 +218,21 @@ class NetshScript {
       inventory_.findings().refuse(line, "delete commands cannot be imported: import the output "
                                          "of `netsh dhcp server dump` instead");
     } else {
-      inventory_.findings().ignore("scope setting");
+      skip(command, "scope setting", line);
     }
   }
 
  private:
+  void skip(const NetshCommand& command, std::string kind, std::uint64_t line) {
+    Findings& findings = inventory_.findings();
+    findings.ignore(std::move(kind));
+    if (is_secret_name(command.action)) return;
+    const bool is_option = command.action.ends_with("optionvalue");
+    for (const std::string_view argument : command.arguments)
+      findings.note_skipped(line, is_option ? "a DHCP option" : "a setting of the server",
+                            argument);
+  }
+
   std::optional<ipam::Prefix> prefix_of(const NetshCommand& command) const {
     const auto found = scopes_.find(command.scope);
     return found == scopes_.end() ? std::nullopt : std::optional(found->second);
@@ -228,7 +254,7 @@ class NetshScript {
     bool has_class = false;
     for (std::size_t i = 2; i < command.arguments.size(); ++i) {
       const std::string word = base::lower_case(command.arguments[i]);
-      if (word.starts_with("vendor=")) return inventory_.findings().ignore("DHCP option");
+      if (word.starts_with("vendor=")) return skip(command, "DHCP option", line);
       has_class = has_class || word.starts_with("user=");
       if (has_class) rank = RouterRank::never_gateway;
       // The name of a class can have several words.

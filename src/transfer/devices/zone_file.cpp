@@ -13,6 +13,7 @@
 
 #include "base/text.hpp"
 #include "transfer/devices/readers.hpp"
+#include "transfer/devices/zone_transfer.hpp"
 #include "transfer/export/zone_record.hpp"
 #include "transfer/inventory/inventory.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -328,6 +329,7 @@ class ZoneFile {
 }  // namespace
 
 Match match_zone(std::string_view head) {
+  if (is_transfer_output(head)) return Match::certain;
   Findings unused(0);
   ZoneEntries entries(head);
   std::size_t records = 0, others = 0;
@@ -353,6 +355,7 @@ Match match_zone(std::string_view head) {
 }
 
 void read_zone(std::string_view text, Inventory& inventory) {
+  check_transfers(text, inventory.findings());
   ZoneFile(inventory).read(text, origin_in_comment(text), 0);
 }
 

@@ -30,20 +30,20 @@ base::Result<ipam::Address, std::string> host_address(std::string_view word) {
   return read_address(word == "0" ? "0.0.0.0" : word.substr(0, word.find('%')));
 }
 
-// Whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
-bool is_other_list(const std::vector<std::string_view>& words) {
-  if (words.size() < 2) return false;
-  const bool is_mac = words[1].find_first_of(":-") == 2 && read_mac(words[1]);
-  const auto is_state = [](std::string_view word) {
-    return is_one_of(word, {"lladdr", "FAILED", "INCOMPLETE"});
-  };
-  return is_mac || ipam::parse_address(words[1]) || std::ranges::any_of(words, is_state);
-}
-
 // A pasted list often has a MAC address after the hostname. Twelve digits without separators stay
 // an alias, because Docker names its containers like that.
 std::optional<std::string> pasted_mac(std::string_view word) {
   return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
+}
+
+// Whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
+bool is_other_list(const std::vector<std::string_view>& words) {
+  if (words.size() < 2) return false;
+  const bool is_mac = pasted_mac(words[1]).has_value();
+  const auto is_state = [](std::string_view word) {
+    return is_one_of(word, {"lladdr", "FAILED", "INCOMPLETE"});
+  };
+  return is_mac || ipam::parse_address(words[1]) || std::ranges::any_of(words, is_state);
 }
 
 class HostsReader final : public LineReader {
@@ -59,7 +59,8 @@ class HostsReader final : public LineReader {
     if (is_other_list(words))
       return findings.refuse(number, "the address is followed by a mask, an address or a MAC "
                                      "address instead of hostnames: if the file is a table, add a "
-                                     "header row and import it as csv");
+                                     "header row and import it as csv. Import an ARP table as "
+                                     "neighbors");
     Names& names = hosts_.try_emplace(*address, Names{number}).first->second;
     for (std::size_t i = 1; i < words.size(); ++i) {
       if (names.hostname.empty())

@@ -520,6 +520,25 @@ void warn_of_unnamed_sites(const std::vector<Row>& rows, Findings& findings) {
                   "numbers such as \"#2\". For the names, add dcim.site to the dumpdata command");
 }
 
+// The JSON parser limits the depth of this recursion.
+void note_skipped_value(const json::value& value, std::uint64_t position, Findings& findings) {
+  if (value.is_string())
+    findings.note_skipped(position, "a record that is not imported", text_of(value));
+  if (const json::array* array = value.if_array())
+    for (const json::value& element : *array) note_skipped_value(element, position, findings);
+  if (const json::object* object = value.if_object())
+    for (const auto& member : *object)
+      if (!is_secret_name(member.key())) note_skipped_value(member.value(), position, findings);
+}
+
+void skip_record(const NetboxRecord& record, Findings& findings) {
+  findings.ignore(record.model);
+  // The change log and the journal also name addresses that were deleted.
+  if (record.model.ends_with(".objectchange") || record.model == "extras.journalentry") return;
+  for (const auto& field : *record.fields)
+    if (!is_secret_name(field.key())) note_skipped_value(field.value(), record.position, findings);
+}
+
 }  // namespace
 
 void NetboxReader::document(const json::value& document, Findings& findings) {
@@ -556,7 +575,7 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
     if (record.model != "ipam.vlan" && !label_kind_of(record.model) &&
         std::none_of(conversions.begin(), conversions.end(),
                      [&](const auto& known) { return known.first == record.model; }))
-      findings.ignore(record.model);
+      skip_record(record, findings);
 }
 
 }  // namespace transfer

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
 namespace transfer {
@@ -54,10 +55,15 @@ std::string own_vrf_name(std::string name) {
 
 NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
   add(document);
-  const auto is_missing = [](const auto& pages) { return pages.second < pages.first; };
-  if (std::any_of(pages_.begin(), pages_.end(), is_missing))
-    findings.ignore("further pages of the response (request all results with limit=0)");
+  report_missing_pages(findings);
+  report_merged_namespaces(findings);
   for (const NetboxRecord& record : records_) {
+    if (const json::value* error = find(*record.fields, "detail");
+        error != nullptr && record.fields->size() == 1)
+      findings.refuse(record.position,
+                      fmt::format("the API returned the error {:?} instead of data: check the "
+                                  "token and the URL, and download the file again",
+                                  description_from(text_of(*error))));
     if (record.model == "ipam.vrf") note_vrf(*record.fields, record.number);
     if (record.model == "extras.taggeditem") note_tag(*record.fields);
     if (record.model == "ipam.vlangroup") note_group(*record.fields, record.number);
@@ -78,9 +84,7 @@ void NetboxRecords::add(const json::value& value) {
   const json::object* object = value.if_object();
   if (object == nullptr) return;
   if (const json::value* results = find(*object, "results"); results && results->is_array()) {
-    add(*results);
-    if (const auto count = number_of(find(*object, "count")))
-      pages_[*count] += results->get_array().size();
+    add_page(*object, *results);
     return;
   }
   NetboxRecord record;
@@ -101,6 +105,51 @@ void NetboxRecords::add(const json::value& value) {
       by_number_.emplace(std::pair(record.model, *record.number), record.fields);
   }
   records_.push_back(std::move(record));
+}
+
+void NetboxRecords::add_page(const json::object& page, const json::value& results) {
+  const std::size_t first = records_.size();
+  add(results);
+  if (records_.size() == first) return;
+  Pages& pages = pages_[{records_[first].model, number_of(find(page, "count")).value_or(0)}];
+  pages.has_next = find(page, "next") != nullptr;
+  for (std::size_t i = first; i < records_.size(); ++i) {
+    const json::value* const id = find(*records_[i].fields, "id");
+    pages.ids.insert(id != nullptr ? text_of(*id) : fmt::format("record {}", i));
+  }
+}
+
+void NetboxRecords::report_missing_pages(Findings& findings) const {
+  for (const auto& [list, pages] : pages_) {
+    const auto& [model, count] = list;
+    if (count == 0 ? !pages.has_next : pages.ids.size() >= count) continue;
+    if (count > 0) findings.ignore("objects on further pages", count - pages.ids.size());
+    findings.warn(
+        0, fmt::format("the file has only {} of {} objects in the list of {}, and the rest is on "
+                       "further pages. Even with limit=0, a response has at most MAX_PAGE_SIZE "
+                       "objects: request the URL in \"next\" until it is null, and append each "
+                       "response to the file",
+                       pages.ids.size(), count > 0 ? fmt::format("the {}", count) : "the",
+                       description_from(model)));
+  }
+}
+
+// An address of Nautobot 2 has no namespace of its own. It only refers to that of its prefix.
+void NetboxRecords::report_merged_namespaces(Findings& findings) const {
+  const auto member = [](const json::value* value, std::string_view name) {
+    return value != nullptr && value->is_object() ? find(value->get_object(), name) : nullptr;
+  };
+  const json::value* first = nullptr;
+  for (const NetboxRecord& record : records_) {
+    if (record.model != "ipam.ipaddress" || find(*record.fields, "namespace")) continue;
+    const json::value* id = member(member(find(*record.fields, "parent"), "namespace"), "id");
+    if (first == nullptr) first = id;
+    if (id != nullptr && *id != *first)
+      return findings.warn(record.position,
+                           "the addresses belong to several namespaces, but they are imported "
+                           "into one VRF: request the addresses of each namespace separately, and "
+                           "import them into its VRF (--vrf in the CLI)");
+  }
 }
 
 void NetboxRecords::note_vrf(const json::object& vrf, std::optional<std::uint64_t> number) {
@@ -163,6 +212,9 @@ std::string NetboxRecords::name_of(const json::value& value, std::string_view mo
 std::string NetboxRecords::vrf_name(const json::object& vrf,
                                     std::optional<std::uint64_t> number) const {
   const json::value* name = find(vrf, "name");
+  // A reference without a name must not put its objects into the default VRF.
+  if (const json::value* id = find(vrf, "id"); name == nullptr && id != nullptr)
+    return "#" + text_of(*id);
   if (name == nullptr) return {};
   std::string text = text_of(*name);
   const auto same = vrfs_.find(text);

@@ -30,7 +30,7 @@ std::string own_vrf_name(std::string name);
 
 class NetboxRecords {
  public:
-  // Counts in `findings` what the document says that it leaves out.
+  // Reports missing pages and error responses of the API to `findings`.
   NetboxRecords(const boost::json::value& document, Findings& findings);
 
   const std::vector<NetboxRecord>& all() const { return records_; }
@@ -55,7 +55,16 @@ class NetboxRecords {
   std::vector<std::string> tags_of(const NetboxRecord& record) const;
 
  private:
+  // The pages of one list of the REST API.
+  struct Pages {
+    std::set<std::string> ids;  // A page that is repeated does not replace a missing one.
+    bool has_next = false;      // The last page so far refers to a further one.
+  };
+
   void add(const boost::json::value& value);
+  void add_page(const boost::json::object& page, const boost::json::value& results);
+  void report_missing_pages(Findings& findings) const;
+  void report_merged_namespaces(Findings& findings) const;
   void note_vrf(const boost::json::object& vrf, std::optional<std::uint64_t> number);
   void note_group(const boost::json::object& group, std::optional<std::uint64_t> number);
   void note_tag(const boost::json::object& tagged);
@@ -64,7 +73,8 @@ class NetboxRecords {
   std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
   std::map<std::string, std::set<std::uint64_t>> vrfs_;  // numbers by name
   std::map<std::string, std::set<std::uint64_t>> groups_;  // VLAN group numbers by name
-  std::map<std::uint64_t, std::uint64_t> pages_;  // records that are here, by how many there are
+  // The key is the model and the size of the complete list, which is 0 if it is not stated.
+  std::map<std::pair<std::string, std::uint64_t>, Pages> pages_;
   std::map<std::pair<std::string, std::uint64_t>, std::vector<std::string>> tags_;
 };
 

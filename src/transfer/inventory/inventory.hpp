@@ -57,6 +57,8 @@ class Inventory {
   void add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease);
   void add_delegation(std::uint64_t line, Delegation delegation);
 
+  // Whether the rules leave the address out, as they may do with a link-local one.
+  bool skips(const ipam::Address& address) const;
   // Whether the file has anything that can become a row.
   bool has_content() const;
   // Adds the networks, then the pools and then the hosts to the findings. Call it only once.
@@ -100,7 +102,6 @@ class Inventory {
   // inventory.cpp defines these.
   // Counts an item toward the limit on memory. Returns nullopt if reading has stopped.
   std::optional<Place> admit(std::uint64_t line, std::size_t text_bytes = 0);
-  bool skips(const ipam::Address& address) const;
   std::string text_from(std::string_view text) const;
   std::optional<HostEntry> entry_of(std::uint64_t line, const ipam::Address& at, const Host& host);
   void merge(HostEntry& known, HostEntry more, const ipam::Address& at);

@@ -1,5 +1,7 @@
 // Reads ARP and IPv6 neighbor tables: `ip neigh`, `arp -a` and `arp -n` on Unix and Windows, and
 // `show ip arp` on routers. In all of them, an entry is a line with an IP and a MAC address.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text.hpp"
@@ -23,6 +25,22 @@ bool is_neighbor_heading(std::string_view line) {
          (line.starts_with("IP address ") && has_text(line, " HW type ")) ||
          (line.starts_with("Protocol ") && has_text(line, " Hardware Addr ")) ||
          (line.starts_with("IPv6 Address ") && has_text(line, " Link-layer Addr "));
+}
+
+// A list that a person keeps has names or descriptions, which this reader would lose. Junos has a
+// column of names too, but they come from DNS.
+bool is_neighbor_column_row(std::string_view line) {
+  if (line.find_first_of(",;=\t") != std::string_view::npos) return false;
+  const std::string lower = base::lower_case(line);
+  const std::vector<std::string_view> words = base::split_list(lower, " ()/-_");
+  const auto has = [&words](std::initializer_list<std::string_view> names) {
+    return std::ranges::any_of(words, [names](auto word) { return is_one_of(word, names); });
+  };
+  const bool has_names = has({"name"}) && !has({"flags"});
+  return has({"mac", "macaddress", "hardware", "hw", "hwaddress", "physical", "linklayer"}) &&
+         has({"age", "aging", "expire", "expiry", "ttl", "interface", "iface", "port", "flags",
+              "type", "state"}) &&
+         !has_names && !has({"hostname", "description", "comment", "owner", "lease"});
 }
 
 bool is_neighbor_entry(std::string_view line) {
@@ -94,7 +112,11 @@ void read_neighbor(std::string_view line, std::uint64_t number, Findings& findin
   if (!entry.address) return findings.ignore("line without an IP address");
   if (!entry.mac || entry.has_failed || entry.mac == "00:00:00:00:00:00")
     return findings.ignore("failed or incomplete neighbor entry");
-  if (entry.has_other_address) return findings.ignore("line with several IP addresses");
+  if (entry.has_other_address) {
+    findings.warn(number, fmt::format("{} was not imported, because its line has several IP "
+                                      "addresses", to_string(*entry.address)));
+    return findings.ignore("line with several IP addresses");
+  }
   if (!ipam::is_interface_mac(*entry.mac)) return findings.ignore("broadcast or multicast entry");
   if (is_link_local(*entry.address)) return findings.ignore("loopback or link-local address");
   SeenHost host{*entry.address, *entry.mac, std::string(entry.name)};
@@ -104,7 +126,47 @@ void read_neighbor(std::string_view line, std::uint64_t number, Findings& findin
   take(number, std::move(host));
 }
 
+// Notices a table that covers several VRFs. It names them in headings, or in its last column.
+class NeighborVrfs {
+ public:
+  void note(std::string_view line, std::uint64_t number, Findings& findings) {
+    const std::vector<std::string_view> words = base::split_list(line, " \t:\"");
+    if (words.size() < 2) return;
+    const bool is_heading = words.front() == "VRF" || has_text(line, "Table for context ");
+    if (words.back() == "VRF") {
+      has_column_ = true;
+    } else if (is_heading || (has_column_ && split_neighbor(line).mac)) {
+      if (first_.empty()) first_ = words.back();
+      if (first_ != words.back()) warn(number, findings);
+    } else if (has_text(line, "Table for all contexts")) {
+      warn(number, findings);
+    }
+  }
+
+ private:
+  static void warn(std::uint64_t number, Findings& findings) {
+    findings.warn(number, "the table covers several VRFs, but all its entries are imported into "
+                          "one: list each VRF separately, and select its VRF for the import");
+  }
+
+  std::string_view first_;  // It points into the file.
+  bool has_column_ = false;
+};
+
 }  // namespace
+
+bool has_neighbor_columns(std::string_view text) {
+  if (has_text(text, "|")) return false;  // The table reader and Markdown use this separator.
+  bool has_columns = false;
+  for (Lines lines(text); lines.next();) {
+    const std::string_view line = base::trim(lines.text());
+    if (line.starts_with('#')) continue;
+    const NeighborLine entry = split_neighbor(line);
+    if (entry.address && entry.mac) return has_columns;
+    has_columns = has_columns || (!entry.address && is_neighbor_column_row(line));
+  }
+  return false;
+}
 
 bool has_neighbor_signature(std::string_view text) {
   for (Lines lines(text); lines.next();) {
@@ -125,8 +187,10 @@ bool is_neighbor_table(std::string_view text) {
 }
 
 void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take) {
+  NeighborVrfs vrfs;
   for (Lines lines(text); lines.next(findings);) {
     const std::string_view line = base::trim(lines.text());
+    vrfs.note(line, lines.number(), findings);
     if (is_interface_heading(line)) {
       for (const std::string_view word : base::split_list(line, base::blanks))
         if (const auto own = ipam::parse_address(word)) take(lines.number(), {*own});

@@ -17,6 +17,8 @@ using TakeHost = std::function<void(std::uint64_t line, SeenHost host)>;
 
 // Recognizes the headings and entries of the common tools, which no other format has.
 bool has_neighbor_signature(std::string_view text);
+// Recognizes the tables of other vendors by their column names, which are aligned with spaces.
+bool has_neighbor_columns(std::string_view text);
 // Also accepts any other text that has a line with an IP address and a MAC address.
 bool is_neighbor_table(std::string_view text);
 // The computer's own address, which Windows prints above its table, has no MAC address.

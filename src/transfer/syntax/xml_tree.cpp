@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/syntax/lines.hpp"
 #include "transfer/text/limits.hpp"
 #include "transfer/text/xml.hpp"
@@ -16,8 +17,8 @@ constexpr std::string_view xml_spaces = " \t\r\n";
 
 class TreeBuilder final : public XmlHandler {
  public:
-  TreeBuilder(WantsElement wants, Findings& findings)
-      : wants_(wants), findings_(findings), parser_(*this, true) {}
+  TreeBuilder(WantsElement wants, const SeeValue& see, Findings& findings)
+      : wants_(wants), see_(see), findings_(findings), parser_(*this, true) {}
 
   std::optional<XmlElement> read(std::string_view document) {
     constexpr std::size_t piece_bytes = 64 * 1024;
@@ -38,6 +39,9 @@ class TreeBuilder final : public XmlHandler {
 
   bool start(std::string_view name, const XmlAttributes& /*attributes*/) override {
     pending_bytes_ = 0;
+    path_.emplace_back(name);
+    value_.clear();
+    is_leaf_ = true;
     if (skipped_depth_ > 0 || (!open_.empty() && !wants_(open_.back().name, name))) {
       ++skipped_depth_;
       return true;
@@ -51,6 +55,10 @@ class TreeBuilder final : public XmlHandler {
 
   bool end(std::string_view /*name*/) override {
     pending_bytes_ = 0;
+    if (const std::string_view value = base::trim(value_, xml_spaces); is_leaf_ && !value.empty())
+      see_({path_, value, parser_.line()});
+    path_.pop_back();
+    is_leaf_ = false;
     if (skipped_depth_ > 0) {
       --skipped_depth_;
       return true;
@@ -71,6 +79,7 @@ class TreeBuilder final : public XmlHandler {
 
   bool text(std::string_view piece) override {
     pending_bytes_ = 0;
+    if (is_leaf_) value_ += piece;
     if (skipped_depth_ > 0 || open_.empty() || !open_.back().children.empty()) return true;
     std::string& value = open_.back().text;
     if (value.empty())
@@ -87,10 +96,14 @@ class TreeBuilder final : public XmlHandler {
   }
 
   WantsElement wants_;
+  const SeeValue& see_;
   Findings& findings_;
   XmlParser parser_;
   std::vector<XmlElement> open_;
   std::optional<XmlElement> root_;
+  std::vector<std::string> path_;  // It includes the skipped elements.
+  std::string value_;
+  bool is_leaf_ = false;  // The innermost open element has had no child so far.
   std::size_t skipped_depth_ = 0;
   std::size_t element_count_ = 0;
   std::size_t pending_bytes_ = 0;  // since the parser's last event
@@ -111,9 +124,14 @@ std::vector<const XmlElement*> XmlElement::all(std::string_view child) const {
   return found;
 }
 
+bool XmlValue::is_in(std::string_view element) const {
+  return std::ranges::any_of(
+      path, [element](const std::string& one) { return base::equal_ignoring_case(one, element); });
+}
+
 std::optional<XmlElement> read_xml_tree(std::string_view text, WantsElement wants,
-                                        Findings& findings) {
-  return TreeBuilder(wants, findings).read(text);
+                                        const SeeValue& see, Findings& findings) {
+  return TreeBuilder(wants, see, findings).read(text);
 }
 
 std::string_view xml_root_name(std::string_view head) {

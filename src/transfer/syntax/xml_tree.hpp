@@ -1,9 +1,11 @@
 // Reads the wanted elements of an XML document into a tree. All other elements are skipped with
-// their content, so that it cannot reach a row or a message. Pure.
+// their content, so that it cannot reach a row or a message by mistake. Pure.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,9 +29,22 @@ struct XmlElement {
 
 using WantsElement = bool (*)(std::string_view parent, std::string_view name);
 
-// Returns the root element, or nullopt after it has reported an error.
+// The text of an element without children. The views are valid only during the call.
+struct XmlValue {
+  std::span<const std::string> path;  // It has the names from the root to the element itself.
+  std::string_view text;
+  std::uint64_t line = 0;
+
+  std::string_view name() const { return path.back(); }
+  // Returns whether the path has this name, in any letter case.
+  bool is_in(std::string_view element) const;
+};
+using SeeValue = std::function<void(const XmlValue& value)>;
+
+// Returns the root element, or nullopt after it has reported an error. `see` gets every value that
+// is not empty, whether it is wanted or not.
 std::optional<XmlElement> read_xml_tree(std::string_view text, WantsElement wants,
-                                        Findings& findings);
+                                        const SeeValue& see, Findings& findings);
 
 // Returns the name of the root element, or an empty string if the text does not begin like XML.
 std::string_view xml_root_name(std::string_view head);

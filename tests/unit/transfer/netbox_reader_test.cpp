@@ -86,9 +86,7 @@ TEST_CASE("what an answer of the REST API says is kept: scope, VLAN, device, cus
                                            {"interface", "eth0"}, {"role", "vip"}});
   CHECK(address.name == "*.apps.example.com");
   CHECK(address.comments == "one\ntwo");
-  CHECK(result.ignored ==
-        std::vector<Ignored>{{"further pages of the response (request all results with "
-                              "limit=0)", 1}});
+  CHECK(result.ignored == std::vector<Ignored>{{"objects on further pages", 7}});
 }
 
 TEST_CASE("VRFs of one name are told apart by their RD") {
