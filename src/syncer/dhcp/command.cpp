@@ -377,7 +377,8 @@ cli::CommandSpec sync_spec() {
         "reload a high-availability pair immediately"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
-       "ipam dhcp sync dnsmasq --file /etc/dnsmasq.hosts --reload 'systemctl reload dnsmasq'",
+       "ipam dhcp sync dnsmasq --file /var/lib/ipam-dhcp-sync/dnsmasq.hosts "
+       "--reload 'systemctl reload dnsmasq'",
        "ipam dhcp sync dhcpd --file /etc/dhcp/ipam.conf --dhcp-config /etc/dhcp/dhcpd.conf "
        "--reload 'systemctl restart isc-dhcp-server' --once"}};
 }

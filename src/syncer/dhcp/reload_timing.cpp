@@ -34,16 +34,20 @@ std::optional<Postponement> ReloadTiming::postponement(const Situation& situatio
   const auto& pair = situation.pair;
   if (pair && !pair->problem.empty()) {
     // The head start begins again, or both members would reload as soon as the pair has recovered.
-    reset();
+    if (normal_since_) has_seen_interruption_ = true;
+    normal_since_.reset();
     return Postponement{pair->problem};
   }
   if (!normal_since_) normal_since_ = now;
   const Time interval = situation.interval.value_or(pair ? Time(pair_reload_interval) : Time(0));
   // A negative time means that the clock was changed, which must not block reloads.
-  if (const auto since = situation.since_reload; since && *since >= Time(0) && *since < interval)
+  if (const auto since = situation.since_reload; since && *since >= Time(0) && *since < interval) {
+    // If the primary has not reloaded yet, its interval may end at the same moment as this one.
+    if (!has_seen_interruption_) normal_since_ = now;
     return Postponement{
         fmt::format("reloads are at least {} seconds apart (--reload-interval)",
                     std::chrono::duration_cast<std::chrono::seconds>(interval).count())};
+  }
   // After two heartbeats, this server has noticed a reload of the primary.
   if (pair && !pair->is_primary &&
       now < *normal_since_ + 2 * situation.heartbeat + std::chrono::seconds(1))

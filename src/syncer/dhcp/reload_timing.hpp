@@ -41,10 +41,12 @@ class ReloadTiming {
   // Is called repeatedly while a reload is wanted. Returns nullopt if it may happen now.
   std::optional<Postponement> postponement(const Situation& situation, Time now);
   // Is called when no reload is wanted any more, or when the state of Kea is unknown.
-  void reset() { normal_since_.reset(); }
+  void reset() { *this = {}; }
 
  private:
-  std::optional<Time> normal_since_;  // Since then, a reload is wanted and the pair is normal.
+  std::optional<Time> normal_since_;  // The head start of the primary counts from this time.
+  // The pair left its normal state while a reload was wanted, as it does when the primary reloads.
+  bool has_seen_interruption_ = false;
 };
 
 }  // namespace syncer::dhcp

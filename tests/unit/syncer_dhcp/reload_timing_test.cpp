@@ -55,3 +55,26 @@ TEST_CASE("the partner waits two heartbeats and a second, in which the pair must
   CHECK_FALSE(timing.postponement(standby, seconds(151)).has_value());
   CHECK(timing.postponement(member_of_pair("primary", ""), seconds(900)).has_value());
 }
+
+TEST_CASE("the head start follows the interval, unless the primary has already reloaded") {
+  const auto waits = [](ReloadTiming& timing, int second, std::string_view partner) {
+    auto standby = member_of_pair("standby", partner);
+    standby.since_reload = seconds(second);
+    return timing.postponement(standby, seconds(second)).has_value();
+  };
+  ReloadTiming timing;
+  // The pair first recovers from the standby's own reload, which says nothing about the primary.
+  CHECK(waits(timing, 1, "waiting"));
+  CHECK(waits(timing, 20, "hot-standby"));
+  SUBCASE("both intervals end together") {
+    CHECK(waits(timing, 299, "hot-standby"));
+    CHECK(waits(timing, 319, "hot-standby"));
+    CHECK_FALSE(waits(timing, 320, "hot-standby"));
+  }
+  SUBCASE("the primary reloads during the interval") {
+    CHECK(waits(timing, 260, "waiting"));
+    CHECK(waits(timing, 270, "hot-standby"));
+    CHECK(waits(timing, 299, "hot-standby"));
+    CHECK_FALSE(waits(timing, 300, "hot-standby"));
+  }
+}
