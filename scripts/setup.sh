@@ -68,6 +68,13 @@ TEXT
   exit 1
 fi
 
+# Kea 3 is unpacked next to the installed Kea 2. The tests that need it are skipped without it.
+fetch_kea3() {
+  [ "$profile" = test ] && [ "$system" = "debian 12" ] || return 0
+  "$(dirname "$0")/fetch-kea3.sh" "$(dirname "$0")/../.cache/kea3" ||
+    echo "setup: Kea 3 could not be fetched, so its tests will be skipped" >&2
+}
+
 # One call for all of them: the names that are not fully installed.
 installed=$(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n' "${packages[@]}" 2>/dev/null |
   awk '$2 == "installed" { sub(/:.*/, "", $1); print $1 }' || true)
@@ -75,7 +82,10 @@ missing=()
 for package in "${packages[@]}"; do
   grep -qxF -- "$package" <<<"$installed" || missing+=("$package")
 done
-[ ${#missing[@]} -gt 0 ] || exit 0
+if [ ${#missing[@]} = 0 ]; then
+  fetch_kea3
+  exit 0
+fi
 
 sudo=()
 if [ "$(id -u)" != 0 ]; then
@@ -113,3 +123,4 @@ fail() {
 }
 apt update || echo "setup: apt-get update failed; continuing with the existing package lists" >&2
 apt install -y --no-install-recommends "${missing[@]}" || fail "install ${missing[*]}"
+fetch_kea3

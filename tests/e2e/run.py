@@ -42,6 +42,7 @@ MODULES = (
     'network_services.dns_names',
     'network_services.dns_sync', 'network_services.scanning',
     'network_services.service_status',
+    'network_services.dhcp_guard', 'network_services.dhcp_kea',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',

@@ -58,11 +58,11 @@ class Lab:
         with open(self.env.path(name), encoding='utf-8') as file:
             return file.read()
 
-    def lease(self, mac, attempts=5):
+    def lease(self, mac, attempts=5, options=()):
         """Returns the address and the router that a client with this MAC address gets, or ''."""
         self.env.run(['ip', '-n', 'client', 'link', 'set', 'eth0', 'address', mac])
         return self.env.run(['ip', 'netns', 'exec', 'client', 'busybox', 'udhcpc', '-i', 'eth0',
-                             '-f', '-q', '-n', '-t', str(attempts), '-T', '1',
+                             '-f', '-q', '-n', '-t', str(attempts), '-T', '1', *options,
                              '-s', self.env.path('bound.sh')], expect=None).stdout.strip()
 
     def address(self, mac, attempts=5):

@@ -2,13 +2,17 @@
 import json
 
 from cli.observation_commands import report
-from cli.standalone import start_server
+from cli.standalone import says, start_server
 from harness import check, check_equal, test, wait_until
 from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
 from network_services.dhcp_lab import Lab
+from network_services.kea_pair import Kea
 
 SETTINGS = ('dhcp.dns=10.0.0.53 10.0.1.53,dhcp.domain=lab.test,dhcp.ntp=10.0.0.123,dhcp.lease=900,'
             'dhcp.next-server=10.0.0.69,dhcp.boot-file=boot/x64.efi')
+INHERITED = '10.0.0.53 10.0.1.53,lab.test,10.0.0.123,900,10.0.0.69'
+PRINT_SETTINGS = ('#!/bin/sh\n[ "$1" != bound ] || '
+                  'echo "$dns,$domain,$ntpsrv,$lease,$siaddr,$boot_file"\n')
 
 
 def start_migration(env, entry):
@@ -32,16 +36,54 @@ def dhcp_settings_of_an_untagged_parent_reach_a_client(env):
     sync = lab.configure_kea()
     check('dhcp.lese of 10.77.0.11' in env.ipam(*sync, '--once').stderr, 'no warning of a typo')
     lab.start_kea()
-    lab.write('bound.sh', '#!/bin/sh\n[ "$1" != bound ] || '
-                          'echo "$dns,$domain,$ntpsrv,$lease,$siaddr,$boot_file"\n')
-    inherited = '10.0.0.53 10.0.1.53,lab.test,10.0.0.123,900,10.0.0.69'
-    check_equal(lab.lease(mac(99)), f'{inherited},boot/x64.efi', 'a dynamic client')
-    check_equal(lab.lease(mac(11)), f'{inherited},own.efi', 'a host with its own boot file')
+    lab.write('bound.sh', PRINT_SETTINGS)
+    check_equal(lab.lease(mac(99)), f'{INHERITED},boot/x64.efi', 'a dynamic client')
+    check_equal(lab.lease(mac(11)), f'{INHERITED},own.efi', 'a host with its own boot file')
 
     follower = env.start('sync', ['./ipam', *sync])
     wait_until('the first round has ended', lambda: lab.file in follower.log())
     env.ipam('network', 'edit', '10.0.0.0/8', '--metadata', 'dhcp.lease=1200')
     wait_until('Kea has the new lease time', lambda: kea_subnets()[0]['valid-lifetime'] == 1200)
+
+
+@test()
+def dhcp_settings_reach_a_client_of_kea3(env):
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_plan(env)
+    kea = Kea(lab, 3, global_settings={
+        'valid-lifetime': 4321, 'option-data': [{'name': 'domain-name', 'data': 'global.test'}]})
+    kea.start()
+    lab.write('bound.sh', PRINT_SETTINGS)
+    env.ipam('network', 'add', '10.0.0.0/8', '--metadata', SETTINGS)
+    add_host(client, 11, metadata={'dhcp.boot-file': 'own.efi'})
+    says(kea.sync_once(), 'without a reload')
+    check_equal(lab.lease(mac(99)), f'{INHERITED},boot/x64.efi', 'a dynamic client')
+    check_equal(lab.lease(mac(11)), f'{INHERITED},own.efi', 'a host with its own boot file')
+
+    # Kea's global settings apply again, both to an updated subnet and to one that is added.
+    env.ipam('network', 'edit', NETWORK, '--metadata',
+             ','.join(f'{setting.split("=")[0]}=none' for setting in SETTINGS.split(',')))
+    for number, prefix in ((12, NETWORK), (13, '10.77.0.0/23')):
+        env.ipam('network', 'edit', NETWORK, '--cidr', prefix)
+        add_host(client, number, cidr=prefix)
+        says(kea.sync_once(), 'without a reload')
+        check_equal(lab.lease(mac(number)), ',global.test,,4321,,', f'the settings in {prefix}')
+
+
+@test()
+def dhcp_base_entry_keeps_its_restrictions_in_kea3(env):
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_plan(env)
+    kea = Kea(lab, 3).start()
+    lab.write('base.json', json.dumps([{
+        'subnet': NETWORK, 'pools': [{'pool': '10.77.0.100/31', 'client-class': 'KNOWN'}],
+        'reservations': [{'hw-address': mac(1), 'client-classes': ['printers']},
+                         {'hw-address': mac(12), 'client-classes': ['DROP']}]}]))
+    add_host(client, 12)
+    says(kea.sync_once('--base', 'base.json'), 'without a reload')
+    check_equal(lab.lease(mac(99), 1), '', 'an unknown client, for which the pool is closed')
+    check_equal(lab.lease(mac(12), 1), '', 'the blocked host')
+    check_equal(lab.address(mac(1)), '10.77.0.101', 'a known host without an address')
 
 
 @test()
@@ -75,6 +117,22 @@ def dhcp_base_entry_revives_no_host_and_keeps_its_restriction_after_a_resize(env
     check_equal(lab.address(mac(2)), '10.77.0.11', 'the present owner')
     check_equal(lab.lease(mac(1), 1), '', 'the released host, for which the pool is closed')
     check_equal(lab.lease(mac(3), 1), '', 'the blocked host')
+
+    env.ipam('network', 'add', '10.78.0.0/24', '-t', 'dhcp')
+    env.ipam('network', 'edit', '10.77.0.0/23', '--remove-tag', 'dhcp')
+    warnings = env.ipam(*sync).stderr
+    check(f'{NETWORK} of base.json is not in the address plan' in warnings, warnings)
+
+
+@test()
+def dhcp_settings_can_keep_a_host_out_of_dnsmasq(env):
+    lab = Lab(env, 'dnsmasq')
+    start_plan(env)
+    env.ipam('allocation', 'edit', '10.77.0.100', '--mac', mac(1), '--metadata', 'dhcp.sync=off')
+    lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
+    lab.start_dnsmasq('10.77.0.100,10.77.0.101')
+    check_equal(lab.address(mac(1)), '10.77.0.101', 'the host with dhcp.sync=off')
+    check_equal(lab.lease(mac(2), 2), '', 'a lease when only its allocated address is left')
 
 
 @test()

@@ -1,0 +1,124 @@
+"""Tests which changes `ipam dhcp sync` refuses until someone confirms them."""
+from cli.standalone import complains, says, start_server
+from harness import check, check_equal, test, wait_until
+from network_services.dhcp import NETWORK, add_host, mac, start_plan
+from network_services.dhcp_lab import Lab
+
+HOSTS_SYNC = ('dhcp', 'sync', 'dnsmasq', '--file', 'hosts', '--reload', 'true', '--once')
+
+
+@test()
+def dhcp_guard_stops_tags_that_replace_subnets_and_passes_edits(env):
+    lab = Lab(env, 'kea-dhcp4')
+    start_plan(env)
+    env.ipam('network', 'add', '10.78.0.0/16', '--status', 'container')
+    for number in range(4):
+        env.ipam('network', 'add', f'10.78.{number}.0/24', '--gateway', f'10.78.{number}.1',
+                 '-t', 'dhcp,annex')
+    sync = [*lab.configure_kea(), '--reload', 'true', '--once']
+    env.ipam(*sync)
+
+    def refused(text, *options):
+        before = lab.read(lab.file)
+        complains(env.ipam(*sync, *options, expect=None), 1, text)
+        check_equal(lab.read(lab.file), before, f'the file after "{text}"')
+
+    env.ipam('network', 'edit', '10.78.0.0/16', '--add-tag', 'dhcp')
+    refused('10.78.0.0/16 would replace 10.78.0.0/24')
+    env.ipam('network', 'edit', '10.78.0.0/16', '--remove-tag', 'dhcp')
+    env.ipam('network', 'edit', NETWORK, '--add-tag', 'office')
+    refused('4 of 5 subnets', '--tag', 'office')
+
+    for change in (('reservation', 'edit', NETWORK, 'res-1', '--end', '10.77.0.120'),
+                   ('network', 'edit', NETWORK, '--cidr', '10.77.0.0/23'),
+                   ('network', 'merge', '10.78.0.0/24', '10.78.1.0/24'),
+                   ('network', 'split', '10.78.0.0/23', '-p', '24'),
+                   ('network', 'edit', '10.78.2.0/24', '--gateway', ''),
+                   ('network', 'delete', '10.78.3.0/24')):
+        env.ipam(*change)
+        says(env.ipam(*sync), 'reloaded')
+
+    env.ipam('network', 'edit', '10.78.0.0/16', '--add-tag', 'dhcp', '--gateway', '10.78.9.1')
+    env.ipam(*sync, '--force')
+    env.ipam('network', 'edit', '10.78.0.0/16', '--remove-tag', 'dhcp')
+    refused('which has no router, would replace 10.78.0.0/16')
+
+
+@test()
+def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
+    _, client = start_plan(env)
+    add_host(client, 2)
+
+    # These hosts become leases after they were written, and then expire.
+    hosts = [add_host(client, number) for number in range(10, 70)]
+    env.ipam(*HOSTS_SYNC)
+    for host in hosts:
+        client.post(f'/allocations/{host}/renew', {'ttl': 1}, 200)
+    wait_until('the leases have ended', lambda: len(client.get('/allocations').json()) == 2)
+    says(env.ipam(*HOSTS_SYNC), '(1 host)')
+
+    # The same hosts return as leases, which become permanent after they were written.
+    hosts = [add_host(client, number, ttl=3600) for number in range(10, 26)]
+    env.ipam(*HOSTS_SYNC)
+    env.ipam('network', 'add', '10.78.0.0/24', '-t', 'annex')
+    complains(env.ipam(*HOSTS_SYNC, '--tag', 'annex', expect=None), 1, 'remove 17 of 17 hosts')
+    for host in hosts:
+        client.expect(200, 'PATCH', f'/allocations/{host}', {'expires_at': None})
+        client.post(f'/allocations/{host}/release', None, 204)
+    complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'remove 16 of 17 hosts')
+
+
+def check_stop_after_restore(env, *options):
+    server, client = start_plan(env)
+    add_host(client, 11)
+    env.ipam('backup', 'backup.db')
+    for number in (12, 13, 14):
+        add_host(client, number)
+    env.ipam(*HOSTS_SYNC)
+    client.close()
+    server.stop()
+    del env.variables['IPAM_SERVER']
+    env.ipam('restore', 'backup.db', '--data-dir', 'restored', *options)
+    _, client = start_server(env, '--db', 'restored')
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')
+    # Without a gap, these writes reuse the revision of the file.
+    for number in range(20, 25):
+        add_host(client, number)
+    complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')
+    with open(env.path('hosts'), encoding='ascii') as file:
+        check(mac(12) in file.read(), 'the file has lost a host')
+    says(env.ipam(*HOSTS_SYNC, '--force'), '(6 hosts)')
+    add_host(client, 12)
+    says(env.ipam(*HOSTS_SYNC), '(7 hosts)')
+
+
+@test()
+def dhcp_guard_stops_after_a_restore(env):
+    check_stop_after_restore(env)
+
+
+@test()
+def dhcp_guard_stops_after_a_restore_without_a_gap(env):
+    check_stop_after_restore(env, '--gap', '0')
+
+
+@test()
+def dhcp_guard_stops_a_running_process_after_a_restore(env):
+    lab = Lab(env, 'kea-dhcp4')
+    server, client = start_plan(env)
+    add_host(client, 11)
+    env.ipam('backup', 'backup.db')
+    add_host(client, 12)
+    sync = lab.configure_kea()
+    env.ipam(*sync, '--once')
+    lab.start_kea()
+    follower = env.start('sync', ['./ipam', *sync])
+    wait_until('the first round has ended', lambda: '(2 hosts)' in follower.log())
+    client.close()
+    server.stop()
+    del env.variables['IPAM_SERVER']
+    env.ipam('restore', 'backup.db', '--data-dir', 'restored')
+    env.start('server', [*server.popen.args, '--db', 'restored'])
+    wait_until('the guard stops the process', lambda: 'after a restore' in follower.log())
+    check_equal(lab.address(mac(12)), '10.77.0.12', 'the host that the backup lacks')
