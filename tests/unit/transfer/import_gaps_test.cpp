@@ -83,13 +83,13 @@ TEST_CASE("the tunnel networks and pools of a firewall are reported") {
 <nat><rule><target>10.7.0.8</target><created><username>a@10.7.0.90</username></created></rule></nat>
 <openvpn><openvpn-server><tunnel_network>10.8.0.0/24</tunnel_network></openvpn-server></openvpn>
 <ipsec><client><pool_address>10.8.1.0</pool_address><pool_netbits>25</pool_netbits></client></ipsec>
-<l2tp><remoteip>10.8.2.16</remoteip><n_l2tp_units>4</n_l2tp_units><secret>10.7.0.91</secret></l2tp>
+<l2tp><remoteip>10.8.2.16</remoteip><n_l2tp_units>5</n_l2tp_units><secret>10.7.0.91</secret></l2tp>
 <dhcpdv6><lan><range><from>::10</from><to>::20</to></range></lan></dhcpdv6>
 <installedpackages><wireguard><tunnels><item><addresses>
 <row><address>10.8.3.1</address><mask>24</mask></row>
 </addresses></item></tunnels></wireguard></installedpackages></pfsense>)",
       {"a NAT rule names 10.7.0.8,", "OpenVPN uses 10.8.0.0/24,", "IPsec uses 10.8.1.0/25,",
-       "uses 10.8.2.16-10.8.2.19,", "range ::10-::20 was not", "WireGuard uses 10.8.3.0/24,"});
+       "uses 10.8.2.16-10.8.2.20,", "range ::10-::20 was not", "WireGuard uses 10.8.3.0/24,"});
   // The first tunnel is assigned to an interface, so its network is imported.
   check_warnings(R"(<opnsense>
 <interfaces><opt1><ipaddr>10.8.4.1</ipaddr><subnet>24</subnet></opt1></interfaces>
