@@ -21,6 +21,7 @@ netbox_sources = files(
   'catalog/catalog_reads.cpp',
   'catalog/catalog_schema.cpp',
   'catalog/catalog_writes.cpp',
+  'catalog/label_counts.cpp',
   'route.cpp',
   'route_table.cpp',
 )

@@ -1,7 +1,5 @@
 #include "ipam/rules/holdings.hpp"
 
-#include "ipam/rules/records/change_times.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>

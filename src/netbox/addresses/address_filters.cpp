@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "ipam/pinned_view.hpp"
 #include "netbox/core/range_fields.hpp"
 
 namespace netbox {
@@ -35,6 +36,18 @@ api::FieldValue mask_length_field(const api::Subject& subject, const std::string
 
 api::FieldValue is_pool_field(const api::Subject& subject, const std::string&) {
   return std::uint64_t{subject.network->is_pool()};
+}
+
+api::FieldValue depth_field(const api::Subject& subject, const std::string&) {
+  return nesting_of(subject.plan->current(), *subject.network).depth;
+}
+
+api::FieldValue children_field(const api::Subject& subject, const std::string&) {
+  return nesting_of(subject.plan->current(), *subject.network).children;
+}
+
+api::FieldValue range_size_field(const api::Subject& subject, const std::string&) {
+  return size_of_range(*subject.as<ipam::Reservation>());
 }
 
 // A boolean is stored as the metadata value "true".
@@ -116,6 +129,13 @@ constexpr Choice prefix_scope_types[] = {{"dcim.site", "Site"}};
 
 constexpr FilterRow family_filter{"family", FilterType::family, api::object_fields::family};
 constexpr FilterRow vrf_id_filter{"vrf_id", FilterType::vrf_id, api::object_fields::vrf_id};
+// NetBox selects a VRF by its route distinguisher here, and ours have only a name. Without route
+// targets, an object is present only in its own VRF.
+constexpr FilterRow vrf_name_filter{"vrf", FilterType::vrf_name, api::object_fields::vrf_id};
+constexpr FilterRow present_in_vrf_filter{"present_in_vrf", FilterType::vrf_name,
+                                          api::object_fields::vrf_id};
+constexpr FilterRow present_in_vrf_id_filter{"present_in_vrf_id", FilterType::vrf_id,
+                                             api::object_fields::vrf_id};
 constexpr FilterRow prefix_filter{"prefix", FilterType::block, api::object_fields::addresses};
 constexpr FilterRow parent_filter{"parent", FilterType::block, api::object_fields::addresses,
                                   api::Comparison::within};
@@ -130,11 +150,17 @@ constexpr FilterRow prefix_filters[] = {
     family_filter,
     mask_length_filter,
     vrf_id_filter,
+    vrf_name_filter,
+    present_in_vrf_filter,
+    present_in_vrf_id_filter,
     choice_filter("status", api::object_fields::status, prefix_statuses),
     tag_filter,
+    tag_id_filter,
     description_filter,
     search_filter(search_prefixes),
     id_filter,
+    created_filter,
+    last_updated_filter,
     site_filter,
     site_id_filter,
     tenant_filter,
@@ -147,6 +173,8 @@ constexpr FilterRow prefix_filters[] = {
     label_filter("vlan_group_id", FilterType::label_id, ipam::LabelKind::vlan_group),
     choice_filter("scope_type", scope_type_field, prefix_scope_types),
     label_filter("scope_id", FilterType::label_id, ipam::LabelKind::site),
+    {"depth", FilterType::number, depth_field},
+    {"children", FilterType::number, children_field},
     {"is_pool", FilterType::boolean, is_pool_field},
     mark_utilized_filter,
 };
@@ -155,9 +183,12 @@ constexpr FilterRow aggregate_filters[] = {
     prefix_filter,
     family_filter,
     tag_filter,
+    tag_id_filter,
     description_filter,
     search_filter(search_prefixes),
     id_filter,
+    created_filter,
+    last_updated_filter,
     tenant_filter,
     tenant_id_filter,
 };
@@ -169,13 +200,19 @@ constexpr FilterRow address_filters[] = {
     family_filter,
     mask_length_filter,
     vrf_id_filter,
+    vrf_name_filter,
+    present_in_vrf_filter,
+    present_in_vrf_id_filter,
     {"dns_name", FilterType::hostname, dns_name_field, api::Comparison::same_host},
     choice_filter("status", address_status_field, address_statuses),
     choice_filter("role", address_role_field, address_roles),
     tag_filter,
+    tag_id_filter,
     description_filter,
     search_filter(search_addresses),
     id_filter,
+    created_filter,
+    last_updated_filter,
     tenant_filter,
     tenant_id_filter,
 };
@@ -187,21 +224,26 @@ constexpr FilterRow range_filters[] = {
     parent_filter,
     family_filter,
     vrf_id_filter,
+    vrf_name_filter,
     choice_filter("status", range_status_field, range_statuses),
     tag_filter,
+    tag_id_filter,
     {"description", FilterType::text, api::object_fields::reason},
     search_filter(search_ranges),
     id_filter,
+    created_filter,
+    last_updated_filter,
     tenant_filter,
     tenant_id_filter,
     role_filter,
     role_id_filter,
+    {"size", FilterType::number, range_size_field},
     {"mark_populated", FilterType::boolean, mark_field},
     mark_utilized_filter,
 };
 
 constexpr FilterRow vrf_filters[] = {name_filter, description_filter, search_filter(search_vrfs),
-                                     id_filter};
+                                     id_filter,   created_filter,     last_updated_filter};
 
 }  // namespace
 

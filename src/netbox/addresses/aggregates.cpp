@@ -17,15 +17,20 @@ json::object Display::aggregate(const ipam::StateMachine& state,
   json::object object = head("ipam/aggregates", network.id.value(), text);
   object["family"] = shown(network.prefix.base.family);
   object["prefix"] = text;
-  // An import keeps these two in the custom fields.
-  object["rir"] = nullptr;
+  // NetBox requires an RIR, so typed clients cannot decode null. An import stores its name.
+  const std::string* const stored_rir = ipam::find_value(metadata, "rir");
+  const std::string rir = stored_rir != nullptr && !stored_rir->empty() ? *stored_rir : "Unknown";
+  json::object nested_rir = head("ipam/rirs", id_of_name(rir), rir);
+  nested_rir["name"] = rir;
+  nested_rir["slug"] = ipam::slug_of(rir);
+  nested_rir["description"] = "";
+  object["rir"] = std::move(nested_rir);
   object["date_added"] = nullptr;
   object["tenant"] = label_in_metadata(state, base_url_, ipam::LabelKind::tenant, metadata);
   object["description"] = network.description;
   object["comments"] = network.extras ? network.extras->comments : "";
   add_labels(state, object, network.tags, metadata);
-  object["created"] = ipam::to_rfc3339(network.created_at);
-  object["last_updated"] = ipam::to_rfc3339(network.updated_at);
+  add_times(object, network);
   return selected(std::move(object), "id,url,display,family,prefix,description");
 }
 

@@ -3,7 +3,6 @@
 #include <set>
 #include <tuple>
 
-#include "base/sha256.hpp"
 #include "ipam/model/vlan.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
@@ -15,14 +14,6 @@ namespace {
 constexpr const char* restoration_field = "netboxOperatorRestorationHash";
 // This bounds the memory of one request.
 constexpr std::size_t custom_fields_max = 1000;
-
-// The id is derived from the name, so all nodes agree on it. It fits a signed 32-bit integer.
-std::uint64_t custom_field_id(const std::string& name) {
-  std::uint64_t id = 0;
-  for (const auto byte : base::sha256(name))
-    id = ((id << 8U) | static_cast<std::uint8_t>(byte)) % INT32_MAX;
-  return id + 1;
-}
 
 class CustomFieldList : public Walk {
  public:
@@ -68,15 +59,17 @@ class CustomFieldList : public Walk {
   }
 
   void add_names(const ipam::Metadata& metadata) {
-    for (const auto& entry : metadata)
+    for (const auto& entry : metadata) {
+      if (display_.is_strict() && !field_stored_under(entry.first).empty()) continue;
       if (names_.size() < custom_fields_max) names_.insert(entry.first);
+    }
   }
 
   http::Response response() {
     // Paging with `start` needs the order of the ids.
     std::set<std::tuple<bool, std::uint64_t, std::string>> ordered;
     for (const std::string& name : names_)
-      ordered.emplace(page_.start() || name != restoration_field, custom_field_id(name), name);
+      ordered.emplace(page_.start() || name != restoration_field, id_of_name(name), name);
     for (const auto& [is_later, id, name] : ordered) {
       if (id == wanted_id_) return answer(200, display_.custom_field(id, name));
       if (!wanted_id_ && page_.counts(id)) page_.add(display_.custom_field(id, name));
@@ -104,7 +97,8 @@ json::object Display::custom_field(std::uint64_t id, const std::string& name) co
   object["filter_logic"] = json::object{{"value", "exact"}, {"label", "Exact"}};
   object["required"] = false;
   for (const char* field : {"label", "description"}) object[field] = "";
-  for (const char* field : {"default", "created", "last_updated"}) object[field] = nullptr;
+  object["default"] = nullptr;
+  add_times(object, 0, 0);  // A custom field has no definition that could be created or changed.
   return selected(std::move(object), "id,url,display,name,description");
 }
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "api/core/render.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
@@ -11,9 +9,6 @@
 
 namespace netbox {
 namespace {
-
-// NetBox's clients decode `size` as a 32-bit integer.
-constexpr ipam::U128 range_size_max = INT32_MAX;
 
 std::optional<Interface> read_range_end(Item& item, std::string_view field) {
   const auto text = item.required(field);
@@ -147,8 +142,7 @@ json::object Display::range(const ipam::StateMachine& state, const ipam::Reserva
   object["family"] = shown(range.first.family);
   object["start_address"] = fmt::format("{}/{}", first, length);
   object["end_address"] = fmt::format("{}/{}", last, length);
-  object["size"] = static_cast<std::uint64_t>(
-      std::min(range.last.value - range.first.value, range_size_max - 1) + 1);
+  object["size"] = size_of_range(range);
   object["vrf"] = nested_vrf(vrf);
   for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
     object[ipam::to_string(kind)] = label_in_metadata(state, base_url_, kind, range.metadata);
@@ -164,8 +158,7 @@ json::object Display::range(const ipam::StateMachine& state, const ipam::Reserva
   if (fields.is_populated) custom.erase("mark_populated");
   if (fields.is_utilized) custom.erase("mark_utilized");
   add_labels(state, object, range.tags, custom);
-  for (const char* name : {"created", "last_updated"})
-    object[name] = ipam::to_rfc3339(range.created_at);
+  add_times(object, range);
   return selected(std::move(object),
                   "id,url,display,family,start_address,end_address,description");
 }

@@ -304,6 +304,7 @@ class Submission {
       if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
       Item item{state, version, caller_, operations, std::move(form), id.value_or(0),
                 method_ == http::Method::patch};
+      item.is_strict = display_.is_strict();
       translate_(item);
       if (item.refusal) return item.refusal;
       if (method_ == http::Method::delete_) continue;

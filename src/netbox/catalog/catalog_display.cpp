@@ -8,6 +8,7 @@
 #include "api/core/forwarded.hpp"
 #include "base/ascii.hpp"
 #include "ipam/index/catalog.hpp"
+#include "netbox/catalog/label_counts.hpp"
 #include "netbox/core/references.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
@@ -24,38 +25,6 @@ json::value shown_number(const std::string& text) {
   boost::system::error_code error;
   json::value number = json::parse(text, error);
   return !error && number.is_number() ? number : json::value();
-}
-
-std::uint64_t count_networks_with(const ipam::StateMachine& state, const api::Caller& caller,
-                                  ipam::Term term) {
-  const ipam::TermIndex& index = state.catalog().terms(ipam::Table::networks);
-  if (!caller.is_limited()) return index.count(term);
-  std::uint64_t count = 0;
-  index.visit(term, 0, [&](std::uint64_t id) {
-    if (caller.network(state, ipam::NetworkId(id)) != nullptr) ++count;
-    return true;
-  });
-  return count;
-}
-
-// A VRF-limited caller's counts include only its own networks.
-void add_use_counts(json::object& object, const ipam::StateMachine& state,
-                    const api::Caller& caller, const ipam::Label& label) {
-  const ipam::Catalog& catalog = state.catalog();
-  const ipam::Term term = ipam::Term::label(label.kind, label.name);
-  const std::uint64_t networks = count_networks_with(state, caller, term);
-  const auto count = [&](ipam::Table table) {
-    return caller.is_limited() ? 0 : catalog.terms(table).count(term);
-  };
-  if (label.kind == ipam::LabelKind::tag) {
-    object["tagged_items"] =
-        caller.is_limited() ? networks : catalog.use_count(label.kind, label.name);
-    return;
-  }
-  object["vlan_count"] = count(ipam::Table::vlans);
-  if (label.kind != ipam::LabelKind::vlan_group) object["prefix_count"] = networks;
-  if (label.kind == ipam::LabelKind::tenant)
-    object["ipaddress_count"] = count(ipam::Table::allocations);
 }
 
 }  // namespace
@@ -91,26 +60,23 @@ CatalogDisplay::CatalogDisplay(const api::Call& call, const CatalogModel& model)
     fields_ = "id,url,display,vid,name,slug,color,description";
 }
 
-json::object CatalogDisplay::object(const ipam::StateMachine& state,
-                                    const ipam::Label& label) const {
+json::object CatalogDisplay::object(const ipam::StateMachine& state, const ipam::Label& label,
+                                    std::size_t* visits) const {
   json::object object = head(label.id.value(), label.name);
   object["name"] = label.name;
   object["slug"] = label.slug;
   object["description"] = label.description;
   add_stored(object, state, label.metadata);
-  add_use_counts(object, state, caller_, label);
+  add_times(object, label);
+  LabelCounter counter(state, caller_);
+  counter.add_counts(label, object);
+  if (visits != nullptr) *visits = counter.visits();
   if (label.kind == ipam::LabelKind::site) object["asns"] = json::array();
   if (label.kind == ipam::LabelKind::tag) object["object_types"] = json::array();
   if (label.kind == ipam::LabelKind::vlan_group) {
     const ipam::VidRange bounds = stored_vid_bounds(label.metadata);
     object["min_vid"] = bounds.first;
     object["max_vid"] = bounds.last;
-    std::uint64_t size = 0;
-    for (const ipam::VidRange& range : stored_vid_ranges(label.metadata))
-      size += range.last - range.first + 1;
-    const double used = object.at("vlan_count").to_number<double>();
-    object["utilization"] =
-        fmt::format("{:.2f}", size == 0 ? 0 : 100 * used / static_cast<double>(size));
   }
   return object;
 }
@@ -127,7 +93,9 @@ json::object CatalogDisplay::object(const ipam::StateMachine& state, const ipam:
   ipam::Metadata metadata = vlan.metadata;
   metadata.erase(std::string(ipam::vlan_group_key));
   add_stored(object, state, std::move(metadata));
-  object["prefix_count"] = count_networks_with(state, caller_, ipam::Term::link(vlan.place()));
+  add_times(object, vlan);
+  object["prefix_count"] =
+      LabelCounter(state, caller_).networks_with(ipam::Term::link(vlan.place()));
   return object;
 }
 
@@ -161,8 +129,6 @@ void CatalogDisplay::add_stored(json::object& object, const ipam::StateMachine& 
   for (const std::string_view name : model_.null_fields) object[name] = nullptr;
   json::object& custom = object["custom_fields"].emplace_object();
   for (const auto& [key, value] : metadata) custom[key] = value;
-  // Labels and VLANs have no timestamps.
-  for (const char* name : {"created", "last_updated"}) object[name] = nullptr;
 }
 
 json::value CatalogDisplay::stored(const ipam::StateMachine& state, const StoredField& field,

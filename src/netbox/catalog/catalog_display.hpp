@@ -16,7 +16,9 @@ class CatalogDisplay {
  public:
   CatalogDisplay(const api::Call& call, const CatalogModel& model);
 
-  json::object object(const ipam::StateMachine& state, const ipam::Label& label) const;
+  // `visits` receives the work of counting the label's users, in the unit of api::list_visits_max.
+  json::object object(const ipam::StateMachine& state, const ipam::Label& label,
+                      std::size_t* visits = nullptr) const;
   json::object object(const ipam::StateMachine& state, const ipam::Vlan& vlan) const;
   // Applies the parameters `brief`, `fields` and `omit`.
   json::object selected(json::object object) const;

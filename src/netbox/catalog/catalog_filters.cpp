@@ -48,6 +48,14 @@ api::FieldValue vlan_group_field(const api::Subject& subject, const std::string&
   return std::string_view(subject.text);
 }
 
+api::FieldValue min_vid_field(const api::Subject& subject, const std::string&) {
+  return std::uint64_t{stored_vid_bounds(subject.as<ipam::Label>()->metadata).first};
+}
+
+api::FieldValue max_vid_field(const api::Subject& subject, const std::string&) {
+  return std::uint64_t{stored_vid_bounds(subject.as<ipam::Label>()->metadata).last};
+}
+
 api::Predicate search_labels(const std::string& text) {
   return [search = api::FilterValue(text)](const api::Subject& one) {
     const ipam::Label& label = *one.as<ipam::Label>();
@@ -78,14 +86,19 @@ constexpr FilterRow slug_filter{"slug", FilterType::text, api::object_fields::sl
 constexpr FilterRow label_search_filter = search_filter(search_labels, FilterType::catalog_search);
 constexpr FilterRow label_tag_filter =
     label_filter("tag", FilterType::label_slug, ipam::LabelKind::tag, label_tags_field);
+constexpr FilterRow label_tag_id_filter =
+    label_filter("tag_id", FilterType::label_id, ipam::LabelKind::tag, label_tags_field);
 
 constexpr FilterRow site_filters[] = {
     id_filter,
+    created_filter,
+    last_updated_filter,
     name_filter,
     description_filter,
     label_search_filter,
     slug_filter,
     label_tag_filter,
+    label_tag_id_filter,
     choice_filter("status", stored_field, site_status_choices),
     {"facility", FilterType::text, stored_field},
     tenant_filter,
@@ -93,27 +106,41 @@ constexpr FilterRow site_filters[] = {
 };
 
 constexpr FilterRow tenant_filters[] = {
-    id_filter, name_filter, description_filter, label_search_filter, slug_filter, label_tag_filter,
-};
-
-constexpr FilterRow role_filters[] = {
     id_filter,
+    created_filter,
+    last_updated_filter,
     name_filter,
     description_filter,
     label_search_filter,
     slug_filter,
     label_tag_filter,
+    label_tag_id_filter,
+};
+
+constexpr FilterRow role_filters[] = {
+    id_filter,
+    created_filter,
+    last_updated_filter,
+    name_filter,
+    description_filter,
+    label_search_filter,
+    slug_filter,
+    label_tag_filter,
+    label_tag_id_filter,
     {"weight", FilterType::number, stored_field},
 };
 
 // NetBox selects the site of a VLAN group by its id, even with the parameter `site`.
 constexpr FilterRow vlan_group_filters[] = {
     id_filter,
+    created_filter,
+    last_updated_filter,
     name_filter,
     description_filter,
     label_search_filter,
     slug_filter,
     label_tag_filter,
+    label_tag_id_filter,
     label_filter("site", FilterType::label_id_or_slug, ipam::LabelKind::site),
     site_id_filter,
     label_filter("scope", FilterType::label_id_or_slug, ipam::LabelKind::site),
@@ -121,21 +148,32 @@ constexpr FilterRow vlan_group_filters[] = {
     label_filter("scope_id", FilterType::label_id, ipam::LabelKind::site),
     tenant_filter,
     tenant_id_filter,
+    {"min_vid", FilterType::number, min_vid_field},
+    {"max_vid", FilterType::number, max_vid_field},
     {.name = "contains_vid", .type = FilterType::in_ranges, .predicate = group_contains_vid},
 };
 
 constexpr FilterRow tag_filters[] = {
-    id_filter,           name_filter, description_filter,
-    label_search_filter, slug_filter, {"color", FilterType::text, stored_field},
+    id_filter,
+    created_filter,
+    last_updated_filter,
+    name_filter,
+    description_filter,
+    label_search_filter,
+    slug_filter,
+    {"color", FilterType::text, stored_field},
 };
 
 constexpr FilterRow vlan_filters[] = {
     id_filter,
+    created_filter,
+    last_updated_filter,
     name_filter,
     description_filter,
     search_filter(search_vlans, FilterType::catalog_search),
     {"vid", FilterType::number, api::object_fields::vid},
     tag_filter,
+    tag_id_filter,
     choice_filter("status", api::object_fields::status, vlan_status_choices),
     site_filter,
     site_id_filter,

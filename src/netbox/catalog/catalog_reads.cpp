@@ -41,7 +41,8 @@ class CatalogList : public Walk {
         names_(filter_.required<std::string>(api::object_fields::name)),
         slugs_(filter_.required<std::string>(api::object_fields::slug)),
         page_(std::move(page)),
-        next_(page_.start().value_or(0)) {}
+        next_(page_.start().value_or(0)),
+        is_strict_(call.is_netbox_strict) {}
 
  private:
   std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
@@ -89,10 +90,11 @@ class CatalogList : public Walk {
   }
 
   // Tags need not be created before they are used, but Terraform and Ansible look them up first.
-  // A lookup therefore always finds one. Ansible looks up a slug and sends back only the id, so
-  // the slug takes the place of the id, unless it could be mistaken for the id of another tag.
+  // A lookup therefore always finds one, except in strict mode. Ansible looks up a slug and sends
+  // back only the id, so the slug takes the place of the id, unless it could be mistaken for one.
   std::optional<ipam::Label> unstored_tag(const std::string& text, bool is_name) const {
-    if (display_.model().kind != ipam::LabelKind::tag || api::check_tag("tag", text) ||
+    if (is_strict_ || display_.model().kind != ipam::LabelKind::tag) return std::nullopt;
+    if (api::check_tag("tag", text) ||
         (!is_name && (!ipam::is_slug(text) || api::parse_whole_number(text))))
       return std::nullopt;
     return ipam::Label{.id = ipam::LabelId(unstored_tag_id),
@@ -102,9 +104,12 @@ class CatalogList : public Walk {
   }
 
   void offer(const ipam::PinnedView& plan, const ipam::Label& label) {
-    if (label.kind == display_.model().kind && may_see(plan.current(), display_.caller(), label) &&
-        is_on_page(plan, label))
-      show(display_.object(plan.current(), label));
+    if (label.kind != display_.model().kind || !may_see(plan.current(), display_.caller(), label) ||
+        !is_on_page(plan, label))
+      return;
+    std::size_t visits = 0;
+    show(display_.object(plan.current(), label, &visits));
+    charge(visits);
   }
   void offer(const ipam::PinnedView& plan, const ipam::Vlan& vlan) {
     const auto seen = vlan_seen_by(plan.current(), display_.caller(), vlan);
@@ -125,6 +130,7 @@ class CatalogList : public Walk {
   const std::vector<std::string> slugs_;
   Page page_;
   std::uint64_t next_;  // the id at which the next step begins
+  const bool is_strict_;
 };
 
 }  // namespace

@@ -55,7 +55,9 @@ bool can_be_negated(FilterType type) {
 bool takes_lookup(FilterType type, const Lookup& lookup) {
   if (type == FilterType::catalog_search) return lookup.operand == FilterType::text;
   if (type == FilterType::vlan_id) return lookup.comparison == Comparison::is_empty;
-  return can_be_negated(type) && type != FilterType::boolean && type != FilterType::in_ranges;
+  if (type == FilterType::time) return lookup.operand != FilterType::text;
+  return can_be_negated(type) && type != FilterType::boolean && type != FilterType::in_ranges &&
+         type != FilterType::vrf_name;
 }
 
 ParsedFilterValue breaks_rule(std::string_view rule, const std::string& text) {
@@ -68,6 +70,19 @@ ParsedFilterValue parse_filter_addresses(FilterType type, const std::string& tex
   if (type == FilterType::block) return FilterValue(api::WantedAddresses(given->network()));
   const auto length = type == FilterType::interface ? given->length : std::nullopt;
   return FilterValue(api::WantedAddresses(given->host(), length));
+}
+
+// As in NetBox, the zone, the seconds or the whole time of day can be left out.
+ParsedFilterValue parse_filter_time(const std::string& text) {
+  constexpr std::size_t date_bytes = std::string_view("2024-01-15").size();
+  std::string time = text;
+  if (time.size() > date_bytes && time[date_bytes] == ' ') time[date_bytes] = 'T';
+  // A plus sign that the client did not encode arrives as a space.
+  std::ranges::replace(time, ' ', '+');
+  for (const char* missing : {"", "Z", ":00Z", "T00:00:00Z"})
+    if (const auto parsed = ipam::parse_rfc3339(time + missing))
+      return FilterValue(static_cast<std::uint64_t>(*parsed));
+  return breaks_rule("must be a date or a time such as 2024-01-15T10:30:00Z", text);
 }
 
 ParsedFilterValue parse_filter_number(const FilterRow& row, const std::string& text) {
@@ -94,6 +109,9 @@ ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& te
     case FilterType::custom: return FilterValue(text);
     case FilterType::hostname: return FilterValue(base::fold_case(api::without_root(text)));
     case FilterType::label_slug: return FilterValue(api::LabelReference{row.kind, text});
+    case FilterType::time: return parse_filter_time(text);
+    case FilterType::vrf_name:
+      return FilterValue(api::VrfName{text == "null" ? std::string(ipam::vrf_default_name) : text});
     case FilterType::choice:
       if (const Choice* const choice = find_choice(row.choices, text))
         return FilterValue(std::string(choice->value));
@@ -119,6 +137,8 @@ ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& te
 // A lookup on a string still requires a value that the plain filter accepts.
 ParsedFilterValue parse_lookup_value(const FilterRow& row, const Lookup& lookup,
                                      const std::string& text) {
+  if (row.type == FilterType::time && lookup.operand == FilterType::number)
+    return parse_filter_time(text);
   if (lookup.operand != FilterType::text)
     return parse_filter_value({.name = row.name, .type = lookup.operand}, text);
   if (auto plain = parse_filter_value(row, text); !plain) return plain;
@@ -202,6 +222,16 @@ FilterRow filter_row_of(std::string_view name, FilterTable table) {
 }
 
 }  // namespace
+
+api::FieldValue created_field(const api::Subject& subject, const std::string&) {
+  const auto time = [](const auto* object) { return ipam::creation_of(*object); };
+  return static_cast<std::uint64_t>(std::visit(time, subject.object));
+}
+
+api::FieldValue last_updated_field(const api::Subject& subject, const std::string&) {
+  const auto time = [](const auto* object) { return ipam::last_change_of(*object); };
+  return static_cast<std::uint64_t>(std::visit(time, subject.object));
+}
 
 api::FieldValue scope_type_field(const api::Subject& subject, const std::string&) {
   const api::FieldValue site = api::object_fields::metadata(subject, std::string(ipam::site_key));

@@ -25,7 +25,9 @@ enum class FilterType : std::uint8_t {
   boolean,
   number,
   family,
-  vrf_id,      // "null" is the VRF `default`.
+  time,        // The field has milliseconds, and the value is a date or a time.
+  vrf_id,      // "null" is the VRF `default`, also for the next type.
+  vrf_name,
   label_slug,  // "null" finds the objects without a label, also for the next three types.
   label_id,
   label_id_or_slug,
@@ -64,13 +66,21 @@ constexpr FilterRow search_filter(api::Predicate (*predicate)(const std::string&
   return {.name = "q", .type = type, .predicate = predicate};
 }
 
+// These are the fields `created` and `last_updated`, in milliseconds.
+api::Field created_field, last_updated_field;
+
 // Many lists have these rows.
+inline constexpr FilterRow created_filter{"created", FilterType::time, created_field};
+inline constexpr FilterRow last_updated_filter{"last_updated", FilterType::time,
+                                               last_updated_field};
 inline constexpr FilterRow id_filter{"id", FilterType::number, api::object_fields::id};
 inline constexpr FilterRow name_filter{"name", FilterType::text, api::object_fields::name};
 inline constexpr FilterRow description_filter{"description", FilterType::text,
                                               api::object_fields::description};
 inline constexpr FilterRow tag_filter =
     label_filter("tag", FilterType::label_slug, ipam::LabelKind::tag, api::object_fields::tags);
+inline constexpr FilterRow tag_id_filter =
+    label_filter("tag_id", FilterType::label_id, ipam::LabelKind::tag, api::object_fields::tags);
 inline constexpr FilterRow site_filter =
     label_filter("site", FilterType::label_slug, ipam::LabelKind::site);
 inline constexpr FilterRow site_id_filter =

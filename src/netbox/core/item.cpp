@@ -7,32 +7,55 @@
 namespace netbox {
 namespace {
 
-// A request can name a label in several fields and in `custom_fields`, and a client that sends back
-// what it has read changes only one of them. A new name therefore wins over the current one. Null
-// wins over the current name only in an object that was read from the server, because other clients
-// send null for every field that they do not use. An empty string in `names` stands for null.
+// Takes the copy of a NetBox field out of the custom fields of a request. If the request lacks the
+// field, the copy sets it instead, except in strict mode.
+void drop_copy(Item& item, std::string_view key, bool has_field, const ipam::Metadata& metadata,
+               ipam::MetadataPatch& patch) {
+  const auto copy = patch.entries.find(std::string(key));
+  if (copy == patch.entries.end() || (!has_field && !item.is_strict)) return;
+  const std::string* const stored = ipam::find_value(metadata, key);
+  if (!has_field && copy->second && (stored == nullptr || *stored != *copy->second))
+    item.form.complain("custom_fields",
+                       fmt::format("{} is reserved for the NetBox field {}: set that field, or "
+                                   "choose another name", key, field_stored_under(key)));
+  patch.entries.erase(copy);
+}
+
+// A site has several fields, and a client that sends back what it has read changes only one of
+// them. A new name therefore wins over the current one. Null wins over the current name only in an
+// object that was read from the server, because other clients send null for every field that they
+// do not use. An empty string in `names` stands for null.
 void put_label_name(Item& item, ipam::LabelKind kind, std::vector<std::string> names,
                     const ipam::Metadata& metadata, ipam::MetadataPatch& patch) {
-  if (names.empty()) return;
   const std::string key(ipam::to_string(kind));
+  drop_copy(item, key, !names.empty(), metadata, patch);
   const std::string* const stored = ipam::find_value(metadata, key);
   // A value without a label is shown as null, so null must not remove it.
   const bool is_shown = stored != nullptr && item.state.catalog().labels().find_name(kind, *stored);
   const std::string current = is_shown ? *stored : "";
-  if (const auto custom = patch.entries.find(key); custom != patch.entries.end())
-    names.push_back(custom->second.value_or(""));
   const bool has_null = std::erase(names, "") > 0;
   const bool has_current = std::erase(names, current) > 0;
   if (!names.empty()) {
     patch.entries[key] = names.front();
     if (std::ranges::any_of(names, [&](const std::string& name) { return name != names.front(); }))
-      item.form.complain(key, fmt::format("the request names more than one {}, counting "
-                                          "custom_fields: give only one", key));
+      item.form.complain(key, fmt::format("the request names more than one {}: give one", key));
   } else if (has_null && (!has_current || item.form.has_value("url"))) {
     if (is_shown) patch.entries[key] = std::nullopt;
   } else if (has_current) {
     patch.entries[key] = current;
   }
+}
+
+constexpr std::string_view keys_of_vlan_link[] = {ipam::vlan_key, ipam::vlan_group_key,
+                                                  ipam::vlan_name_key};
+
+// The state machine would give a network without a site the site of its VLAN. This function links
+// the network through its metadata instead.
+void link_without_site(const ipam::Vlan& vlan, bool is_new_link, ipam::MetadataPatch& patch) {
+  patch.entries[std::string(ipam::vlan_key)] = std::to_string(vlan.vid);
+  patch.entries[std::string(ipam::vlan_group_key)] =
+      vlan.group.empty() ? std::nullopt : std::optional(vlan.group);
+  if (is_new_link) patch.entries[std::string(ipam::vlan_name_key)] = std::nullopt;
 }
 
 std::vector<std::string> read_site_names(Item& item) {
@@ -90,34 +113,46 @@ std::optional<std::vector<std::string>> Item::tags(const std::vector<std::string
 
 void Item::read_label(ipam::LabelKind kind, const ipam::Metadata& current,
                       ipam::MetadataPatch& patch) {
+  std::vector<std::string> names;
   if (auto name = form.label(ipam::to_string(kind), kind, state, caller))
-    put_label_name(*this, kind, {*std::move(name)}, current, patch);
+    names.push_back(*std::move(name));
+  put_label_name(*this, kind, std::move(names), current, patch);
 }
 
 void Item::read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork& fields) {
   ipam::MetadataPatch& patch = fields.metadata.value();
   const ipam::Metadata& before = ipam::metadata_of(current);
-  const auto place = ipam::vlan_place_of(before);
-  const auto is_linked_as_before = [&] {
-    return ipam::vlan_place_of(ipam::patched(before, patch)) == place;
-  };
-  const bool is_moved_by_custom_fields = !is_linked_as_before();
-  put_label_name(*this, ipam::LabelKind::site, read_site_names(*this), before, patch);
+  const auto place_after = [&] { return ipam::vlan_place_of(ipam::patched(before, patch)); };
   const ipam::Vlan* const linked = state.catalog().vlan_of(current);
+  const std::vector<std::string> sites = read_site_names(*this);
   const auto given = form.vlan(state, caller);
+  drop_copy(*this, ipam::site_key, !sites.empty(), before, patch);
+  // These keys are ordinary custom fields unless they name a VLAN.
+  if (linked != nullptr || given.value_or(nullptr) != nullptr || place_after())
+    for (const std::string_view key : keys_of_vlan_link)
+      drop_copy(*this, key, given.has_value(), before, patch);
+  const bool is_moved_by_custom_fields = place_after() != ipam::vlan_place_of(before);
+  put_label_name(*this, ipam::LabelKind::site, sites, before, patch);
+  if (!given && is_moved_by_custom_fields) return;
+
   const ipam::Vlan* const wanted = given.value_or(linked);
-  // The custom fields can choose another VLAN, but they cannot remove the one that `vlan` names.
-  if (wanted == linked && is_moved_by_custom_fields &&
-      (!given || ipam::vlan_place_of(ipam::patched(before, patch))))
-    return;
-  if (wanted != nullptr) {
-    // The site is part of the link, so a new site would otherwise select another VLAN.
-    if (wanted != linked || !is_linked_as_before()) fields.vlan = wanted->id;
-  } else if (linked != nullptr && !is_moved_by_custom_fields &&
-             (!patch.entries.contains(std::string(ipam::vlan_key)) || form.has_value("url"))) {
-    for (const std::string_view key : {ipam::vlan_key, ipam::vlan_name_key, ipam::vlan_group_key})
+  if (wanted == nullptr) {
+    if (linked == nullptr) return;
+    for (const std::string_view key : keys_of_vlan_link)
       patch.entries[std::string(key)] = std::nullopt;
+    return;
   }
+  // The site is part of the link, so a new site would otherwise select another VLAN.
+  if (wanted == linked && place_after() == linked->place()) return;
+  const bool stays_without_site =
+      (is_strict || !sites.empty()) &&
+      ipam::find_value(ipam::patched(before, patch), ipam::site_key) == nullptr;
+  const bool may_have_site =
+      wanted->is_implicit || ipam::find_value(wanted->metadata, ipam::site_key) != nullptr;
+  if (stays_without_site && may_have_site)
+    link_without_site(*wanted, wanted != linked, patch);
+  else
+    fields.vlan = wanted->id;
 }
 
 }  // namespace netbox

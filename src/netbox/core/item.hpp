@@ -16,6 +16,7 @@ struct Item {
   std::optional<http::Response> refusal = {};
   // The object must still have this revision, because the operation was computed from it.
   std::optional<ipam::Revision> if_revision = {};
+  bool is_strict = false;
 
   void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
   // Returns the network with this id. If there is none, it sets `refusal` and returns nullptr.
@@ -26,7 +27,8 @@ struct Item {
   // Reads `tags`, `add_tags` and `remove_tags`, given the object's current tags and revision.
   std::optional<std::vector<std::string>> tags(const std::vector<std::string>& current,
                                                ipam::Revision revision);
-  // Reads `tenant` or `role` into a patch that already has the request's custom fields.
+  // Reads `tenant` or `role` into a patch that already has the request's custom fields. A field of
+  // the request wins over its copy among them, also if it is null.
   void read_label(ipam::LabelKind kind, const ipam::Metadata& current, ipam::MetadataPatch& patch);
   // Reads the scope, site and VLAN of a prefix. REQUIRES: `fields` has a metadata patch.
   void read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork& fields);

@@ -7,6 +7,7 @@
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "netbox/core/references.hpp"
 
@@ -35,6 +36,35 @@ json::value label_in_metadata(const ipam::StateMachine& state, std::string_view 
                               ipam::LabelKind kind, const ipam::Metadata& metadata) {
   const std::string* const name = ipam::find_value(metadata, ipam::to_string(kind));
   return name != nullptr ? nested_label(state, base_url, kind, *name) : json::value();
+}
+
+void add_times(json::object& object, ipam::TimeMs created, ipam::TimeMs last_updated) {
+  object["created"] = ipam::to_rfc3339(created);
+  object["last_updated"] = ipam::to_rfc3339(last_updated);
+}
+
+std::uint64_t id_of_name(std::string_view name) {
+  std::uint64_t id = 0;
+  for (const auto byte : base::sha256(name))
+    id = ((id << 8U) | static_cast<std::uint8_t>(byte)) % INT32_MAX;
+  return id + 1;
+}
+
+std::string_view field_stored_under(std::string_view key) {
+  for (const std::string_view field : {ipam::site_key, ipam::tenant_key, ipam::role_key})
+    if (key == field) return field;
+  const bool is_of_vlan =
+      key == ipam::vlan_key || key == ipam::vlan_group_key || key == ipam::vlan_name_key;
+  return is_of_vlan ? ipam::vlan_key : std::string_view();
+}
+
+Nesting nesting_of(const ipam::StateMachine& state, const ipam::Network& network) {
+  Nesting nesting{.depth = 0, .children = state.network_count_within(network.vrf, network.prefix)};
+  state.for_each_network_containing(network.vrf, network.prefix, [&](const ipam::Network& other) {
+    if (other.prefix == network.prefix) --nesting.children;
+    else ++nesting.depth;
+  });
+  return nesting;
 }
 
 const Choice* find_choice(Choices choices, std::string_view value) {
@@ -99,7 +129,8 @@ std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
 Display::Display(const api::Call& call)
     : caller_(call.caller),
       base_url_(api::base_url(call.request)),
-      fields_(call.query.text("fields").value_or("")) {
+      fields_(call.query.text("fields").value_or("")),
+      is_strict_(call.is_netbox_strict) {
   if (const auto omit = call.query.text("omit")) omitted_ = fmt::format(",{},", *omit);
   const std::string brief = base::lower_case(call.query.text("brief").value_or(""));
   is_brief_ = !brief.empty() && brief != "0" && brief != "false";
@@ -134,16 +165,10 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
   object["description"] = network.description;
   object["comments"] = extras.comments;
   add_labels(state, object, network.tags, extras.metadata);
-  object["created"] = ipam::to_rfc3339(network.created_at);
-  object["last_updated"] = ipam::to_rfc3339(network.updated_at);
-  std::size_t children = state.network_count_within(network.vrf, network.prefix);
-  std::size_t depth = 0;
-  state.for_each_network_containing(network.vrf, network.prefix, [&](const ipam::Network& other) {
-    if (other.prefix == network.prefix) --children;
-    else ++depth;
-  });
-  object["children"] = children;
-  object["_depth"] = depth;
+  add_times(object, network);
+  const Nesting nesting = nesting_of(state, network);
+  object["children"] = nesting.children;
+  object["_depth"] = nesting.depth;
   return selected(std::move(object), "id,url,display,family,prefix,description,_depth");
 }
 
@@ -187,8 +212,7 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
   object["description"] = allocation.description;
   object["comments"] = extras.comments;
   add_labels(state, object, allocation.tags, extras.metadata);
-  for (const char* name : {"created", "last_updated"})
-    object[name] = ipam::to_rfc3339(allocation.allocated_at);
+  add_times(object, allocation);
   return selected(std::move(object), "id,url,display,family,address,description");
 }
 
@@ -199,8 +223,7 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
   object["comments"] = "";
   for (const char* name : {"import_targets", "export_targets"}) object[name] = json::array();
   add_labels(state, object, {}, {});
-  object["created"] = ipam::to_rfc3339(vrf.created_at);
-  object["last_updated"] = ipam::to_rfc3339(vrf.updated_at);
+  add_times(object, vrf);
   object["prefix_count"] = state.network_count_in(vrf.id);
   return selected(std::move(object), "id,url,display,name,rd,description,prefix_count");
 }
@@ -250,8 +273,13 @@ void Display::add_labels(const ipam::StateMachine& state, json::object& object,
   json::array& list = object["tags"].emplace_array();
   for (const std::string& name : tags)
     list.push_back(nested_label(with_catalog(state), base_url_, ipam::LabelKind::tag, name));
-  json::object& custom = object["custom_fields"].emplace_object();
-  for (const auto& [key, value] : metadata) custom[key] = value;
+  json::object custom;
+  for (const auto& [key, value] : metadata) {
+    const json::value* const field = object.if_contains(field_stored_under(key));
+    const bool is_copy = field != nullptr && !field->is_null();
+    if (!is_strict_ || !is_copy) custom[key] = value;
+  }
+  object["custom_fields"] = std::move(custom);
 }
 
 json::object Display::selected(json::object object, std::string_view brief) const {

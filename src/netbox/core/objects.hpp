@@ -38,6 +38,27 @@ json::object shown(ipam::Family family);
 json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
                               ipam::LabelKind kind, const ipam::Metadata& metadata);
 
+// Adds `created` and `last_updated`. A time that was never recorded is the beginning of 1970.
+void add_times(json::object& object, ipam::TimeMs created, ipam::TimeMs last_updated);
+void add_times(json::object& object, const auto& record) {
+  add_times(object, ipam::creation_of(record), ipam::last_change_of(record));
+}
+
+// Returns the id of something that has only a name. All nodes agree on it, and it fits a signed
+// 32-bit integer.
+std::uint64_t id_of_name(std::string_view name);
+
+// Returns the NetBox field, such as "vlan", whose value this metadata key stores. The result is
+// empty for every other key.
+std::string_view field_stored_under(std::string_view key);
+
+// These are the fields `_depth` and `children` of a prefix.
+struct Nesting {
+  std::uint64_t depth = 0;
+  std::uint64_t children = 0;
+};
+Nesting nesting_of(const ipam::StateMachine& state, const ipam::Network& network);
+
 // 10.0.0.5/24, or 10.0.0.5.
 struct Interface {
   ipam::Address address;
@@ -76,6 +97,7 @@ class Display {
   explicit Display(const api::Call& call);
   // Takes labels and VLANs from this state from now on, because a past plan has none.
   void use_catalog_of(const ipam::StateMachine& state) { catalog_state_ = &state; }
+  bool is_strict() const { return is_strict_; }
 
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network) const;
   json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation) const;
@@ -98,6 +120,7 @@ class Display {
                        const ipam::Network* network, const ipam::Vrf* vrf) const;
   json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
+  // Adds `tags` and `custom_fields`. REQUIRES: the object has its site, tenant, role and VLAN.
   void add_labels(const ipam::StateMachine& state, json::object& object,
                   const std::vector<std::string>& tags, const ipam::Metadata& metadata) const;
   void add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
@@ -114,6 +137,7 @@ class Display {
   std::string fields_;  // with commas between them; empty: all
   std::string omitted_;  // The fields to leave out, with a comma before and after each.
   bool is_brief_ = false;
+  bool is_strict_;
 };
 
 http::Response answer(int status, const json::value& body);

@@ -28,4 +28,10 @@ struct RangeFields {
   bool is_utilized = false;
 };
 
+// NetBox's clients decode `size` as a 32-bit integer, so a larger range shows the highest one.
+inline std::uint64_t size_of_range(const ipam::Reservation& range) {
+  const ipam::U128 others = range.last.value - range.first.value;
+  return others < INT32_MAX ? static_cast<std::uint64_t>(others) + 1 : INT32_MAX;
+}
+
 }  // namespace netbox

@@ -224,6 +224,26 @@ constexpr FilterCase netbox_cases[] = {
     {"is_pool", "True", "net-3"},
     {"mark_utilized", "true", "net-1 res-1"},
     {"mark_populated", "false", "res-2"},
+    {"tag_id", "2", "net-1 alloc-1 res-1 vlan-1 label-3"},
+    {"vrf", "Évry", "net-1 alloc-1 alloc-2 res-1"},
+    {"vrf", "null", "net-2 net-3 alloc-3 res-2"},
+    {"vrf", "unknown", ""},
+    {"vrf__n", "Évry", "net-2 net-3 alloc-3 res-2"},
+    {"vrf__ic", "év", refused},
+    {"present_in_vrf", "Évry", "net-1 alloc-1 alloc-2"},
+    {"present_in_vrf_id", "2", "net-1 alloc-1 alloc-2"},
+    {"depth", "0", every_network},
+    {"children__gt", "0", ""},
+    {"size__gt", "1", "res-1"},
+    {"min_vid", "10", "label-5"},
+    {"max_vid__lt", "30", ""},
+    {"created__gte", "2024-01-15",
+     "net-1 net-2 net-3 alloc-1 alloc-2 alloc-3 res-1 res-2 vlan-1 vlan-2 vrf-2 label-1 label-2 "
+     "label-3 label-4 label-5 label-6"},
+    {"created__lt", "2024-01-15 11:30+01:00", ""},
+    {"created__ic", "2024", refused},
+    {"last_updated__gt", "2024-01-16T00:00:00Z", ""},
+    {"last_updated", "yesterday", refused},
 };
 
 struct TestedList {

@@ -60,6 +60,7 @@ TEST_CASE("the digest sees every field of an allocation and of a network") {
   add([](Network&, Allocation& a) { a.description = "h"; });
   add([](Network&, Allocation& a) { a.tags = {"h"}; });
   add([](Network&, Allocation& a) { a.allocated_at = 1; });
+  add([](Network&, Allocation& a) { a.updated_at = 1; });
   add([](Network&, Allocation& a) { a.expires_at = 0; });
   add([](Network&, Allocation& a) { a.expires_at = 1; });
   add([](Network&, Allocation& a) { a.revision = Revision(1); });
@@ -129,5 +130,6 @@ TEST_CASE("the digest sees every field of a reservation") {
   add([](Reservation& r) { r.tags = {"r"}; });
   add([](Reservation& r) { r.metadata = {{"r", ""}}; });
   add([](Reservation& r) { r.created_at = 1; });
+  add([](Reservation& r) { r.updated_at = 1; });
   add([](Reservation& r) { r.revision = Revision(1); });
 }

@@ -31,6 +31,7 @@ Allocation random_allocation(base::Random& random, AllocationId id) {
     allocation.tags.push_back(random_text(random, 8));
   allocation.allocated_at = static_cast<TimeMs>(random.below(time_ms_max));
   if (random.chance(20)) allocation.expires_at = static_cast<TimeMs>(random.below(time_ms_max));
+  if (random.chance(20)) allocation.updated_at = static_cast<TimeMs>(random.below(time_ms_max));
   allocation.revision = Revision(random.next() >> random.below(64));
   if (random.chance(20)) {
     AllocationExtras extras;

@@ -1,0 +1,40 @@
+// Counts the objects that use a label. Each count is the length of the list that the same caller
+// gets by filtering for that label. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "netbox/core/objects.hpp"
+
+namespace netbox {
+
+// Millions of addresses can have one tenant, so at most this many are checked for being a block or
+// in another VRF. The rest count for a caller of all VRFs, and do not count for a limited one.
+inline constexpr std::uint64_t counted_addresses_max = 10'000;
+
+class LabelCounter {
+ public:
+  // The arguments must outlive the counter.
+  LabelCounter(const ipam::StateMachine& state, const api::Caller& caller)
+      : state_(state), caller_(caller) {}
+
+  // Adds the fields of the label's kind, such as `vlan_count` and `utilization`.
+  void add_counts(const ipam::Label& label, json::object& object);
+  std::uint64_t networks_with(ipam::Term term);
+
+  // Returns the work done so far, in the unit of api::list_visits_max.
+  std::size_t visits() const { return visits_; }
+
+ private:
+  std::uint64_t vlans_with(const ipam::Label& label);
+  std::uint64_t addresses_with(ipam::Term term);
+  std::uint64_t sites_with(ipam::Term term);
+  double utilization_of(const ipam::Label& group);
+
+  const ipam::StateMachine& state_;
+  const api::Caller& caller_;
+  std::size_t visits_ = 0;
+};
+
+}  // namespace netbox
