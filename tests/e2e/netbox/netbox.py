@@ -48,9 +48,9 @@ class Netbox:
         check(list(error) == [field] and words in error[field][0], f'{body}: {error}')
 
 
-def start(env):
+def start(env, *options):
     """(our own API, NetBox's) of a server with the VRF blue, whose id is 2."""
-    _, own = start_server(env)
+    _, own = start_server(env, *options)
     own.post('/vrfs', {'name': 'blue'})
     return own, Netbox(own.port)
 

@@ -8,7 +8,7 @@ import shutil
 from cli.standalone import start_server
 from harness import Cluster, Skip, check_equal, test
 from imports.importing import NETBOX
-from netbox.netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
+from netbox.netbox import ADDRESSES, PREFIXES, TAGS, Netbox, column, has, start
 
 CLIENTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'clients')
 SYSTEM_PYTHON = '/usr/bin/python3'
@@ -36,10 +36,9 @@ def run_playbook(env, name, port):
     return int(re.search(r'changed=(\d+)', done.stdout).group(1))
 
 
-@test()
-def netbox_serves_pynetbox(env):
+def run_pynetbox(env, *options):
     need_pynetbox(env)
-    _, own = start_server(env, '--auth', 'required')
+    _, own = start_server(env, '--auth', 'required', *options)
     env.ipam('vrf', 'add', 'blue')
     token = env.ipam('token', 'create', 'script', '--role', 'editor', '--output', 'json')
     done = env.run([SYSTEM_PYTHON, os.path.join(CLIENTS, 'with_pynetbox.py'),
@@ -47,43 +46,73 @@ def netbox_serves_pynetbox(env):
     env.notes.append(done.stdout.strip())
 
 
-@test(300)
-def netbox_playbook_changes_nothing_the_second_time(env):
-    need_ansible(env)
-    one, two, _ = Cluster(env).form().start().nodes
-    one.post('/vrfs', {'name': 'blue'})
-    box = Netbox(one.http_port)
+@test()
+def netbox_serves_pynetbox(env):
+    run_pynetbox(env)
+
+
+@test()
+def netbox_serves_pynetbox_in_strict_mode(env):
+    run_pynetbox(env, '--netbox-strict')
+
+
+def run_address_playbook_twice(env, first_port, second_port):
+    box = Netbox(first_port)
     box.post(PREFIXES, {'prefix': '192.0.2.0/24', 'tags': [{'name': 'Web Tier'}]})
     box.post(ADDRESSES, [{'address': '192.0.2.1/24'}, {'address': '192.0.2.2/24'}])
-    check_equal(run_playbook(env, 'playbook.yml', one.http_port), 6, 'tasks that changed something')
+    check_equal(run_playbook(env, 'playbook.yml', first_port), 6, 'tasks that changed something')
     prefixes, addresses = box.all(PREFIXES), box.all(ADDRESSES)
     check_equal(column(prefixes), ['192.0.2.0/24', '10.0.0.0/16', '10.0.0.0/24'], 'prefixes')
     check_equal([(it['address'], it['dns_name'], column(it['tags'])) for it in addresses],
                 [('192.0.2.1/24', 'gw', []), ('10.0.0.1/24', 'next', ['not-used-before']),
                  ('10.0.0.9/32', 'vip', ['Web Tier'])], 'addresses')
-    check_equal(run_playbook(env, 'playbook.yml', two.http_port), 0,
+    check_equal(run_playbook(env, 'playbook.yml', second_port), 0,
                 'tasks that changed something the second time')
     check_equal((box.all(PREFIXES), box.all(ADDRESSES)), (prefixes, addresses), 'the plan')
 
 
-@test()
-def netbox_pynetbox_creates_a_site_once(env):
+@test(300)
+def netbox_playbook_changes_nothing_the_second_time(env):
+    need_ansible(env)
+    one, two, _ = Cluster(env).form().start().nodes
+    one.post('/vrfs', {'name': 'blue'})
+    run_address_playbook_twice(env, one.http_port, two.http_port)
+
+
+@test(300)
+def netbox_playbook_changes_nothing_the_second_time_in_strict_mode(env):
+    need_ansible(env)
+    own, box = start(env, '--netbox-strict')
+    box.post(TAGS, {'name': 'not-used-before'})  # As in NetBox, Ansible finds only existing tags.
+    run_address_playbook_twice(env, own.port, own.port)
+
+
+def run_site_script_twice(env, change_of_tag, *options):
     need_pynetbox(env)
-    own, _ = start(env)
+    own, _ = start(env, *options)
     script = [SYSTEM_PYTHON, os.path.join(CLIENTS, 'sites_with_pynetbox.py'),
               f'http://127.0.0.1:{own.port}']
     created = ('tenants', 'sites', 'roles', 'vlan-groups', 'vlans', 'prefixes', 'ip-addresses',
                'VLAN 2')
-    # A lookup always finds a tag, so the script creates its tag by updating it.
     check_equal(env.run(script).stdout.splitlines(),
-                ['updated tags'] + [f'created {name}' for name in created], 'the first run')
+                [change_of_tag] + [f'created {name}' for name in created], 'the first run')
     check_equal(env.run(script).stdout, '', 'the changes of the second run')
 
 
-@test(300)
-def netbox_playbook_creates_a_site_once(env):
+@test()
+def netbox_pynetbox_creates_a_site_once(env):
+    # A lookup always finds a tag, so the script creates its tag by updating it.
+    run_site_script_twice(env, 'updated tags')
+
+
+@test()
+def netbox_pynetbox_creates_a_site_once_in_strict_mode(env):
+    run_site_script_twice(env, 'created tags', '--netbox-strict')
+
+
+def run_site_playbook_twice(env, *options):
     need_ansible(env)
-    own, box = start(env)
+    own, box = start(env, *options)
     check_equal(run_playbook(env, 'sites.yml', own.port), 9, 'tasks that changed something')
     (prefix,), (address,) = box.all(PREFIXES), box.all(ADDRESSES)
     check_equal([prefix[field]['name'] for field in ('site', 'tenant', 'role', 'vlan', 'vrf')],
@@ -95,6 +124,16 @@ def netbox_playbook_creates_a_site_once(env):
     path = f'/ipam/vlan-groups/{group["id"]}/'
     has(box(200, 'PATCH', path, {'max_vid': 150}), vid_ranges=[[100, 150]], min_vid=100)
     box.refuses('min_vid', 'PATCH', path, {'min_vid': 151})
+
+
+@test(300)
+def netbox_playbook_creates_a_site_once(env):
+    run_site_playbook_twice(env)
+
+
+@test(300)
+def netbox_playbook_creates_a_site_once_in_strict_mode(env):
+    run_site_playbook_twice(env, '--netbox-strict')
 
 
 @test()

@@ -1,7 +1,6 @@
 """Replays the requests of NetBox clients that the tests cannot run, from connection to deletion.
 
 The sequences follow the source code of each client:
-- Terraform: e-breuninger/terraform-provider-netbox, netbox/resource_netbox_*.go
 - Proxmox VE: proxmox/pve-network, src/PVE/Network/SDN/Ipams/NetboxPlugin.pm
 - netbox-operator: netbox-community/netbox-operator, pkg/netbox/api/
 """
@@ -9,10 +8,9 @@ import concurrent.futures
 import urllib.parse
 
 from harness import check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, TAGS, VRFS, Netbox, column, has, start
+from netbox.netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
 
-SITES, TENANTS, ROLES = '/dcim/sites/', '/tenancy/tenants/', '/ipam/roles/'
-GROUPS, VLANS, RANGES = '/ipam/vlan-groups/', '/ipam/vlans/', '/ipam/ip-ranges/'
+SITES, TENANTS, RANGES = '/dcim/sites/', '/tenancy/tenants/', '/ipam/ip-ranges/'
 HASH_FIELD = 'netboxOperatorRestorationHash'
 
 
@@ -37,137 +35,8 @@ def check_returned(found, sent):
                         value or [], what)
         elif field == 'custom_fields':
             has(found[field], **value)
-        elif value == ' ':
-            check_equal(found[field], '', what)
         elif value not in (None, '', []):
             check_equal(as_written(found[field]), value, what)
-
-
-class Terraform:
-    """Applies resources as the provider does, and reads each one back after every write."""
-
-    def __init__(self, box):
-        self.box, self.state = box, {}
-
-    def create(self, path, **fields):
-        number = self.box.post(path, fields)['id']
-        self.track(path, number, fields)
-        return number
-
-    def update(self, method, path, number, **changes):
-        fields = {**self.state.get((path, number), {}), **changes}
-        self.box(200, method, f'{path}{number}/', fields)
-        self.track(path, number, fields)
-
-    def track(self, path, number, fields):
-        self.state[path, number] = fields
-        check_returned(self.box.get(f'{path}{number}/'), fields)
-
-    def data_source(self, path, **filters):
-        page = self.box.get(f'{path}?{urllib.parse.urlencode({**filters, "limit": 2})}')
-        check_equal(page['count'], 1, f'matches of {filters} in {path}')
-        return page['results'][0]['id']
-
-    def refresh(self):
-        for (path, number), fields in self.state.items():
-            check_returned(self.box.get(f'{path}{number}/'), fields)
-
-    def destroy(self):
-        for path, number in reversed(self.state):
-            self.box(204, 'DELETE', f'{path}{number}/')
-            self.box(404, 'GET', f'{path}{number}/')
-            self.box(404, 'DELETE', f'{path}{number}/')
-
-
-@test()
-def netbox_replays_a_terraform_configuration_with_sites_and_vlans(env):
-    _, box = start(env)
-    check_equal(box.get('/status/')['netbox-version'], '4.6.5', 'the version')
-    plan = Terraform(box)
-    tag = plan.create(TAGS, name='Web Tier', slug='web', color='ff0000', description='Public',
-                      weight=1000, object_types=[])
-    check_equal(plan.data_source(TAGS, name='Web Tier'), tag, 'the tag')
-    tags = [{'name': 'Web Tier', 'slug': 'web'}]
-    tenant = plan.create(TENANTS, name='Acme Ltd', slug='acme', description='Customer', tags=tags)
-    vrf = plan.create(VRFS, name='red', description=' ', enforce_unique=True, tags=[],
-                      import_targets=[], export_targets=[])
-    site = plan.create(SITES, name='London 1', slug='lon1', status='planned', facility='LD8',
-                       description='Slough', tenant=tenant, asns=[], tags=tags)
-    role = plan.create(ROLES, name='Servers', slug='servers', weight=0, tags=[])
-    plan.update('PUT', ROLES, role)
-    scope = {'scope_type': 'dcim.site', 'scope_id': site}
-    group = plan.create(GROUPS, name='Fabric', slug='fabric', vid_ranges=[[100, 199]], tags=[],
-                        **scope)
-    owners = {'tenant': tenant, 'role': role, 'tags': tags}
-    vlan = plan.create(VLANS, name='web', vid=100, status='active', group=group, **owners)
-    site_vlan = plan.create(VLANS, name='voice', vid=20, status='reserved', site=site, tags=[])
-    global_vlan = plan.create(VLANS, name='transit', vid=30, status='active', tags=[])
-    free = box.post(f'{GROUPS}{group}/available-vlans/', {'name': 'db', **owners})
-    plan.track(VLANS, free['id'], {'name': 'db', 'vid': 101, 'group': group, **owners})
-
-    common = {'vrf': vrf, 'is_pool': False, 'mark_utilized': False, **owners}
-    parent = plan.create(PREFIXES, prefix='10.0.0.0/16', status='container', **common, **scope)
-    made = box.post(f'{PREFIXES}{parent}/available-prefixes/', {'prefix_length': 24})
-    prefix = made['id']
-    plan.update('PUT', PREFIXES, prefix, prefix=made['prefix'], status='active', vlan=vlan,
-                **common, **scope)
-    plan.create(PREFIXES, prefix='10.1.0.0/24', status='active', vlan=site_vlan, tags=[])
-    plan.create(PREFIXES, prefix='10.2.0.0/24', status='active', vlan=global_vlan, tags=[], **scope)
-    pool = plan.create(RANGES, start_address='10.1.0.100/24', end_address='10.1.0.199/24',
-                       status='active', description='DHCP', tags=[])
-    plan.update('PUT', RANGES, pool, tenant=tenant, role=role)
-    made, = box.post(f'{PREFIXES}{prefix}/available-ips/', [{'vrf': {'name': None}}])
-    plan.update('PUT', ADDRESSES, made['id'], address=made['address'], status='active', vrf=vrf,
-                tenant=tenant, dns_name='web.example.com.', role='', nat_inside=None, tags=tags)
-
-    for path, wanted, filters in (
-            (SITES, site, {'name': 'London 1'}), (SITES, site, {'slug': 'lon1'}),
-            (TENANTS, tenant, {'slug': 'acme'}), (ROLES, role, {'name': 'Servers'}),
-            (VLANS, vlan, {'vid': 100, 'group_id': group, 'role_id': role, 'tenant_id': tenant}),
-            (PREFIXES, prefix, {'site_id': site, 'vlan_vid': 100}),
-            (PREFIXES, prefix, {'vlan_id': vlan, 'tenant_id': tenant, 'role_id': role})):
-        check_equal(plan.data_source(path, **filters), wanted, f'{path} with {filters}')
-    plan.refresh()
-
-    # Objects keep their IDs and references when the things that they refer to are renamed.
-    plan.update('PATCH', SITES, site, name='London One', facility=' ', description=' ')
-    plan.update('PATCH', TENANTS, tenant, name='Acme plc')
-    plan.update('PUT', GROUPS, group, name='Fabric A')
-    plan.update('PUT', VLANS, vlan, name='frontend')
-    plan.update('PATCH', VRFS, vrf, description='Production')
-    plan.refresh()
-    plan.destroy()
-
-
-@test()
-def netbox_takes_the_requests_of_terraform(env):
-    _, box = start(env)
-    check_equal(box.get('/status/')['netbox-version'], '4.6.5', 'the version')
-    box.post(PREFIXES, {'prefix': '10.0.0.0/16', 'status': 'container', 'vrf': 2, 'tags': []})
-    parent, = box.all(PREFIXES + '?prefix=10.0.0.0%2F16&limit=2')
-    tag, = box.all(TAGS + '?name=Terraform&limit=2')
-    common = {'tenant': None, 'vrf': 2, 'tags': [{'name': tag['name'], 'slug': tag['slug']}]}
-
-    made = box.post(f'{PREFIXES}{parent["id"]}/available-prefixes/', {'prefix_length': 26})
-    prefix = f'{PREFIXES}{made["id"]}/'
-    box(200, 'PUT', prefix, {**common, 'prefix': made['prefix'], 'description': ' ',
-                             'status': 'active', 'is_pool': False, 'mark_utilized': False})
-    tag, = box.all(TAGS + '?name=Terraform&limit=2&brief=1')  # Its first use gave it an ID.
-    tag.pop('description')
-    has(box.get(prefix), prefix='10.0.0.0/26', description='', tags=[tag])
-
-    made, = box.post(prefix + 'available-ips/', [{'vrf': {'name': None}}])
-    address = f'{ADDRESSES}{made["id"]}/'
-    box(200, 'PUT', address, {**common, 'address': made['address'], 'assigned_object_type': '',
-                              'role': '', 'nat_inside': None, 'status': 'reserved',
-                              'dns_name': 'web', 'description': 'd'})
-    has(box.get(address), address='10.0.0.1/26', dns_name='web', description='d', tags=[tag],
-        status={'value': 'reserved', 'label': 'Reserved'}, vrf=parent['vrf'])
-    check_equal(box.all(ADDRESSES + '?address=10.0.0.1%2F26'), [box.get(address)], 'data source')
-    for path in (address, prefix):
-        box(204, 'DELETE', path)
-        box(404, 'GET', path)
-        box(404, 'DELETE', path)
 
 
 class Proxmox:
@@ -269,6 +138,10 @@ def reconcile(box, path, key, fields, digest):
     body.update(description='changed', custom_fields={HASH_FIELD: digest, 'team': 'web'})
     changed = box(200, 'PUT', f'{path}{made["id"]}/', body)
     check_returned(changed, {**body, 'id': made['id']})
+    # The operator repairs an object only if last_updated differs from the time that it remembers.
+    check(changed['last_updated'] != made['last_updated'], f'last_updated of {changed}')
+    has(box(200, 'PUT', f'{path}{made["id"]}/', body), created=made['created'],
+        last_updated=changed['last_updated'])
     # The Go client refuses an object that lacks one of these fields.
     for found, names in ((changed, {'url', 'display', 'family', 'created', 'last_updated'}),
                          (changed['tenant'], {'id', 'url', 'display', 'name', 'slug'})):

@@ -39,4 +39,15 @@ expect.assertTrue(address.delete())
 expect.assertIsNone(addresses.get(address.id))
 expect.assertTrue(addresses.filter(parent='10.0.1.0/24').delete())
 expect.assertEqual(addresses.count(parent='10.0.0.0/16'), 1200 - 256)
+
+# save() sends all custom fields if one has changed, including any copies of the tenant and VLAN.
+prefix.update({'tenant': netbox.tenancy.tenants.create(name='Acme', slug='acme').id,
+               'vlan': netbox.ipam.vlans.create(name='web', vid=10).id})
+prefix = prefixes.get(prefix.id)
+expect.assertEqual((prefix.tenant.name, prefix.vlan.vid), ('Acme', 10))
+prefix.tenant = prefix.vlan = None
+prefix.custom_fields['rack'] = 'b2'
+expect.assertTrue(prefix.save())
+prefix = prefixes.get(prefix.id)
+expect.assertEqual((prefix.tenant, prefix.vlan, prefix.custom_fields), (None, None, {'rack': 'b2'}))
 print('pynetbox', pynetbox.__version__)
