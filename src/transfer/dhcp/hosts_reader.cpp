@@ -36,10 +36,18 @@ std::optional<std::string> pasted_mac(std::string_view word) {
   return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
 }
 
+// Whether the word is divided like the MAC addresses of common vendors. A hostname can have twelve
+// hexadecimal digits too, such as "db-01.cafe.face".
+bool has_mac_groups(std::string_view word) {
+  const std::vector<std::string_view> groups = base::split_list(word, ":-.");
+  const auto has_first_size = [&groups](auto group) { return group.size() == groups[0].size(); };
+  return groups.size() == 6 || (groups.size() > 1 && std::ranges::all_of(groups, has_first_size));
+}
+
 // Whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
 bool is_other_list(const std::vector<std::string_view>& words) {
   if (words.size() < 2) return false;
-  const bool is_mac = pasted_mac(words[1]).has_value();
+  const bool is_mac = has_mac_groups(words[1]) && read_mac(words[1]);
   const auto is_state = [](std::string_view word) {
     return is_one_of(word, {"lladdr", "FAILED", "INCOMPLETE"});
   };

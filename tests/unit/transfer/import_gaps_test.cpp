@@ -202,6 +202,7 @@ TEST_CASE("the ARP tables of switches and firewalls are detected by their column
     check_parts(report_of(table).errors, {"as neighbors"});
     CHECK(report_of(table).errors.find("openwrt") == std::string::npos);
   }
+  CHECK(report_of("10.7.0.5 db-01.cafe.face\n").format == Format::hosts);
   CHECK(report_of("IP\tMAC\tPort\n10.7.0.5\t00:00:5e:00:53:05\t3\n").format == Format::csv);
   CHECK(report_of("IP  Name  MAC  Port\n10.7.0.5  web  00:00:5e:00:53:05  p3\n").format !=
         Format::neighbors);
