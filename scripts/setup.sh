@@ -46,7 +46,7 @@ if [ "$profile" = test ]; then
   packages+=(libclang-rt-19-dev llvm-19 haproxy bind9-utils wrk zsh fish groff man-db systemd dpkg-dev
     lintian chromium python3-pynetbox ansible bind9 bind9-dnsutils knot pdns-server
     pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox
-    containernetworking-plugins podman crun)
+    containernetworking-plugins podman crun libreoffice-calc)
   command -v npm >/dev/null || packages+=(nodejs npm)
 fi
 
@@ -63,7 +63,7 @@ TEXT
     "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \
     "man, systemd-analyze, dpkg-dev, lintian, clang-tidy 19, shellcheck, flake8, mypy, chromium," \
     "pynetbox, ansible, BIND, Knot, PowerDNS with SQLite, Kea, dnsmasq, ISC dhcpd, busybox," \
-    "the CNI reference plugins, Podman 4, crun" >&2
+    "the CNI reference plugins, Podman 4, crun, LibreOffice Calc" >&2
   echo "Then set IPAM_SKIP_SETUP=1 and run the command again." >&2
   exit 1
 fi

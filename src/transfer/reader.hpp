@@ -30,6 +30,11 @@ class Reader {
 
   // So far. After an error the rows are of no use, but there may be more errors to tell.
   const Findings& findings() const { return findings_; }
+  Findings& findings() { return findings_; }
+  bool has_read_table() const {
+    return format_ == Format::csv || format_ == Format::phpipam || format_ == Format::markdown ||
+           format_ == Format::xlsx || format_ == Format::ods || format_ == Format::xls;
+  }
   std::vector<Row> take_rows() { return findings_.take_rows(); }
   Format format() const { return format_; }  // `automatic` until one has been detected
 

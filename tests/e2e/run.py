@@ -32,7 +32,7 @@ MODULES = (
     'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
     'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
-    'imports.ansible_export',
+    'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
     'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
     'netbox.netbox_objects', 'netbox.netbox_references', 'netbox.netbox_replays',

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <memory>
 
@@ -17,6 +18,7 @@
 #include "base/stable_sort.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
+#include "transfer/rows/repeated_rows.hpp"
 
 namespace api {
 
@@ -147,9 +149,24 @@ bool may_have_lost_line_ends(std::string_view body) {
          body[first] != '[';
 }
 
+// Returns the rows with each object only once. A row that contradicts another one is refused.
+std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Piece& piece) {
+  using enum Problem;
+  // The order is that of the alternatives of transfer::Object.
+  constexpr std::array<Problem, std::variant_size_v<transfer::Object>> conflicts = {
+      vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists};
+  transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail);
+  for (const transfer::Row& row : reader.take_rows())
+    if (auto conflict = rows.add(row, reader.has_read_table(), reader.findings()))
+      piece.plan.refused.push_back(
+          refused_row(row, conflicts.at(row.object.index()), *std::move(conflict)));
+  return rows.take();
+}
+
 // Moves what the reader has found into the piece. Returns a response if the file has errors.
 std::optional<http::Response> take_file(transfer::Reader& reader, std::string_view body,
                                         Piece& piece) {
+  std::vector<transfer::Row> rows = take_distinct_rows(reader, piece);
   const transfer::Findings& findings = reader.findings();
   if (reader.format() != transfer::Format::automatic)
     piece.format = transfer::to_string(reader.format());
@@ -163,7 +180,7 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
                                              "row"});
     errors.front().text += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
   }
-  for (transfer::Row& row : reader.take_rows()) {
+  for (transfer::Row& row : rows) {
     const std::vector<std::string> complaints = complaints_of(row.object);
     if (complaints.empty())
       piece.plan.rows.push_back(std::move(row));

@@ -13,6 +13,7 @@
 
 #include "api/import/import_rows.hpp"
 #include "base/stable_sort.hpp"
+#include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/support/import_includes.hpp"
@@ -20,6 +21,7 @@
 #include "cli/support/import_spool.hpp"
 #include "cli/support/xls_cells.hpp"
 #include "transfer/reader.hpp"
+#include "transfer/rows/repeated_rows.hpp"
 
 namespace cli {
 
@@ -46,7 +48,8 @@ class Importer {
         reader_(format, std::vector<transfer::Row>().max_size(), encoding, clears_empty_),
         includes_(context.arguments.positional(0), encoding),
         is_dry_run_(context.arguments.has("dry-run")),
-        on_conflict_(context.arguments.get("on-conflict").value_or("fail")) {}
+        on_conflict_(context.arguments.get("on-conflict").value_or("fail")),
+        repeated_(on_conflict_ == "fail") {}
 
   CommandResult import(ImportedFile& input) {
     context_.client.connection().set_retry_policy(import_retries);
@@ -103,6 +106,7 @@ class Importer {
     if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
     if (!has_too_many_errors()) reader_.finish();
     if (auto kept = keep_rows(); !kept) return kept;
+    if (auto spooled = spool_rows(); !spooled) return spooled;
     const transfer::Findings& findings = reader_.findings();
     const bool is_incomplete = has_too_many_errors();
     errors_.insert(errors_.end(), findings.errors().begin(), findings.errors().end());
@@ -115,6 +119,7 @@ class Importer {
                                          errors_.size() == 1 ? "" : "s")));
   }
 
+  // Rows are compared with as many others as one request holds, which bounds the memory.
   CommandResult keep_rows() {
     for (const transfer::Row& row : reader_.take_rows()) {
       if (has_too_many_errors()) break;
@@ -122,6 +127,16 @@ class Importer {
       if (on_conflict_ == "fail")
         for (std::string& complaint : api::complaints_of(row.object))
           errors_.push_back({row.position, std::move(complaint), row.source});
+      if (auto conflict = repeated_.add(row, reader_.has_read_table(), reader_.findings()))
+        errors_.push_back({row.position, *std::move(conflict), row.source});
+      if (repeated_.count() > whole_rows_max || repeated_.text_bytes() > whole_bytes_max)
+        if (auto spooled = spool_rows(); !spooled) return spooled;
+    }
+    return base::Ok{};
+  }
+
+  CommandResult spool_rows() {
+    for (const transfer::Row& row : repeated_.take()) {
       if (errors_.empty() && !spool_.add(row))
         return base::fail(failed("not enough disk space for temporary files: nothing was "
                                  "imported"));
@@ -297,6 +312,20 @@ class Importer {
     return in_piece >= 1 && in_piece <= positions_.size() ? positions_[in_piece - 1] : Place();
   }
 
+  // The server numbers the earlier one of two conflicting rows by its position in the request.
+  std::string with_file_row(std::string_view text) const {
+    const std::size_t mark = text.find(transfer::earlier_row_mark);
+    if (mark == text.npos) return std::string(text);
+    const std::size_t begin = mark + transfer::earlier_row_mark.size();
+    const std::size_t end = std::min(text.find(',', begin), text.size());
+    const auto in_piece = base::parse_integer<std::size_t>(text.substr(begin, end - begin));
+    if (!in_piece || *in_piece < 1 || *in_piece > positions_.size()) return std::string(text);
+    const Place& place = positions_[*in_piece - 1];
+    return fmt::format("{}{}{}{}", text.substr(0, begin), place.position,
+                       place.source.empty() ? "" : fmt::format(" of {:?}", place.source),
+                       text.substr(end));
+  }
+
   // A row was refused, and with it all of them.
   CommandError refusal(const http::Response& response, const boost::json::object* problem,
                        const std::string& body) {
@@ -310,7 +339,7 @@ class Importer {
     const auto print = [&](const Place& place, std::string_view text) {
       if (text.find(" already exists") != std::string_view::npos) has_existing_object = true;
       if (++count <= transfer::Findings::errors_max)
-        context_.io.err << import_message({place.position, std::string(text), place.source});
+        context_.io.err << import_message({place.position, with_file_row(text), place.source});
     };
     if (!print_all_refused(body, print))
       print(place_of(*problem), without_position(error.message));
@@ -362,6 +391,7 @@ class Importer {
   ImportIncludes includes_;
   const bool is_dry_run_;
   const std::string on_conflict_;
+  transfer::RepeatedRows repeated_;
   ImportSpool spool_{whole_rows_max, whole_bytes_max};
   std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
   bool is_whole_ = true;                  // The file is sent as one request.

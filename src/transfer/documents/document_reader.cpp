@@ -28,6 +28,15 @@ bool has_room(const std::string& text, std::string_view more, Findings& findings
   return false;
 }
 
+// An export begins each row with its type, and it names the network of each allocation.
+bool is_exported_row(const std::vector<Field>& fields) {
+  if (fields.empty() || fields.front().label != "type") return false;
+  const std::string& type = fields.front().value;
+  if (type == "allocation") return std::ranges::count(fields, "cidr", &Field::label) > 0;
+  return type == "vrf" || type == "network" || type == "reservation" || type == "vlan" ||
+         type == "label";
+}
+
 }  // namespace
 
 void DocumentReader::feed(std::string_view text, Findings& findings) {
@@ -174,6 +183,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
     fields[i].label = std::move(names[i]);
     fields[i].name = std::move(ours[i]);
   }
+  if (is_exported_row(fields)) mark_verbatim(fields);
   clear_empty(fields, findings);
   if (derived != nullptr) add_field(fields, derived_field({}).name, *derived);
   add_object(std::move(fields), position, findings);

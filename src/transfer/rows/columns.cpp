@@ -118,6 +118,12 @@ bool is_place(std::string_view field) {
   return std::find(places.begin(), places.end(), field) != places.end();
 }
 
+bool is_export_header(const std::vector<std::string>& header) {
+  if (header.size() > 3 && header[0] == "type" && header[1] == "name" && header[2] == "vrf")
+    return std::ranges::find(header, "end_ip") != header.end();
+  return std::ranges::find(header, web_type_column) != header.end();
+}
+
 std::string metadata_key(std::string_view column) {
   constexpr std::string_view prefix = "metadata.";
   if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));

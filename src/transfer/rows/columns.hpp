@@ -23,6 +23,11 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns);
 // Says where something is: a table has a column of this kind.
 bool is_place(std::string_view field);
 
+// A table of the web UI is exported with the type of each row in this column.
+inline constexpr std::string_view web_type_column = "ipam_type";
+// Returns whether ipam wrote this header. The cells below it are exact, including their spaces.
+bool is_export_header(const std::vector<std::string>& header);
+
 // What a column that is no field of ours is called in metadata.
 std::string metadata_key(std::string_view column);
 

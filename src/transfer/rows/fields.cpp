@@ -23,6 +23,10 @@ std::string without_point(std::string text) {
   return text;
 }
 
+std::string text_of_field(const Field& field) {
+  return field.is_verbatim ? field.value : cleaned(field.value);
+}
+
 // The fields of a record, each taken once; what nobody takes is kept as metadata.
 class Record {
  public:
@@ -38,8 +42,13 @@ class Record {
   // The first that is not empty.
   std::string_view value_of(std::string_view name) const {
     for (const Field& field : fields_)
-      if (field.name == name && !says_nothing(field.value)) return field.value;
+      if (field.name == name && (field.is_verbatim || !says_nothing(field.value)))
+        return field.value;
     return {};
+  }
+  bool is_verbatim(std::string_view name) const {
+    return std::ranges::any_of(
+        fields_, [name](const Field& field) { return field.name == name && field.is_verbatim; });
   }
   bool has(std::string_view name) const { return !value_of(name).empty(); }
   bool has_only(std::initializer_list<std::string_view> names) const {
@@ -63,7 +72,7 @@ class Record {
       for (const auto& [index, known] : other_columns_) {
         if (known != name || fields_[index].value.empty()) continue;
         is_taken_[index] = true;
-        return cleaned(fields_[index].value);
+        return text_of_field(fields_[index]);
       }
     return {};
   }
@@ -91,7 +100,7 @@ class Record {
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       if (fields_[i].name != name || is_taken_[i]) continue;
       is_taken_[i] = true;
-      return cleaned(fields_[i].value);
+      return text_of_field(fields_[i]);
     }
     return {};
   }
@@ -169,7 +178,7 @@ class Record {
     ipam::Metadata metadata;
     for (const Field& field : fields_)
       if (field.name.starts_with(metadata_prefix) && !field.clears)
-        metadata.emplace(field.name.substr(metadata_prefix.size()), cleaned(field.value));
+        metadata.emplace(field.name.substr(metadata_prefix.size()), text_of_field(field));
     for (std::size_t i = 0; i < fields_.size(); ++i)
       if (!is_taken_[i] && !fields_[i].name.starts_with(metadata_prefix))
         keep(fields_[i], metadata);
@@ -270,7 +279,7 @@ void add_vlan_link(Record& record, ipam::Metadata& metadata) {
 // "" is the default one.
 std::string vrf_named_by(Record& record) {
   std::string name = record.take_text("vrf");
-  return name == ipam::vrf_default_name || name == "-" ? "" : name;
+  return name == ipam::vrf_default_name || (name == "-" && !record.is_verbatim("vrf")) ? "" : name;
 }
 
 Object vrf_of(Record& record) {
@@ -379,13 +388,18 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
       !(row.network.contains(row.first) && row.network.contains(row.last)))
     record.refuse("ip", fmt::format("{} is not in {}", ip, ipam::to_string(row.network)));
   const std::string hostname = record.take("hostname");
-  set_names(row, hostname, record.take("name"), reading.ignored);
+  if (record.is_verbatim("name") && (hostname.empty() || read_hostname(hostname))) {
+    row.hostname = read_hostname(hostname).value_or("");
+    row.name = record.take_text("name");
+  } else {
+    set_names(row, hostname, record.take("name"), reading.ignored);
+  }
   row.description = record.take_text("description");
   row.tags = split_tags(record.take_text("tags"));
   row.expires_at = record.take_time("expires_at");
   record.clear({"hostname", "name", "description", "tags"});
   for (const ipam::Attribute& one : ipam::attributes) {
-    if (one.name == "name") continue;  // set_names() has stored it.
+    if (one.name == "name") continue;  // It is already stored.
     row.*one.member = record.take_text(one.name);
     record.clear({one.name});
   }
@@ -572,6 +586,17 @@ ipam::Metadata metadata_of_fields(std::vector<Field> fields, bool is_network, Fi
   if (is_network) add_vlan_link(record, metadata);
   for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
   return metadata;
+}
+
+void mark_verbatim(std::vector<Field>& fields) {
+  constexpr std::string_view never_exported("\x1b\0", 2);
+  for (Field& field : fields) {
+    const bool is_text = field.name.starts_with(metadata_prefix) || field.label == "group" ||
+                         is_one_of(field.name, {"name", "vrf", "hostname", "description", "owner",
+                                                "reason", "comments", "tags"});
+    field.is_verbatim = is_text && !field.value.empty() &&
+                        field.value.find_first_of(never_exported) == std::string::npos;
+  }
 }
 
 void clear_empty(std::vector<Field>& fields, const Findings& findings) {

@@ -15,6 +15,7 @@ struct Field {
   std::string value;
   std::string label;  // what the file calls it, for errors and for metadata; "": the name
   bool clears = false;  // empty, and empties what is there
+  bool is_verbatim = false;  // The value is exact, even if it looks like a placeholder.
 };
 
 // Returns the field that marks these fields of its record as made up or taken from a lease.
@@ -40,6 +41,9 @@ ipam::Metadata metadata_of_fields(std::vector<Field> fields, bool is_network, Fi
 
 // Parses a VID, also in the form "120.0" that spreadsheets write.
 std::optional<std::uint32_t> read_vid(std::string_view text);
+
+// Marks the free texts of a record that ipam has exported as verbatim.
+void mark_verbatim(std::vector<Field>& fields);
 
 // Where Findings say so, each field that is empty empties what is there.
 void clear_empty(std::vector<Field>& fields, const Findings& findings);

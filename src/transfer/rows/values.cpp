@@ -177,8 +177,8 @@ bool says_nothing(std::string_view text) {
   // Most values are more than that: millions of rows are asked.
   constexpr std::size_t longest_nothing = 16;
   if (text.size() > longest_nothing || text.empty()) return text.empty();
-  constexpr std::array<std::string_view, 12> words = {"",     "-",  "--",   "–",    "—",   "n/a",
-                                                      "#n/a", "na", "none", "null", "nil", "/"};
+  constexpr auto words = std::to_array<std::string_view>(
+      {"", "-", "--", "–", "—", "n/a", "#n/a", "[n/a]", "[n/s]", "na", "none", "null", "nil", "/"});
   return std::find(words.begin(), words.end(), word_of(text)) != words.end();
 }
 

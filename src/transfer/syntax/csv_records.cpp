@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -64,11 +65,15 @@ bool CsvRecords::finish(CsvRecord& record) {
   return true;
 }
 
-// What is in quotes is taken as it is; else blanks at the ends are no part of the value.
+// Spaces around a value count only in quotes or in an export, because a spreadsheet program that
+// saves an export drops its quotes.
 void CsvRecords::end_cell() {
   const bool is_quoted = state_ == State::quote_in_quoted || state_ == State::quoted;
+  const std::string_view value =
+      is_quoted || keeps_spaces_ ? std::string_view(cell_) : base::trim(cell_);
+  has_trimmed_ = has_trimmed_ || value.size() != cell_.size();
   if (record_.cells.size() < columns_max)
-    record_.cells.push_back(is_quoted ? cell_ : std::string(base::trim(cell_)));
+    record_.cells.emplace_back(value);
   else
     fail("the row has more than 256 columns");
   cell_.clear();
@@ -77,6 +82,7 @@ void CsvRecords::end_cell() {
 
 CsvRecord CsvRecords::end_record() {
   end_cell();
+  if (record_.line == 1) keeps_spaces_ = !has_trimmed_ && is_export_header(record_.cells);
   bytes_ = 0;
   return std::exchange(record_, {line_, {}, {}});
 }

@@ -38,6 +38,8 @@ class CsvRecords {
   const char separator_;
   State state_ = State::value_start;
   std::string cell_;
+  bool has_trimmed_ = false;   // A cell had spaces around its value.
+  bool keeps_spaces_ = false;  // The header is that of an export.
   std::size_t bytes_ = 0;  // of this record
   std::uint64_t line_ = 1;
   CsvRecord record_{1, {}, {}};

@@ -10,7 +10,6 @@
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_words.hpp"
-#include "transfer/text/formula_escaping.hpp"
 #include "transfer/text/limits.hpp"
 
 namespace transfer {
@@ -86,7 +85,7 @@ void AddressTable::start(Findings& findings) {
       has_column_for(columns_, {"rd"}) ||
       (!setting_.is_embedded &&
        (!has_addresses_ || (!has_hosts_ && std::ranges::all_of(columns_, has_own_name))));
-  is_skipped_ = setting_.is_embedded && has_other_subject();
+  is_skipped_ = setting_.is_embedded && !is_phpipam_dump(header_.cells) && has_other_subject();
   if (!is_skipped_) report_columns(columns_, sample, findings);
   read_title(findings);
   free_rows_ = FreeRows(columns_, sample_);
@@ -129,7 +128,8 @@ void AddressTable::read_title(Findings& findings) {
   TitleContext context{.sheet_name = setting_.sheet_name,
                        .ranges = setting_.ranges,
                        .creates_networks = has_hosts_ && !is_skipped_,
-                       .reads_vlan_lines = setting_.dialect != TableDialect::phpipam};
+                       .reads_vlan_lines = setting_.dialect != TableDialect::phpipam,
+                       .is_phpipam_dump = is_phpipam_dump(header_.cells)};
   for (const CsvRecord& row : sample_)
     for (std::size_t i = 0; i < std::min(row.cells.size(), columns_.size()); ++i) {
       const std::string& field = columns_[i].field;
@@ -139,6 +139,7 @@ void AddressTable::read_title(Findings& findings) {
       if (address && field == "gateway" && !context.gateway) context.gateway = address;
     }
   has_plain_hosts_ = !context.hosts.empty();
+  interpreter_.expect_hosts(context.hosts);
   std::vector<ipam::Prefix> networks = add_title(setting_.title, context, findings);
   interpreter_.set_networks(networks.empty() ? setting_.networks : std::move(networks));
 }
@@ -150,6 +151,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
       findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
                                           "because no column was recognized as complete addresses: "
                                           "map its columns to fields", header_.line));
+    note_skipped_row(row, findings);
     return findings.ignore("row of a table without addresses");
   }
   if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
@@ -184,7 +186,14 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
   // These tools export only what exists, and an update may empty all fields of an allocation.
   if (setting_.dialect != TableDialect::general && setting_.dialect != TableDialect::phpipam)
     return false;
+  if (lists_phpipam_addresses(header_.cells)) return false;
   const RowUse use = free_rows_.use_of(row, interpreter_.networks());
+  if (use == RowUse::disputed) {
+    findings.warn(row.line, "rows that are marked as not in use but have a name or a MAC address "
+                            "were imported as allocations: if such addresses are free, remove "
+                            "their rows");
+    return false;
+  }
   if (use == RowUse::used || (findings.clears_empty() && use <= RowUse::empty)) return false;
   if (use == RowUse::unclear) {
     findings.warn(row.line, "rows that have only an address were imported as allocations: if such "
@@ -221,8 +230,8 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
       add_field(fields, "metadata", *metadata);
     } else {
       findings.count_column_name(row.line, header_.cells[i].size());
-      fields.push_back(
-          {columns_[i].field, std::string(without_text_mark(value)), columns_[i].label});
+      fields.push_back({columns_[i].field, std::string(unmarked_cell(setting_.dialect, value)),
+                        columns_[i].label});
     }
   }
   return fields;
@@ -234,7 +243,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   std::vector<Field>& fields = *read_cells;
   const Field* const type = filled_field(fields, "type");
   const bool is_stated = type != nullptr && (is_one_of(word_of(type->value), {"vrf", "label"}) ||
-                                             type->value == "vlan");
+                                             is_one_of(type->value, {"vlan", "implicit vlan"}));
   if (!is_stated && !has_address_value(fields)) {
     const bool is_vlan = has_vid_field(fields) && !(has_hosts_ && has_column_for(columns_, {"ip"}));
     const bool is_vrf = !is_vlan && may_list_vrfs_ && filled_field(fields, "name") != nullptr;
@@ -242,6 +251,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
       if (std::ranges::any_of(row.cells, mentions_address))
         findings.warn(row.line, "a row was not imported, because it has an address only in a "
                                 "column with another meaning: check the column mapping");
+      note_skipped_row(row, findings);
       return findings.ignore(std::string(placeless_row_kind));
     }
     if (is_vlan && (has_addresses_ || setting_.is_embedded))

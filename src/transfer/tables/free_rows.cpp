@@ -42,6 +42,7 @@ struct FreeRows::Evidence {
   std::string_view network;
   bool is_stated = false;  // The row has the type or the reason of an object.
   bool has_free_status = false;
+  bool has_free_flag = false;
   bool has_free_word = false;
   bool has_network_word = false;
   bool has_broadcast_word = false;
@@ -69,7 +70,8 @@ FreeRows::FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sa
 FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
                                  const std::vector<CsvRecord>& sample) {
   const std::string& field = column.field;
-  const std::string name = squeezed(column.header);
+  std::string name = squeezed(column.header);
+  if (name.ends_with('?')) name.pop_back();
   if (is_one_of(field, {"ip", "range", "start"})) return {Role::address, {}};
   if (field == "cidr") return {Role::network, {}};
   if (field == "type") return {Role::type, {}};
@@ -104,6 +106,9 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
         evidence.address = cell;
     } else if (role == Role::network) {
       evidence.network = cell;
+    } else if ((role == Role::used_flag && (cell == "0" || says_no(cell) || says_free(cell))) ||
+               (role == Role::free_flag && says_yes(cell))) {
+      evidence.has_free_flag = true;
     } else if (cell.find_first_of("0123456789") != std::string::npos) {
       // None of the words below has a digit, so most cells need no further work.
       (role == Role::name ? evidence.has_name : evidence.has_detail) = true;
@@ -112,9 +117,6 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
     } else if (role == Role::reason ||
                (role == Role::type && is_one_of(cell, {"allocation", "reservation", "network"}))) {
       evidence.is_stated = true;
-    } else if ((role == Role::used_flag && says_no(cell)) ||
-               (role == Role::free_flag && says_yes(cell))) {
-      evidence.has_free_word = true;
     } else if (says_free(cell) && !(may_be_device && word_of(cell) == "spare")) {
       (role == Role::status ? evidence.has_free_status : evidence.has_free_word) = true;
     } else if (says_network_address(cell)) {
@@ -132,8 +134,9 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
 RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const {
   const Evidence evidence = evidence_of(row);
   if (evidence.is_stated || evidence.address.empty()) return RowUse::used;
+  if (evidence.has_name && evidence.has_free_status && lists_hosts_) return RowUse::free;
   if (evidence.has_name)
-    return evidence.has_free_status && lists_hosts_ ? RowUse::free : RowUse::used;
+    return evidence.has_free_flag && lists_hosts_ ? RowUse::disputed : RowUse::used;
   if (const auto address = listed_address(evidence.address)) {
     // The first and the last address of a network are aligned to at least four addresses.
     const auto offset = static_cast<unsigned>(address->value % 4);
@@ -154,10 +157,12 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
   }
   // A range next to a network describes that network, and the words are about the network too.
   if (has_networks_ && !lists_hosts_) return RowUse::used;
-  if (evidence.has_free_status) return RowUse::free;
+  // Next to a range, such a column can also count the addresses that are in use.
+  if (evidence.has_free_status || (evidence.has_free_flag && listed_address(evidence.address)))
+    return RowUse::free;
   if (evidence.has_detail || evidence.has_network_word || evidence.has_broadcast_word)
     return RowUse::used;
-  if (evidence.has_free_word) return RowUse::free;
+  if (evidence.has_free_word || evidence.has_free_flag) return RowUse::free;
   if (!lists_hosts_) return RowUse::used;
   if (lists_every_address_) return RowUse::empty;
   return has_networks_ ? RowUse::used : RowUse::unclear;

@@ -11,6 +11,7 @@ namespace transfer {
 
 enum class RowUse : std::uint8_t {
   used,
+  disputed,  // A column such as "In Use" says no, but the row names a host.
   unclear,   // The row has only an address, but the table does not list every address.
   empty,     // The row has only an address, in a table that lists every address.
   free,      // A word says so.

@@ -58,6 +58,11 @@ bool is_administration(std::string_view column) {
          column.starts_with("_new_");
 }
 
+std::string infoblox_value(const std::vector<Field>& fields, std::string_view name) {
+  const auto found = std::ranges::find(fields, name, &Field::name);
+  return found == fields.end() ? std::string() : found->value;
+}
+
 std::string take_value(std::vector<Field>& fields, std::string_view name) {
   const auto it = std::find_if(fields.begin(), fields.end(),
                                [name](const Field& field) { return field.name == name; });
@@ -89,7 +94,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     return findings.refuse(record.line, fmt::format("no header line was found for the Infoblox "
                                                     "record type {:?}", kind));
   const std::string type(type_of_kind(kind));
-  if (type.empty() && kind != "hostrecord") return findings.ignore(kind);
+  if (type.empty() && kind != "hostrecord") return skip(record, kind, findings);
   std::vector<Field> fields;
   for (std::size_t i = 1; i < record.cells.size(); ++i) {
     const std::string& value = record.cells[i];
@@ -116,9 +121,11 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   fields.push_back({"type", type, {}});
   if (kind.ends_with("container")) fields.push_back({"status", "container", {}});
   if (kind.ends_with("hostaddress"))
-    if (Host* host = host_of(fields)) {
+    if (Host* host = host_of(fields, record.line, findings)) {
       (kind.starts_with("ipv6") ? host->has_ipv6_records : host->has_ipv4_records) = true;
       fields.insert(fields.end(), host->fields.begin(), host->fields.end());
+      if (infoblox_value(fields, "vrf").empty() && !host->view.empty())
+        fields.push_back({"vrf", host->view, {}});
     }
   const bool is_default = type == "vrf" && std::any_of(fields.begin(), fields.end(),
                                                        [](const Field& field) {
@@ -126,25 +133,71 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
                                                                 field.value ==
                                                                     ipam::vrf_default_name;
                                                        });
-  if (!is_default) rows_.add_plain(std::move(fields), record.line, findings);
+  if (!is_default) add_row(std::move(fields), record.line, findings);
 }
 
-InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields) {
-  const auto value_of = [&fields](std::string_view name) {
-    for (const Field& field : fields)
-      if (field.name == name) return field.value;
-    return std::string();
-  };
-  const auto [first, last] = hosts_.equal_range(value_of("hostname"));
-  if (first == last) return nullptr;
-  const std::string ip = "," + value_of("ip") + ",";
-  for (auto host = first; host != last; ++host)
-    if (("," + host->second.addresses + ",").find(ip) != std::string::npos) return &host->second;
-  return &first->second;
+// A DNS record has a DNS view but no network view, so the VRF of its address is unknown.
+void InfobloxTable::skip(const CsvRecord& record, const std::string& kind, Findings& findings) {
+  findings.ignore(kind);
+  if (dns_record_line_ == 0 && is_one_of(kind, {"arecord", "aaaarecord", "ptrrecord"}))
+    dns_record_line_ = record.line;
+  const std::vector<std::string>& columns = columns_.at(kind);
+  const std::size_t count = std::min(columns.size(), record.cells.size());
+  std::optional<std::string_view> vrf;
+  for (std::size_t i = 1; i < count; ++i)
+    if (base::equal_ignoring_case(columns[i], "network_view") && !record.cells[i].empty())
+      vrf = record.cells[i] == ipam::vrf_default_name ? std::string_view() : record.cells[i];
+  const std::string place = fmt::format("an Infoblox record of the type {:?}", kind);
+  for (std::size_t i = 1; i < count; ++i)
+    if (!is_secret_name(columns[i]))
+      findings.note_skipped(record.line, place, record.cells[i], vrf);
+}
+
+void InfobloxTable::add_row(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
+  const std::string type = infoblox_value(fields, "type");
+  const std::string view = infoblox_value(fields, type == "vrf" ? "name" : "vrf");
+  if (view.empty() && viewless_line_ == 0) viewless_line_ = line;
+  has_other_views_ = has_other_views_ || (!view.empty() && view != ipam::vrf_default_name);
+  has_networks_ = has_networks_ || type == "network";
+  // Infoblox lists a network only once in each view.
+  const auto network = view.empty() ? network_of_row(fields) : std::nullopt;
+  if (network && !viewless_networks_.insert(ipam::to_string(*network)).second)
+    findings.warn(line, fmt::format("{} occurs again without a network view, so both rows are in "
+                                    "one VRF: export again with the column network_view",
+                                    ipam::to_string(*network)));
+  rows_.add_plain(std::move(fields), line, findings);
+}
+
+InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields, std::uint64_t line,
+                                            Findings& findings) {
+  const std::string view = infoblox_value(fields, "vrf");
+  const std::string ip = "," + infoblox_value(fields, "ip") + ",";
+  Host* best = nullptr;
+  bool is_listed = false;  // `best` lists the address.
+  bool is_ambiguous = false;
+  const auto [first, last] = hosts_.equal_range(infoblox_value(fields, "hostname"));
+  for (auto entry = first; entry != last; ++entry) {
+    Host& host = entry->second;
+    if (!view.empty() && !host.view.empty() && host.view != view) continue;
+    const bool lists_it = ("," + host.addresses + ",").find(ip) != std::string::npos;
+    if (best == nullptr || (lists_it && !is_listed)) {
+      best = &host;
+      is_listed = lists_it;
+      is_ambiguous = false;
+    } else if (lists_it == is_listed && host.view != best->view) {
+      is_ambiguous = view.empty();
+    }
+  }
+  if (is_ambiguous)
+    findings.refuse(line, "the host of this address exists in several network views: export again "
+                          "with the column network_view for host addresses");
+  return best;
 }
 
 void InfobloxTable::take_host(std::vector<Field> fields, std::uint64_t line) {
-  Host host{.line = line, .addresses = take_value(fields, "addresses")};
+  Host host{.line = line,
+            .view = take_value(fields, "vrf"),
+            .addresses = take_value(fields, "addresses")};
   if (const std::string more = take_value(fields, "ipv6_addresses"); !more.empty())
     host.addresses += (host.addresses.empty() ? "" : ",") + more;
   const std::string name = take_value(fields, "hostname");
@@ -165,9 +218,17 @@ void InfobloxTable::finish(Findings& findings) {
       fields.push_back({"type", "allocation", {}});
       fields.push_back({"ip", std::string(address), {}});
       fields.push_back({"hostname", name, {}});
-      rows_.add_plain(std::move(fields), host.line, findings);
+      if (!host.view.empty()) fields.push_back({"vrf", host.view, {}});
+      add_row(std::move(fields), host.line, findings);
     }
   }
+  if (has_other_views_ && viewless_line_ != 0)
+    findings.warn(viewless_line_, "the file has network views, but some rows name none and were "
+                                  "put into the default VRF: fill in their column network_view");
+  // The check for skipped addresses names them only inside the networks of the file.
+  if (dns_record_line_ != 0 && !has_networks_)
+    findings.warn(dns_record_line_, "A, AAAA and PTR records are not imported, so their addresses "
+                                    "remain free: import the zone files to allocate them");
 }
 
 }  // namespace transfer

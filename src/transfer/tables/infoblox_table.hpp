@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,7 @@ class InfobloxTable {
   struct Host {
     std::uint64_t line = 0;
     std::vector<Field> fields = {};
+    std::string view = {};       // its network view, if the file names it
     std::string addresses = {};  // "10.0.0.5,10.0.0.6"
     // The addresses of this family have lines of their own.
     bool has_ipv4_records = false;
@@ -34,12 +36,19 @@ class InfobloxTable {
 
   void take_header(const CsvRecord& record);
   void take_host(std::vector<Field> fields, std::uint64_t line);
-  // The one that an address is of; nullptr: the file does not have it.
-  Host* host_of(const std::vector<Field>& fields);
+  void skip(const CsvRecord& record, const std::string& kind, Findings& findings);
+  void add_row(std::vector<Field> fields, std::uint64_t line, Findings& findings);
+  // Returns the host record of an address, or nullptr if the file does not have it.
+  Host* host_of(const std::vector<Field>& fields, std::uint64_t line, Findings& findings);
 
   std::map<std::string, std::vector<std::string>> columns_;  // by the kind of line
   std::multimap<std::string, Host> hosts_;  // by name, which several views may have
   RowInterpreter rows_;
+  bool has_networks_ = false;
+  bool has_other_views_ = false;       // A row is in a network view that is not the default one.
+  std::uint64_t viewless_line_ = 0;    // the first row that names no network view
+  std::uint64_t dns_record_line_ = 0;  // the first A, AAAA or PTR record
+  std::set<std::string> viewless_networks_;
 };
 
 }  // namespace transfer

@@ -72,6 +72,7 @@ bool is_labelled_line(std::string_view text) {
 }
 
 void warn_of_running_text(std::uint64_t line, std::string_view text, Findings& findings) {
+  findings.note_skipped(line, "the text outside the tables", text);
   if (mentions_address(text))
     findings.warn(line, "the document has addresses outside its tables, which were not imported: "
                         "if they are in use, add them to a table");
@@ -190,6 +191,7 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
       if (std::ranges::any_of(row.cells, mentions_address))
         findings.warn(row.line, "a table with addresses was not imported, because its column names "
                                 "are unknown: map its columns to fields");
+      note_skipped_row(row, findings);
       return findings.ignore("row of a table without addresses");
     }
   }

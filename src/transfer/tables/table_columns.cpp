@@ -87,6 +87,7 @@ class ColumnJudge {
     read_names();
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (!columns_[i].is_fixed) compare_with_content(i);
+    if (!has_addresses()) find_bounds_with_masks();
     if (!has_addresses()) guess_addresses();
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_open(i) && has_other_meaning(i)) columns_[i].field.clear();
@@ -96,6 +97,11 @@ class ColumnJudge {
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
         columns_[i].field = "description";
+    for (const std::size_t i : guessed_)
+      if (!columns_[i].field.empty())
+        findings_.warn(line_, fmt::format("the column {:?} was read as {} because of its values: "
+                                          "if that is wrong, map the column to another field",
+                                          columns_[i].header, columns_[i].field));
     return std::move(columns_);
   }
 
@@ -186,6 +192,20 @@ class ColumnJudge {
            (has_addresses() || has({"vlan", "vid"}));
   }
 
+  // Next to a mask, columns such as "First usable" and "Last usable" say where a row is.
+  void find_bounds_with_masks() {
+    if (!has({"mask"})) return;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (columns_[i].is_fixed || !columns_[i].field.empty() ||
+          !contents_[i].is_mostly({CellKind::address}))
+        continue;
+      const std::string_view bound = bound_field_of(columns_[i].header);
+      // An earlier column with an unknown name may have the network addresses.
+      if (bound.empty() && !has({"start"}) && first_unknown({CellKind::address}) == i) return;
+      if (!has({bound})) columns_[i].field = bound;
+    }
+  }
+
   // No column that is named like an address has one, so the content decides.
   void guess_addresses() {
     using enum CellKind;
@@ -227,9 +247,7 @@ class ColumnJudge {
   void guess(std::size_t i, std::string_view field) {
     if (i == SIZE_MAX || (!is_address_field(field) && has({field}))) return;
     columns_[i].field = field;
-    findings_.warn(line_, fmt::format("the column {:?} was read as {} because of its values: if "
-                                      "that is wrong, map the column to another field",
-                                      columns_[i].header, field));
+    guessed_.push_back(i);
   }
 
   // Each address is the first or the last usable one of the network in its row.
@@ -287,6 +305,7 @@ class ColumnJudge {
   Findings& findings_;
   TableColumns columns_;
   std::vector<ColumnContent> contents_;
+  std::vector<std::size_t> guessed_;  // the columns whose values chose their fields
 };
 
 }  // namespace
@@ -337,6 +356,7 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     const std::string name = squeezed(cells[i]);
     std::string_view field = use != nullptr ? use->field : table_field_of(cells[i]);
     if (field.empty() && name == "scopeid") field = "cidr";
+    if (cells[i] == web_type_column) has_vlan_detail = true;
     if (is_address_field(field) || field == "dhcp_start" ||
         (field == "dhcp_range" && name != "dhcp"))
       match.key = std::min(match.key, i);

@@ -13,7 +13,16 @@
 namespace transfer {
 
 // The tool that wrote a table, if its columns or values need special treatment.
-enum class TableDialect : std::uint8_t { general, phpipam, netbox, nautobot, windows_dhcp, kea };
+enum class TableDialect : std::uint8_t {
+  general,
+  ipam_export,
+  ipam_web_table,
+  phpipam,
+  netbox,
+  nautobot,
+  windows_dhcp,
+  kea,
+};
 
 struct TableColumn {
   std::string header;     // as in the file, or "column 3"

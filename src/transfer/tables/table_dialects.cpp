@@ -9,6 +9,7 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/table_row.hpp"
+#include "transfer/text/formula_escaping.hpp"
 
 namespace transfer {
 namespace {
@@ -160,9 +161,60 @@ bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   return true;
 }
 
+// The web UI prefixes a metadata key with "metadata." if it is one of the names in this function
+// (web/table-tools.js). Any other column is therefore a metadata key, in its exact spelling.
+void name_web_column(TableColumn& column) {
+  const std::string& name = column.header;
+  if (name == web_type_column) column.label = "type";
+  if (name == "lease") column.label = "expires_at";
+  if (is_one_of(name, {"used", "free", "allocated_at", "networks", "network", "object", "match",
+                       "type", "discovery", "last_seen", "observed_mac", "observed_hostname"}))
+    return fix_field(column, shown_field);
+  if (name == "group") return fix_field(column, "");
+  const bool is_field = is_one_of(
+      column.label, {"type", "vrf", "cidr", "ip", "start", "end", "vid", "hostname", "name",
+                     "description", "status", "owner", "reason", "strategy", "gateway", "pool",
+                     "quarantine_seconds", "threshold_percent", "tags", "expires_at", "comments",
+                     "implied", "metadata"});
+  fix_field(column, is_field || name.starts_with("metadata.") ? column.label : "metadata." + name);
+}
+
+bool translate_web_row(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  std::erase_if(fields, [](const Field& field) { return field.name == shown_field; });
+  const std::string type = labelled_value(fields, "type");
+  // Such a VLAN has no data of its own, and importing its networks brings it back.
+  if (type == "implicit vlan") return false;
+  if (type == "observation") {
+    findings.note_skipped(line, "an observed host", labelled_value(fields, "ip"));
+    findings.ignore("observed host without an allocation");
+    return false;
+  }
+  mark_verbatim(fields);
+  return true;
+}
+
 }  // namespace
 
+bool is_phpipam_dump(const std::vector<std::string>& header) {
+  return header.size() > 1 && header[0] == "ip address" && header[1] == "ip state";
+}
+
+bool lists_phpipam_addresses(const std::vector<std::string>& header) {
+  return is_phpipam_dump(header) ||
+         (header.size() > 1 && header[0] == "Section" && header[1] == "IP Address" &&
+          std::ranges::count(header, "Subnet") > 0);
+}
+
+std::string_view unmarked_cell(TableDialect dialect, std::string_view cell) {
+  if (dialect != TableDialect::ipam_web_table) return without_text_mark(cell);
+  const std::size_t sign = cell.find_first_not_of('\'');
+  const bool is_marked = sign > 0 && sign != cell.npos && cell.find_first_of("=+-@\t\r") == sign;
+  return cell.substr(is_marked ? 1 : 0);
+}
+
 TableDialect dialect_of_header(const std::vector<std::string>& header) {
+  if (is_export_header(header))
+    return header[0] == "type" ? TableDialect::ipam_export : TableDialect::ipam_web_table;
   const auto has = [&header](std::string_view name) {
     return std::ranges::any_of(header,
                                [name](const std::string& cell) { return word_of(cell) == name; });
@@ -189,7 +241,9 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
   for (TableColumn& column : columns) {
     const std::string name = word_of(column.header);
     switch (dialect) {
-      case TableDialect::general: break;
+      case TableDialect::general:
+      case TableDialect::ipam_export: break;
+      case TableDialect::ipam_web_table: name_web_column(column); break;
       case TableDialect::phpipam:
         if (name == "tag") column.field = "status";
         if (name == "number" && !has_addresses) column.field = "vid";
@@ -210,6 +264,8 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
 bool DialectRows::translate(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   switch (dialect_) {
     case TableDialect::general: break;
+    case TableDialect::ipam_export: mark_verbatim(fields); break;
+    case TableDialect::ipam_web_table: return translate_web_row(fields, line, findings);
     case TableDialect::phpipam: return translate_phpipam(fields, line, findings);
     case TableDialect::netbox: translate_netbox(fields, line, findings); break;
     case TableDialect::nautobot: translate_nautobot(fields); break;

@@ -12,6 +12,12 @@
 namespace transfer {
 
 TableDialect dialect_of_header(const std::vector<std::string>& header);
+// Returns whether this is the header that phpIPAM's XLS dump has below the title of each subnet.
+bool is_phpipam_dump(const std::vector<std::string>& header);
+// Returns whether phpIPAM wrote this header above its addresses, all of which are in use.
+bool lists_phpipam_addresses(const std::vector<std::string>& header);
+// Returns a cell without the apostrophe that keeps a spreadsheet program from calculating it.
+std::string_view unmarked_cell(TableDialect dialect, std::string_view cell);
 // Sets the fields of the columns that have a special meaning in the dialect.
 void name_dialect_columns(TableDialect dialect, TableColumns& columns);
 

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_columns.hpp"
@@ -160,6 +162,56 @@ void mark_dhcp_block(std::vector<Field>& fields) {
   fields.push_back({"type", "reservation", {}});
 }
 
+// Returns the network whose addresses, or usable addresses, are exactly the range. A range of one
+// address fits if it begins the network.
+std::optional<ipam::Prefix> network_fitting(const Range& range, std::string_view mask) {
+  const auto interface = read_interface(ipam::to_string(range.first), mask);
+  if (!interface || !interface->has_network) return std::nullopt;
+  const ipam::Prefix& network = interface->network;
+  if (range.first.value - network.base.value > 1 || !network.contains(range.last))
+    return std::nullopt;
+  const bool fits = range.first == range.last
+                        ? network.length < ipam::bits_of(range.first.family) - 1
+                        : network.last().value - range.last.value <= 1;
+  return fits ? std::optional(network) : std::nullopt;
+}
+
+// A range or a first address that fits the mask next to it is a subnet, and not a pool.
+void take_range_as_subnet(std::vector<Field>& fields) {
+  const Field* const mask = filled_field(fields, "mask");
+  if (mask == nullptr || filled_field(fields, "cidr") != nullptr) return;
+  const Field* const type = filled_field(fields, "type");
+  if (type != nullptr && is_one_of(row_type_named(type->value), {"allocation", "reservation"}))
+    return;
+  Field* first = filled_field(fields, "ip");
+  const bool is_host_column = first != nullptr;
+  if (first == nullptr) first = filled_field(fields, "start");
+  if (first == nullptr) first = filled_field(fields, "range");
+  if (first == nullptr) return;
+  Field* const last = filled_field(fields, is_host_column ? "end_ip" : "end");
+  const auto range = read_range(first->value, last != nullptr ? last->value : "");
+  const auto network = range ? network_fitting(*range, mask->value) : std::nullopt;
+  if (!network) return;
+  const bool is_single = range->first == range->last;
+  // The first usable address is a host in a column of hosts, and a range if it is also the last.
+  if (is_single && (last != nullptr || (is_host_column && range->first != network->base))) return;
+  *first = {"cidr", ipam::to_string(*network), first->label};
+  if (last != nullptr) last->name = shown_field;
+  // A list of hosts only names its network, which may already exist.
+  if (is_single && is_host_column) fields.push_back({"implied", "true", {}});
+}
+
+// A network has no name, so lists could not show it otherwise. The name also stays in the metadata.
+void describe_network_by_name(std::vector<Field>& fields) {
+  const Field* const name = filled_field(fields, "name");
+  const Field* const type = filled_field(fields, "type");
+  if (name == nullptr || std::ranges::count(fields, "description", &Field::name) > 0 ||
+      (type != nullptr && !is_one_of(row_type_named(type->value), {"", "network"})))
+    return;
+  fields.push_back({"description", description_from(name->value), {}});
+  fields.push_back(derived_field({"description"}));
+}
+
 void translate_network_status(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   Field* const status = filled_field(fields, "status");
   if (status == nullptr) return;
@@ -245,6 +297,15 @@ std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields) {
   return std::nullopt;
 }
 
+void RowInterpreter::set_networks(std::vector<ipam::Prefix> networks) {
+  networks_ = std::move(networks);
+  for (const ipam::Prefix& network : networks_) strays_.add_network(network);
+}
+
+void RowInterpreter::expect_hosts(const std::vector<ipam::Address>& hosts) {
+  for (const ipam::Address& host : hosts) strays_.add_host(host);
+}
+
 void RowInterpreter::add(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
   split_cells(fields);
   if (!has_both_families(fields)) return add_part(std::move(fields), line, findings);
@@ -259,6 +320,7 @@ void RowInterpreter::add(std::vector<Field> fields, std::uint64_t line, Findings
 void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
   if (has_lease_ended(fields, line, findings))
     return findings.ignore(std::string(ended_lease_kind));
+  take_range_as_subnet(fields);
   const std::vector<ReservationRow> pools = take_pools(fields, line, findings);
   if (!complete_addresses(fields, line, findings)) return;
   check_stated_type(fields);
@@ -266,6 +328,7 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (filled_field(fields, "ip") == nullptr && network_of_row(fields)) {
     translate_network_status(fields, line, findings);
     check_gateway_word(fields, line, findings);
+    describe_network_by_name(fields);
   }
   const std::vector<Field> further = take_further_addresses(fields);
   if (further.size() >= row_addresses_max)
@@ -346,7 +409,7 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
       std::optional<AddressSpan> span = span_in(*network, mention);
       if (const auto block = read_network(mention.first, mention.mask); block && span)
         span = block->length > network->length ? AddressSpan{block->base, block->last()} : *span;
-      if (!span && !mention.last.empty() && warned_.insert(field.label).second)
+      if (!span && !mention.last.empty())
         findings.warn(line, fmt::format("the range {:?} in the column {:?} is not clearly inside "
                                         "{}, so it was not reserved: write both addresses in full",
                                         field.value, field.label, ipam::to_string(*network)));
@@ -365,8 +428,9 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
 void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
   std::vector<Field> suspects;
   for (const Field& field : fields)
-    if (is_one_of(field.name, {"", "gateway", "range", "start", "end", "end_ip", "hostname"}) &&
-        !warned_.contains(field.label) && mentions_address(field.value))
+    if (is_one_of(field.name,
+                  {"", shown_field, "gateway", "range", "start", "end", "end_ip", "hostname"}) &&
+        mentions_address(field.value))
       suspects.push_back(field);
   const Field* const type = filled_field(fields, "type");
   const bool is_stated = type != nullptr && type->label == "type";
@@ -374,15 +438,12 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   const auto* range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
   if (range != nullptr && ranges_ != nullptr && !is_stated && !ranges_->add(*range))
     return findings.ignore("repeated range");
-  for (const Field& field : suspects) {
-    if (!reading.object) break;
-    if (!field.name.empty() && !has_metadata_key(*reading.object, metadata_key(field.label)))
-      continue;
-    warned_.insert(field.label);
-    findings.warn(line, fmt::format("the addresses in the column {:?} are stored only as text, so "
-                                    "they can still be allocated: if they are in use, map the "
-                                    "column to ip, gateway or dhcp_range", field.label));
-  }
+  if (const auto* network = reading.object ? std::get_if<NetworkRow>(&*reading.object) : nullptr)
+    strays_.add_network(network->prefix);
+  for (const Field& field : suspects)
+    if (reading.object && (is_one_of(field.name, {"", shown_field}) ||
+                           has_metadata_key(*reading.object, metadata_key(field.label))))
+      strays_.check(field, *reading.object, line, findings);
   add_reading(std::move(reading), line, findings);
 }
 

@@ -3,13 +3,13 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/known_ranges.hpp"
+#include "transfer/tables/stray_addresses.hpp"
 
 namespace transfer {
 
@@ -27,11 +27,13 @@ class RowInterpreter {
   explicit RowInterpreter(KnownRanges* ranges = nullptr) : ranges_(ranges) {}
 
   // The networks that a title names. They complete addresses such as ".5".
-  void set_networks(std::vector<ipam::Prefix> networks) { networks_ = std::move(networks); }
+  void set_networks(std::vector<ipam::Prefix> networks);
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
+  // The table is known to list these hosts, so other columns may name them without a warning.
+  void expect_hosts(const std::vector<ipam::Address>& hosts);
 
   void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);
-  // Works like add_object(), and warns about addresses that become metadata.
+  // Works like add_object(), and reports the addresses that are ignored or become metadata.
   void add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings);
 
  private:
@@ -41,7 +43,7 @@ class RowInterpreter {
                                          Findings& findings);
 
   std::vector<ipam::Prefix> networks_;
-  std::set<std::string> warned_;  // the labels of the columns that have a warning about addresses
+  StrayAddresses strays_;
   KnownRanges* ranges_;
 };
 

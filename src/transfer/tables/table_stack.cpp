@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_words.hpp"
@@ -223,8 +224,8 @@ void TableStack::open(CsvRecord header, Findings& findings) {
   header_ = header.cells;
   key_ = match_header(header_, findings.options()).key;
   lists_networks_ = table_field_of(grid_cell(header, key_)) == "cidr";
-  is_export_ = header_.size() > 3 && header_[0] == "type" && header_[1] == "name" &&
-               header_[2] == "vrf";
+  is_export_ = is_export_header(header_) || (header_.size() > 3 && header_[0] == "type" &&
+                                             header_[1] == "name" && header_[2] == "vrf");
   has_rows_ = false;
   follows_gap_ = false;
   TableSetting setting = setting_;

@@ -95,7 +95,14 @@ class TitleParser {
     if (text.size() > title_bytes_max) return false;
     const std::vector<Mention> mentions = mentions_in(text);
     const std::size_t known = networks_.size();
-    auto heading = mentions.size() == 1 ? phpipam_heading_of(text) : std::nullopt;
+    auto heading =
+        mentions.size() == 1 || context_.is_phpipam_dump ? phpipam_heading_of(text) : std::nullopt;
+    if (heading && context_.is_phpipam_dump && text.find(" -") != text.npos) {
+      if (!context_.sheet_name.empty()) heading->metadata.emplace("section", context_.sheet_name);
+      networks_.push_back({title.line, *std::move(heading)});
+      innermost_ = networks_.size();  // Its description is not searched for a VLAN.
+      return true;
+    }
     if (heading && context_.creates_networks) {
       networks_.push_back({title.line, *std::move(heading)});
     } else {
@@ -112,7 +119,7 @@ class TitleParser {
     if (!vid_) vid_ = vid_of_title(context_.sheet_name);
     std::vector<Row> pools;
     for (const Detail& detail : details_)
-      if (!place(detail, pools))
+      if (!place(detail, pools) && !is_host(detail.mention))
         findings_.warn(detail.line,
                        fmt::format("the address {} is outside a table and was not imported: if it "
                                    "is in use, add a row for it", detail.mention.first));
@@ -165,6 +172,11 @@ class TitleParser {
       networks_.push_back(
           {line, {.prefix = *network, .description = std::string(name), .is_implied = true}});
     }
+  }
+
+  bool is_host(const Mention& mention) const {
+    const auto address = ipam::parse_address(mention.first);
+    return address && mention.last.empty() && std::ranges::count(context_.hosts, *address) > 0;
   }
 
   bool is_wanted(const ipam::Prefix& network) const {

@@ -34,6 +34,8 @@ struct TitleContext {
   KnownRanges* ranges = nullptr;
   bool creates_networks = true;
   bool reads_vlan_lines = true;  // A line without a network may name the VLAN.
+  // The table is part of phpIPAM's dump. Its title is exact, and its sheet is a section.
+  bool is_phpipam_dump = false;
 };
 
 // Adds the networks as implied rows and returns them. Other lines are counted as ignored, and other

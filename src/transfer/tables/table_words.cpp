@@ -161,6 +161,17 @@ std::string_view network_status_named(std::string_view text) {
   return {};
 }
 
+std::string_view bound_field_of(std::string_view column) {
+  const std::string_view field = table_field_of(column);
+  if (is_one_of(field, {"start", "end"})) return field;
+  std::string name = bare_word(column);
+  for (const std::string_view word : {"usable", "valid", "host", "address", "ip"})
+    if (const std::size_t at = name.find(word); at != std::string::npos)
+      name.erase(at, word.size());
+  if (is_in_word_list(name, "first 1st start min from")) return "start";
+  return is_in_word_list(name, "last end max to") ? "end" : "";
+}
+
 std::string_view loose_field_of(std::string_view column) {
   std::string name = bare_word(column);
   bool has_family = false;

@@ -24,6 +24,9 @@ bool says_broadcast(std::string_view text);
 // Returns active, container, reserved or deprecated, or "" if the text means none of them.
 std::string_view network_status_named(std::string_view text);
 
+// Returns start or end for a column name such as "First usable" or "HostMax", and otherwise "".
+std::string_view bound_field_of(std::string_view column);
+
 // Returns the field for a column name that only tables use, or "". These names are weaker than
 // those of field_of(), because the content of the column must confirm them.
 std::string_view loose_field_of(std::string_view column);

@@ -199,18 +199,16 @@ std::string iso_date_text(std::string_view date) {
 }
 
 std::string escaped(std::string_view text) {
-  std::string out;
+  std::string out = without_text_mark(text) != text ? "'" : "";
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     const std::string_view rest = text.substr(i);
-    const bool is_space = base::white_space.find(c) != base::white_space.npos;
     const bool is_control = static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t';
     // The character after four digits may itself become an escape, which begins with "_".
     const bool is_like_escape =
         rest.starts_with("_x") && rest.size() >= escape_bytes &&
         base::parse_integer<std::uint32_t>(rest.substr(2, 4), 16).has_value();
-    if (is_control || is_like_escape || (is_space && (i == 0 || rest.size() == 1)) ||
-        (i == 0 && without_text_mark(text) != text)) {
+    if (is_control || is_like_escape) {
       // Lower case keeps a carriage return apart from Excel's _x000D_, which is a line break.
       out += fmt::format("_x{:04x}_", static_cast<int>(c));
     } else if (rest.starts_with("\xef\xbf\xbe") || rest.starts_with("\xef\xbf\xbf")) {
@@ -226,26 +224,21 @@ std::string escaped(std::string_view text) {
 }
 
 std::string unescaped(std::string_view text) {
-  text = stripped(text);
   if (text.find("_x") == text.npos) return std::string(text);
+  // Earlier versions of ipam escaped a leading apostrophe instead of doubling it.
   const bool has_own_apostrophe = text.starts_with("_x0027_");
   std::string out;
-  std::size_t kept_bytes = 0;  // `out` without the white space that was not escaped at its end
   while (!text.empty()) {
     const auto unit = escape_at(text);
     if (unit && !text.starts_with("_x000D_")) {
       append_code_point(out, take_escape(text, *unit));
-      kept_bytes = out.size();
       continue;
     }
     const char c = unit ? '\n' : text.front();
     text.remove_prefix(unit ? escape_bytes : 1);
     if (unit && text.starts_with('\n')) continue;
-    const bool is_space = base::white_space.find(c) != base::white_space.npos;
-    if (!is_space || !out.empty()) out += c;
-    if (!is_space) kept_bytes = out.size();
+    out += c;
   }
-  out.resize(kept_bytes);
   return has_own_apostrophe && needs_text_mark(out) ? "'" + out : out;
 }
 

@@ -39,9 +39,9 @@ inline std::string_view stripped(std::string_view text) {
   return base::trim(text, base::white_space);
 }
 
-// Strings in .xlsx write characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). An escape has the role
-// of quotes in CSV: it keeps white space at the ends of a value, and a leading apostrophe.
-// escaped() also escapes XML. unescaped() takes parsed text and returns it as a CSV cell.
+// Strings in .xlsx write characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). escaped() also
+// escapes XML. It never escapes a printable character, because LibreOffice would show the code.
+// As in CSV, it doubles an apostrophe that an import would remove. unescaped() takes parsed text.
 std::string escaped(std::string_view text);
 std::string unescaped(std::string_view text);
 

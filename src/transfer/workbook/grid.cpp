@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/unicode.hpp"
+#include "transfer/rows/columns.hpp"
 #include "transfer/rows/workbook_options.hpp"
 #include "transfer/text/limits.hpp"
 #include "transfer/workbook/zip_reader.hpp"
@@ -89,13 +90,14 @@ void Grid::merge(const Merge& range) {
 }
 
 void Grid::set(CellPlace place, std::string text) {
-  if (text.empty() || is_over()) return;
+  if (text.empty() || is_over() || (!sheet_.is_export && stripped(text).empty())) return;
   if (place.row < sheet_.row || place.row == 0) {
     stop(damaged(fmt::format("cell {} is out of order", cell_name(place))));
     return;
   }
   if (place.row > sheet_.row) end_row();
   sheet_.row = place.row;
+  if (!sheet_.is_export && stripped(text).size() != text.size()) text = std::string(stripped(text));
   charge(cell_cost_bytes + text.size());
   if (text.size() > record_bytes_max) return refuse_long_cell(place);
   if (place.column >= columns_max) return sheet_.outside.add(place, {});
@@ -146,6 +148,7 @@ void Grid::end_row() {
   charge(row_cost_bytes + sheet_.width * column_cost_bytes);
   apply_merges();
   if (is_over()) return;
+  sheet_.is_export = sheet_.is_export || is_export_header(sheet_.cells);
   if (!std::exchange(sheet_.has_begun, true)) sink_.begin_sheet(sheet_.name);
   sink_.add({sheet_.row, std::exchange(sheet_.cells, {}), {}});
 }

@@ -40,7 +40,7 @@ class Grid {
 
   // REQUIRES: merges are ordered by their first row, and precede the cells of later rows.
   void merge(const Merge& range);
-  // Rows must arrive from top to bottom.
+  // Rows must arrive from top to bottom. White space around a text is kept only in an export.
   void set(CellPlace place, std::string text);
   // Sets a number, or the address that became this number.
   void set_number(CellPlace place, double number, const NumberFormat& format, bool is_1904 = false);
@@ -72,6 +72,7 @@ class Grid {
     std::string name;
     std::uint32_t row = 0;   // to which `cells` belong
     bool has_begun = false;  // in the sink
+    bool is_export = false;  // A row was the header of an export.
     std::size_t width = 0;
     std::vector<std::string> cells;
     std::deque<Merge> merges;

@@ -175,7 +175,6 @@ class OdsContent final : public XmlHandler {
 
   void end_cell() {
     cell_depth_ = 0;
-    cell_.text = std::string(stripped(cell_.text));
     if (type_ == "error") {
       cell_.kind = OdsCell::Kind::error;
     } else if (value_.empty()) {
@@ -188,7 +187,7 @@ class OdsContent final : public XmlHandler {
     } else if (const auto number = parse_number(value_); number && type_ != "string") {
       set_ods_number(cell_, *number, type_ == "percentage");
     } else {
-      cell_.text = stripped(value_);
+      cell_.text = value_;
     }
     const bool is_empty = cell_.kind == OdsCell::Kind::text && cell_.text.empty();
     // One cell beyond the last column is enough for the grid to refuse the row.

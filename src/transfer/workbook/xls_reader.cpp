@@ -142,7 +142,7 @@ void send_xls_sheet(const XlsSheet& sheet, SheetOutline& outline, Grid& grid) {
   });
   for (const Merge& merge : outline.merges) grid.merge(merge);
   for (const XlsCell& cell : sheet.cells)
-    grid.set({cell.row, cell.column}, std::string(stripped(cell.text)));
+    grid.set({cell.row, cell.column}, std::string(cell.text));
   grid.end_sheet();
 }
 

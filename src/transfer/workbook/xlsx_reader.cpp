@@ -196,8 +196,8 @@ class SheetCells final : public XmlHandler {
     const bool has_result = value.empty() ? is_string && has_value_
                                           : !book_.needs_calculation || value != "0";
     if (has_formula_ && !has_result) return grid_.set_uncalculated(place_);
+    if (is_string) return grid_.set(place_, unescaped(item_.text));
     if (value.empty()) return;
-    if (is_string) return grid_.set(place_, unescaped(value));
     if (type_ == "b") return grid_.set(place_, is_xml_true(value) ? "TRUE" : "FALSE");
     if (type_ == "e") return grid_.set_error(place_, value);
     if (type_ == "d") return grid_.set(place_, iso_date_text(value));
@@ -236,7 +236,7 @@ bool read_sheet_list(ZipReader& zip, const std::string& part, const Relations& r
     // The grid refuses the first sheet beyond the limit.
     if (name != "sheet" || parent != "sheets" || book.sheets.size() > sheets_max) return true;
     const auto found = relations.find(values["id"]);
-    book.sheets.push_back({unescaped(values["name"].substr(0, name_bytes_max)),
+    book.sheets.push_back({unescaped(stripped(values["name"].substr(0, name_bytes_max))),
                            found == relations.end() ? nullptr : &found->second,
                            values["state"] == "hidden" || values["state"] == "veryHidden"});
     return true;

@@ -134,11 +134,11 @@ void XlsxWriter::write_row(std::string& out, const std::vector<std::string>& cel
   for (std::uint32_t column = 0; column < cells.size(); ++column) {
     const std::string& text = cells[column];
     if (text.empty()) continue;
-    const bool has_breaks = text.find_first_of("\n\t") != text.npos;
+    const bool has_spaces = text.find_first_of("\n\t") != text.npos || stripped(text) != text;
     fmt::format_to(std::back_inserter(xml),
                    R"(<c r="{}" s="{}" t="inlineStr"><is><t{}>{}</t></is></c>)",
                    cell_name({row_count_, column}), style,
-                   has_breaks ? R"( xml:space="preserve")" : "", escaped(text));
+                   has_spaces ? R"( xml:space="preserve")" : "", escaped(text));
   }
   xml += "</row>";
   zip_.write(out, xml);

@@ -1,0 +1,238 @@
+#include "transfer/rows/repeated_rows.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "ipam/model/plan_limits.hpp"
+#include "transfer/rows/row_values.hpp"
+#include "transfer/rows/tag_lists.hpp"
+#include "transfer/rows/values.hpp"
+
+namespace transfer {
+namespace {
+
+// The product interprets these keys, so a list of values would change their meaning.
+bool is_single_valued_key(std::string_view key) {
+  return key.starts_with("dns.") || key.starts_with("dhcp.") ||
+         is_one_of(key, {ipam::site_key, ipam::tenant_key, ipam::role_key, ipam::vlan_key,
+                         ipam::vlan_group_key, ipam::vlan_name_key, ipam::mac_key, "section"});
+}
+
+// Two rows for one address describe the same host only if they agree on a name or a MAC address.
+bool is_same_host(const AllocationRow& a, const AllocationRow& b) {
+  const std::string* const mac = ipam::find_value(a.metadata, ipam::mac_key);
+  return (!a.hostname.empty() && a.hostname == b.hostname) ||
+         (!a.name.empty() && a.name == b.name) ||
+         (mac != nullptr && ipam::find_value(b.metadata, ipam::mac_key) != nullptr);
+}
+
+// Adds the values of a later row to a copy of the earlier one.
+class RowCombiner {
+ public:
+  explicit RowCombiner(bool joins_values) : joins_values_(joins_values) {}
+
+  template <class AnyRow>
+  void combine(AnyRow& row, const AnyRow& later) {
+    if constexpr (std::is_same_v<AnyRow, AllocationRow>) combine_host(row, later);
+    if constexpr (std::is_same_v<AnyRow, NetworkRow>) combine_network(row, later);
+    if constexpr (requires { row.name; }) field("name", row.name, later.name);
+    if constexpr (requires { row.description; })
+      field("description", row.description, later.description);
+    if constexpr (requires { row.reason; }) field("reason", row.reason, later.reason);
+    if constexpr (requires { row.status; }) field("status", row.status, later.status);
+    if constexpr (requires { row.slug; }) field("slug", row.slug, later.slug);
+    if constexpr (requires { row.tags; })
+      for (const std::string& tag : later.tags)
+        if (!add_tag(row.tags, tag)) differ("set of tags");
+    if constexpr (requires { row.metadata; }) combine_metadata(row.metadata, later.metadata);
+  }
+
+  std::string difference;  // the first field in which the rows contradict each other
+  std::string joined_key;  // the first metadata key that has received a further value
+
+ private:
+  void differ(std::string_view name) {
+    if (difference.empty()) difference = name;
+  }
+
+  template <class Value>
+  void field(std::string_view name, Value& value, const Value& later) {
+    if (value == Value())
+      value = later;
+    else if (later != Value() && later != value)
+      differ(name);
+  }
+
+  void combine_host(AllocationRow& row, const AllocationRow& later) {
+    joins_values_ = joins_values_ && is_same_host(row, later);
+    field("hostname", row.hostname, later.hostname);
+    for (const ipam::Attribute& one : ipam::attributes)
+      field(one.name, row.*one.member, later.*one.member);
+    // A lease must not give a permanent allocation an end.
+    if (row.expires_at != later.expires_at) differ("expiry");
+    if (!later.has_network) return;
+    if (row.has_network && row.network != later.network) differ("network");
+    row.network = later.network;
+    row.has_network = true;
+  }
+
+  void combine_network(NetworkRow& row, const NetworkRow& later) {
+    field("gateway", row.gateway, later.gateway);
+    field("strategy", row.strategy, later.strategy);
+    field("quarantine", row.quarantine_seconds, later.quarantine_seconds);
+    field("threshold", row.threshold_percent, later.threshold_percent);
+    field("pool setting", row.is_pool, later.is_pool);
+    field("comment", row.comments, later.comments);
+  }
+
+  void combine_metadata(ipam::Metadata& metadata, const ipam::Metadata& later) {
+    for (const auto& [key, value] : later) {
+      std::string& held = metadata.emplace(key, value).first->second;
+      if (held == value) continue;
+      const bool fits = held.size() + value.size() + 2 <= ipam::metadata_value_bytes_max &&
+                        held.size() <= ipam::description_bytes_max;
+      if (!joins_values_ || is_single_valued_key(key) || !fits) {
+        differ(fmt::format("value of {:?}", key));
+        continue;
+      }
+      extend_list(held, ", ", value);
+      if (joined_key.empty()) joined_key = key;
+    }
+    if (metadata.size() > ipam::metadata_entries_max) differ("set of metadata keys");
+  }
+
+  bool joins_values_;
+};
+
+struct RepeatedTitle {
+  std::string operator()(const VrfRow& row) const { return fmt::format("VRF {:?}", row.name); }
+  std::string operator()(const NetworkRow& row) const {
+    return "network " + ipam::to_string(row.prefix);
+  }
+  std::string operator()(const AllocationRow& row) const {
+    return "address " + range_text({row.first, row.last});
+  }
+  std::string operator()(const ReservationRow& row) const {
+    return "range " + range_text({row.first, row.last});
+  }
+  std::string operator()(const VlanRow& row) const { return fmt::format("VLAN {}", row.vid); }
+  std::string operator()(const LabelRow& row) const { return fmt::format("label {:?}", row.name); }
+};
+
+std::string repetition_text(const Row& first, const Row& later) {
+  std::string text = fmt::format("{}{}{}", std::visit(RepeatedTitle(), first.object),
+                                 earlier_row_mark, first.position);
+  if (first.source == later.source) return text;
+  return text +
+         (first.source.empty() ? " of the main file" : fmt::format(" of {:?}", first.source));
+}
+
+void warn_at_row(const Row& row, std::string text, Findings& findings) {
+  std::string source = findings.source();
+  findings.set_source(row.source);
+  findings.warn(row.position, std::move(text));
+  findings.set_source(std::move(source));
+}
+
+bool is_implied_object(const Object& object) {
+  const auto is_implied = [](const auto& row) {
+    if constexpr (requires { row.is_implied; })
+      return row.is_implied;
+    else
+      return false;
+  };
+  return std::visit(is_implied, object);
+}
+
+}  // namespace
+
+struct RepeatedRows::KeyOf {
+  std::size_t type;
+  bool is_implied;
+
+  Key operator()(const VrfRow& row) const { return {type, is_implied, row.name, {}, {}, 0}; }
+  Key operator()(const NetworkRow& row) const {
+    return {type, is_implied, row.vrf, row.prefix.base, row.prefix.last(), 0};
+  }
+  Key operator()(const VlanRow& row) const {
+    return {type, is_implied, row.group, {}, {}, row.vid};
+  }
+  Key operator()(const LabelRow& row) const {
+    return {type, is_implied, row.name, {}, {}, static_cast<std::size_t>(row.kind)};
+  }
+  Key operator()(const auto& row) const {
+    return {type, is_implied, row.vrf, row.first, row.last, 0};
+  }
+};
+
+std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
+                                             Findings& findings) {
+  const bool is_implied = is_implied_object(row.object);
+  const auto [entry, is_new] = first_rows_.try_emplace(
+      std::visit(KeyOf{row.object.index(), is_implied}, row.object), rows_.size());
+  // The server settles implied VLANs and labels.
+  if (is_new || (is_implied && is_catalog_row(row.object))) {
+    hold(row);
+    return std::nullopt;
+  }
+  Row& first = rows_.at(entry->second);
+  ASSERT(first.object.index() == row.object.index());
+  Object combined = first.object;
+  RowCombiner combiner(is_from_table);
+  std::visit(
+      [&](auto& held) {
+        combiner.combine(held, std::get<std::decay_t<decltype(held)>>(row.object));
+      },
+      combined);
+  if (!combiner.difference.empty()) {
+    std::string text = fmt::format(
+        "{}, with a different {}: correct one of the two rows{}", repetition_text(first, row),
+        combiner.difference,
+        std::holds_alternative<NetworkRow>(combined) ? ", or put them into separate VRFs" : "");
+    // A title only names its network, so it never stops an import.
+    if (refuses_conflicts_ && !is_implied) return text;
+    warn_at_row(row, std::move(text), findings);
+    hold(row);
+    return std::nullopt;
+  }
+  if (!refuses_conflicts_ && row.object == first.object && !is_implied) {
+    hold(row);
+    return std::nullopt;
+  }
+  if (!combiner.joined_key.empty())
+    warn_at_row(row,
+                fmt::format("{}, so it was imported once, with both values of {:?}",
+                            repetition_text(first, row), combiner.joined_key),
+                findings);
+  first.object = std::move(combined);
+  // A field is cleared only if both rows leave it empty.
+  std::erase_if(first.resets, [&row](const std::string& name) {
+    return std::ranges::count(row.resets, name) == 0;
+  });
+  for (const std::string& name : row.derived)
+    if (std::ranges::count(first.derived, name) == 0) first.derived.push_back(name);
+  if (!is_implied) findings.ignore("repeated row");
+  return std::nullopt;
+}
+
+void RepeatedRows::hold(const Row& row) {
+  const auto count_bytes = [this](const auto& object) {
+    if constexpr (requires { object.comments; }) text_bytes_ += object.comments.size();
+    if constexpr (requires { object.metadata; })
+      for (const auto& [key, value] : object.metadata) text_bytes_ += key.size() + value.size();
+  };
+  std::visit(count_bytes, row.object);
+  rows_.push_back(row);
+}
+
+std::vector<Row> RepeatedRows::take() {
+  first_rows_.clear();
+  text_bytes_ = 0;
+  return std::exchange(rows_, {});
+}
+
+}  // namespace transfer

@@ -1,0 +1,91 @@
+#include "transfer/tables/stray_addresses.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+// This bounds the memory. Further networks only make an unnecessary warning possible.
+constexpr std::size_t remembered_networks_max = 10'000;
+
+std::optional<ipam::Prefix> network_of_object(const Object& object) {
+  if (const auto* const network = std::get_if<NetworkRow>(&object)) return network->prefix;
+  const auto* const host = std::get_if<AllocationRow>(&object);
+  return host != nullptr && host->has_network ? std::optional(host->network) : std::nullopt;
+}
+
+std::optional<std::string_view> vrf_of_object(const Object& object) {
+  const auto vrf_of_row = [](const auto& row) -> std::optional<std::string_view> {
+    if constexpr (requires { row.vrf; })
+      return row.vrf;
+    else
+      return std::nullopt;
+  };
+  return std::visit(vrf_of_row, object);
+}
+
+// Subnet calculators print the bounds of a network, which do not show that an address is in use.
+bool describes_bounds(const AddressSpan& span, const ipam::Prefix& network,
+                      std::string_view label) {
+  const bool is_start = span.first.value - network.base.value <= 1;
+  const bool is_end = network.last().value - span.last.value <= 1;
+  if (span.first != span.last) return is_start && is_end;
+  if (span.first == network.base || span.first == network.last()) return true;
+  const std::string_view bound = bound_field_of(label);
+  return (is_start && bound == "start") || (is_end && bound == "end");
+}
+
+}  // namespace
+
+void note_skipped_row(const CsvRecord& row, Findings& findings) {
+  for (const std::string& cell : row.cells)
+    findings.note_skipped(row.line, "a row that was not imported", cell);
+}
+
+void StrayAddresses::add_network(const ipam::Prefix& network) {
+  if (networks_.size() >= remembered_networks_max) return;
+  networks_.insert(network);
+  lengths_.insert(network.length);
+}
+
+bool StrayAddresses::is_imported(const ipam::Address& address) const {
+  return hosts_.contains(address) || std::ranges::any_of(lengths_, [&](int length) {
+           if (length > ipam::bits_of(address.family)) return false;
+           ipam::Prefix prefix{address, length};
+           prefix.base.value &= prefix.mask();
+           return networks_.contains(prefix);
+         });
+}
+
+void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_t line,
+                           Findings& findings) {
+  if (is_secret_name(cell.label) || says_broadcast(cell.label)) return;
+  const std::optional<ipam::Prefix> network = network_of_object(object);
+  const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
+  const std::string place = fmt::format("the column {:?}", cell.label);
+  for (const Mention& mention : mentions_in(cell.value)) {
+    if (mention.is_mask()) continue;
+    const auto span = network ? span_in(*network, mention) : std::nullopt;
+    const bool is_prefix = !mention.mask.empty() && read_network(mention.first, mention.mask);
+    if (span && !is_prefix && describes_bounds(*span, *network, cell.label)) continue;
+    const std::string text = span && !is_prefix
+                                 ? range_text({span->first, span->last})
+                                 : cell.value.substr(mention.begin, mention.end - mention.begin);
+    findings.note_skipped(line, place, text, vrf_of_object(object));
+    if (!may_warn || is_prefix) continue;
+    const auto address = ipam::parse_address(mention.first);
+    if ((address && is_imported(*address)) || !warned_.insert(cell.label).second) continue;
+    findings.warn(line, fmt::format("the addresses in {}, such as {}, are stored only as text, so "
+                                    "they can still be allocated: if they are in use, map the "
+                                    "column to ip, gateway or dhcp_range",
+                                    place, text));
+  }
+}
+
+}  // namespace transfer

@@ -1,0 +1,38 @@
+// Reports the addresses in the cells of a table that do not become an object. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "transfer/rows/fields.hpp"
+#include "transfer/syntax/csv_records.hpp"
+#include "transfer/tables/cell_values.hpp"
+
+namespace transfer {
+
+// Passes all cells of a row that is not imported to the check for skipped addresses.
+void note_skipped_row(const CsvRecord& row, Findings& findings);
+
+// The check for skipped addresses knows only the networks of the file. A list of hosts usually
+// comes without its networks, so its other columns also get one warning each.
+class StrayAddresses {
+ public:
+  // These two record what the table is known to import.
+  void add_network(const ipam::Prefix& network);
+  void add_host(const ipam::Address& address) { hosts_.insert(address); }
+
+  // Checks a cell of the row of `object` that is ignored or stored only as text.
+  void check(const Field& cell, const Object& object, std::uint64_t line, Findings& findings);
+
+ private:
+  bool is_imported(const ipam::Address& address) const;
+
+  std::set<ipam::Prefix> networks_;
+  std::set<int> lengths_;
+  std::set<ipam::Address> hosts_;
+  std::set<std::string> warned_;  // the labels of the columns that have a warning
+};
+
+}  // namespace transfer

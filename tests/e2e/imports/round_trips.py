@@ -1,0 +1,63 @@
+"""Tests that exports import again unchanged, also after LibreOffice has saved them."""
+import shutil
+
+from cli.standalone import start_server
+from harness import Skip, check_equal, test
+from imports.workbooks import import_bytes
+
+TEXTS = ["'=x", '=2*3', '- a', ' a ', 'none', '-', 'free', 'a\u00a0b', '_x0041_', 'db', '"a";b']
+# LibreOffice converts these in a CSV file, unless its columns are opened as text.
+NUMBERS = ['0042', '3/4', '2E5']
+CSV_OPTIONS = '44,34,76'  # commas, double quotes and UTF-8
+
+
+def exports_of(env, texts):
+    """Returns the exports of an address plan that has each text in every kind of field."""
+    server, client = start_server(env)
+    client.post('/vrfs', {'name': 'blue', 'description': texts[0]})
+    for number, text in enumerate(texts):
+        shared = {'tags': [text], 'metadata': {'Location': text}}
+        described = {**shared, 'description': text, 'comments': f'{text}\n  more\n'}
+        network = client.post('/networks', {'cidr': f'10.0.{number}.0/24', 'vrf': 'blue',
+                                            **described}).json()['id']
+        client.post('/allocations', {'network_id': network, 'name': text, 'owner': text,
+                                     **described})
+        client.post(f'/networks/{network}/reservations',
+                    {'start': f'10.0.{number}.8', 'end': f'10.0.{number}.9', 'reason': text,
+                     **shared})
+    client.post('/allocations', {'network_id': network, 'hostname': 'none'})
+    files = {name: client.request('GET', f'/export?format={name}').body
+             for name in ('json', 'csv', 'xlsx')}
+    server.stop()
+    return files
+
+
+def saved_by_libreoffice(env, data, source, target, *options):
+    with open(env.path(f'plan.{source}'), 'wb') as file:
+        file.write(data)
+    env.run(['soffice', '--headless', f'-env:UserInstallation=file://{env.path("profile")}',
+             *options, '--convert-to', target, '--outdir', 'saved', f'plan.{source}'],
+            seconds_max=90)
+    with open(env.path(f'saved/plan.{target.split(":")[0]}'), 'rb') as file:
+        return file.read()
+
+
+@test()
+def exports_keep_texts_that_look_like_placeholders(env):
+    files = exports_of(env, TEXTS + NUMBERS)
+    for name, data in files.items():
+        check_equal(import_bytes(env, data)[1], files['json'].decode(), name)
+
+
+@test(180)
+def exports_survive_libreoffice(env):
+    if not shutil.which('soffice'):
+        raise Skip('needs LibreOffice')
+    files = exports_of(env, TEXTS + NUMBERS)
+    as_text = '/'.join(f'{column}/2' for column in range(1, 30))
+    for source, target, *options in (
+            ('xlsx', 'xlsx'), ('xlsx', 'ods'),
+            ('csv', f'csv:Text - txt - csv (StarCalc):{CSV_OPTIONS}',
+             f'--infilter=CSV:{CSV_OPTIONS},1,{as_text}')):
+        saved = saved_by_libreoffice(env, files[source], source, target, *options)
+        check_equal(import_bytes(env, saved)[1], files['json'].decode(), f'{source} as {target}')
