@@ -86,7 +86,7 @@ export class AddressList {
     this.table = new Table({name: 'addresses', label: 'Addresses', noun: 'allocation', columns,
       type: 'allocation', showsFree: true, example: 'name, MAC or key=value',
       keyOf: (one) => one.ip, open: (one) => go({sel: one.ip}), changed: actions.changed,
-      list: () => this.list(), otherNoun: 'unallocated host',
+      list: () => this.list(), otherNoun: 'unallocated host', place: () => this.network,
       adopt: async (hosts) => (await screenOf('observations')).adopt(this.network,
           hosts.map((one) => one.observation)),
       total: () => this.total, browse: {load: () => this.load(), rows: () => this.rows()}});

@@ -3,7 +3,7 @@
 import {canWrite, saveFile, screenOf} from './api.js';
 import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
-import {textOf} from './table.js';
+import {metadataColumn, textOf} from './table.js';
 
 const exportedMax = 100_000; // rows of a file that is built in the browser's memory
 const columnWidthMin = 40;
@@ -141,12 +141,89 @@ export function showBulk(table) {
 /** An apostrophe stops a spreadsheet from running a value as a formula. An import removes it. */
 function csvField(/** @type {string} */ value) {
   const text = /^'*[=+\-@\t\r]/.test(value) ? `'${value}` : value;
-  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return /[",;\t\r\n]|^ | $/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+// An import reads these columns as fields or ignores them, and it reads any other column as a
+// metadata key. src/transfer/tables/table_dialects.cpp has the same names.
+const plainFields = ['hostname', 'name', 'start', 'end', 'vid', 'group', 'description', 'reason',
+  'owner', 'status', 'gateway', 'strategy', 'pool', 'quarantine_seconds', 'threshold_percent',
+  'comments'];
+const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 'tags', 'expires_at',
+  'lease', 'implied', 'metadata', 'used', 'free', 'allocated_at', 'networks', 'network', 'object',
+  'match', 'type', 'discovery', 'last_seen', 'observed_mac', 'observed_hostname']);
+
+/** Tags that contain a separator are written as a JSON array. @param {string[]} tags */
+const tagsText = (tags = []) =>
+  (tags.some((tag) => /[,;]|^[[\s]|\s$/.test(tag)) ? JSON.stringify(tags) : tags.join(', '));
+
+/** An empty cell means that a key is missing, so keys with empty values are written as JSON. */
+function emptyMetadata(/** @type {any} */ {metadata = {}}) {
+  const entries = Object.entries(metadata).filter(([, value]) => value === '');
+  return entries.length > 0 ? JSON.stringify(Object.fromEntries(entries)) : '';
+}
+
+/** @param {any} object */
+function typeOf({id, implicit}) {
+  if (!id) return 'observation';
+  return implicit ? 'implicit vlan' : types[/** @type {keyof types} */ (id.split('-')[0])];
 }
 
 /**
- * Downloads the rows that match the filter, in their order. The visible columns come first, and
- * every other field or metadata key that has a value follows them.
+ * Returns the stored fields that an import needs, by the names of their columns.
+ * @param {Table} table
+ * @returns {Record<string, (object: any) => any>}
+ */
+function storedFields(table) {
+  const place = table.options.place?.();
+  const hasLease = table.options.columns.some(({key}) => key === 'lease');
+  return {
+    ...Object.fromEntries(plainFields.map((key) => [key, (/** @type {any} */ one) =>
+      (one[key] === 'allocated' && key === 'status' ? '' : one[key] || '')])),
+    ip: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip),
+    cidr: (one) => one.cidr ?? one.network ?? place?.cidr,
+    vrf: (one) => one.vrf ?? place?.vrf,
+    tags: (one) => tagsText(one.tags),
+    [hasLease ? 'lease' : 'expires_at']: (one) => one.expires_at,
+    // The networks of a VLAN may have created it already, so it is not a conflict if it exists.
+    implied: (one) => (one.vid ? 'true' : ''),
+    metadata: emptyMetadata,
+    ipam_type: typeOf,
+  };
+}
+
+/**
+ * Returns the visible columns, then the other fields that have a value, and then the metadata.
+ * @param {Table} table
+ * @param {any[]} objects
+ */
+function exportedColumns(table, objects) {
+  const fields = storedFields(table);
+  const visible = table.columns.flatMap((column) =>
+    (column.key === 'name' ? [{key: 'hostname', label: '', value: () => ''}, column] : [column]));
+  const all = [...visible, ...table.options.columns,
+    ...Object.keys(fields).map((key) => ({key, label: '', value: () => ''})),
+    ...[...new Set(keysOf(objects))].sort().map((name) => metadataColumn(name))];
+  /** @type {Map<string, import('./table.js').Column>} */
+  const columns = new Map();
+  for (const column of /** @type {import('./table.js').Column[]} */ (all)) {
+    const name = column.metadata;
+    const isTaken = name !== undefined && (knownNames.has(name) || /^metadata\.|^\W/.test(name));
+    const key = isTaken ? `metadata.${name}` : name ?? column.key;
+    const stored = name === undefined ? fields[key] : undefined;
+    // A host that was only observed has no stored name, so it keeps the one that is shown.
+    const value = (/** @type {any} */ one) =>
+      (stored && (one.id || key !== 'name') ? stored(one) : column.value(one));
+    const exported = {key, label: '', value};
+    const isWanted = (visible.includes(column) && key !== 'hostname') ||
+      objects.some((object) => textOf(exported, object));
+    if (isWanted && !columns.has(key)) columns.set(key, exported);
+  }
+  return [...columns.values()];
+}
+
+/**
+ * Downloads the rows that match the filter, in their order, as a file that can be imported again.
  * @param {Table} table
  */
 export async function exportCsv(table) {
@@ -154,10 +231,7 @@ export async function exportCsv(table) {
   if (!isComplete && (table.options.total?.() ?? 0) > objectsMax) say('Preparing the export …');
   const {objects, warning} =
     (isComplete && table.found) || await find(table, () => false, exportedMax);
-  const others = table.columnsWith(keysOf(objects)).filter((column) =>
-    !table.columns.some(({key}) => key === column.key) &&
-      objects.some((object) => textOf(column, object)));
-  const columns = [...table.columns, ...others];
+  const columns = exportedColumns(table, objects);
   const lines = [columns.map(({key}) => key),
     ...objects.map((object) => columns.map((column) => textOf(column, object)))];
   // Excel needs the byte order mark to recognize UTF-8.

@@ -37,10 +37,11 @@ const paper = matchMedia('print');
  *   list?: () => List, otherNoun?: string, adopt?: (objects: any[]) => Promise<boolean>,
  *   objects?: () => Promise<any[]>, total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
+ *   place?: () => {vrf: string, cidr: string},
  *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
- *   separately as `otherNoun`, and their only action is `adopt`.
+ *   separately as `otherNoun`, and their only action is `adopt`. `place` is the rows' network.
  */
 
 /** @type {Column} */

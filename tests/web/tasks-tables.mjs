@@ -1,6 +1,6 @@
 // Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, newPage, row, until} from './browser.mjs';
+import {api, check, flow, heading, newPage, row, until, way} from './browser.mjs';
 
 const vrf = 't-main';
 const home = `#/vrf/${vrf}`;
@@ -195,6 +195,39 @@ await flow('task: export the current view', async (page) => {
   const port = hosts[0].split(',').indexOf('port');
   check(port > 0 && hosts.at(-1).includes(all.at(-1).metadata.port), hosts[0]);
 }, {hash: `${users}?networks.filter=customer%3DGlobex&networks.sort=-cidr`});
+
+await api('vrfs', {name: 't-export'});
+const texts = ['-5', "'=x", ' a ', 'none', 'db'];
+const exportedNetwork = await api('networks', {vrf: 't-export', cidr: '10.77.0.0/24', pool: true,
+  threshold_percent: 70, tags: ['a,b'], metadata: {Location: 'Oslo', used: 'yes', note: ''}});
+for (const text of texts) {
+  await api('allocations', {network_id: exportedNetwork.id, name: text, description: text,
+    comments: `${text}\nmore`, metadata: {type: text, Rack: text}});
+}
+await api('allocations', {network_id: exportedNetwork.id, hostname: 'web', name: 'Shop', count: 4,
+  contiguous: true, ttl_hours: 24});
+
+await flow('task: import an exported table again', async (page) => {
+  const url = (path) => `${way.api}/api/v1/${path}`;
+  const headers = way.token ? {Authorization: `Bearer ${way.token}`} : {};
+  const plan = async () => (await fetch(url('export?vrf=t-export'), {headers})).text();
+  const before = await plan();
+  const files = [];
+  await tableOf(page, 'addresses').getByText('10.77.0.5').waitFor();
+  for (const name of ['networks', 'addresses']) {
+    const [file] = await Promise.all([page.waitForEvent('download'),
+      tableOf(page, name).getByRole('button', {name: 'Export'}).click()]);
+    files.push(readFileSync(await file.path()));
+  }
+  await api(`networks/${exportedNetwork.id}?force=true`, undefined, 'DELETE');
+  for (const body of files) {
+    const report = await (await fetch(url('import?format=auto'),
+        {method: 'POST', body, headers: {...headers, 'Content-Type': 'text/csv'}})).json();
+    check(report.created > 0 && report.warnings.length === 0, JSON.stringify(report));
+  }
+  const after = await plan();
+  check(after === before, `${before} became ${after}`);
+}, {hash: '#/vrf/t-export/net/10.77.0.0/24'});
 
 await flow('task: share a link', async (page, noise) => {
   await page.getByLabel('Filter networks').fill('vlan=120');
