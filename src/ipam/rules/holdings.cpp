@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "ipam/rules/records/change_times.hpp"
+
 namespace ipam {
 
 namespace {

@@ -117,7 +117,9 @@ def addresses_keep_their_rules(own, box):
     has(box(200, 'PUT', one, {'address': '10.0.0.5/32', 'status': 'dhcp', 'role': 'vip'}),
         address='10.0.0.5/32', status={'value': 'dhcp', 'label': 'DHCP'}, custom_fields={},
         role={'value': 'vip', 'label': 'VIP'})
-    check_equal(box(200, 'PUT', one, made), made, 'as it was')
+    restored = box(200, 'PUT', one, made)
+    check(restored['last_updated'] != made['last_updated'], f'last_updated of {restored}')
+    check_equal({**restored, 'last_updated': made['last_updated']}, made, 'as it was')
     box(200, 'PATCH', one, {'custom_fields': {'role': 'database'}})
     has(box(200, 'PATCH', one, {'role': ''}), role=None, custom_fields={'role': 'database'})
     for field, value in (('address', '10.0.0.6/24'), ('vrf', 2), ('nat_inside', 3), ('role', 'vip'),

@@ -38,10 +38,10 @@ def netbox_prefixes_refer_to_labels_and_vlans(env):
     has(box(200, 'PATCH', one, {'tenant': acme, 'vlan': vlan,
                                 'custom_fields': {'tenant': None, 'vlan': None}}),
         tenant=made['tenant'], vlan=made['vlan'])
-    # A client that uses only the custom fields sends null for the others.
-    has(box(200, 'PATCH', one, {'tenant': None, 'vlan': None,
-                                'custom_fields': {'tenant': 'Acme', 'vlan': '120'}}),
-        tenant=made['tenant'], vlan=made['vlan'])
+    # The copies set the real fields only if the request lacks those.
+    copies = {'custom_fields': {'tenant': 'Acme', 'vlan': '120'}}
+    has(box(200, 'PATCH', one, {'tenant': None, 'vlan': None, **copies}), tenant=None, vlan=None)
+    has(box(200, 'PATCH', one, copies), tenant=made['tenant'], vlan=made['vlan'])
 
     has(box.post(one + 'available-prefixes/', {'prefix_length': 24}), scope=None, tenant=None)
     has(box.post(one + 'available-prefixes/', {'prefix_length': 24, 'site': paris, 'vlan': vlan}),
@@ -51,7 +51,7 @@ def netbox_prefixes_refer_to_labels_and_vlans(env):
     has(box(200, 'PATCH', f'{ADDRESSES}{address["id"]}/', {'tenant': None}), custom_fields={})
     for field, value in (('scope_type', 'dcim.region'), ('tenant', london), ('vlan', 99)):
         box.refuses(field, 'PATCH', one, {field: value})
-    box.refuses('site', 'PATCH', one, {'site': paris, 'custom_fields': {'site': 'Rome'}})
+    has(box(200, 'PATCH', one, {'site': paris, 'custom_fields': {'site': 'Rome'}}), scope_id=paris)
     cleared = dict.fromkeys(('scope_type', 'scope_id', 'tenant', 'role', 'vlan'))
     has(box(200, 'PUT', one, {**box.get(one), **cleared}), custom_fields={}, **cleared)
 

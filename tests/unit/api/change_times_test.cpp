@@ -62,7 +62,7 @@ TEST_CASE("last_updated advances with each edit and undo, and created stays") {
     CHECK(shown_time(world, path, "last_updated") == world.now + 1);
 
     world.now += 1000;
-    succeed(world, post("undo", fmt::format(R"({{"revision":{}}})", second_edit.value())));
+    succeed(world, post(fmt::format("revisions/{}/undo", second_edit.value())));
     const ipam::TimeMs undone = world.now;
     CHECK(shown_time(world, path, "last_updated") == undone);
 
