@@ -38,6 +38,11 @@ tests:
       - {series: 'ipam_dns_conflicts{instance="b",zone="example.com"}', values: '0 2x23'}
       - {series: 'ipam_dhcp_in_sync{instance="a"}', values: '1 0 0 0 1x20'}
       - {series: 'ipam_dhcp_in_sync{instance="b"}', values: '1 0x23'}
+      - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="a"}', values: '0x3 240+60x20'}
+      - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="b"}', values: '0x24'}
+      # Instance c belongs to a pair that always has changes, and it reloads every six minutes.
+      - {series: 'ipam_dhcp_in_sync{instance="c"}', values: '0x24'}
+      - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="c"}', values: '0x5 360x5 720x5 1080x5'}
     alert_rule_test:
       - {eval_time: 3m, alertname: IpamDnsOutOfSync}
       - {eval_time: 3m, alertname: IpamDnsConflicts}
@@ -47,7 +52,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, zone: example.com}
             exp_annotations: {summary: "b cannot update the zone example.com"}
-      - eval_time: 7m
+      - eval_time: 15m
         alertname: IpamDhcpOutOfSync
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}

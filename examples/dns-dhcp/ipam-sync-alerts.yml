@@ -36,9 +36,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not synchronized its DHCP server for more than 15 minutes"
 
+      # A Kea pair postpones reloads. The threshold is twice the default --reload-interval.
       - alert: IpamDhcpOutOfSync
-        expr: ipam_dhcp_in_sync == 0
-        for: 5m
+        expr: ipam_dhcp_in_sync == 0 and time() - ipam_dhcp_last_success_timestamp_seconds > 600
+        for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot update its DHCP server"
