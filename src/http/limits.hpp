@@ -1,5 +1,5 @@
 // Every limit of the HTTP server, each with its reason. Sizes in bytes, times in milliseconds.
-// docs/limits.md has them among all others; a test compares the two.
+// src/limits.md has them among all others; a test compares the two.
 #pragma once
 
 #include <algorithm>

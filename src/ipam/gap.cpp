@@ -34,6 +34,7 @@ Gap make_gap(const Counters& counters, Revision last, std::uint64_t size, std::s
   Counters& next = gap.counters;
   PlanKinds::for_each([&]<class Record>() { next.*id_counter<IdOfRecord<Record>> += size; });
   next.next_token += size;
+  next.next_grant += size;
   record_in_gap(gap, gap.revision, gap_end_action,
                 fmt::format("Skipped {} revisions and {} ids of each kind", size, size));
   return gap;

@@ -14,6 +14,8 @@
 #include "ipam/model/audit_chain.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/model/outcome_codec.hpp"
+#include "ipam/rules/access/footprint.hpp"
+#include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
@@ -67,7 +69,7 @@ constexpr CommandVersion keys_before_limits = 2;
 // What lies outside the token's VRFs must not show by its precondition.
 Outcome decided(Decision& decision, const Command& command) {
   if (command.precondition) {
-    auto error = check_scope(decision.plan, decision.vrfs, command.body, decision.version);
+    auto error = decision.check_access(command.body);
     if (!error) error = check_precondition(decision.plan, command.body, *command.precondition);
     if (error) return *std::move(error);
   }
@@ -89,8 +91,16 @@ void visit_from(const Tree& tree, const Key& from,
 
 }  // namespace
 
+std::optional<Error> Decision::check_access(const CommandBody& body) {
+  if (permissions != nullptr && !permissions->can_read()) return no_permissions(actor);
+  if (auto error = check_scope(plan, vrfs, body, version)) return error;
+  return permissions != nullptr ? check_grants(*this, body) : std::nullopt;
+}
+
 Outcome Decision::decide_any(const CommandBody& body) {
-  if (auto error = check_scope(plan, vrfs, body, version)) return *std::move(error);
+  if (auto error = check_access(body)) return *std::move(error);
+  if (permissions != nullptr)
+    if (auto error = check_footprint(*this, body)) return *std::move(error);
   return std::visit([this](const auto& one) { return decide(one); }, body);
 }
 
@@ -109,8 +119,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   if (beyond_limits && version < keys_before_limits) return {std::move(*beyond_limits), {}};
   const ExpiryClock clock{counters.now, command.boot_guard};
   if (auto error = check_token(plan, command, counters.now)) return {std::move(*error), {}};
-  // A copy: the command may be the one that revokes its own token.
-  const std::vector<VrfId> vrfs = vrfs_of(plan, command);
+  const CommandAccess access(plan, command);
   Applied applied;
   KeyStore& keys = implementation_->keys;
   std::optional<CommandKey> key;
@@ -123,7 +132,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     applied.outcome = std::move(*beyond_limits);
   } else if (!is_known) {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
-                      applied.changes, vrfs, command.boot_guard};
+                      applied.changes, access.vrfs, command.boot_guard, access.grants()};
     if (version >= command_version_with_vlans && !std::holds_alternative<SaveRecords>(command.body))
       decision.implied.renumber_provisional();
     const std::size_t forgotten = applied.changes.size();
@@ -162,8 +171,9 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   counters.now = std::max(counters.now, std::min(timestamp, time_ms_max));
   plan.set_time(counters.now);
   std::vector<Change> changes;
-  const std::vector<VrfId> vrfs = vrfs_of(plan, command);
-  Decision decision{plan, counters, version, revision, command.actor, changes, vrfs};
+  const CommandAccess access(plan, command);
+  Decision decision{plan, counters, version, revision, command.actor, changes, access.vrfs, {},
+                    access.grants()};
   auto error = check_token(plan, command, counters.now);
   Outcome outcome = error ? Outcome(*std::move(error)) : decided(decision, command);
   plan.journal().rollback(mark, plan);
@@ -470,6 +480,18 @@ void StateMachine::for_each_token(const std::function<void(const Token&)>& visit
   for (const auto& [id, token] : implementation_->plan.tokens().all()) visit(token);
 }
 
+const GrantTable& StateMachine::grants() const { return implementation_->plan.grants(); }
+
+Permissions StateMachine::permissions(const Token* token,
+                                      std::span<const std::string> groups) const {
+  return {implementation_->plan, token, groups};
+}
+
+Position StateMachine::position(const Network& network) const {
+  std::uint64_t steps = 0;
+  return position_of(implementation_->plan, network.vrf, network.prefix, steps);
+}
+
 bool StateMachine::is_anything_due(const ExpiryClock& clock) const {
   const Due due = find_due(implementation_->plan, clock, 1);
   return !due.leases.empty() || !due.quarantines.empty();
@@ -663,6 +685,17 @@ void StateMachine::load_token(Token token) {
   plan.put_token(std::move(token));
 }
 
+void StateMachine::load_grant(Grant grant) {
+  const auto refuse = [&](std::string_view reason) {
+    throw std::runtime_error(fmt::format("{}: {}", to_string(grant.id), reason));
+  };
+  if (!grant.id || grants().find(grant.id) != nullptr) refuse("its id is missing or duplicated");
+  if (!std::ranges::is_sorted(grant.vrfs)) refuse("its VRFs are not in order");
+  for (const LabelId label : {grant.site, grant.tenant})
+    if (label && !catalog().labels().find(label)) refuse("its site or tenant does not exist");
+  implementation_->plan.add_grant(std::move(grant));
+}
+
 void StateMachine::load_observation(const Observation& observation) {
   AddressPlan& plan = implementation_->plan;
   const Observation& one = observation;
@@ -725,6 +758,8 @@ std::uint64_t StateMachine::digest() const {
   digest.add(counters.next_token);
   digest.add(implementation_->plan.tokens().all().size());
   for_each_token([&](const Token& token) { digest.add(token); });
+  if (counters.next_grant > 1) digest.add(counters.next_grant);
+  for (const auto& [id, grant] : grants().all()) digest.add(grant);
   digest.add(implementation_->keys.legacy.size());
   implementation_->keys.legacy.for_each([&](const StoredOutcome& stored) { digest.add(stored); });
   implementation_->keys.index.add_to(digest);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@
 namespace ipam {
 
 class Catalog;  // catalog.hpp
+class GrantTable;  // grant_table.hpp
+class Permissions;  // permissions.hpp
 struct PartUse;  // occupancy.hpp
 class Superseded;  // superseded.hpp
 
@@ -145,6 +148,11 @@ class StateMachine {
   const Token* token_of(const base::Sha256& hash) const;  // by the hash of its secret
   void for_each_token(const std::function<void(const Token&)>& visit) const;  // by id
 
+  const GrantTable& grants() const;
+  // `token` may be nullptr, and `groups` are those of a person. Both must outlive the result.
+  Permissions permissions(const Token* token, std::span<const std::string> groups) const;
+  Position position(const Network& network) const;
+
   // When the next lease or quarantine ends; the leader proposes ExpireLeases once its clock has
   // passed it.
   std::optional<TimeMs> next_expiry() const;
@@ -174,6 +182,7 @@ class StateMachine {
   void load_quarantine(Quarantine quarantine);  // after the allocations; throws like them
   void load_last_held(LastHeld held);           // after the networks; throws like them
   void load_token(Token token);  // throws like them
+  void load_grant(Grant grant);  // after the labels; throws like them
   void load_observation(const Observation& observation);  // after the VRFs; throws like them
   void load_outcome(StoredOutcome stored);
   void load_clock_offset(const ClockOffset& offset);

@@ -1,4 +1,5 @@
 state_sources = files(
+  'tables/grant_rows.cpp',
   'tables/key_records.cpp',
   'tables/key_rows.cpp',
   'tables/migrations.cpp',

@@ -593,6 +593,15 @@ void AddressPlan::remove_token(TokenId id) {
     journal_.note([removed = std::move(removed)](AddressPlan& plan) { plan.put_token(removed); });
 }
 
+void AddressPlan::add_grant(Grant grant) {
+  journal_.note([id = grant.id](AddressPlan& plan) { plan.remove_grant(id); });
+  grants_.add(std::move(grant));
+}
+
+void AddressPlan::remove_grant(GrantId id) {
+  journal_.note([removed = grants_.remove(id)](AddressPlan& plan) { plan.add_grant(removed); });
+}
+
 const LastHeld& AddressPlan::oldest_last_held() const {
   ASSERT(!last_held_by_age_.empty());
   return last_held_.at(last_held_by_age_.begin()->second);

@@ -17,6 +17,7 @@
 #include <set>
 #include <utility>
 
+#include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/address_set.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/index/observations/observation_table.hpp"
@@ -209,6 +210,11 @@ class AddressPlan {
   // REQUIRES: it exists.
   void remove_token(TokenId id);
   const TokenTable& tokens() const { return tokens_; }
+  // REQUIRES: the id is new.
+  void add_grant(Grant grant);
+  // REQUIRES: it exists.
+  void remove_grant(GrantId id);
+  const GrantTable& grants() const { return grants_; }
 
   const Catalog& catalog() const { return catalog_; }
   // REQUIRES: the id is new, and no other record has its place, or its name or slug.
@@ -296,6 +302,7 @@ class AddressPlan {
   ObservationTable observations_;
   Day today_ = 0;
   TokenTable tokens_;
+  GrantTable grants_;
   Catalog catalog_;
   std::map<NetworkId, bool> thresholds_;
   UndoJournal<AddressPlan> journal_;

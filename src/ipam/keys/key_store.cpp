@@ -15,8 +15,20 @@ const StoredOutcome* find_legacy(const IdempotencyKeys& keys, const CommandKey& 
   return owned != nullptr || !key.command.token ? owned : keys.find(key.command.idempotency.key);
 }
 
+// The holder of local.token has this name. Before version 4, its keys belonged to everybody.
+constexpr std::string_view local_token_owner = "cli";
+constexpr CommandVersion local_token_owns_keys = 4;
+
+std::string_view key_owner(const Command& command, CommandVersion version) {
+  const bool is_local = command.actor == local_token_owner && version >= local_token_owns_keys;
+  return command.token || !command.groups.empty() || is_local ? command.actor : std::string_view();
+}
+
 const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
   const KeyEntry* const owned = index.find(key.fingerprint);
+  // During an upgrade, a node that lags can write the retry in an earlier version.
+  if (owned == nullptr && key.owner.empty() && key.command.actor == local_token_owner)
+    return index.find(fingerprint_of(local_token_owner, key.command.idempotency.key));
   if (owned != nullptr || key.owner.empty() || !index.has_owner("")) return owned;
   if (NODE_MUTANT(retry_misses_anonymous_key)) return nullptr;
   return index.find(fingerprint_of("", key.command.idempotency.key));
@@ -27,7 +39,7 @@ const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
 CommandKey::CommandKey(const Command& keyed, CommandVersion written_in)
     : command(keyed),
       version(written_in),
-      owner(keyed.token ? std::string_view(keyed.actor) : std::string_view()),
+      owner(key_owner(keyed, written_in)),
       fingerprint(fingerprint_of(owner, keyed.idempotency.key)) {}
 
 void KeyStore::expire(const ExpiryClock& clock, std::vector<Change>& changes) {

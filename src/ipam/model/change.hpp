@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "ipam/model/access/grant.hpp"
 #include "ipam/model/errors.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
@@ -99,6 +100,18 @@ struct TokenRevoked {
   friend bool operator==(const TokenRevoked&, const TokenRevoked&) = default;
 };
 
+// Watchers see only the audit entries of these two.
+struct GrantPut {
+  Grant grant;
+  static void fields(auto& it, auto visit) { visit(it.grant); }
+  friend bool operator==(const GrantPut&, const GrantPut&) = default;
+};
+struct GrantDeleted {
+  GrantId id;
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const GrantDeleted&, const GrantDeleted&) = default;
+};
+
 // For those who watch: a network's utilization rose to its threshold, or fell below it. Nothing of
 // it is stored.
 struct ThresholdCrossed {
@@ -182,7 +195,8 @@ using Change =
                   OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
                   LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
                   TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted, ObservationPut,
-                  ObservationsDeleted, KeyStored, KeyRemoved, ClockOffsetPut>;
+                  ObservationsDeleted, KeyStored, KeyRemoved, ClockOffsetPut, GrantPut,
+                  GrantDeleted>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -258,7 +272,7 @@ struct ImportReport {
 using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
                               std::vector<Allocation>, Outcomes, ImportReport, VrfView,
                               std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan,
-                              Label, UndoReport, ObservationReport>;
+                              Label, UndoReport, ObservationReport, Grant>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

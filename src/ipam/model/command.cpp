@@ -32,12 +32,13 @@ bool is_kind_of(std::uint8_t kind) {
   return kind == kind_of(Body());
 }
 
-constexpr CommandVersion version_with_backup_role = 4;
+constexpr CommandVersion version_with_more_roles = 4;
+constexpr CommandVersion version_with_groups = 4;
 
 // Each version has added its kinds at the end.
 bool is_known_in(unsigned version, const CommandBody& body) {
-  if (const auto* token = std::get_if<CreateToken>(&body); token && token->role == Role::backup)
-    return version >= version_with_backup_role;
+  if (const auto* token = std::get_if<CreateToken>(&body); token && token->role > Role::admin)
+    return version >= version_with_more_roles;
   static const std::uint8_t first_of_version_3 = kind_of(CreateVlan());
   static const std::uint8_t first_of_version_4 = kind_of(CutAudit());
   return version >= command_version_with_address_rules ||
@@ -234,6 +235,7 @@ bool may_be_operation(const CommandBody& body) {
          !std::holds_alternative<RecordRefusal>(body) && !std::holds_alternative<Undo>(body) &&
          !std::holds_alternative<Observe>(body) && !std::holds_alternative<CutAudit>(body) &&
          !std::holds_alternative<SaveRecords>(body) &&
+         !std::holds_alternative<CreateGrant>(body) && !std::holds_alternative<DeleteGrant>(body) &&
          !std::holds_alternative<ForgetObservations>(body) &&
          !std::holds_alternative<RecordEvent>(body) && !std::holds_alternative<Transaction>(body) &&
          !std::holds_alternative<Import>(body) && !std::holds_alternative<CreateToken>(body) &&
@@ -246,13 +248,17 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   base::Bytes bytes;
   bytes.reserve(bytes_mostly);
   base::Encoder out(bytes, version);
+  const bool has_groups = !command.groups.empty();
+  if (has_groups && version < version_with_groups) return std::nullopt;
   out.u8(version);
   out.u8(kind_of(command.body) | (command.precondition ? has_precondition : std::uint8_t{0}) |
-         (command.token ? has_token : std::uint8_t{0}));
+         (command.token || has_groups ? has_token : std::uint8_t{0}));
   put(out, command.actor);
   put(out, command.idempotency);
   if (command.precondition) put(out, *command.precondition);
-  if (command.token) put(out, command.token);
+  if (has_groups) put(out, TokenId());
+  if (command.token || has_groups) put(out, command.token);
+  if (has_groups) put(out, command.groups);
   put_alternative(out, command.body);
   if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) {
     if (version < command_version_with_boot_guard) return std::nullopt;
@@ -273,10 +279,15 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   get(in, command.idempotency);
   if (kind & has_precondition) get(in, command.precondition.emplace());
   if (kind & has_token) get(in, command.token);
+  if ((kind & has_token) && !command.token) {
+    get(in, command.token);
+    get(in, command.groups);
+    if (version < version_with_groups || command.groups.empty()) return std::nullopt;
+  }
   get_alternative(in, (kind & ~(has_precondition | has_token)) - std::size_t{1}, command.body);
   if (version >= command_version_with_boot_guard && in.ok() && !in.at_end())
     get(in, command.boot_guard.emplace());
-  if (!in.at_end() || ((kind & has_token) && !command.token)) return std::nullopt;
+  if (!in.at_end()) return std::nullopt;
   if (!is_known_in(version, command.body)) return std::nullopt;
   return VersionedCommand{std::move(command), version};
 }

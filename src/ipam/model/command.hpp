@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "ipam/model/access/grant_commands.hpp"
 #include "ipam/model/addresses/overrides.hpp"
 #include "ipam/model/boot_guard.hpp"
 #include "ipam/model/label.hpp"
@@ -20,9 +21,6 @@
 #include "ipam/model/vlan.hpp"
 
 namespace ipam {
-
-// By its id or by its name.
-using VrfReference = std::variant<VrfId, std::string>;
 
 struct CreateVrf {
   using Record = Vrf;
@@ -64,9 +62,11 @@ struct CreateToken {
   // When it expires, in one of two ways or never.
   std::optional<std::uint64_t> ttl_seconds = {};
   std::optional<TimeMs> expires_at = {};
+  std::vector<std::string> groups = {};  // at most token_groups_max
 
   static void fields(auto& it, auto visit) {
     visit(it.name, it.role, it.vrfs, it.hash, it.ttl_seconds, it.expires_at);
+    visit(base::since(4, it.groups));
   }
   friend bool operator==(const CreateToken&, const CreateToken&) = default;
 };
@@ -645,7 +645,7 @@ using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release
                                   TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
                                   RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
                                   UpdateLabel, DeleteLabel, Undo, Observe, ForgetObservations,
-                                  CutAudit, SaveRecords>;
+                                  CutAudit, SaveRecords, CreateGrant, DeleteGrant>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t {
@@ -724,6 +724,9 @@ struct Command {
   // does nothing outside the VRFs that it is limited to.
   TokenId token{};
   std::optional<BootGuard> boot_guard{};  // from version 3 on
+  // These are the groups of a person that some grant names, from version 4 on. If there are any,
+  // the command is limited to their grants and its token, even if it has no token.
+  std::vector<std::string> groups{};
 
   friend bool operator==(const Command&, const Command&) = default;
 };
@@ -758,6 +761,7 @@ struct VersionedCommand {
 // not empty u64 request hash and varint retention; the revisions of the precondition, if there is
 // one, as varints behind their number; the token, if there is one; then the fields of the body.
 // From version 3 on, keys_max follows the retention, and a boot guard may follow the body.
+// From version 4 on, the token 0 announces the real token, which may be 0 too, and the groups.
 //
 // nullopt where that version cannot say all that the command holds. `boot_guard` is written if the
 // command has none of its own, which saves the server a copy of the command.

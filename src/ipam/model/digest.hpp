@@ -64,6 +64,11 @@ class Digest {
     if (address) add(*address);
   }
 
+  void add(const std::optional<Prefix>& prefix) {
+    add(std::uint64_t{prefix.has_value()});
+    if (prefix) add(*prefix);
+  }
+
   template <class T>
   void add(const base::Boxed<T>& value) {
     if (value) add(*value);

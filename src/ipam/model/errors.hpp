@@ -44,7 +44,7 @@ enum class ErrorCode : std::uint8_t {
   token_exists = 30,              // 409 the name is taken
   too_many_tokens = 31,           // 409
   unauthenticated = 32,           // 401 the token was revoked or expired meanwhile
-  forbidden = 33,                 // 403 the token is limited to VRFs
+  forbidden = 33,                 // 403 the VRFs or the grants of the caller do not allow it
   too_many_vrfs = 34,             // 409
   refused_by_api = 35,            // The detail is the response of a RecordRefusal.
   vlan_not_found = 36,            // 404
@@ -56,8 +56,11 @@ enum class ErrorCode : std::uint8_t {
   label_in_use = 42,              // 409
   undo_conflict = 43,             // 409 The detail has one conflict per line.
   too_many_observations = 44,     // 409
+  grant_not_found = 45,           // 404
+  grant_exists = 46,              // 409
+  too_many_grants = 47,           // 409
 };
-inline constexpr ErrorCode error_code_last = ErrorCode::too_many_observations;
+inline constexpr ErrorCode error_code_last = ErrorCode::too_many_grants;
 constexpr bool is_valid(ErrorCode code) {
   return code >= ErrorCode::network_not_found && code <= error_code_last;
 }

@@ -75,12 +75,13 @@ std::string_view to_string(Role role) {
     case Role::editor: return "editor";
     case Role::admin: return "admin";
     case Role::backup: return "backup";
+    case Role::allocator: return "allocator";
   }
   UNREACHABLE();
 }
 
 std::optional<Role> parse_role(std::string_view text) {
-  for (const Role role : {Role::viewer, Role::editor, Role::admin, Role::backup})
+  for (const Role role : {Role::viewer, Role::editor, Role::admin, Role::backup, Role::allocator})
     if (to_string(role) == text) return role;
   return std::nullopt;
 }

@@ -27,6 +27,7 @@ using ReservationId = base::Strong<struct ReservationIdTag>;  // shown as res-N
 using TokenId = base::Strong<struct TokenIdTag>;            // shown as token-N
 using VlanId = base::Strong<struct VlanIdTag>;              // shown as vlan-N
 using LabelId = base::Strong<struct LabelIdTag>;            // shown as label-N
+using GrantId = base::Strong<struct GrantIdTag>;            // shown as grant-N
 // The index of the log entry that made a change: one number orders everything.
 using Revision = base::Strong<struct RevisionTag>;
 
@@ -65,11 +66,13 @@ enum class Role : std::uint8_t {
   editor = 2,  // and change it
   admin = 3,   // and tokens and the cluster
   backup = 4,  // read the plan and make backups; from command version 4 on
+  allocator = 5,  // read the plan and change allocations; from command version 4 on
 };
-inline constexpr Role role_last = Role::backup;
+inline constexpr Role role_last = Role::allocator;
 // Returns true if `role` has all permissions of `needed`.
 constexpr bool includes(Role role, Role needed) {
-  return role == needed || role == Role::admin || needed == Role::viewer;
+  return role == needed || role == Role::admin || needed == Role::viewer ||
+         (role == Role::editor && needed == Role::allocator);
 }
 constexpr bool is_valid(Role role) { return role >= Role::viewer && role <= role_last; }
 std::string_view to_string(Role role);
@@ -87,12 +90,13 @@ struct Token {
   std::optional<TimeMs> expires_at;
   std::optional<TimeMs> last_used_at;  // to the minute
   Revision revision;                   // at which it was made
+  std::vector<std::string> groups = {};  // The token also has the grants of these groups.
 
   bool is_expired(TimeMs now) const { return expires_at && *expires_at <= now; }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.name, it.role, it.vrfs, it.hash, it.created_at, it.expires_at, it.last_used_at,
-          it.revision);
+          it.revision, base::since(4, it.groups));
   }
   friend bool operator==(const Token&, const Token&) = default;
 };
@@ -420,6 +424,7 @@ struct Counters {
   std::uint64_t next_vlan = 1;
   std::uint64_t next_label = 1;
   AuditCut audit_cut = {};
+  std::uint64_t next_grant = 1;
 
   friend bool operator==(const Counters&, const Counters&) = default;
 };
@@ -437,6 +442,7 @@ constexpr IdKind id_kind(ReservationId) { return {"res-", &Counters::next_reserv
 constexpr IdKind id_kind(TokenId) { return {"token-", &Counters::next_token}; }
 constexpr IdKind id_kind(VlanId) { return {"vlan-", &Counters::next_vlan}; }
 constexpr IdKind id_kind(LabelId) { return {"label-", &Counters::next_label}; }
+constexpr IdKind id_kind(GrantId) { return {"grant-", &Counters::next_grant}; }
 
 template <class Id>
 concept PrefixedId = requires(Id id) { id_kind(id); };

@@ -26,6 +26,7 @@ enum class Kind : std::uint8_t {
   label = 16,
   undo_report = 17,
   observation_report = 18,
+  grant = 19,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -43,6 +44,7 @@ Kind kind_of(const Vlan&) { return Kind::vlan; }
 Kind kind_of(const Label&) { return Kind::label; }
 Kind kind_of(const UndoReport&) { return Kind::undo_report; }
 Kind kind_of(const ObservationReport&) { return Kind::observation_report; }
+Kind kind_of(const Grant&) { return Kind::grant; }
 
 struct Writer {
   base::Encoder& out;
@@ -143,6 +145,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::label: return read<Label>(in);
     case Kind::undo_report: return read<UndoReport>(in);
     case Kind::observation_report: return read<ObservationReport>(in);
+    case Kind::grant: return read<Grant>(in);
   }
   in.fail();
   return std::monostate();

@@ -1,5 +1,5 @@
 // The limits on what a client may send. Each one bounds memory and the size of a log entry.
-// docs/limits.md lists them, and rules/limits.cpp enforces them.
+// src/limits.md lists them, and rules/limits.cpp enforces them.
 #pragma once
 
 #include "ipam/model/timestamp.hpp"
@@ -22,6 +22,10 @@ inline constexpr std::uint64_t change_steps_max = 1'000'000;
 inline constexpr std::size_t vrf_name_bytes_max = 128;
 inline constexpr std::size_t token_name_bytes_max = 128;
 inline constexpr std::size_t token_vrfs_max = 64;
+inline constexpr std::size_t token_groups_max = 64;
+inline constexpr std::size_t group_name_bytes_max = 256;
+// One response lists all grants.
+inline constexpr std::size_t grants_max = 10'000;
 // An address lookup and a list of all networks visit every VRF.
 inline constexpr std::size_t vrfs_max = 10'000;
 // One response lists all tokens, and one command records the use of all of them.

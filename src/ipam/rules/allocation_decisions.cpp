@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/digest.hpp"
+#include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/placement.hpp"
 #include "ipam/rules/selection.hpp"
@@ -72,6 +73,16 @@ struct Refusal {
   Error operator()(obstacle::Observed) const { UNREACHABLE(); }
 };
 
+// An allocator overrides no check. If the claim fails anyway, its obstacle is the better error.
+std::optional<Error> check_withheld_address(Decision& decision, const NetworkState& state,
+                                            const Allocation& allocation, const Claim& claim) {
+  const AddressRange range{allocation.first, allocation.last};
+  if (decision.permissions == nullptr || is_free_for_allocators(decision.plan, state, range) ||
+      find_obstacle(decision.plan, state, range, claim))
+    return std::nullopt;
+  return check_role_in(decision, Role::editor, state.network, withheld_address_purpose);
+}
+
 // Makes the record of the command's fields, unless there is an obstacle.
 Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& command,
                  U128 first, std::uint64_t count, const Claim& claim = {}) {
@@ -94,6 +105,8 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
     allocation.extras.set(options);
     if (options.expires_at) allocation.expires_at = options.expires_at;
   }
+  if (auto error = check_withheld_address(decision, state, allocation, claim))
+    return *std::move(error);
   const bool was_reached = state.is_threshold_reached();
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
@@ -202,7 +215,7 @@ Outcome hand_out_scattered(Decision& decision, const NetworkState& state, const 
 
 // The address that the owner gave back last, where it is wanted, and free or in quarantine after
 // just that.
-std::optional<U128> sticky_address(const Decision& decision, const NetworkState& state,
+std::optional<U128> sticky_address(Decision& decision, const NetworkState& state,
                                    const AllocateOptions& options, Claim& claim) {
   const LastHeld* held = decision.plan.last_held(state.network.id, options.owner);
   if (held == nullptr) return std::nullopt;
@@ -214,9 +227,11 @@ std::optional<U128> sticky_address(const Decision& decision, const NetworkState&
                          (!options.range_end || address <= *options.range_end) &&
                          std::none_of(options.exclude.begin(), options.exclude.end(), excludes) &&
                          (address.value & (options.align - 1)) == 0;
-  claim.is_own = [former = held->allocation_id](const Quarantine& quarantine) {
-    return quarantine.allocation_id == former;
-  };
+  // Anybody can name an owner, so an allocator does not end a quarantine in this way either.
+  if (has_role_in(decision, Role::editor, state.network))
+    claim.is_own = [former = held->allocation_id](const Quarantine& quarantine) {
+      return quarantine.allocation_id == former;
+    };
   // Earlier versions also returned an address beside the usable range while it was in quarantine.
   if (decision.version < command_version_with_address_rules &&
       (address < state.usable.first || state.usable.last < address))
@@ -296,6 +311,9 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 }
 
 Outcome Decision::decide(const Allocate& command) {
+  const Role role = permissions != nullptr && command.options
+                        ? role_for_metadata({}, command.options->metadata)
+                        : Role::allocator;
   const NetworkState* state = nullptr;
   if (command.where) {
     U128 skipped = 0;
@@ -306,7 +324,7 @@ Outcome Decision::decide(const Allocate& command) {
       return false;
     };
     const auto chosen = select_network(
-        *this, *command.where,
+        *this, *command.where, role,
         command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
         has_room);
     if (!chosen) return with_skipped(chosen.error(), skipped);
@@ -323,6 +341,9 @@ Outcome Decision::decide(const Allocate& command) {
       return Error{ErrorCode::network_not_found, "network not found: " + to_string(prefix)};
   }
   const Network& network = state->network;
+  if (auto error = check_role_in(*this, role, network,
+                                 role == Role::editor ? service_metadata_purpose : ""))
+    return *std::move(error);
   // This obstacle comes before every other error of the request.
   if (!hands_out_addresses(network.status()) &&
       !(command.options && overrides_of(*command.options, network, version).status))

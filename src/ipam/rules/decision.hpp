@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "ipam/index/access/permissions.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
@@ -31,6 +32,9 @@ struct Decision {
   std::vector<Change>& changes;
   const std::vector<VrfId>& vrfs;  // nothing outside them is touched; empty: all may be
   std::optional<BootGuard> boot_guard = {};
+  // It is nullptr unless the caller has groups or an allocator's token (rules/access/).
+  const Permissions* permissions = nullptr;
+  bool took_withheld_address = false;  // An undo sets it if an allocator could not have done that.
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
@@ -46,7 +50,9 @@ struct Decision {
   // Before one more operation of the command: whether those before it were too much already.
   std::optional<Error> check_cost();
 
-  // Decides whichever it is, where the VRFs allow it.
+  // Checks the caller's VRFs and then its grants against the objects that the command names.
+  std::optional<Error> check_access(const CommandBody& body);
+  // Decides any command, if the caller may make all of its changes.
   Outcome decide_any(const CommandBody& body);
 
   // Appends one audit entry to the changes.
@@ -103,6 +109,8 @@ struct Decision {
   Outcome decide(const CreateToken& command);
   Outcome decide(const RevokeToken& command);
   Outcome decide(const TouchTokens& command);
+  Outcome decide(const CreateGrant& command);
+  Outcome decide(const DeleteGrant& command);
   Outcome decide(const ReleaseNetwork& command);
   Outcome decide(const CreateVlan& command);
   Outcome decide(const UpdateVlan& command);

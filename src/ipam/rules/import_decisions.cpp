@@ -8,7 +8,6 @@
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/limits.hpp"
-#include "ipam/rules/scope.hpp"
 
 namespace ipam {
 
@@ -41,13 +40,12 @@ base::Result<const NetworkState*, Error> network_for(const AddressPlan& plan,
 }
 
 Outcome decide_reservation(Decision& decision, CreateReservation row, const RowTerms& terms) {
-  if (auto error = check_scope(decision.plan, decision.vrfs, row, decision.version))
-    return *std::move(error);
+  if (auto error = decision.check_access(row)) return *std::move(error);
   if (row.network_id) return decision.decide(row);
   const auto state = network_for(decision.plan, row.vrf, row.first, terms);
   if (!state) return state.error();
   row.network_id = state.value()->network.id;
-  return decision.decide(row);
+  return decision.decide_any(row);
 }
 
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms) {
@@ -56,15 +54,13 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
     return decide_reservation(decision, *reservation, terms);
   if (const auto* vlan = std::get_if<CreateVlan>(&body);
       vlan != nullptr && decision.version >= command_version_with_address_rules) {
-    if (auto error = check_scope(decision.plan, decision.vrfs, body, decision.version))
-      return *std::move(error);
+    if (auto error = decision.check_access(body)) return *std::move(error);
     return import_vlan(decision, *vlan, has_field(terms.derived, "name"));
   }
   if (!std::holds_alternative<Allocate>(body)) return decision.decide_any(body);
   const Allocate& allocate = std::get<Allocate>(body);
   if (allocate.network != decltype(allocate.network)(NetworkId())) return decision.decide_any(body);
-  if (auto error = check_scope(decision.plan, decision.vrfs, body, decision.version))
-    return *std::move(error);
+  if (auto error = decision.check_access(body)) return *std::move(error);
   const Address& ip = *allocate.options->ip;
   const auto found = network_for(decision.plan, allocate.vrf, ip, terms);
   if (!found) return found.error();
@@ -266,6 +262,7 @@ bool fills_default_vrf(const AddressPlan& plan, const CommandBody& row) {
 // This runs after the last row, because a later row may bring the label with a slug of its own.
 void create_referenced_labels(Decision& decision, const Import& command) {
   if (decision.version < command_version_with_address_rules || !decision.vrfs.empty()) return;
+  if (decision.permissions != nullptr && !decision.permissions->edits_everything()) return;
   for (const Operation& row : command.rows)
     if (const auto* const named = std::get_if<CreateLabel>(&row.body))
       if (const auto label = decision.plan.catalog().labels().find_name(named->kind, named->name))

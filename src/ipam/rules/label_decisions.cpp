@@ -229,6 +229,11 @@ Outcome Decision::decide(const UpdateLabel& command) {
 Outcome Decision::decide(const DeleteLabel& command) {
   const auto label = plan.catalog().labels().find(command.id);
   if (!label) return record_not_found(command.id);
+  plan.note_steps(plan.grants().all().size());
+  if (const Grant* const grant = plan.grants().first_with_label(label->id))
+    return Error{ErrorCode::label_in_use,
+                 fmt::format("the {} was not deleted, because {} uses it; first delete that grant",
+                             title_of(*label), to_string(grant->id))};
   if (const std::uint64_t count = plan.catalog().use_count(label->kind, label->name); count > 0)
     return Error{ErrorCode::label_in_use,
                  fmt::format("the {} was not deleted, because {} {} it; first remove it from them",

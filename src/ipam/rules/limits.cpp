@@ -41,6 +41,11 @@ std::optional<Error> check_vrf(const VrfReference& vrf) {
                          : std::nullopt;
 }
 
+std::optional<Error> check_group(const std::string& group) {
+  if (group.empty()) return invalid("the name of a group must not be empty");
+  return check_text("the name of a group", group, group_name_bytes_max);
+}
+
 std::optional<Error> check_prefix(const Prefix& prefix) {
   if (is_valid(prefix)) return std::nullopt;
   return invalid("invalid CIDR: host bits are set or the prefix length is out of range");
@@ -240,11 +245,37 @@ struct BodyCheck {
       return invalid(fmt::format("a token is limited to at most {} VRFs", token_vrfs_max));
     for (const VrfReference& vrf : command.vrfs)
       if (auto error = check_vrf(vrf)) return error;
+    if (command.groups.size() > token_groups_max)
+      return invalid(fmt::format("a token can be in at most {} groups", token_groups_max));
+    for (const std::string& group : command.groups) {
+      if (auto error = check_group(group)) return error;
+      if (group == everybody_group)
+        return invalid("the group * contains every signed-in person, and a token cannot be in it");
+    }
     if (command.ttl_seconds && command.expires_at)
       return invalid("a token has a ttl or an expires_at, not both");
     if (auto error = check_expiry(command.expires_at)) return error;
     return command.ttl_seconds ? check_ttl(*command.ttl_seconds) : std::nullopt;
   }
+  std::optional<Error> operator()(const CreateGrant& command) {
+    if (auto error = check_group(command.group)) return error;
+    if (command.role == Role::backup)
+      return invalid("a grant cannot have the role backup; create a token with that role");
+    if (command.role == Role::viewer && command.has_scope())
+      return invalid("a viewer grant cannot be limited to a CIDR, a site or a tenant, because "
+                     "reading is limited only by VRF; put secret data into a VRF of its own");
+    if (command.role == Role::admin && (command.has_scope() || !command.vrfs.empty()))
+      return invalid("an admin grant cannot be limited to VRFs, a CIDR, a site or a tenant; use "
+                     "the role editor");
+    if (command.vrfs.size() > token_vrfs_max)
+      return invalid(fmt::format("a grant can name at most {} VRFs", token_vrfs_max));
+    for (const VrfReference& vrf : command.vrfs)
+      if (auto error = check_vrf(vrf)) return error;
+    if (auto error = command.within ? check_prefix(*command.within) : std::nullopt) return error;
+    if (auto error = check_text("site", command.site, label_name_bytes_max)) return error;
+    return check_text("tenant", command.tenant, label_name_bytes_max);
+  }
+  std::optional<Error> operator()(const DeleteGrant&) { return std::nullopt; }
   std::optional<Error> operator()(const RevokeToken& command) {
     const auto* name = std::get_if<std::string>(&command.token);
     if (name == nullptr) return std::nullopt;
@@ -546,6 +577,10 @@ bool is_token_name(std::string_view name) {
 
 std::optional<Error> check_limits(const Command& command, CommandVersion version) {
   if (auto error = check_text("actor", command.actor, actor_bytes_max)) return error;
+  if (command.groups.size() > grants_max)
+    return invalid(fmt::format("a command can name at most {} groups", grants_max));
+  for (const std::string& group : command.groups)
+    if (auto error = check_group(group)) return error;
   const IdempotencyKey& idempotency = command.idempotency;
   if (auto error = check_text("the idempotency key", idempotency.key, idempotency_key_bytes_max))
     return error;

@@ -324,7 +324,7 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
            free_blocks(decision.plan, state, command.prefix_length, command.count).size() ==
                command.count;
   };
-  return select_network(decision, *command.where,
+  return select_network(decision, *command.where, Role::editor,
                         fmt::format("{} x /{}", command.count, command.prefix_length), has_room);
 }
 

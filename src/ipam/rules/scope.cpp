@@ -109,9 +109,7 @@ struct ScopeCheck {
   // The decision checks the VRF of each network and of its contents.
   Result operator()(const Undo& command) const {
     for (const Reversal& reversal : command.reversals)
-      if (reversal.id.kind == ObjectKind::vrf ||
-          (reversal.id.kind >= ObjectKind::vlan && !is_naming(reversal)))
-        return (*this)(reversal);
+      if (changes_vrf_or_catalog(reversal)) return (*this)(reversal);
     return std::nullopt;
   }
   Result operator()(const RecordRefusal&) const { return std::nullopt; }
@@ -121,8 +119,6 @@ struct ScopeCheck {
                  "the token is limited to VRFs, and this is not about one of their networks"};
   }
 };
-
-const std::vector<VrfId> no_limit;
 
 }  // namespace
 
@@ -136,9 +132,17 @@ std::optional<Error> check_token(const AddressPlan& plan, const Command& command
                                                : "the token has expired: nothing was changed"};
 }
 
-const std::vector<VrfId>& vrfs_of(const AddressPlan& plan, const Command& command) {
+CommandAccess::CommandAccess(const AddressPlan& plan, const Command& command) {
   const Token* const token = plan.tokens().find(command.token);
-  return token != nullptr ? token->vrfs : no_limit;
+  if (!command.groups.empty() || (token != nullptr && needs_permissions(*token)))
+    vrfs = permissions.emplace(plan, token, command.groups).vrfs();
+  else if (token != nullptr)
+    vrfs = token->vrfs;
+}
+
+Error no_permissions(const std::string& actor) {
+  return {ErrorCode::forbidden,
+          "nothing was changed, because no group of " + actor + " has a grant any more"};
 }
 
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "ipam/index/access/permissions.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/command.hpp"
 #include "ipam/model/errors.hpp"
@@ -14,9 +15,20 @@ namespace ipam {
 // The reason where the token of the command is not valid any more.
 std::optional<Error> check_token(const AddressPlan& plan, const Command& command, TimeMs now);
 
-// The VRFs that the token of the command is limited to; empty where it is not. REQUIRES:
-// check_token() found nothing.
-const std::vector<VrfId>& vrfs_of(const AddressPlan& plan, const Command& command);
+// What the sender of a command may do. REQUIRES: check_token() found nothing.
+struct CommandAccess {
+  CommandAccess(const AddressPlan& plan, const Command& command);
+
+  const Permissions* grants() const { return permissions ? &*permissions : nullptr; }
+
+  std::optional<Permissions> permissions;  // It is absent if the VRFs say everything.
+  // The sender can read these, or all if it is empty. It is a copy, because the command may revoke
+  // its own token.
+  std::vector<VrfId> vrfs;
+};
+
+// Refuses a person whose last grant was deleted while the command was in flight.
+Error no_permissions(const std::string& actor);
 
 // The reason where the command touches more than these VRFs: what lies in others is not there for
 // it, and what lies in none is forbidden. Of a Transaction and an Import nothing is checked here:

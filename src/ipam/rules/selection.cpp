@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "ipam/rules/access/grant_check.hpp"
+
 namespace ipam {
 namespace {
 
@@ -61,9 +63,9 @@ bool is_selected(const NetworkSelector& selector, const Network& network, Comman
 
 class NetworkChoice {
  public:
-  NetworkChoice(Decision& decision, const NetworkSelector& selector, VrfId vrf,
+  NetworkChoice(Decision& decision, const NetworkSelector& selector, VrfId vrf, Role role,
                 const std::function<bool(const NetworkState&)>& has_room)
-      : decision_(decision), selector_(selector), vrf_(vrf), has_room_(has_room) {}
+      : decision_(decision), selector_(selector), vrf_(vrf), role_(role), has_room_(has_room) {}
 
   bool admits(VrfId vrf) const {
     return (!vrf_ || vrf == vrf_) &&
@@ -78,6 +80,10 @@ class NetworkChoice {
         std::tie(best_->network.prefix, best_->network.vrf) < std::tie(network.prefix, network.vrf))
       return false;
     if (!admits(network.vrf) || !is_selected(selector_, network, decision_.version)) return true;
+    if (!has_role_in(decision_, role_, network)) {
+      if (uncovered_ == nullptr || network.id < uncovered_->id) uncovered_ = &network;
+      return true;
+    }
     ++matches_;
     if (!has_room_(state)) return true;
     best_ = &state;
@@ -85,26 +91,31 @@ class NetworkChoice {
   }
 
   const NetworkState* best() const { return best_; }
+  // Returns the oldest network that matches but in which the caller lacks the role, or nullptr.
+  const Network* uncovered() const { return uncovered_; }
   std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
 
  private:
   Decision& decision_;
   const NetworkSelector& selector_;
   const VrfId vrf_;
+  const Role role_;
   const std::function<bool(const NetworkState&)>& has_room_;
   const NetworkState* best_ = nullptr;
+  const Network* uncovered_ = nullptr;
   std::uint64_t matches_ = 0;
 };
 
 }  // namespace
 
 base::Result<const NetworkState*, Error> select_network(
-    Decision& decision, const NetworkSelector& selector, std::string_view wanted,
+    Decision& decision, const NetworkSelector& selector, Role role, std::string_view wanted,
     const std::function<bool(const NetworkState&)>& has_room) {
   const AddressPlan& plan = decision.plan;
   const VrfState* const named = selector.vrf ? plan.vrf(*selector.vrf) : nullptr;
   if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
-  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), has_room);
+  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
+                       has_room);
   const TermIndex& index = plan.catalog().terms(Table::networks);
   if (const auto term = rare_term(index, selector, decision.version)) {
     index.visit(*term, 0, [&](std::uint64_t id) {
@@ -120,6 +131,10 @@ base::Result<const NetworkState*, Error> select_network(
     }
   }
   if (choice.best() != nullptr) return choice.best();
+  if (choice.matches() == 0 && choice.uncovered() != nullptr)
+    return base::fail(check_role_in(decision, role, *choice.uncovered(),
+                                    "or in another network that matches the filter")
+                          .value());
   if (choice.matches() == 0)
     return base::fail(Error{ErrorCode::network_not_found,
                             "no network matches the filter; check the spelling and the letter case "

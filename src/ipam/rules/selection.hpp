@@ -9,11 +9,11 @@
 
 namespace ipam {
 
-// Returns the first network that matches, that the command's token may use and that `has_room`. The
+// Returns the first network that matches, in which the caller has `role`, and that `has_room`. The
 // order is IPv4 before IPv6, then the address, the prefix length and the VRF. `wanted` completes
 // "has room for …" in the error.
 base::Result<const NetworkState*, Error> select_network(
-    Decision& decision, const NetworkSelector& selector, std::string_view wanted,
+    Decision& decision, const NetworkSelector& selector, Role role, std::string_view wanted,
     const std::function<bool(const NetworkState&)>& has_room);
 
 }  // namespace ipam

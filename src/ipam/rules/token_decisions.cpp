@@ -1,5 +1,6 @@
 // Tokens: made, revoked, used.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -25,7 +26,9 @@ Error token_not_found(const TokenReference& reference) {
 std::string described(const Token& token) {
   std::string vrfs;
   for (const VrfId vrf : token.vrfs) vrfs += (vrfs.empty() ? " of " : ", ") + to_string(vrf);
-  return fmt::format("{} ({}{})", token.name, to_string(token.role), vrfs);
+  const std::string groups =
+      token.groups.empty() ? "" : fmt::format("; groups {}", fmt::join(token.groups, ", "));
+  return fmt::format("{} ({}{}{})", token.name, to_string(token.role), vrfs, groups);
 }
 
 constexpr CommandVersion expired_tokens_make_room = 2;
@@ -69,6 +72,9 @@ Outcome Decision::decide(const CreateToken& command) {
   token.id = TokenId(counters.next_token++);
   token.name = command.name;
   token.role = command.role;
+  token.groups = command.groups;
+  std::ranges::sort(token.groups);
+  token.groups.erase(std::unique(token.groups.begin(), token.groups.end()), token.groups.end());
   token.hash = command.hash;
   token.created_at = counters.now;
   token.revision = revision;

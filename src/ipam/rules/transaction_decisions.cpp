@@ -5,7 +5,6 @@
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
-#include "ipam/rules/scope.hpp"
 
 namespace ipam {
 
@@ -149,7 +148,7 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
     if (auto error = check_limits(body, decision.version)) return *std::move(error);
     if (operation.if_revision) {
       // The scope comes first, so that the precondition reveals nothing about other VRFs.
-      auto error = check_scope(decision.plan, decision.vrfs, body, decision.version);
+      auto error = decision.check_access(body);
       if (!error) error = check_precondition(decision.plan, body, {{*operation.if_revision}});
       if (error) return *std::move(error);
     }

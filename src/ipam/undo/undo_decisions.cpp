@@ -37,6 +37,11 @@ bool Undoing::may_see(const PlanObject& object) const {
   return may_use(plan_.network(NetworkId(container->number))->network.vrf);
 }
 
+// The label of a grant must stay, and must stay permanent.
+const Grant* Undoing::grant_with(LabelId label) const {
+  return label ? plan_.grants().first_with_label(label) : nullptr;
+}
+
 void Undoing::conflict(std::string_view sentence) {
   if (++conflict_count_ > sentences_max) return;
   conflicts_ += conflicts_.empty() ? "" : "\n";
@@ -203,6 +208,7 @@ bool Undoing::make_room_for_record(Vlan& vlan) {
 
 template <>
 bool Undoing::make_room_for_record(Label& label) {
+  if (label.is_implicit && grant_with(label.id) != nullptr) label.is_implicit = false;
   const LabelTable& labels = plan_.catalog().labels();
   auto other = labels.find_name(label.kind, label.name);
   if (other && other->is_implicit &&
@@ -255,6 +261,9 @@ void Undoing::check_records_unused() {
   }
   for (const Step& step : steps_of(ObjectKind::label)) {
     const Label* const label = step.current<Label>();
+    if (label != nullptr && !step.target)
+      if (const Grant* const grant = grant_with(label->id))
+        conflict(*label, "is now used by " + to_string(grant->id));
     if (label == nullptr || catalog.labels().find_name(label->kind, label->name)) continue;
     if (decision_.implied.is_used({label->kind, label->name}))
       conflict(*label, "is now used by other objects");

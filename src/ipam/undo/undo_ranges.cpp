@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -284,6 +285,9 @@ void Undoing::put_allocation(const Step& step) {
   // An active allocation has held these addresses since before the write.
   const Overrides overrides =
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);
+  if (now == nullptr && decision_.permissions != nullptr &&
+      !is_free_for_allocators(plan_, state, {allocation.first, allocation.last}))
+    decision_.took_withheld_address = true;
   if (!take(allocation, subject, overrides)) return;
   if (now == nullptr) ++decision_.counters.next_allocation;
   decision_.changes.push_back(AllocationPut{allocation});

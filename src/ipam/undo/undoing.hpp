@@ -110,6 +110,7 @@ class Undoing {
   }
   bool may_use(VrfId vrf) const;
   bool may_see(const PlanObject& object) const;
+  const Grant* grant_with(LabelId label) const;
   // Returns the new number if this undo has restored the object.
   std::uint64_t number_now(const ObjectId& id) const;
   // `text` continues a sentence whose subject is the object.

@@ -8,6 +8,7 @@
 
 #include "ipam/model/audit_chain.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
 #include "state/tables/rows.hpp"
@@ -37,6 +38,8 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
     {"observations", check_by_reading<read_observation>},
     {"tokens", check_by_reading<read_token>},
+    {"grants", check_by_reading<read_grant>},
+    {"token_groups", check_by_reading<read_token_groups>},
     {"idempotency", check_by_reading<read_outcome>},
     {"outcomes", check_key_row},
 });
@@ -62,7 +65,8 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;
   const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||
-                        table == "old_reservations" || table.starts_with("audit_");
+                        table == "old_reservations" || table.starts_with("audit_") ||
+                        table == "grant_meta";
   return is_later ? 0 : 1;
 }
 

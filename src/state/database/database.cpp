@@ -179,6 +179,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_observations) observations_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
+  if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -196,6 +197,7 @@ void Database::read_meta() {
     throw Damage("the record that holds the revision and the id counters has a wrong checksum");
   if (catalog_) catalog_->read_meta(counters_);
   if (audit_) audit_->read_meta(counters_);
+  if (grants_) grants_->read_meta(counters_);
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }
@@ -426,8 +428,16 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    observations_.value().write(put_.observation);
                  },
                  [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
-                 [&](const ipam::TokenPut& put_) { put(put_token_, put_.token); },
-                 [&](const ipam::TokenRevoked& gone) { delete_token_.run(gone.id.value()); },
+                 [&](const ipam::TokenPut& put_) {
+                   put(put_token_, put_.token);
+                   if (grants_) grants_->write_groups(put_.token);
+                 },
+                 [&](const ipam::TokenRevoked& gone) {
+                   delete_token_.run(gone.id.value());
+                   if (grants_) grants_->erase_groups(gone.id);
+                 },
+                 [&](const ipam::GrantPut& put_) { grants_.value().write(put_.grant); },
+                 [&](const ipam::GrantDeleted& gone) { grants_.value().erase(gone.id); },
                  [&](const ipam::OutcomeStored& kept) { put(put_outcome_, kept.stored); },
                  [&](const ipam::OutcomeForgotten& gone) { delete_outcome_.run(gone.key); },
                  [&](const ipam::KeyStored& stored) { keys_.value().write(stored.record); },
@@ -476,6 +486,7 @@ void Database::commit() {
     begin_.run();
   }
   if (catalog_) catalog_->write_meta(counters_);
+  if (grants_) grants_->write_meta(counters_);
   update_meta_.run(position_.index, position_.term, sqlite::Blob{position_.configuration},
                    counters_.next_network, counters_.next_allocation, counters_.next_audit,
                    counters_.next_vrf, counters_.next_reservation, counters_.next_token,

@@ -21,6 +21,7 @@
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
 
@@ -121,6 +122,7 @@ class Database {
   std::optional<ObservationRows> observations_;  // from format 10 on
   std::optional<KeyRows> keys_;  // from format 11 on
   std::optional<AuditTables> audit_;  // from format 12 on
+  std::optional<GrantRows> grants_;  // from format 13 on
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

@@ -91,8 +91,13 @@ base::Result<Loaded, std::string> Database::load() {
       machine.load_reservation(read_reservation(row));
     });
     for_each_numbered(connection_, "tokens", counters_.next_token, [&](const Row& row) {
-      machine.load_token(read_token(row));
+      ipam::Token token = read_token(row);
+      if (grants_) token.groups = grants_->groups_of(token.id);
+      machine.load_token(std::move(token));
     });
+    if (grants_)
+      for_each_numbered(connection_, "grants", counters_.next_grant,
+                        [&](const Row& row) { machine.load_grant(read_grant(row)); });
     sqlite::Statement outcomes = connection_.prepare("SELECT * FROM idempotency ORDER BY key");
     while (!NODE_MUTANT(keys_not_loaded) && outcomes.step())
       machine.load_outcome(read_outcome(outcomes));

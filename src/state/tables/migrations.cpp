@@ -8,7 +8,7 @@ namespace {
 
 // Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
 // white space, because verification compares the schema of a file with the text of this SQL.
-constexpr std::array<Migration, 4> migration_table = {{
+constexpr std::array<Migration, 5> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -65,6 +65,16 @@ constexpr std::array<Migration, 4> migration_table = {{
                             entries INTEGER NOT NULL, crc INTEGER NOT NULL,
                             PRIMARY KEY(kind, value, network_id, block)) WITHOUT ROWID;
   CREATE INDEX audit_places_by_block ON audit_places(block);)"},
+    // Format 13 adds the tables of grant_rows.hpp.
+    {4, R"(
+  CREATE TABLE grants(id INTEGER PRIMARY KEY, group_name TEXT NOT NULL, role INTEGER NOT NULL,
+                      vrfs TEXT NOT NULL, cidr TEXT, site_id INTEGER NOT NULL,
+                      tenant_id INTEGER NOT NULL, created_at INTEGER NOT NULL,
+                      revision INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE token_groups(token_id INTEGER PRIMARY KEY, names TEXT NOT NULL,
+                            crc INTEGER NOT NULL);
+  CREATE TABLE grant_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_grant INTEGER NOT NULL,
+                          crc INTEGER NOT NULL);)"},
 }};
 
 // The released binaries that know this command version open only format_first.

@@ -16,6 +16,7 @@ inline constexpr std::int32_t format_with_catalog = 9;        // catalog_tables.
 inline constexpr std::int32_t format_with_observations = 10;  // observation_rows.hpp
 inline constexpr std::int32_t format_with_keys = 11;          // key_rows.hpp
 inline constexpr std::int32_t format_with_audit_tables = 12;  // audit_tables.hpp
+inline constexpr std::int32_t format_with_grants = 13;        // grant_rows.hpp
 
 // Returns the first format with the tables of a CatalogRecord, which the type of the id selects.
 constexpr std::int32_t format_with_table(ipam::VlanId) { return format_with_catalog; }

@@ -213,11 +213,15 @@ void put(sqlite::Statement& statement, const ipam::Reservation& reservation) {
           reservation.revision.value());
 }
 
-void put(sqlite::Statement& statement, const ipam::Token& token) {
+std::string vrfs_column(const std::vector<ipam::VrfId>& ids) {
   std::string vrfs = "[";
-  for (const ipam::VrfId vrf : token.vrfs)
+  for (const ipam::VrfId vrf : ids)
     vrfs += fmt::format("{}{}", vrfs.size() > 1 ? "," : "", vrf.value());
-  vrfs += "]";
+  return vrfs + "]";
+}
+
+void put(sqlite::Statement& statement, const ipam::Token& token) {
+  const std::string vrfs = vrfs_column(token.vrfs);
   put_row(statement, "tokens", token.id.value(), token.name, static_cast<std::int64_t>(token.role),
           vrfs, as_blob(token.hash), token.created_at, token.expires_at, token.last_used_at,
           token.revision.value());
@@ -330,22 +334,28 @@ ipam::Reservation read_reservation(const Row& row) {
           .updated_at = updated_at};
 }
 
+std::vector<ipam::VrfId> read_vrfs_column(std::string_view table, const Row& row, int column) {
+  std::vector<ipam::VrfId> ids;
+  // "[2,3]": written by vrfs_column() alone, and checked by the row's checksum.
+  std::string_view vrfs = row.text(column);
+  if (vrfs.size() < 2 || vrfs.front() != '[' || vrfs.back() != ']') damaged(table, row, "vrfs");
+  vrfs = vrfs.substr(1, vrfs.size() - 2);
+  if (vrfs.ends_with(',')) damaged(table, row, "vrfs");
+  while (!vrfs.empty()) {
+    const auto vrf = base::parse_integer<std::uint64_t>(base::take_until(vrfs, ','));
+    if (!vrf) damaged(table, row, "vrfs");
+    ids.push_back(ipam::VrfId(*vrf));
+  }
+  return ids;
+}
+
 ipam::Token read_token(const Row& row) {
   check_row("tokens", row, 9);
   ipam::Token token;
   token.id = ipam::TokenId(row.number(0));
   token.name = row.text(1);
   token.role = read_enum("tokens", row, 2, ipam::role_last, "role");
-  // "[2,3]": written by put() alone, and checked by the row's checksum.
-  std::string_view vrfs = row.text(3);
-  if (vrfs.size() < 2 || vrfs.front() != '[' || vrfs.back() != ']') damaged("tokens", row, "vrfs");
-  vrfs = vrfs.substr(1, vrfs.size() - 2);
-  if (vrfs.ends_with(',')) damaged("tokens", row, "vrfs");
-  while (!vrfs.empty()) {
-    const auto vrf = base::parse_integer<std::uint64_t>(base::take_until(vrfs, ','));
-    if (!vrf) damaged("tokens", row, "vrfs");
-    token.vrfs.push_back(ipam::VrfId(*vrf));
-  }
+  token.vrfs = read_vrfs_column("tokens", row, 3);
   token.hash = read_hash(row, 4);
   token.created_at = row.integer(5);
   token.expires_at = optional_time(row, 6);

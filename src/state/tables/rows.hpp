@@ -26,8 +26,8 @@ namespace state {
 // (tags.hpp). No program that does not know them gets such a row: they come with a version of
 // commands that all members know.
 //
-// `tokens` has the hash of each secret, nowhere the secret; `role` is 1 viewer, 2 editor or
-// 3 admin, `vrfs` an array of the numbers of VRFs.
+// `tokens` has the hash of each secret, nowhere the secret; `role` is 1 viewer, 2 editor,
+// 3 admin, 4 backup or 5 allocator, `vrfs` an array of the numbers of VRFs.
 //
 // `audit.newest_allocation` is the number of the allocation that was the newest one then. As that
 // never goes back, the entry that made an allocation is found by halving, without an index, which
@@ -159,6 +159,9 @@ ipam::Quarantine read_quarantine(const Row& row);
 ipam::LastHeld read_last_held(const Row& row);
 ipam::Reservation read_reservation(const Row& row);
 ipam::Token read_token(const Row& row);
+// Tokens and grants store the numbers of their VRFs as a JSON array.
+std::string vrfs_column(const std::vector<ipam::VrfId>& ids);
+std::vector<ipam::VrfId> read_vrfs_column(std::string_view table, const Row& row, int column);
 ipam::AuditEntry read_audit(const Row& row);
 ipam::StoredOutcome read_outcome(const Row& row);
 

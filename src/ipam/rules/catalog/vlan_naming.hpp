@@ -26,6 +26,11 @@ Outcome import_vlan(Decision& decision, const CreateVlan& row, bool is_name_inhe
 
 // Returns true if the reversal undoes what name_vlans() did. Its `later` is the complete VLAN.
 bool is_naming(const Reversal& reversal);
+// Returns true if the reversal is about a VRF, or about a VLAN or a label that somebody has edited.
+inline bool changes_vrf_or_catalog(const Reversal& reversal) {
+  return reversal.id.kind == ObjectKind::vrf ||
+         (reversal.id.kind >= ObjectKind::vlan && !is_naming(reversal));
+}
 // Deletes each VLAN that the undone write created by naming it, or removes the name if the VLAN is
 // older. A VLAN that has since been edited or is still needed stays, which is not a conflict.
 // REQUIRES: the undo has already restored the networks.

@@ -1,0 +1,91 @@
+// The grants, by id and by group. Within a group they are indexed by their scope, so that a check
+// visits only the grants that can cover its network. Pure; owned by AddressPlan.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/access/grant.hpp"
+
+namespace ipam {
+
+// A union of the VRFs of grants.
+struct VrfSet {
+  bool has_all = false;
+  std::vector<VrfId> ids = {};  // They are sorted, and there are none if `has_all` is set.
+
+  // An empty list stands for all VRFs, as it does in a grant.
+  void add(const std::vector<VrfId>& vrfs);
+  void add(const VrfSet& other);
+  bool contains(const VrfSet& other) const;
+  bool is_empty() const { return !has_all && ids.empty(); }
+};
+
+// What several grants allow together.
+struct GrantSummary {
+  VrfSet readable = {};
+  VrfSet allocatable = {};  // Grants without a scope allow allocating in these VRFs.
+  VrfSet editable = {};     // Grants without a scope allow every edit in these VRFs.
+  Role highest = Role::viewer;
+
+  void add(const Grant& grant);
+  void add(const GrantSummary& other);
+};
+
+class GroupGrants {
+ public:
+  using Visit = std::function<bool(const Grant&)>;
+
+  // The grant must stay at its address until it is removed.
+  void add(const Grant& grant);
+  void remove(const Grant& grant);
+
+  // Visits at least the grants that cover the position, and returns true as soon as `visit` does.
+  bool any_near(const Position& position, const Visit& visit) const;
+  // Returns a grant that differs from this one only in its id and its times, or nullptr.
+  const Grant* find_equal(const Grant& grant) const;
+  const std::map<GrantId, const Grant*>& all() const { return by_id_; }
+  // The first call after a change takes time in proportion to the number of grants.
+  const GrantSummary& summary() const;
+
+ private:
+  // A grant is filed under its CIDR, or else its site, or else its tenant. Without a scope, it is
+  // filed under the label 0.
+  using Bucket = std::vector<const Grant*>;
+  Bucket& bucket_of(const Grant& grant);
+
+  std::map<GrantId, const Grant*> by_id_;
+  std::map<Prefix, Bucket> by_prefix_;
+  std::map<int, std::size_t> prefix_lengths_;  // It counts the grants of each length.
+  std::map<LabelId, Bucket> by_label_;
+  mutable std::optional<GrantSummary> summary_;
+};
+
+class GrantTable {
+ public:
+  GrantTable() = default;
+  GrantTable(const GrantTable&) = delete;
+  GrantTable& operator=(const GrantTable&) = delete;
+
+  const Grant* find(GrantId id) const;
+  // Returns nullptr if no grant names the group.
+  const GroupGrants* of_group(std::string_view group) const;
+  // Returns the oldest grant whose scope has the label, or nullptr. It visits all grants.
+  const Grant* first_with_label(LabelId label) const;
+  const std::map<GrantId, Grant>& all() const { return grants_; }
+
+  // REQUIRES: the id is new.
+  void add(Grant grant);
+  // REQUIRES: it exists.
+  Grant remove(GrantId id);
+
+ private:
+  std::map<GrantId, Grant> grants_;
+  std::map<std::string, GroupGrants, std::less<>> groups_;
+};
+
+}  // namespace ipam

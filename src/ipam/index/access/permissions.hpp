@@ -1,0 +1,64 @@
+// What one caller may do, which is the union of its token and the grants of its groups. The API and
+// the state machine both ask this class, so that they cannot disagree. Pure. It points into the
+// address plan, and must not be used after a token or a grant has changed.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "ipam/index/access/grant_table.hpp"
+
+namespace ipam {
+
+class AddressPlan;
+
+// Finds the effective site and tenant of a prefix, which need not be a network. It adds the number
+// of enclosing networks to `steps`.
+Position position_of(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
+                     std::uint64_t& steps);
+
+// Returns true if the token's role and VRFs are not enough to say what it may change.
+inline bool needs_permissions(const Token& token) {
+  return !token.groups.empty() || token.role == Role::allocator;
+}
+
+class Permissions {
+ public:
+  // `token` may be nullptr. Its role and VRFs count as one more grant, and its groups are added to
+  // those of the person.
+  Permissions(const AddressPlan& plan, const Token* token, std::span<const std::string> groups);
+
+  // Returns the VRFs that can be read. An empty list means all of them, so check can_read() first.
+  const std::vector<VrfId>& vrfs() const { return summary_.readable.ids; }
+  bool can_read() const { return !summary_.readable.is_empty(); }
+  // Returns the highest role that applies everywhere in these VRFs.
+  Role common_role() const;
+  // Returns the highest role that applies anywhere.
+  Role highest_role() const { return summary_.highest; }
+  // Returns true if one editor's or admin's grant has neither a scope nor VRFs.
+  bool edits_everything() const { return summary_.editable.has_all; }
+
+  // Returns true if a grant covers the position, has the role and satisfies `accepts`, which may be
+  // empty. It adds the number of grants that it visits to `steps`.
+  bool any(const Position& position, Role role, const GroupGrants::Visit& accepts,
+           std::uint64_t& steps) const;
+  Role role_at(const Position& position) const;
+  // Returns the grants of the groups by id, without the token's own.
+  std::vector<const Grant*> grants() const;
+  // Returns the groups of the person and then those of the token.
+  std::vector<std::string_view> group_names() const;
+
+ private:
+  void add_group(const GrantTable& table, const std::string& name);
+
+  const Token* token_;
+  std::span<const std::string> person_groups_;
+  std::optional<Grant> own_;
+  std::vector<const GroupGrants*> groups_;
+  GrantSummary summary_;
+};
+
+}  // namespace ipam

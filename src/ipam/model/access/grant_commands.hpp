@@ -1,0 +1,40 @@
+// The commands that add and delete grants. They belong to command version 4. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "ipam/model/access/grant.hpp"
+
+namespace ipam {
+
+// Names a VRF by its id or by its name.
+using VrfReference = std::variant<VrfId, std::string>;
+
+struct CreateGrant {
+  std::string group = {};
+  Role role = Role::viewer;
+  // An empty list means the VRF default if the grant has a scope, and otherwise all VRFs.
+  std::vector<VrfReference> vrfs = {};
+  std::optional<Prefix> within = {};
+  std::string site = {};  // These two name labels that must exist, or are empty.
+  std::string tenant = {};
+
+  bool has_scope() const { return within || !site.empty() || !tenant.empty(); }
+
+  static void fields(auto& it, auto visit) {
+    visit(it.group, it.role, it.vrfs, it.within, it.site, it.tenant);
+  }
+  friend bool operator==(const CreateGrant&, const CreateGrant&) = default;
+};
+
+struct DeleteGrant {
+  GrantId grant = {};
+
+  static void fields(auto& it, auto visit) { visit(it.grant); }
+  friend bool operator==(const DeleteGrant&, const DeleteGrant&) = default;
+};
+
+}  // namespace ipam

@@ -1,0 +1,88 @@
+#include "state/tables/grant_rows.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <utility>
+
+#include "state/tables/row_checksum.hpp"
+#include "state/tables/rows.hpp"
+#include "state/tables/tags.hpp"
+
+namespace state {
+namespace {
+
+[[noreturn]] void damaged_access_row(std::string_view table, const Row& row,
+                                     std::string_view column) {
+  throw Damage(fmt::format("row {} of table {}: its {} column cannot be read", row.number(0), table,
+                           column));
+}
+
+}  // namespace
+
+GrantRows::GrantRows(sqlite::Connection& connection)
+    : connection_(connection),
+      put_grant_(connection.prepare("INSERT OR REPLACE INTO grants VALUES(?,?,?,?,?,?,?,?,?,?)")),
+      delete_grant_(connection.prepare("DELETE FROM grants WHERE id=?")),
+      put_groups_(connection.prepare("INSERT OR REPLACE INTO token_groups VALUES(?,?,?)")),
+      delete_groups_(connection.prepare("DELETE FROM token_groups WHERE token_id=?")),
+      put_meta_(connection.prepare("INSERT OR REPLACE INTO grant_meta VALUES(?,?,?)")) {}
+
+void GrantRows::write(const ipam::Grant& grant) {
+  const std::optional<std::string> within =
+      grant.within ? std::optional(ipam::to_string(*grant.within)) : std::nullopt;
+  put_row(put_grant_, "grants", grant.id.value(), grant.group,
+          static_cast<std::int64_t>(grant.role), vrfs_column(grant.vrfs), within,
+          grant.site.value(), grant.tenant.value(), grant.created_at, grant.revision.value());
+}
+
+void GrantRows::write_groups(const ipam::Token& token) {
+  if (!token.groups.empty())
+    put_row(put_groups_, "token_groups", token.id.value(), to_json(token.groups));
+}
+
+void GrantRows::write_meta(const ipam::Counters& counters) {
+  if (std::exchange(next_grant_, counters.next_grant) != counters.next_grant)
+    put_row(put_meta_, "grant_meta", std::uint64_t{1}, next_grant_);
+}
+
+void GrantRows::read_meta(ipam::Counters& counters) {
+  sqlite::Statement row = connection_.prepare("SELECT * FROM grant_meta WHERE id=1");
+  if (!row.step()) return;
+  check_row("grant_meta", row, 2);
+  counters.next_grant = next_grant_ = row.number(1);
+}
+
+std::vector<std::string> GrantRows::groups_of(ipam::TokenId id) {
+  sqlite::Statement row = connection_.prepare("SELECT * FROM token_groups WHERE token_id=?");
+  row.start(id.value());
+  return row.step() ? read_token_groups(row) : std::vector<std::string>();
+}
+
+ipam::Grant read_grant(const Row& row) {
+  check_row("grants", row, 9);
+  ipam::Grant grant{.id = ipam::GrantId(row.number(0)),
+                    .group = std::string(row.text(1)),
+                    .role = static_cast<ipam::Role>(row.number(2)),
+                    .vrfs = read_vrfs_column("grants", row, 3),
+                    .site = ipam::LabelId(row.number(5)),
+                    .tenant = ipam::LabelId(row.number(6)),
+                    .created_at = row.integer(7),
+                    .revision = ipam::Revision(row.number(8))};
+  if (static_cast<std::uint64_t>(grant.role) != row.number(2) || !ipam::is_valid(grant.role))
+    damaged_access_row("grants", row, "role");
+  if (row.is_null(4)) return grant;
+  const auto within = ipam::parse_prefix(row.text(4));
+  if (!within) damaged_access_row("grants", row, "cidr");
+  grant.within = *within;
+  return grant;
+}
+
+std::vector<std::string> read_token_groups(const Row& row) {
+  check_row("token_groups", row, 2);
+  auto groups = tags_from_json(row.text(1));
+  if (!groups) damaged_access_row("token_groups", row, "names");
+  return *std::move(groups);
+}
+
+}  // namespace state
