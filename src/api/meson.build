@@ -90,6 +90,7 @@ api_sources = files(
   'routes/search.cpp',
   'routes/subnets.cpp',
   'routes/system.cpp',
+  'routes/grants.cpp',
   'routes/tokens.cpp',
   'routes/transactions.cpp',
   'routes/vrfs.cpp',

@@ -36,8 +36,8 @@ std::vector<std::string_view> route_groups() {
   std::vector<std::string_view> groups = {"vrfs", "reservations", "observations", "networks"};
   ipam::CatalogKinds::for_each(
       [&groups]<class Record>() { groups.push_back(ipam::RecordKind<Record>::collection); });
-  groups.insert(groups.end(), {"allocations", "search", "bulk", "changes", "tokens", "services",
-                               "cluster", "server"});
+  groups.insert(groups.end(), {"allocations", "search", "bulk", "changes", "tokens", "grants",
+                               "services", "cluster", "server"});
   return groups;
 }
 

@@ -63,6 +63,7 @@ std::vector<Command> backup_commands();
 std::vector<Command> cluster_commands();
 std::vector<Command> watch_commands();
 std::vector<Command> token_commands();
+std::vector<Command> grant_commands();
 std::vector<Command> service_commands();
 std::vector<Command> plan_commands();
 

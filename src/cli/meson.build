@@ -6,6 +6,7 @@ cli_sources = files(
   'commands/import_commands.cpp', 'support/import_spool.cpp', 'commands/lease_commands.cpp',
   'commands/network_commands.cpp', 'commands/plan_commands.cpp', 'commands/report_commands.cpp',
   'commands/reservation_commands.cpp', 'commands/search_commands.cpp',
+  'commands/grant_commands.cpp',
   'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
   'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
   'common/output.cpp', 'completion.cpp', 'man_page.cpp',

@@ -122,6 +122,7 @@ void add_catalog_routes(api::Routes& routes) {
     if (list != "/ipam/vlan-groups") continue;
     const std::string available = object + "/available-vlans";
     routes.push_back(available_route(available, list_available_vlans));
+    routes.back().access = api::for_viewers_of_all_vrfs;  // The gaps show the VIDs of other VRFs.
     routes.push_back(write_route(Method::post, available, take_available_vlans, editors));
   }
 }
@@ -140,18 +141,20 @@ api::Routes all_netbox_routes() {
       write_route(Method::patch, "/ipam/prefixes/{id}", update_prefixes),
       write_route(Method::delete_, "/ipam/prefixes/{id}", delete_prefixes),
       available_route("/ipam/prefixes/{id}/available-ips", list_available_ips),
-      write_route(Method::post, "/ipam/prefixes/{id}/available-ips", take_available_ips),
+      write_route(Method::post, "/ipam/prefixes/{id}/available-ips", take_available_ips,
+                  api::for_allocators),
       available_route("/ipam/prefixes/{id}/available-prefixes", list_available_prefixes),
       write_route(Method::post, "/ipam/prefixes/{id}/available-prefixes", take_available_prefixes),
       filtered_route("/ipam/ip-addresses", list_addresses, filters_of(Listed::addresses)),
       {Method::options, "/ipam/ip-addresses", describe_addresses, api::for_viewers},
-      write_route(Method::post, "/ipam/ip-addresses", create_addresses),
-      write_route(Method::patch, "/ipam/ip-addresses", update_addresses),
-      write_route(Method::delete_, "/ipam/ip-addresses", delete_addresses),
+      write_route(Method::post, "/ipam/ip-addresses", create_addresses, api::for_allocators),
+      write_route(Method::patch, "/ipam/ip-addresses", update_addresses, api::for_allocators),
+      write_route(Method::delete_, "/ipam/ip-addresses", delete_addresses, api::for_allocators),
       object_route("/ipam/ip-addresses/{id}", get_address),
-      write_route(Method::put, "/ipam/ip-addresses/{id}", update_addresses),
-      write_route(Method::patch, "/ipam/ip-addresses/{id}", update_addresses),
-      write_route(Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses),
+      write_route(Method::put, "/ipam/ip-addresses/{id}", update_addresses, api::for_allocators),
+      write_route(Method::patch, "/ipam/ip-addresses/{id}", update_addresses, api::for_allocators),
+      write_route(Method::delete_, "/ipam/ip-addresses/{id}", delete_addresses,
+                  api::for_allocators),
       filtered_route("/ipam/ip-ranges", list_ranges, filters_of(Listed::ranges)),
       {Method::options, "/ipam/ip-ranges", describe_ranges, api::for_viewers},
       write_route(Method::post, "/ipam/ip-ranges", create_ranges),

@@ -163,7 +163,7 @@ void Instance::schedule_keep_alive() {
   keep_alive_timer_.expires_after(keep_alive_interval);
   keep_alive_timer_.async_wait([this](const std::error_code& ec) {
     if (ec || node_->stopping()) return;
-    hub_->keep_alive([this](ipam::TokenId token) { return executor_->denial_of(token); });
+    hub_->keep_alive([this](const api::Caller& who) { return executor_->denial_of_watch(who); });
     schedule_keep_alive();
   });
 }

@@ -6,6 +6,7 @@
 
 #include "api/core/text.hpp"
 #include "base/text.hpp"
+#include "ipam/index/access/permissions.hpp"
 
 namespace api {
 
@@ -52,12 +53,22 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
                        quoted(name), quoted(without_token->token), quoted(without_token->group));
   if (groups.empty())
     return fmt::format("{} is authenticated, but the proxy sent no group in {}. Permissions are "
-                       "granted to groups (--proxy-groups), so configure the proxy to send the "
-                       "user's groups",
+                       "granted to groups, so configure the proxy to send the user's groups",
                        quoted(name), rules.groups_header);
   return fmt::format("{} is authenticated, but none of their groups ({}) has permissions on this "
-                     "server. Ask an administrator to add one of the groups to --proxy-groups",
+                     "server. Ask an administrator to give one of the groups a grant, or to add it "
+                     "to --proxy-groups",
                      quoted(name), quoted(groups));
+}
+
+// Returns the groups, including that of everybody, for which there is a grant.
+std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
+                                            const ipam::GrantTable& grants) {
+  groups.emplace_back(ipam::everybody_group);
+  std::erase_if(groups, [&](const std::string& name) { return grants.of_group(name) == nullptr; });
+  std::ranges::sort(groups);
+  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
+  return groups;
 }
 
 }  // namespace
@@ -95,17 +106,25 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};
   const std::string_view text = groups_given.empty() ? "" : groups_given.front();
   const auto groups = base::split_list(text);
+  Caller caller{.actor = name, .is_person = true, .person_groups = {groups.begin(), groups.end()}};
+  caller.granted_groups = groups_with_grants(caller.person_groups, state.grants());
   const GroupToken* without_token = nullptr;
   for (const GroupToken& rule : rules.groups) {
     if (rule.group != any_group &&
         std::find(groups.begin(), groups.end(), rule.group) == groups.end())
       continue;
     const ipam::Token* const token = state.token(ipam::TokenReference(rule.token));
-    if (token != nullptr && !clock.has_expired(*token))
-      return Caller{name, token->role, token->vrfs, token->id, true};
+    if (token != nullptr && !clock.has_expired(*token)) {
+      caller.role = token->role;
+      caller.vrfs = token->vrfs;
+      caller.token = token->id;
+      if (caller.granted_groups.empty() && !ipam::needs_permissions(*token)) return caller;
+      break;
+    }
     if (without_token == nullptr) without_token = &rule;
   }
-  return Forbidden{why_no_token(rules, name, text, without_token)};
+  if (caller.take_permissions(state)) return caller;
+  return Forbidden{why_no_token(rules, name, text, without_token), true};
 }
 
 }  // namespace api

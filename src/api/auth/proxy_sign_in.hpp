@@ -1,10 +1,9 @@
 // Authentication by a reverse proxy such as oauth2-proxy or Authelia, which sends the user's name
 // and groups in headers. These headers are ignored unless they come from a trusted proxy.
 //
-// Each group has the permissions of one token, for as long as that token is valid. If a user is in
-// several groups, the first matching rule applies, so no user can do more than some token can.
-// Combining the permissions of all groups was rejected, because a command is checked against the
-// limits of one token when it is applied. Pure.
+// A user has the grants of all their groups. A rule can also map a group to a token, whose
+// permissions the user gets for as long as it is valid. Only the first matching rule applies,
+// because a command carries one token. Pure.
 #pragma once
 
 #include <optional>
@@ -18,7 +17,7 @@
 namespace api {
 
 inline constexpr std::string_view proxy_secret_header = "X-Ipam-Proxy-Secret";
-inline constexpr std::string_view any_group = "*";  // whoever is signed in
+inline constexpr std::string_view any_group = ipam::everybody_group;
 
 struct GroupToken {
   std::string group;
@@ -32,11 +31,12 @@ struct ProxyRules {
   // or both where both are there.
   std::vector<ipam::Prefix> addresses = {};
   std::optional<base::Sha256> secret_hash = {};
-  std::vector<GroupToken> groups = {};  // the first that fits counts; empty: no proxy signs in
+  std::vector<GroupToken> groups = {};  // The first one that matches counts.
   std::string user_header = "X-Forwarded-User";
   std::string groups_header = "X-Forwarded-Groups";  // their names, with commas between them
+  bool is_enabled = false;  // It accepts users even if `groups` is empty.
 
-  bool is_on() const { return !groups.empty(); }
+  bool is_on() const { return is_enabled || !groups.empty(); }
 };
 
 // Where a request came from.

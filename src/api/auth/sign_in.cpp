@@ -6,6 +6,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
 #include "base/ascii.hpp"
+#include "ipam/index/access/permissions.hpp"
 
 namespace api {
 
@@ -105,7 +106,9 @@ Identity Authentication::identify(const ipam::StateMachine& state,
   const ipam::Token* const token = state.token_of(*secret_hash_);
   if (token == nullptr) return Denial::unknown_token;
   if (clock.has_expired(*token)) return Denial::expired_token;
-  return Caller{token->name, token->role, token->vrfs, token->id};
+  Caller caller{token->name, token->role, token->vrfs, token->id};
+  if (ipam::needs_permissions(*token)) caller.take_permissions(state);
+  return caller;
 }
 
 std::string Authentication::counted_as(const Caller& caller) const {

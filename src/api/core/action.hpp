@@ -162,6 +162,8 @@ struct Action {
   Body body;
   const Route* route = nullptr;  // none where the request found none
   ipam::TokenId token{};  // of the caller; an answer with data is only for who has it still
+  // It is set only for a caller with grants, which must still apply when the response is sent.
+  std::shared_ptr<const Caller> grantee = {};
 };
 
 // The answer to a write: rendered, and marked where it is that of an earlier request.

@@ -3,11 +3,48 @@
 #include <algorithm>
 
 #include "api/core/problems.hpp"
+#include "ipam/index/access/permissions.hpp"
 
 namespace api {
 
 bool Caller::may_see(ipam::VrfId vrf) const {
   return vrfs.empty() || std::binary_search(vrfs.begin(), vrfs.end(), vrf);
+}
+
+bool Caller::has_role(ipam::Role needed) const {
+  return ipam::includes(role, needed) || ipam::includes(highest_role, needed);
+}
+
+ipam::Permissions Caller::permissions(const ipam::StateMachine& state) const {
+  return state.permissions(token ? state.token(token) : nullptr, granted_groups);
+}
+
+bool Caller::take_permissions(const ipam::StateMachine& state) {
+  const ipam::Permissions all = permissions(state);
+  has_grants = true;
+  role = all.common_role();
+  vrfs = all.vrfs();
+  highest_role = all.highest_role();
+  edits_everything = all.edits_everything();
+  return all.can_read();
+}
+
+std::vector<std::string> Caller::group_names(const ipam::StateMachine& state) const {
+  std::vector<std::string> names = person_groups;
+  if (const ipam::Token* const own = token ? state.token(token) : nullptr)
+    names.insert(names.end(), own->groups.begin(), own->groups.end());
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+bool has_changed_grants(const Caller& caller, ipam::Role needed, const ipam::StateMachine& state,
+                        bool counts_gains) {
+  if (!caller.has_grants) return false;
+  Caller now = caller;
+  if (!now.take_permissions(state) || !now.has_role(needed)) return true;
+  if (counts_gains || !caller.is_limited()) return now.vrfs != caller.vrfs;
+  return !std::ranges::all_of(caller.vrfs, [&now](ipam::VrfId vrf) { return now.may_see(vrf); });
 }
 
 const ipam::Network* Caller::network(const ipam::StateMachine& state, ipam::NetworkId id) const {
@@ -25,6 +62,9 @@ http::Response denied(Denial denial) {
   switch (denial) {
     case Denial::expired_token: return problem(Problem::unauthenticated, "the token has expired");
     case Denial::revoked_token: return problem(Problem::unauthenticated, "the token was revoked");
+    case Denial::changed_grants:
+      return problem(Problem::forbidden,
+                     "the grants of your groups changed during this request; send it again");
     case Denial::too_many_attempts:
       return problem(Problem::too_many_attempts,
                      "too many invalid tokens came from this address: try again in a minute");

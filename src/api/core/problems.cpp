@@ -85,6 +85,9 @@ constexpr std::array table{
                C::undo_conflict},
     ProblemRow{P::too_many_observations, 409, "TOO_MANY_OBSERVATIONS", "Too many observations",
                C::too_many_observations},
+    ProblemRow{P::grant_not_found, 404, "GRANT_NOT_FOUND", "Grant not found", C::grant_not_found},
+    ProblemRow{P::grant_exists, 409, "GRANT_EXISTS", "Grant already exists", C::grant_exists},
+    ProblemRow{P::too_many_grants, 409, "TOO_MANY_GRANTS", "Too many grants", C::too_many_grants},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token", C::unauthenticated},
     ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token", C::forbidden},
 

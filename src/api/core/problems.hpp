@@ -62,6 +62,9 @@ enum class Problem : std::uint8_t {
   label_in_use,
   undo_conflict,
   too_many_observations,
+  grant_not_found,
+  grant_exists,
+  too_many_grants,
   unauthenticated,
   forbidden,
   // The request is wrong in itself.

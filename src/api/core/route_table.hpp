@@ -32,6 +32,7 @@ struct Access {
 inline constexpr Access for_everybody{std::nullopt, true};
 inline constexpr Access for_viewers{ipam::Role::viewer, true};
 inline constexpr Access for_viewers_of_all_vrfs{ipam::Role::viewer, false};
+inline constexpr Access for_allocators{ipam::Role::allocator, true};
 inline constexpr Access for_editors{ipam::Role::editor, true};
 inline constexpr Access for_editors_of_all_vrfs{ipam::Role::editor, false};
 inline constexpr Access for_backups{ipam::Role::backup, false};

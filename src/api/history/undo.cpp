@@ -368,7 +368,7 @@ Routes undo_routes() {
       {.method = http::Method::post,
        .pattern = "/revisions/{id}/undo",
        .handler = undo_revision,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write,
        .group = "changes",
        .summary = "Undo the write that has this revision",

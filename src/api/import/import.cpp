@@ -252,7 +252,7 @@ Routes import_routes() {
       {.method = http::Method::post,
        .pattern = "/import",
        .handler = import_rows,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write | Trait::own_body,
        .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
                       "vrf"},

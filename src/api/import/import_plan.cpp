@@ -319,21 +319,24 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
 
 void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller) {
   const bool is_supported = version >= ipam::command_version_with_vlans;
-  if (is_supported && !caller.is_limited()) return;
+  if (is_supported && caller.may_change_catalog()) return;
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
     // A slug that merely accompanies a network must not prevent the import of that network.
     const auto* const label = std::get_if<LabelRow>(&row.object);
     const bool is_only_slug = label != nullptr && label->is_implied &&
                               label->description.empty() && label->metadata.empty();
-    if (caller.is_limited() && !is_only_slug)
+    if (!caller.may_change_catalog() && !is_only_slug)
       plan.not_allowed.push_back(
           refused_row(row, Problem::forbidden,
-                      "a token that is limited to VRFs is not allowed to import VLANs or labels. "
-                      "Import this row with a token for all VRFs"));
+                      caller.has_grants
+                          ? "importing a VLAN or a label requires the role editor for the whole "
+                            "address plan"
+                          : "a token that is limited to VRFs is not allowed to import VLANs or "
+                            "labels. Import this row with a token for all VRFs"));
     return true;
   });
-  if (count > 0 && !caller.is_limited())
+  if (count > 0 && caller.may_change_catalog())
     plan.ignored.push_back({std::string(catalog_rows_skipped), count});
 }
 
@@ -397,7 +400,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
 }
 
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
-  if (caller.is_limited()) return;
+  if (!caller.may_change_catalog()) return;
   std::set<std::string> there = {std::string(ipam::vrf_default_name), ""};
   for (const transfer::Row& row : plan.rows)
     if (const auto* vrf = std::get_if<VrfRow>(&row.object)) there.insert(vrf->name);

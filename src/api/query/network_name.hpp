@@ -13,6 +13,7 @@ class NetworkName {
   NetworkName() = default;
   NetworkName(Caller caller, const ipam::Prefix& prefix, std::optional<ipam::VrfReference> vrf)
       : caller_(std::move(caller)), prefix_(prefix), vrf_(std::move(vrf)) {}
+  NetworkName(Caller caller, ipam::NetworkId id) : caller_(std::move(caller)), id_(id) {}
   // Reads the id in the path. The router has already replaced a CIDR.
   static base::Result<NetworkName, http::Response> read(const Call& call);
   // Among those that the caller may see. An error names `vrf_source` as the way to choose a VRF,

@@ -16,14 +16,28 @@
 namespace api {
 namespace {
 
-std::optional<http::Response> refuse_without_access(const Route& route, const Caller& caller) {
+// A retry must get its stored response even if the grant for its first request has been deleted.
+// The state machine checks the role of such a caller, so it refuses a write that is not a retry.
+bool may_be_retry(const Route& route, const http::Request& request, const Caller& caller) {
+  return caller.has_grants && route.has(Trait::keyed) &&
+         ipam::includes(ipam::Role::editor, route.access.role.value_or(ipam::Role::admin)) &&
+         request.header("Idempotency-Key") != nullptr;
+}
+
+std::optional<http::Response> refuse_without_access(const Route& route,
+                                                    const http::Request& request,
+                                                    const Caller& caller) {
   if (!route.access.role) return std::nullopt;
   const auto who = [&] { return caller.is_person ? caller.actor : "the token " + caller.actor; };
-  if (!ipam::includes(caller.role, *route.access.role))
-    return problem(
-        Problem::forbidden,
-        fmt::format("this request needs the role {}; {} has the role {}",
-                    ipam::to_string(*route.access.role), who(), ipam::to_string(caller.role)));
+  const ipam::Role needed = *route.access.role;
+  if (!caller.has_role(needed) && !may_be_retry(route, request, caller)) {
+    const bool is_partial = !ipam::includes(caller.role, caller.highest_role);
+    return problem(Problem::forbidden,
+                   fmt::format("this request needs the role {}{}; {} has {}the role {}",
+                               needed == ipam::Role::allocator ? "editor or " : "",
+                               ipam::to_string(needed), who(), is_partial ? "at most " : "",
+                               ipam::to_string(is_partial ? caller.highest_role : caller.role)));
+  }
   if (caller.is_limited() && !route.access.for_limited)
     return problem(
         Problem::forbidden,
@@ -79,6 +93,7 @@ void set_caller(const Caller& caller, Body& body) {
   if (command == nullptr) return;
   command->actor = caller.actor;
   command->token = caller.token;
+  command->groups = caller.granted_groups;
 }
 
 // Applies the rules that concern the handler's action.
@@ -120,12 +135,16 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
                  std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now,
                  bool is_netbox_strict) {
-  if (auto refused = refuse_without_access(route, caller))
+  if (auto refused = refuse_without_access(route, request, caller))
     return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
-  return {*revision, body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict),
-          &route, caller.token};
+  Action action{*revision,
+                body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict), &route,
+                caller.token};
+  if (caller.has_grants && !std::holds_alternative<Write>(action.body))
+    action.grantee = std::make_shared<const Caller>(caller);
+  return action;
 }
 
 }  // namespace api

@@ -337,7 +337,7 @@ Routes bulk_routes() {
       {.method = http::Method::post,
        .pattern = "/bulk",
        .handler = change_in_bulk,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write,
        .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
                 "remove_tags", "expected_count"},

@@ -158,7 +158,7 @@ Routes allocation_creation_routes() {
       {.method = http::Method::post,
        .pattern = "/allocations",
        .handler = create_allocation,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write,
        .body = with_attribute_fields({in_example("network_id"),
                                       "cidr",

@@ -76,7 +76,7 @@ Routes reshape_routes() {
       {.method = http::Method::post,
        .pattern = "/networks/{id}/release",
        .handler = release_network,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write | Trait::if_match,
        .operation = {"network.release", "net-1"},
        .group = "networks",

@@ -1,5 +1,5 @@
 // Tokens: who may use this API. {id} is the id or the name. No answer but the one to POST has the
-// secret, and none its hash. And who it is that asks.
+// secret, and none its hash.
 #include <fmt/format.h>
 
 #include "api/core/field_parsers.hpp"
@@ -26,6 +26,10 @@ void write_token(JsonWriter& json, const ipam::Token& token, std::string_view se
   json.key("vrfs");
   json.begin_array();
   for (const ipam::VrfId vrf : token.vrfs) json.id(vrf);
+  json.end_array();
+  json.key("groups");
+  json.begin_array();
+  for (const std::string& group : token.groups) json.text(group);
   json.end_array();
   json.moment("created_at", token.created_at);
   moment("expires_at", token.expires_at);
@@ -81,23 +85,10 @@ ipam::Role read_role(Fields& fields) {
   const auto role = ipam::parse_role(text);
   if (!role)
     fields.complain(Problem::invalid_field,
-                    fmt::format("\"role\" must be viewer, editor, admin or backup, not {}",
+                    fmt::format("\"role\" must be viewer, allocator, editor, admin or backup, "
+                                "not {}",
                                 quoted(text)));
   return role.value_or(ipam::Role::viewer);
-}
-
-Body get_whoami(const Call& call) {
-  std::string body;
-  JsonWriter json(body);
-  json.begin_object();
-  json.text("user", call.caller.actor);
-  json.text("role", ipam::to_string(call.caller.role));
-  json.key("vrfs");
-  json.begin_array();
-  for (const ipam::VrfId vrf : call.caller.vrfs) json.id(vrf);
-  json.end_array();
-  json.end_object();
-  return Answer{json_response(200, std::move(body))};
 }
 
 Body list_tokens(const Call& call) {
@@ -118,6 +109,10 @@ Body create_token(const Call& call) {
   command.role = read_role(fields);
   for (const std::string& vrf : fields.texts("vrfs", ipam::token_vrfs_max))
     command.vrfs.push_back(parse_vrf(vrf));
+  command.groups = fields.texts("groups", ipam::token_groups_max);
+  for (const std::string& group : command.groups)
+    if (const auto complaint = check_text("groups", group, ipam::group_name_bytes_max))
+      fields.refuse("groups", *complaint);
   command.ttl_seconds = read_ttl(fields);
   command.expires_at = read_expires_at(fields);
   if (command.ttl_seconds && command.expires_at)
@@ -165,7 +160,8 @@ Routes token_routes() {
        .pattern = "/tokens",
        .handler = create_token,
        .access = for_admins,
-       .body = {required("name"), required("role"), "vrfs", "ttl", "ttl_hours", "expires_at"},
+       .body = {required("name"), required("role"), "vrfs", "groups", "ttl", "ttl_hours",
+                "expires_at"},
        .group = "tokens",
        .summary = "Create a token and return its secret, which is shown only once",
        .status = 201,
@@ -189,13 +185,6 @@ Routes token_routes() {
        .summary = "Revoke a token",
        .status = 204,
        .problems = {token_not_found}},
-      {.method = http::Method::get,
-       .pattern = "/whoami",
-       .handler = get_whoami,
-       .access = for_viewers,
-       .group = "tokens",
-       .summary = "Get your user name and permissions",
-       .returns = "Caller"},
   };
 }
 

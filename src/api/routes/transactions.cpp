@@ -255,7 +255,7 @@ Routes transaction_routes() {
       {.method = http::Method::post,
        .pattern = "/transactions",
        .handler = create_transaction,
-       .access = for_editors,
+       .access = for_allocators,
        .traits = Trait::plan_write,
        .body = {required("operations")},
        .body_bytes_max = transaction_body_bytes_max,

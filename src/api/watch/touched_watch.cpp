@@ -81,7 +81,7 @@ class TouchedWatches::Watcher : public http::BodySource {
     give({event(), After::more});
   }
   void keep_alive(const DenialOf& denial_of) {
-    if (const auto denial = denial_of(viewer_.caller.token))
+    if (const auto denial = denial_of(viewer_.caller))
       return end(last_event(denied(*denial)));
     if (waiting_) give({": still here\n\n", After::more});
   }

@@ -90,7 +90,7 @@ class WatchHub::Watcher : public http::BodySource {
     else if (shared_->closed) end(bookmark() + last_event(problem_shutting_down()));
   }
   void keep_alive(const DenialOf& denial_of) {
-    denial_ = denial_of(viewer_.caller.token);
+    denial_ = denial_of(viewer_.caller);
     wake();
     if (waiting_) give({": still here\n\n" + bookmark(), After::more});
   }

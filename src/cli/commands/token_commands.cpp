@@ -34,12 +34,14 @@ std::vector<Column> token_columns() {
       {"Last used", time("last_used_at"), Shown::table_only},
       {"Last used", field("last_used_at"), Shown::csv_only},
       {"Created", field("created_at"), Shown::csv_only},
+      {.title = "Groups", .text = field("groups"), .hidden_if_empty = true},
   };
 }
 
 CommandResult check_token_create(const Arguments& arguments) {
   if (!arguments.has("role"))
-    return base::fail(usage("--role is required and must be viewer, editor, admin or backup"));
+    return base::fail(
+        usage("--role is required and must be viewer, allocator, editor, admin or backup"));
   if (arguments.has("ttl") && arguments.has("expires"))
     return base::fail(usage("give --ttl or --expires, not both"));
   // Without any it would be of all VRFs.
@@ -62,6 +64,10 @@ CommandResult token_create(Context& context) {
     for (const std::string& vrf : split_list(*vrfs)) list.emplace_back(vrf);
     body["vrfs"] = std::move(list);
   }
+  boost::json::array groups;
+  for (const std::string& names : arguments.all("group"))
+    for (const std::string& name : split_list(names)) groups.emplace_back(name);
+  if (!groups.empty()) body["groups"] = std::move(groups);
   if (const auto ttl = arguments.get("ttl"))
     body["ttl"] = *parse_number("--ttl", *ttl, 1, ipam::ttl_seconds_max);
   if (const auto time = arguments.get("expires")) body["expires_at"] = *time;
@@ -75,7 +81,7 @@ CommandResult token_create(Context& context) {
   if (!token) return base::fail(token.error());
   if (context.format == OutputFormat::csv) {
     auto columns = token_columns();
-    columns.push_back({"Secret", field("secret")});
+    columns.insert(columns.end() - 1, {"Secret", field("secret")});  // It keeps its position.
     print_rows(context, columns, {*token});
     return base::Ok{};
   }
@@ -84,6 +90,7 @@ CommandResult token_create(Context& context) {
   print_field(context.io, "Name", text_of(*token, "name"));
   print_field(context.io, "Role", text_of(*token, "role"));
   print_field(context.io, "VRFs", vrfs_text(*token));
+  if (arguments.has("group")) print_field(context.io, "Groups", text_of(*token, "groups"));
   print_field(context.io, "Expires", or_never(*token, "expires_at"));
   print_field(context.io, "Secret", text_of(*token, "secret"));
   context.io.out << "Keep the secret: it is not shown again.\n";
@@ -109,13 +116,18 @@ std::vector<Command> token_commands() {
         "Create a token, and show its secret once.",
         {{"NAME", "name of the token, which appears in the audit log"}},
         {{"role", 0, "ROLE",
-          "role of the token: viewer, editor, admin or backup",
-          {"viewer", "editor", "admin", "backup"}},
+          "role of the token: viewer, allocator, editor, admin or backup",
+          {"viewer", "allocator", "editor", "admin", "backup"}},
          {"vrf", 0, "A,B", "restrict the token to these VRFs"},
+         {.name = "group",
+          .value_name = "A,B",
+          .help = "also give the token the grants of these groups",
+          .repeats = true},
          {"ttl", 'T', "SECONDS", "time until the token expires, such as 90, 15m, 2h or 30d"},
          {"expires", 0, "TIME", "time at which the token expires (RFC 3339)"}},
         {"ipam token create ci --role editor --ttl 86400",
-         "ipam token create blue-team --role editor --vrf blue"}},
+         "ipam token create blue-team --role editor --vrf blue",
+         "ipam token create deploy --role viewer --group servers"}},
        check_token_create,
        token_create},
       {{"token list", "List all tokens.", {}, {}, {"ipam token list"}}, nullptr, token_list},

@@ -136,11 +136,12 @@ Kind proxy_groups_header_kind() {
 
 Step complete_proxy_settings(ServerOptions& options) {
   const bool is_trusted = !options.sign_in.addresses.empty() || !options.proxy_secret_file.empty();
+  const std::string option = options.sign_in.groups.empty() ? "--proxy-sign-in" : "--proxy-groups";
   if (options.sign_in.is_on() && !is_trusted)
-    return base::fail(usage("--proxy-groups needs --proxy-addresses or --proxy-secret-file, "
+    return base::fail(usage(option + " needs --proxy-addresses or --proxy-secret-file, "
                             "because otherwise any client could forge the proxy's headers"));
   if (options.sign_in.is_on() && !options.auth_required)
-    return base::fail(usage("--proxy-groups needs --auth required, because otherwise every client "
+    return base::fail(usage(option + " needs --auth required, because otherwise every client "
                             "has full access"));
   if (options.proxy_secret_file.empty()) return base::Ok{};
   const auto secret = read_cluster_secret(options.proxy_secret_file);

@@ -184,6 +184,10 @@ std::vector<Setting> make_settings() {
        .help = "API authentication: 'required' accepts only requests with a valid token; 'off' "
                "gives every client full access",
        .must_match = true},
+      {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
+       .kind = flag([](ServerOptions& options) -> bool& { return options.sign_in.is_enabled; }),
+       .help = "accept users who are authenticated by a reverse proxy, and give them the grants of "
+               "their groups; --proxy-groups implies this"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
        .help = "map groups of users who are authenticated by a reverse proxy to tokens; a user "

@@ -346,7 +346,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                                    ? spec_.command_version
                                                    : logged->version);
   changes = std::move(applied.changes);
-  if (logged->command.token && entry.id.origin != origin_ && events_.on_write_elsewhere)
+  const bool is_authenticated = logged->command.token || !logged->command.groups.empty();
+  if (is_authenticated && entry.id.origin != origin_ && events_.on_write_elsewhere)
     events_.on_write_elsewhere(logged->command.actor);
   if (entry.id.origin != origin_) return logged->version;
   Decided decided{std::move(applied.outcome), applied.replayed,

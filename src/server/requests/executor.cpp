@@ -89,6 +89,7 @@ Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
                        http::Client client)
     : executor_(&executor),
       token_(action.token),
+      grantee_(action.grantee),
       route_(action.route),
       done_(std::move(done)),
       client_(std::move(client)) {
@@ -98,11 +99,14 @@ Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
 void Executor::Reply::respond_to(const api::Body& body) {
   const bool is_write = std::holds_alternative<api::Write>(body) ||
                         std::holds_alternative<api::IssueToken>(body) || is_of_cluster(body);
-  if (is_write) token_ = {};
+  if (!is_write) return;
+  token_ = {};
+  grantee_.reset();
 }
 
 void Executor::Reply::operator()(http::Response response) {
-  if (const auto denial = executor_->denial_of(token_)) response = api::denied(*denial);
+  if (const auto denial = executor_->denial_of(token_, grantee_.get(), route_))
+    response = api::denied(*denial);
   executor_->metrics_.on_answered(route_, response.status, seconds_since(began_));
   if (!response.header("X-Ipam-Revision"))  // a list is of its own
     response.headers.push_back(executor_->revision_header());
@@ -140,7 +144,7 @@ void Executor::perform(api::Action action, Done done, const http::Client& client
   reply.bear(burden_of(action.body, body_bytes, replica_.state_machine()));
   if (raft::Index(action.min_revision) > replica_.applied())
     return perform_when_applied(std::move(action), std::move(reply));
-  perform_for(action.token, std::move(action.body), std::move(reply));
+  perform_for(std::move(action), std::move(reply));
 }
 
 void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
@@ -160,7 +164,7 @@ void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
     wait->timer.cancel();
     if (!ok) return wait->reply(api::problem_shutting_down());
     line_up(records, std::move(wait->reply), [this, wait](Reply now) {
-      perform_for(wait->action.token, std::move(wait->action.body), std::move(now));
+      perform_for(std::move(wait->action), std::move(now));
     });
   };
   const IndexWaiters::Ticket ticket = replica_.when_applied(revision, std::move(proceed));
@@ -174,14 +178,17 @@ void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
 
 // What is no command is not checked where it is applied: then whether the token is good is asked
 // behind a barrier, before anything is done.
-void Executor::perform_for(ipam::TokenId token, api::Body&& body, Reply&& reply) {
+void Executor::perform_for(api::Action&& action, Reply&& reply) {
+  api::Body& body = action.body;
   // The caller's rights were looked up in a state that is empty for now.
   if (replica_.is_replacing_state() && std::holds_alternative<api::Write>(body))
     return reply(api::problem_installing_snapshot());
-  if (!token || !is_of_cluster(body)) return perform_now(std::move(body), std::move(reply));
-  auto act = [this, token, body = std::move(body)](Reply answered) mutable {
-    if (const auto denial = denial_of(token)) return answered(api::denied(*denial));
-    perform_now(std::move(body), std::move(answered));
+  if ((!action.token && !action.grantee) || !is_of_cluster(body))
+    return perform_now(std::move(body), std::move(reply));
+  auto act = [this, held = std::move(action)](Reply answered) mutable {
+    if (const auto denial = denial_of(held.token, held.grantee.get(), held.route))
+      return answered(api::denied(*denial));
+    perform_now(std::move(held.body), std::move(answered));
   };
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(act));
 }
@@ -208,6 +215,26 @@ std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
   if (token == nullptr) return api::Denial::revoked_token;
   if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
   return std::nullopt;
+}
+
+std::optional<api::Denial> Executor::denial_of(ipam::TokenId token, const api::Caller* grantee,
+                                               const api::Route* route) const {
+  if (const auto denial = denial_of(token)) return denial;
+  if (grantee == nullptr || replica_.is_replacing_state()) return std::nullopt;
+  // The state machine decides about the roles of those who write to the address plan.
+  ipam::Role needed = route->access.role.value_or(ipam::Role::viewer);
+  if (ipam::includes(ipam::Role::editor, needed)) needed = ipam::Role::viewer;
+  if (!api::has_changed_grants(*grantee, needed, replica_.state_machine(), false))
+    return std::nullopt;
+  return api::Denial::changed_grants;
+}
+
+std::optional<api::Denial> Executor::denial_of_watch(const api::Caller& caller) const {
+  if (const auto denial = denial_of(caller.token)) return denial;
+  if (replica_.is_replacing_state() ||
+      !api::has_changed_grants(caller, ipam::Role::viewer, replica_.state_machine(), true))
+    return std::nullopt;
+  return api::Denial::changed_grants;
 }
 
 bool Executor::is_over() const { return node_.stopping() || !replica_.failure().empty(); }

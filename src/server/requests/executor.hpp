@@ -44,6 +44,8 @@ class Executor {
   http::Header revision_header() const;  // X-Ipam-Revision: what is applied
   // Nothing: there is none, or it is there still and has not expired.
   std::optional<api::Denial> denial_of(ipam::TokenId token) const;
+  // The same for a watch, which also ends if the VRFs that its caller can read have changed.
+  std::optional<api::Denial> denial_of_watch(const api::Caller& caller) const;
   // Long answers under way are cut.
   void stop();
 
@@ -63,6 +65,7 @@ class Executor {
    private:
     Executor* executor_;
     ipam::TokenId token_;  // without which the answer is not for the client any more
+    std::shared_ptr<const api::Caller> grantee_;  // The same holds for its grants.
     const api::Route* route_;
     std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
     Done done_;
@@ -77,9 +80,12 @@ class Executor {
   // A node that has failed applies nothing any more, whatever is committed; one that has stopped
   // hears of nothing.
   bool is_over() const;
+  // `grantee` may be nullptr. Otherwise its grants must still allow the route.
+  std::optional<api::Denial> denial_of(ipam::TokenId token, const api::Caller* grantee,
+                                       const api::Route* route) const;
   // Each of these takes what it is given: it is large, and handed on several times.
   void perform_when_applied(api::Action&& action, Reply&& reply);
-  void perform_for(ipam::TokenId token, api::Body&& body, Reply&& reply);
+  void perform_for(api::Action&& action, Reply&& reply);
   void perform_now(api::Body&& body, Reply&& reply);
   void perform(api::Answer&& answer, Reply&& reply);
   void perform(api::Write&& write, Reply&& reply);

@@ -29,6 +29,16 @@ bool is_service_report(const api::Action& action) {
          action.route->method == http::Method::put;
 }
 
+// Returns true if a grant that this node has not yet applied could turn a refusal into a success.
+bool may_lack_new_grant(const http::Request& request, const api::Identity& identity) {
+  if (const auto* const forbidden = std::get_if<api::Forbidden>(&identity))
+    return forbidden->lacks_grant;
+  const auto* const caller = std::get_if<api::Caller>(&identity);
+  if (caller == nullptr || !(caller->has_grants || caller->is_person)) return false;
+  const bool reads = request.method == http::Method::get || request.method == http::Method::head;
+  return !reads && !caller->has_role(ipam::Role::allocator);
+}
+
 }  // namespace
 
 http::Admission Gate::admit(const http::Request& request) {
@@ -76,6 +86,10 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
     return respond(*std::move(preflight), std::move(done));
   // The token may have expired or been revoked while the request waited for its body or its turn.
   const api::Identity identity = identify(visit);
+  if (may_lack_new_grant(visit.request, identity))
+    return node_.read([this, &visit, done = std::move(done)](bool) mutable {
+      perform_as(visit, identify(visit), std::move(done));
+    });
   if (identity != api::Identity(api::Denial::unknown_token))
     return perform_as(visit, identity, std::move(done));
   if (attempts_.are_too_many(visit.authentication.source(), steady_ms()))
@@ -123,6 +137,7 @@ void Gate::count(api::Denial denial) {
     case api::Denial::expired_token: ++counts_.expired_token; break;
     case api::Denial::too_many_attempts: ++counts_.too_many_attempts; break;
     case api::Denial::too_many_requests: ++counts_.too_many_requests; break;
+    case api::Denial::changed_grants:
     case api::Denial::revoked_token: break;  // said by the executor, of a request that was let in
   }
 }

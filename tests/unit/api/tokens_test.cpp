@@ -268,7 +268,7 @@ TEST_CASE("a watch ends once its token is not valid any more") {
   };
   watching.stream->next(take);  // the greeting
   std::optional<api::Denial> denial;
-  const auto denial_of = [&](ipam::TokenId) { return denial; };
+  const auto denial_of = [&](const api::Caller&) { return denial; };
   watching.stream->next(take);
   world.hub->keep_alive(denial_of);
   CHECK(text.starts_with(":"));

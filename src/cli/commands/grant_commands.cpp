@@ -1,0 +1,178 @@
+// The commands for grants, and `ipam whoami`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
+#include "client/json.hpp"
+
+namespace cli {
+namespace {
+
+using VrfNames = std::map<std::string, std::string>;
+
+// Grants refer to VRFs by id, but people know their names.
+base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
+  VrfNames names;
+  if (context.format == OutputFormat::json) return names;
+  const auto body = context.client.get("/vrfs");
+  if (!body) return base::fail(body.error());
+  const auto vrfs = context.client.list(*body);
+  if (!vrfs) return base::fail(vrfs.error());
+  for (const boost::json::value& vrf : *vrfs)
+    names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
+  return names;
+}
+
+std::string named_vrfs(const boost::json::object& object, const VrfNames& names) {
+  std::vector<std::string> vrfs = split_list(text_of(object, "vrfs"));
+  for (std::string& vrf : vrfs)
+    if (const auto found = names.find(vrf); found != names.end()) vrf = found->second;
+  return vrfs.empty() ? "all" : fmt::format("{}", fmt::join(vrfs, ","));
+}
+
+std::vector<Column> grant_columns(const VrfNames& names) {
+  return {
+      {"ID", field("id")},
+      {"Group", field("group")},
+      {"Role", field("role")},
+      {"VRFs", [names](const boost::json::object& grant) { return named_vrfs(grant, names); }},
+      {"Within", field("within")},
+      {"Site", field("site")},
+      {"Tenant", field("tenant")},
+      {"Created", field("created_at"), Shown::csv_only},
+  };
+}
+
+Query network_query(const Arguments& arguments) {
+  Query query;
+  for (const char* const name : {"network", "vrf"})
+    if (const auto value = arguments.get(name)) query.emplace_back(name, *value);
+  return query;
+}
+
+CommandResult check_grant_add(const Arguments& arguments) {
+  if (!arguments.has("role"))
+    return base::fail(usage("--role is required and must be viewer, allocator, editor or admin"));
+  if (const auto vrfs = arguments.get("vrf"); vrfs && split_list(*vrfs).empty())
+    return base::fail(usage("--vrf must name a VRF; omit it to use the default"));
+  return base::Ok{};
+}
+
+CommandResult grant_add(Context& context) {
+  const Arguments& arguments = context.arguments;
+  boost::json::object body{{"group", arguments.positional(0)}};
+  for (const char* const name : {"role", "within", "site", "tenant"})
+    if (const auto value = arguments.get(name)) body[name] = *value;
+  if (const auto vrfs = arguments.get("vrf"))
+    body["vrfs"] = boost::json::value_from(split_list(*vrfs));
+  // Read first, so that a failure cannot hide a grant that was added.
+  const auto names = read_vrf_names(context);
+  if (!names) return base::fail(names.error());
+  const auto response = context.client.post("/grants", body);
+  if (!response) return base::fail(response.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, *response);
+    return base::Ok{};
+  }
+  const auto grant = context.client.object(*response);
+  if (!grant) return base::fail(grant.error());
+  if (context.format == OutputFormat::table) context.io.out << "Grant added successfully\n";
+  print_rows(context, grant_columns(*names), {*grant});
+  return base::Ok{};
+}
+
+CommandResult grant_list(Context& context) {
+  const auto names = read_vrf_names(context);
+  if (!names) return base::fail(names.error());
+  return print_list(context, {"/grants", network_query(context.arguments)},
+                    {grant_columns(*names)});
+}
+
+CommandResult grant_delete(Context& context) {
+  const auto response = context.client.remove("/grants/" + context.arguments.positional(0));
+  if (!response) return base::fail(response.error());
+  if (context.format == OutputFormat::table) context.io.out << "Grant deleted successfully\n";
+  return base::Ok{};
+}
+
+CommandResult show_whoami(Context& context) {
+  const auto response = context.client.get("/whoami", network_query(context.arguments));
+  if (!response) return base::fail(response.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, *response);
+    return base::Ok{};
+  }
+  const auto caller = context.client.object(*response);
+  if (!caller) return base::fail(caller.error());
+  const auto names = read_vrf_names(context);
+  if (!names) return base::fail(names.error());
+  const boost::json::array& rows = client::elements_of(client::member(*caller, "grants"));
+  if (context.format == OutputFormat::table) {
+    print_field(context.io, "User", text_of(*caller, "user"));
+    print_field(context.io, "Role", text_of(*caller, "role"));
+    print_field(context.io, "VRFs", named_vrfs(*caller, *names));
+    if (const std::string groups = text_of(*caller, "groups"); !groups.empty())
+      print_field(context.io, "Groups", groups);
+    if (const auto network = context.arguments.get("network"))
+      print_field(context.io, "Network", *network + " as " + text_of(*caller, "permission"));
+    if (rows.empty()) return base::Ok{};
+    context.io.out << "\n";
+  }
+  print_rows(context, grant_columns(*names), rows);
+  return base::Ok{};
+}
+
+}  // namespace
+
+std::vector<Command> grant_commands() {
+  const OptionSpec vrf{"vrf", 0, "VRF", "VRF of the network, if several VRFs have its CIDR"};
+  return {
+      {{"grant add",
+        "Give a role to a group, in all or a part of the address plan.",
+        {{"GROUP", "name of the group, or * for every person who has signed in"}},
+        {{"role",
+          0,
+          "ROLE",
+          "role to give: viewer, allocator, editor or admin",
+          {"viewer", "allocator", "editor", "admin"}},
+         {"vrf", 0, "A,B",
+          "limit the grant to these VRFs; without it, a grant with --within, --site or --tenant "
+          "applies to the VRF default, and any other grant to all VRFs"},
+         {"within", 0, "CIDR", "limit the grant to the networks inside this CIDR"},
+         {"site", 0, "NAME", "limit the grant to the networks of this site and their subnets"},
+         {"tenant", 0, "NAME", "limit the grant to the networks of this tenant and their subnets"}},
+        {"ipam grant add '*' --role viewer", "ipam grant add london-it --role editor --site London",
+         "ipam grant add servers --role allocator --within 10.1.16.0/20"}},
+       check_grant_add,
+       grant_add},
+      {{"grant list",
+        "List grants.",
+        {},
+        {{"network", 0, "NETWORK", "list only the grants that cover this network (ID or CIDR)"},
+         vrf},
+        {"ipam grant list", "ipam grant list --network 10.1.17.0/24"}},
+       nullptr,
+       grant_list},
+      {{"grant delete",
+        "Delete a grant.",
+        {{"GRANT", "ID of the grant, such as grant-3"}},
+        {},
+        {"ipam grant delete grant-3"}},
+       nullptr,
+       grant_delete},
+      {{"whoami",
+        "Show your user name, your groups and their grants.",
+        {},
+        {{"network", 0, "NETWORK", "also show your role in this network (ID or CIDR)"}, vrf},
+        {"ipam whoami", "ipam whoami --network 10.1.17.0/24"}},
+       nullptr,
+       show_whoami},
+  };
+}
+
+}  // namespace cli
