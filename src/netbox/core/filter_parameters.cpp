@@ -79,7 +79,11 @@ ParsedFilterValue parse_filter_time(const std::string& text) {
   if (time.size() > date_bytes && time[date_bytes] == ' ') time[date_bytes] = 'T';
   // A plus sign that the client did not encode arrives as a space.
   std::ranges::replace(time, ' ', '+');
-  for (const char* missing : {"", "Z", ":00Z", "T00:00:00Z"})
+  constexpr std::size_t minute_bytes = std::string_view("2024-01-15T10:30").size();
+  if (time.size() == date_bytes) time += "T00:00";
+  if (time.size() >= minute_bytes && !std::string_view(time).substr(minute_bytes).starts_with(':'))
+    time.insert(minute_bytes, ":00");
+  for (const char* missing : {"", "Z"})
     if (const auto parsed = ipam::parse_rfc3339(time + missing))
       return FilterValue(static_cast<std::uint64_t>(*parsed));
   return breaks_rule("must be a date or a time such as 2024-01-15T10:30:00Z", text);

@@ -118,6 +118,7 @@ def netbox_aggregates_and_custom_fields(env):
                         {'prefix': '10.0.0.0/8', 'status': 'container', 'vrf': 2},
                         {'prefix': '192.0.2.0/24', 'custom_fields': {'rack': 1}}])
     check_equal(box.all(AGGREGATES), [box.get(AGGREGATES + '1/')], 'aggregates')
+    has(box.get(AGGREGATES + '1/')['rir'], name='Unknown', slug='unknown')
     box(404, 'GET', AGGREGATES + '2/')
     box(405, 'POST', AGGREGATES, {'prefix': '172.16.0.0/12'})
     box.post(PREFIXES + '4/available-ips/', {'custom_fields': {'serial': 'x'}})
@@ -127,3 +128,14 @@ def netbox_aggregates_and_custom_fields(env):
     check_equal(box.get(f'{FIELDS}{fields[1]["id"]}/'), fields[1], 'one custom field')
     check(all(0 < one['id'] < 2 ** 31 for one in fields), 'ids fit 32 bits')
     check_equal(column(box.all(FIELDS + '?name=unused')), ['unused'], 'a lookup by name')
+
+
+@test()
+def netbox_filters_prefixes_by_their_nesting(env):
+    _, box = start(env)
+    box.post(PREFIXES, [{'prefix': f'10.0.0.0/{length}', 'status': 'container'}
+                        for length in (8, 16, 24)])
+    for query, lengths in (('depth=0', [8]), ('depth__gte=1', [16, 24]), ('children=1', [16]),
+                           ('children__gt=0&depth__lt=1', [8])):
+        check_equal([it['prefix'] for it in box.all(f'{PREFIXES}?{query}')],
+                    [f'10.0.0.0/{length}' for length in lengths], query)
