@@ -219,7 +219,9 @@ await flow('task: import an exported table again', async (page) => {
       tableOf(page, name).getByRole('button', {name: 'Export'}).click()]);
     files.push(readFileSync(await file.path()));
   }
-  await api(`networks/${exportedNetwork.id}?force=true`, undefined, 'DELETE');
+  for (const {id} of await api(`allocations?network_id=${exportedNetwork.id}`))
+    await api(`allocations/${id}/release`, {});
+  await api(`networks/${exportedNetwork.id}`, undefined, 'DELETE');
   for (const body of files) {
     const report = await (await fetch(url('import?format=auto'),
         {method: 'POST', body, headers: {...headers, 'Content-Type': 'text/csv'}})).json();

@@ -43,6 +43,18 @@ bool has_address_value(const std::vector<Field>& fields) {
   });
 }
 
+// The address of the row is the first one of the network that the mask next to it describes.
+bool begins_masked_network(const CsvRecord& row, const TableColumns& columns) {
+  const auto cell_of = [&](std::string_view field) {
+    const auto index = static_cast<std::size_t>(
+        std::ranges::find(columns, field, &TableColumn::field) - columns.begin());
+    return index < std::min(columns.size(), row.cells.size()) ? row.cells[index] : std::string();
+  };
+  const auto network = read_network(cell_of("ip"), cell_of("mask"));
+  return network && network->length < ipam::bits_of(network->base.family) - 1 &&
+         !cell_of("mask").empty() && cell_of("cidr").empty();
+}
+
 }  // namespace
 
 AddressTable::AddressTable(CsvRecord header, TableSetting setting)
@@ -195,6 +207,7 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
     return false;
   }
   if (use == RowUse::used || (findings.clears_empty() && use <= RowUse::empty)) return false;
+  if (use <= RowUse::empty && begins_masked_network(row, columns_)) return false;
   if (use == RowUse::unclear) {
     findings.warn(row.line, "rows that have only an address were imported as allocations: if such "
                             "addresses are free, remove their rows");

@@ -34,6 +34,8 @@ def range_that_fits_its_mask_is_a_subnet(env):
         warnings, objects = imported_table(env, f'{columns},Mask,Name\n{place},255.255.254.0,Lab\n')
         check_equal((warnings, list(objects)), ([], ['172.20.4.0/23']), columns)
         check_equal(objects['172.20.4.0/23']['description'], 'Lab', 'the name')
+    warnings, objects = imported_table(env, 'IP,Mask,Host\n172.20.1.0,/25,\n172.20.1.1,/25,gw\n')
+    check_equal((warnings, list(objects)), ([], ['172.20.1.0/25', '172.20.1.1']), 'among hosts')
     _, objects = imported_table(env, 'Range,Mask\n172.20.0.0-172.20.255.255,/16\n'
                                      '172.20.1.1-172.20.1.126,/25\n172.20.2.1-172.20.2.200,/24\n')
     check_equal({place: row['type'] for place, row in objects.items()},
