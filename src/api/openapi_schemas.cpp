@@ -231,7 +231,7 @@ const SchemaText schemas[] = {
     {"TouchedEvent", R"({"description":"Sent instead of an Event with view=touched","type":"object",
 "required":["revision","networks"],"properties":{"revision":{"type":"integer","minimum":0},
 "networks":{"type":"array","items":{"type":"string"}},
-"plan":{"type":"boolean"},"more":{"type":"boolean"}}})"},
+"plan":{"type":"boolean"},"more":{"type":"boolean"},"grants":{"type":"boolean"}}})"},
     {"Hash", R"({"type":"string","pattern":"^[0-9a-f]{64}$"})"},
     {"Verification", R"({"type":"object","required":["intact","problem","entries","rows",
 "hash"],"properties":{"intact":{"type":"boolean"},"problem":{"type":["string","null"]},
@@ -255,6 +255,8 @@ const SchemaText schemas[] = {
 "vrfs":{"type":"array","items":{"type":"string"}},
 "groups":{"type":"array","items":{"type":"string"}},
 "grants":{"type":"array","items":{"$ref":"#/components/schemas/Grant"}},
+"token":{"type":"object","required":["role","vrfs"],"properties":{"role":{"type":"string"},
+"vrfs":{"type":"array","items":{"type":"string"}}}},
 "permission":{"type":"string","enum":["viewer","allocator","editor","admin","backup"]}}})"},
     {"Grant", R"({"type":"object",
 "required":["id","group","role","vrfs","within","site","tenant","created_at"],"properties":{

@@ -179,6 +179,19 @@ Body delete_grant(const Call& call) {
                }};
 }
 
+// `token` is nullptr if it was revoked during the request.
+void write_own_grant(JsonWriter& json, const ipam::Token* token) {
+  if (token == nullptr) return;
+  json.key("token");
+  json.begin_object();
+  json.text("role", ipam::to_string(token->role));
+  json.key("vrfs");
+  json.begin_array();
+  for (const ipam::VrfId vrf : token->vrfs) json.id(vrf);
+  json.end_array();
+  json.end_object();
+}
+
 std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
                         const std::optional<ipam::Position>& position) {
   const ipam::Permissions permissions = caller.permissions(state);
@@ -199,6 +212,8 @@ std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
   json.begin_array();
   for (const ipam::Grant* const grant : permissions.grants()) write_grant(json, *grant, state);
   json.end_array();
+  // The token counts as one more grant, and `role` and `vrfs` above do not reveal what it allows.
+  if (caller.has_grants && caller.token) write_own_grant(json, state.token(caller.token));
   if (position)
     json.text("permission",
               ipam::to_string(caller.has_grants ? permissions.role_at(*position) : caller.role));

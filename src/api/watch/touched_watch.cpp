@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -27,6 +29,11 @@ bool changes_explicit_record(const ipam::Change& change) {
   return ipam::changes_catalog(change) && !is_of_implicit_record(change);
 }
 
+bool changes_grant(const ipam::Change& change) {
+  return std::holds_alternative<ipam::GrantPut>(change) ||
+         std::holds_alternative<ipam::GrantDeleted>(change);
+}
+
 }  // namespace
 
 struct TouchedWatches::Watchers {
@@ -41,7 +48,8 @@ class TouchedWatches::Watcher : public http::BodySource {
         interval_ms_(interval_ms),
         viewer_(std::move(viewer)),
         revision_(revision),
-        is_more_(!knows_all) {
+        is_more_(!knows_all),
+        is_grants_(!knows_all && viewer_.caller.has_grants) {
     watchers_->all.insert(this);
   }
   ~Watcher() override { watchers_->all.erase(this); }
@@ -72,10 +80,16 @@ class TouchedWatches::Watcher : public http::BodySource {
     is_more_ = true;
     networks_.clear();
   }
+  // A person may be getting their first grant. A token without groups can never get one.
+  void add_grants(ipam::Revision revision) {
+    if (!viewer_.caller.has_grants && !viewer_.caller.is_person) return;
+    revision_ = revision;
+    is_grants_ = true;
+  }
 
   void tick(std::uint32_t ms) {
     since_last_ms_ += ms;
-    const bool has_news = !networks_.empty() || is_more_ || is_plan_;
+    const bool has_news = !networks_.empty() || is_more_ || is_plan_ || is_grants_;
     if (!waiting_ || since_last_ms_ < interval_ms_ || !has_news) return;
     since_last_ms_ = 0;
     give({event(), After::more});
@@ -104,6 +118,7 @@ class TouchedWatches::Watcher : public http::BodySource {
     json.end_array();
     if (std::exchange(is_plan_, false)) json.boolean("plan", true);
     if (std::exchange(is_more_, false)) json.boolean("more", true);
+    if (std::exchange(is_grants_, false)) json.boolean("grants", true);
     json.end_object();
     return text + "\n\n";
   }
@@ -116,6 +131,7 @@ class TouchedWatches::Watcher : public http::BodySource {
   std::set<ipam::NetworkId> networks_;
   bool is_plan_ = false;
   bool is_more_ = false;
+  bool is_grants_ = false;
   bool is_greeted_ = false;
   std::uint32_t since_last_ms_ = 0;
   std::string last_words_;
@@ -129,6 +145,8 @@ TouchedWatches::~TouchedWatches() { close(); }
 void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
                              const std::vector<ipam::VrfId>& places) {
   if (watchers_->all.empty()) return;
+  if (std::ranges::any_of(changes, changes_grant))
+    for (Watcher* watcher : watchers_->all) watcher->add_grants(revision);
   Touched last;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const bool is_record = changes_explicit_record(changes[i]);
@@ -140,7 +158,10 @@ void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Ch
 }
 
 void TouchedWatches::restart(ipam::Revision revision) {
-  for (Watcher* watcher : watchers_->all) watcher->add_all(revision);
+  for (Watcher* watcher : watchers_->all) {
+    watcher->add_all(revision);
+    watcher->add_grants(revision);
+  }
 }
 
 void TouchedWatches::tick(std::uint32_t ms) {
