@@ -189,6 +189,7 @@ class World {
     ipam::Command command = issue.command;
     const std::string secret = "secret-" + std::to_string(++secrets_);
     std::get<ipam::CreateToken>(command.body).hash = base::sha256(secret);
+    if (!ipam::encode(command, version)) return api::problem_too_new();
     return issue.render(apply(command).outcome, secret);
   }
   http::Response run(const api::DryRun& asked) {
