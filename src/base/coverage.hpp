@@ -34,6 +34,8 @@
   /* Upgrades and retries */                                                                      \
   X(member_change_lost_in_upgrade, node)                                                          \
   X(retry_with_other_credentials, node)                                                           \
+  /* Grants */                                                                                    \
+  X(grant_change_in_failover, node)        /* the leader fails before the client has a result */  \
   /* Diverged histories */                                                                        \
   X(fork_decided_by_lost_record, node)                                                            \
   X(fork_decided_by_client_writes, node)                                                          \

@@ -49,6 +49,8 @@ void Drills::begin_closing(std::function<void()> done) {
   if (cluster_.settings().is_standalone)
     for (const std::int64_t by_ms : {7'200'000, -7'200'000}) restart_before_step_is_saved(by_ms);
   slow_down_all_disks();
+  // A new drill goes last, so that the recorded seeds of the mutants keep their random numbers.
+  change_grants_during_writes();
   world_.events.push(world_.now, EventKind::drill);
 }
 

@@ -8,9 +8,11 @@
 //   slow_election_ends           a leader is elected although every write takes two seconds
 //   followers_keep_time          a late message does not move a follower away from cluster time
 //   clock_is_corrected_once      a restart does not repeat a correction that is only in the log
+//   log_decides_grants           a write succeeds exactly if its grant exists at its entry
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,6 +52,16 @@ class Drills {
   void slow_down_all_disks();
   void restart_before_step_is_saved(std::int64_t by_ms);
 
+  // The drill of grants is in grant_drill.cpp. The first three functions append steps.
+  void change_grants_during_writes();
+  void change_grant(const std::function<ipam::Command()>& make_command, bool has_failover);
+  void write_as_grantees();
+  void send_grantee_write();
+  void send_grant_change(ipam::Command command);
+  void send_to_any_voter(const ipam::Command& command,
+                         const std::function<void(server::Decided)>& on_decided);
+  void check_grantee_writes(bool was_created) const;
+
   // These functions append steps that several drills use.
   void expect(Time limit, const char* invariant, const char* wanted, std::function<bool()> is_done);
   void await_convergence();
@@ -81,6 +93,9 @@ class Drills {
   bool is_writing_ = false;
   std::optional<server::Decided> decided_;
   std::vector<InFlight> captured_;
+  ipam::GrantId grant_;
+  std::uint64_t grant_changes_ = 0;  // A late response to an earlier change is ignored.
+  std::map<ipam::Revision, ipam::Outcome> grantee_writes_;
 };
 
 }  // namespace simulation

@@ -1,5 +1,5 @@
 node_simulation_lib = static_library('node_simulation', 'drills.cpp', 'opening_drills.cpp',
-  'node_cluster.cpp', 'node_copies.cpp',
+  'grant_drill.cpp', 'node_cluster.cpp', 'node_copies.cpp',
   'node_faults.cpp', 'node_shell.cpp', 'node_simulation.cpp', 'node_workload.cpp', 'oracle.cpp',
   'recovery.cpp', 'set_back.cpp', 'wrong_boot.cpp', 'simulated_disk.cpp', 'simulated_files.cpp', 'simulated_node.cpp',
   'simulated_vfs.cpp', 'snapshot_faults.cpp', 'watched_host.cpp', 'wire.cpp',

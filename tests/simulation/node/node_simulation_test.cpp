@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include "base/coverage.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace simulation;
@@ -52,6 +53,8 @@ TEST_CASE("twenty clusters of whole nodes keep every invariant and live after th
   CHECK(sum.updated >= 15);
   CHECK(sum.set_back >= 2);
   CHECK(sum.gone_apart >= 2);
+  constexpr auto in_failover = base::coverage::Situation::grant_change_in_failover;
+  CHECK(base::coverage::counts[static_cast<std::size_t>(in_failover)] >= 5);
 }
 
 TEST_CASE("the same seed of whole nodes gives the same trace, another seed another one") {

@@ -23,7 +23,22 @@ Draw::Draw(Scene& scene, api::Caller sender, ipam::TimeMs time, std::string fore
       now(time),
       scene_(scene),
       plan_(scene.plan),
-      foreign_field_(std::move(foreign_field)) {}
+      foreign_field_(std::move(foreign_field)),
+      rights_(is_delegate(caller, *plan_) ? rights_of(caller, *plan_) : std::vector<Right>()) {}
+
+template <class Object>
+bool Draw::is_covered(const Object& object) const {
+  return std::ranges::any_of(rights_, [&](const Right& right) {
+    if constexpr (std::is_same_v<Object, ipam::Vrf>)
+      return right.allocates() && right.reads(object.id);
+    else if constexpr (std::is_same_v<Object, ipam::Network>)
+      return right.allocates() && right.reaches(*plan_, object);
+    else if constexpr (requires { object.network_id; })
+      return right.allocates() && right.reaches(*plan_, plan_->networks.at(object.network_id));
+    else
+      return false;
+  });
+}
 
 template <class Object>
 const Object& Draw::choose(const std::string& field, const std::vector<const Object*>& own,
@@ -46,6 +61,12 @@ const typename Map::mapped_type& Draw::pick(const std::string& field, const Map&
   std::vector<const typename Map::mapped_type*> foreign;
   for (const auto& [id, object] : objects)
     (!caller.is_limited() || is_own_object(object) ? own : foreign).push_back(&object);
+  // A delegate mostly works where it may, because a refusal exercises little.
+  if (!rights_.empty() && chance(70)) {
+    auto covered = own;
+    std::erase_if(covered, [this](const auto* object) { return !this->is_covered(*object); });
+    if (!covered.empty()) own = std::move(covered);
+  }
   return choose(field, own, foreign);
 }
 
@@ -99,6 +120,10 @@ bool Draw::is_own(const ipam::Label& label) const {
 
 const ipam::Token& Draw::token() {
   return pick("id", plan_->tokens, [&](const ipam::Token& one) { return one.id == caller.token; });
+}
+
+const ipam::Grant& Draw::grant() {
+  return pick("id", plan_->grants, [](const ipam::Grant&) { return false; });
 }
 
 const PastWrite& Draw::write(const std::string& field) {

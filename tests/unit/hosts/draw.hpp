@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/random.hpp"
+#include "rights.hpp"
 #include "step.hpp"
 
 namespace hosts {
@@ -20,7 +21,8 @@ struct Scene {
   std::vector<PastWrite> writes = {};
   ipam::Prefix space = {};  // Nearly all networks lie in it.
   bool has_huge_networks = false;
-  std::uint64_t names = 0;  // how many unique names were used
+  bool has_delegation = false;  // The run has grants, groups and persons.
+  std::uint64_t names = 0;      // how many unique names were used
 };
 
 class Draw {
@@ -45,6 +47,7 @@ class Draw {
   const ipam::Vlan& vlan(const std::string& field);
   const ipam::Label& label(const std::string& field, std::optional<ipam::LabelKind> kind = {});
   const ipam::Token& token();
+  const ipam::Grant& grant();
   const PastWrite& write(const std::string& field);
   // Whether to send an optional reference. The foreign field is always sent.
   bool wants(const std::string& field, std::uint64_t percent);
@@ -67,6 +70,7 @@ class Draw {
   void set_lease(ipam::AllocationId id);
 
   const Plan& plan() const { return *plan_; }
+  bool has_delegation() const { return scene_.has_delegation; }
 
   const api::Caller caller;
   const ipam::TimeMs now;
@@ -81,10 +85,14 @@ class Draw {
   template <class Map, class IsOwn>
   const typename Map::mapped_type& pick(const std::string& field, const Map& objects, IsOwn is_own);
   bool is_own(const ipam::Label& label) const;
+  // Returns true if the caller's grants let it write in the object's place.
+  template <class Object>
+  bool is_covered(const Object& object) const;
 
   Scene& scene_;
   const std::shared_ptr<const Plan> plan_;
   const std::string foreign_field_;
+  const std::vector<Right> rights_;  // It is empty unless the caller is a delegate.
 };
 
 }  // namespace hosts

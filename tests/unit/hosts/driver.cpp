@@ -1,8 +1,12 @@
 #include "driver.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+
+#include "api/auth/proxy_sign_in.hpp"
+#include "ipam/index/access/permissions.hpp"
 
 namespace hosts {
 namespace {
@@ -36,7 +40,14 @@ std::string difference(const Plan& before, const Plan& after) {
   list(before.reservations, after.reservations);
   list(before.vlans, after.vlans);
   list(before.labels, after.labels);
+  for (const auto& [id, grant] : after.grants)
+    if (!before.grants.contains(id)) text += " +" + ipam::to_string(id);
   return text;
+}
+
+std::string sender_prefix(const api::Caller& caller) {
+  if (caller.is_person) return fmt::format("person in {}: ", fmt::join(caller.person_groups, ","));
+  return caller.token ? caller.actor + ": " : "";
 }
 
 }  // namespace
@@ -50,26 +61,47 @@ const std::vector<Generator>& all_generators() {
   return all;
 }
 
-Driver::Driver(std::uint64_t seed, ipam::CommandVersion version)
-    : server_(version), scene_{base::Random(seed)} {
+Driver::Driver(std::uint64_t seed, ipam::CommandVersion version, Delegation delegation)
+    : delegation_(delegation), server_(version), scene_{base::Random(seed)} {
   base::Random& random = scene_.random;
+  scene_.has_delegation = delegation != Delegation::off;
   scene_.plan = std::make_shared<const Plan>(server_.world().state);
   scene_.space = *ipam::parse_prefix(random.chance(75) ? "10.0.0.0/27" : "2001:db8::/123");
   scene_.has_huge_networks = random.chance(15);
   // Each run favors a few routes, which makes long chains of their requests likely.
   std::uint64_t total = 0;
-  for (const Generator& generator : all_generators())
-    weights_.push_back(total += generator.weight * api_test::one_of(random, {1U, 1U, 2U, 2U, 6U}));
+  for (const Generator& generator : all_generators()) {
+    if (scene_.has_delegation || !generator.needs_delegation)
+      total += generator.weight * api_test::one_of(random, {1U, 1U, 2U, 2U, 6U});
+    weights_.push_back(total);
+  }
 }
 
 void Driver::set_up() {
   exchange(api_test::post("vrfs", R"({"name":"blue"})"), {}, {});
   exchange(api_test::post("tokens", R"({"name":"team","role":"editor","vrfs":["blue"]})"), {}, {});
-  const auto create =
-      std::ranges::find(all_generators(), "POST /api/v1/networks", &Generator::route);
-  while (scene_.plan->networks.size() < 3) {
+  send_until("POST /api/v1/networks", [this] { return scene_.plan->networks.size() >= 3; });
+  if (scene_.has_delegation) set_up_delegation();
+}
+
+void Driver::set_up_delegation() {
+  for (const char* const token :
+       {R"({"name":"lab","role":"viewer","groups":["lab"]})",
+        R"({"name":"ops","role":"allocator","vrfs":["blue"],"groups":["ops"]})"})
+    exchange(api_test::post("tokens", token), {}, {});
+  // Subnets need something to inherit. The request fails if a random network has this prefix.
+  const json::object root{{"cidr", ipam::to_string(scene_.space)},
+                          {"quarantine_seconds", 600},
+                          {"metadata", {{"site", "oslo"}, {"tenant", "one"}}}};
+  exchange(api_test::post("networks", json::serialize(root)), {}, {});
+  send_until("POST /api/v1/grants", [this] { return scene_.plan->grants.size() >= 3; });
+}
+
+void Driver::send_until(const std::string& route, const std::function<bool()>& is_done) {
+  const auto generator = std::ranges::find(all_generators(), route, &Generator::route);
+  while (!is_done()) {
     try {
-      send(*create, {});
+      send(*generator, {});
     } catch (const NothingToDraw&) {
       continue;
     }
@@ -127,17 +159,31 @@ void Driver::send_any() {
     const auto chosen = std::ranges::upper_bound(weights_, random.below(weights_.back()));
     const Generator& generator =
         all_generators()[static_cast<std::size_t>(chosen - weights_.begin())];
-    const api::Caller caller = random.chance(20) ? limited_caller() : api::Caller();
+    const api::Caller caller = any_caller();
     try {
       std::vector<std::string> fields;
-      if (caller.is_limited() && random.chance(30))
+      if (caller.is_limited() && delegation_ != Delegation::unchecked &&
+          random.chance(caller.has_grants ? 10 : 30))
         std::ranges::copy(reference_fields(generator, caller), std::back_inserter(fields));
-      send(generator, caller, fields.empty() ? "" : api_test::one_of(random, fields));
+      const std::string field = fields.empty() ? "" : api_test::one_of(random, fields);
+      if (send(generator, caller, field).has_succeeded) count_delegated_write(generator, caller);
       return;
     } catch (const NothingToDraw&) {
       continue;
     }
   }
+}
+
+// A caller with an unscoped editor's grant is left out, because it shows nothing about scopes.
+void Driver::count_delegated_write(const Generator& generator, const api::Caller& caller) {
+  if (!has_changed_plan_ || !is_delegate(caller, *scene_.plan)) return;
+  const char* role = "allocator";
+  for (const Right& right : rights_of(caller, *scene_.plan)) {
+    if (right.edits() && !right.is_scoped()) return;
+    if (right.edits()) role = "editor";
+  }
+  ++delegated_writes_[fmt::format("{} {}", role, generator.route())];
+  ++delegated_writes_[fmt::format("{} {}", role, caller.is_person ? "person" : "token")];
 }
 
 std::set<std::string> Driver::reference_fields(const Generator& generator,
@@ -192,19 +238,29 @@ bool Driver::undo_after_dry_run(const http::Request& request, const api::Caller&
 
 bool Driver::exchange(const http::Request& request, const api::Caller& caller, const Intent& intent,
                       const std::function<void()>& meanwhile) {
-  std::string line = fmt::format("{}{} {}{}{} {}", caller.is_limited() ? caller.actor + ": " : "",
-                                 http::to_string(request.method), request.path,
-                                 request.query.empty() ? "" : "?", request.query, request.body);
+  std::string line =
+      fmt::format("{}{} {}{}{} {}", sender_prefix(caller), http::to_string(request.method),
+                  request.path, request.query.empty() ? "" : "?", request.query, request.body);
   std::ranges::replace(line, '\n', ' ');
   last_request_ = line;
-  const Server::Reply reply = server_.send(request, caller, meanwhile);
+  const auto observation_at = [this](const Spot& spot) {
+    return server_.world().state.observation(spot.address, spot.vrf);
+  };
+  std::map<Spot, std::optional<ipam::Observation>> known;
+  for (const auto& [spot, time] : intent.sightings) known[spot] = observation_at(spot);
+  const bool is_unchecked = delegation_ == Delegation::unchecked && caller.has_grants;
+  const Server::Reply reply =
+      server_.send(request, is_unchecked ? api::Caller() : caller, meanwhile);
+  std::vector<Spot> recorded;
+  for (const auto& [spot, observation] : known)
+    if (observation_at(spot) != observation) recorded.push_back(spot);
   const http::Response& response = reply.response;
   last_request_ = fmt::format("{} -> {} {}", line, response.status, response.body);
   if (response.status == 500) throw Violation("internal error", response.body);
   const bool has_succeeded = response.status < 300;
   const std::shared_ptr<const Plan> before = scene_.plan;
   judge(caller, intent, response.body.empty() ? json::value() : json::parse(response.body),
-        has_succeeded);
+        has_succeeded, std::move(recorded));
   if (!has_succeeded || intent.is_dry_run) return has_succeeded;
   if (!reply.has_revision) {
     note(line);
@@ -218,12 +274,14 @@ bool Driver::exchange(const http::Request& request, const api::Caller& caller, c
 }
 
 void Driver::judge(const api::Caller& caller, const Intent& intent, const json::value& response,
-                   bool has_succeeded) {
+                   bool has_succeeded, std::vector<Spot> recorded) {
   api_test::World& world = server_.world();
   const auto before = std::exchange(scene_.plan, std::make_shared<const Plan>(world.state));
   if (has_succeeded)
     check_statistics(*scene_.plan, api_test::parsed(api_test::send(world, api_test::get("stats"))));
-  oracle_.check({caller, intent, response, *before, *scene_.plan, world.now}, has_succeeded);
+  has_changed_plan_ = has_succeeded && (!recorded.empty() || *before != *scene_.plan);
+  oracle_.check({caller, intent, response, *before, *scene_.plan, world.now, std::move(recorded)},
+                has_succeeded);
 }
 
 // The leader may be late, so the leases that are due do not always end at once.
@@ -279,7 +337,29 @@ api::Caller Driver::limited_caller() {
   if (tokens.empty()) return {};
   const auto index = static_cast<std::ptrdiff_t>(scene_.random.below(tokens.size()));
   const ipam::Token& token = std::next(tokens.begin(), index)->second;
-  return {token.name, token.role, token.vrfs, token.id};
+  api::Caller caller{token.name, token.role, token.vrfs, token.id};
+  if (ipam::needs_permissions(token)) caller.take_permissions(server_.world().state);
+  return caller;
+}
+
+api::Caller Driver::any_caller() {
+  base::Random& random = scene_.random;
+  if (!scene_.has_delegation) return random.chance(20) ? limited_caller() : api::Caller();
+  if (random.chance(35)) return {};
+  return random.chance(45) ? limited_caller() : person().value_or(api::Caller());
+}
+
+// Returns nullopt if the server admits nobody with the chosen groups.
+std::optional<api::Caller> Driver::person() {
+  const api::ProxyRules rules{.groups = {{"staff", "team"}}};
+  const char* const groups = api_test::one_of<const char*>(
+      scene_.random, {"lab", "lab", "ops", "ops", "lab,ops", "lab,ops", "staff,lab", "guests"});
+  http::Request request = api_test::get("whoami");
+  request.headers = {{rules.user_header, "pat"}, {rules.groups_header, groups}};
+  const api_test::World& world = server_.world();
+  const auto identity = api::signed_in_by_proxy(rules, request, world.state, {world.now, {}});
+  const auto* const caller = std::get_if<api::Caller>(&identity.value());
+  return caller != nullptr ? std::optional(*caller) : std::nullopt;
 }
 
 void Driver::note(const std::string& event) {

@@ -21,6 +21,7 @@ struct Generator {
   std::string pattern;  // as in the route table, but with the API's prefix
   std::uint64_t weight;
   std::function<Parts(Draw&)> generate;
+  bool needs_delegation = false;  // Only a run with grants sends it.
 
   std::string route() const { return std::string(http::to_string(method)) + " " + pattern; }
 };

@@ -187,6 +187,12 @@ Parts delete_reservation(Draw& draw) {
 
 // ---- allocations ----
 
+// Only an editor may change the keys of DNS and DHCP.
+void maybe_host_metadata(Draw& draw, json::object& body) {
+  if (!draw.has_delegation() || !draw.chance(20)) return;
+  body["metadata"] = json::object{{draw.one_of({"dns.sync", "dhcp.sync", "rack"}), "off"}};
+}
+
 void name_address(Draw& draw, const ipam::Prefix& prefix, json::object& body, Claim& claim) {
   claim.address = draw.address_in(prefix);
   claim.overrides = of_named_address;
@@ -235,6 +241,7 @@ Parts create_allocation(Draw& draw) {
     body["owner"] = claim.owner = draw.one_of({"ann", "bob"});
   if (draw.chance(50)) body["ttl"] = draw.seconds();
   if (draw.chance(30)) body["tags"] = tags(draw);
+  maybe_host_metadata(draw, body);
   body["hostname"] = draw.claim(claim);
   maybe_dry_run(draw, body);
   return {body};
@@ -244,6 +251,7 @@ Parts update_allocation(Draw& draw) {
   const ipam::AllocationId id = draw.allocation("id").id;
   json::object body{{"description", draw.unique_name("text")}};
   if (draw.chance(20)) body["tags"] = tags(draw);
+  maybe_host_metadata(draw, body);
   if (draw.chance(40)) {
     body["expires_at"] = nullptr;
     if (draw.chance(70)) body["expires_at"] = ipam::to_rfc3339(draw.future());
@@ -494,9 +502,38 @@ Parts undo(Draw& draw) {
 }
 
 Parts create_token(Draw& draw) {
-  return {json::object{{"name", draw.one_of({"team", "crew"})},
-                       {"role", "editor"},
-                       {"vrfs", list_of(draw.vrf("vrfs").name)}}};
+  json::object body{{"name", draw.one_of({"team", "crew"})},
+                    {"role", "editor"},
+                    {"vrfs", list_of(draw.vrf("vrfs").name)}};
+  if (!draw.has_delegation()) return {body};
+  body["role"] = draw.one_of({"viewer", "allocator", "editor"});
+  if (draw.chance(80)) body["groups"] = list_of(draw.one_of({"lab", "ops"}));
+  return {body};
+}
+
+// The scope comes from a network, so that the grant usually covers something.
+Parts create_grant(Draw& draw) {
+  draw.intent.edits_grants = true;
+  json::object body{{"group", draw.one_of({"lab", "lab", "lab", "ops", "ops", "ops", "*"})}};
+  const ipam::Network& network = draw.network("vrfs");
+  json::array vrfs = list_of(to_string(network.vrf));
+  if (draw.chance(30)) vrfs.emplace_back(draw.vrf("vrfs[1]").name);
+  const std::string role =
+      draw.one_of({"viewer", "allocator", "allocator", "editor", "editor", "editor", "editor"});
+  body["role"] = role;
+  if (draw.chance(role == "viewer" ? 30 : 90)) body["vrfs"] = std::move(vrfs);
+  if (role == "viewer") return {body};
+  const Ownership owner = ownership_of(draw.plan(), network.vrf, network.prefix);
+  if (!owner.site.empty() && draw.chance(60)) body["site"] = owner.site;
+  if (!owner.tenant.empty() && draw.chance(40)) body["tenant"] = owner.tenant;
+  if (draw.chance(body.contains("site") || body.contains("tenant") ? 20 : 85))
+    body["within"] = to_string(draw.chance(60) ? network.prefix : draw.prefix());
+  return {body};
+}
+
+Parts delete_grant(Draw& draw) {
+  draw.intent.edits_grants = true;
+  return {nullptr, to_string(draw.grant().id)};
 }
 
 Parts revoke_token(Draw& draw) { return {nullptr, to_string(draw.token().id)}; }
@@ -545,6 +582,8 @@ std::vector<Generator> table() {
       {post, "/revisions/{id}/undo", 170, undo},
       {post, "/tokens", 4, create_token},
       {delete_, "/tokens/{id}", 2, revoke_token},
+      {post, "/grants", 70, create_grant, true},
+      {delete_, "/grants/{id}", 35, delete_grant, true},
       // Services are not part of the address plan, so random steps need not send these.
       {put, "/services/{id}", 0, report_service},
       {delete_, "/services/{id}", 0, always({nullptr, api::service_id({.name = "sync"})})},

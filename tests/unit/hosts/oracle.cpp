@@ -47,6 +47,7 @@ void Oracle::check(const Step& step, bool has_succeeded) {
       throw Violation("change without a write", "the request was refused or was a dry run");
     return;
   }
+  check_grants(step, addresses_);
   if (const auto& undone = step.intent.undoes) {
     if (*undone->before == *undone->after && step.before != step.after)
       throw Violation("undo of another write",

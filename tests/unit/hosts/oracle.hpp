@@ -28,6 +28,9 @@ class Oracle {
 // added to the lineage.
 void check_vlans(const Step& step, Lineage& lineage);
 
+// A caller changes only what its grants allow. `addresses` must not have seen the step yet.
+void check_grants(const Step& step, const AddressOracle& addresses);
+
 // `statistics` is the response to GET /stats.
 void check_statistics(const Plan& plan, const json::value& statistics);
 

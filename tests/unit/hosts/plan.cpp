@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/catalog.hpp"
 
 namespace hosts {
 
-Plan::Plan(const ipam::StateMachine& state) : vlans(state.catalog().vlans()) {
+Plan::Plan(const ipam::StateMachine& state)
+    : vlans(state.catalog().vlans()), grants(state.grants().all()) {
   const auto into = [](auto& map) {
     return [&map](const auto& object) { return map.emplace(object.id, object).second; };
   };

@@ -44,6 +44,7 @@ struct Plan {
   std::map<ipam::VlanId, ipam::Vlan> vlans;
   std::map<ipam::LabelId, ipam::Label> labels;
   std::map<ipam::TokenId, ipam::Token> tokens;
+  std::map<ipam::GrantId, ipam::Grant> grants;
   std::set<Spot> leasable;  // the addresses that a DHCP server may give to its clients
 
  private:

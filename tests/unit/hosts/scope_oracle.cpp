@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 
+#include "rights.hpp"
+
 namespace hosts {
 namespace {
 
@@ -32,7 +34,8 @@ bool changes_foreign_object(const api::Caller& caller, const Plan& before, const
   return caller.is_limited() &&
          (loses_foreign_object(caller, before, after) ||
           loses_foreign_object(caller, after, before) || before.vrfs != after.vrfs ||
-          before.tokens != after.tokens || changes_permanent_record(before.vlans, after.vlans) ||
+          before.tokens != after.tokens || before.grants != after.grants ||
+          changes_permanent_record(before.vlans, after.vlans) ||
           changes_permanent_record(before.labels, after.labels));
 }
 
@@ -40,7 +43,9 @@ void ScopeOracle::check(const Step& step, bool has_succeeded) {
   if (step.caller.token && !step.before.tokens.contains(step.caller.token) &&
       step.before != step.after)
     throw Violation("revoked token changed something", step.caller.actor);
-  if (changes_foreign_object(step.caller, step.before, step.after))
+  // A delegate may get another grant while its request waits, so check_grants() judges it instead.
+  if (!is_delegate(step.caller, step.before) &&
+      changes_foreign_object(step.caller, step.before, step.after))
     throw Violation("foreign object changed", step.caller.actor);
   if (has_succeeded && step.intent.has_foreign_reference && !step.intent.skips_what_is_foreign)
     throw Violation("foreign reference accepted", step.caller.actor);
@@ -61,8 +66,12 @@ void ScopeOracle::learn_names(const Step& step) {
 
 void ScopeOracle::check_names(const Step& step) const {
   const std::string response = json::serialize(step.response);
+  const std::vector<Right> rights = rights_of(step.caller, step.before);
+  const auto is_own = [&](ipam::VrfId vrf) {
+    return !vrf || step.caller.may_see(vrf) ||
+           std::ranges::any_of(rights, [vrf](const Right& right) { return right.reads(vrf); });
+  };
   for (const auto& [name, audience] : audiences_) {
-    const auto is_own = [&](ipam::VrfId vrf) { return !vrf || step.caller.may_see(vrf); };
     if (name.starts_with(private_name_prefix) && std::ranges::none_of(audience, is_own) &&
         response.find(name) != std::string::npos)
       throw Violation("foreign VLAN name disclosed", name);

@@ -43,6 +43,7 @@ class Tables {
     for (const auto& [key, row] : last_held_) state.load_last_held(row);
     for (const auto& [key, row] : reservations_) state.load_reservation(row);
     for (const auto& [key, row] : tokens_) state.load_token(row);
+    for (const auto& [key, row] : grants_) state.load_grant(row);
     for (const auto& [key, row] : offsets_) state.load_clock_offset(row);
     for (const auto& [key, row] : keys_) state.load_key(row, row.outcome.size());
     state.finish_loading();
@@ -56,6 +57,7 @@ class Tables {
   void note(const ipam::NetworkPut& put) { networks_[put.network.id] = put.network; }
   void note(const ipam::AllocationPut& put) { allocations_[put.allocation.id] = put.allocation; }
   void note(const ipam::TokenPut& put) { tokens_[put.token.id] = put.token; }
+  void note(const ipam::GrantPut& put) { grants_[put.grant.id] = put.grant; }
   void note(const ipam::KeyStored& put) { keys_[put.record.revision] = put.record; }
   void note(const ipam::ClockOffsetPut& put) { offsets_[put.offset.after] = put.offset; }
   void note(const ipam::ReservationPut& put) {
@@ -75,6 +77,7 @@ class Tables {
   void note(const ipam::VlanDeleted& gone) { vlans_.erase(gone.id); }
   void note(const ipam::ReservationDeleted& gone) { reservations_.erase(gone.id); }
   void note(const ipam::TokenRevoked& gone) { tokens_.erase(gone.id); }
+  void note(const ipam::GrantDeleted& gone) { grants_.erase(gone.id); }
   void note(const ipam::KeyRemoved& gone) { keys_.erase(gone.revision); }
   void note(const ipam::QuarantineEnded& gone) {
     quarantines_.erase({gone.network_id, gone.first});
@@ -108,6 +111,7 @@ class Tables {
   std::map<std::pair<ipam::NetworkId, std::string>, ipam::LastHeld> last_held_;
   std::map<ipam::ReservationId, ipam::Reservation> reservations_;
   std::map<ipam::TokenId, ipam::Token> tokens_;
+  std::map<ipam::GrantId, ipam::Grant> grants_;
   std::map<ipam::Revision, ipam::ClockOffset> offsets_;
   std::map<ipam::Revision, ipam::KeyRecord> keys_;
 };

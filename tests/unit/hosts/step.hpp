@@ -42,6 +42,7 @@ struct Intent {
   std::optional<PastWrite> undoes = {};
   bool links_networks = false;  // It may choose the VLAN of an existing network.
   bool edits_vlans = false;
+  bool edits_grants = false;
   bool is_transaction = false;
   bool is_dry_run = false;
   bool has_foreign_reference = false;
@@ -55,6 +56,7 @@ struct Step {
   const Plan& before;
   const Plan& after;
   ipam::TimeMs now;
+  std::vector<Spot> recorded = {};  // These sightings have changed an observation.
 };
 
 // An undo gives a restored object a new id. This remembers the first id of each such object.

@@ -132,10 +132,27 @@ UpdateAllocation random_update(base::Random& random) {
   return update;
 }
 
+Role random_role(base::Random& random) {
+  return static_cast<Role>(random.between(1, static_cast<std::uint64_t>(role_last)));
+}
+
+CreateGrant random_grant(base::Random& random) {
+  CreateGrant grant;
+  grant.group = random_text(random);
+  grant.role = random_role(random);
+  for (std::uint64_t left = random.below(3); left > 0; --left)
+    grant.vrfs.push_back(random_vrf(random));
+  if (random.chance(50)) grant.within = random_command_prefix(random);
+  grant.site = random_text(random);
+  grant.tenant = random_text(random);
+  return grant;
+}
+
 CreateToken random_token(base::Random& random) {
   CreateToken token;
   token.name = random_text(random);
-  token.role = static_cast<Role>(random.between(1, 3));
+  token.role = random_role(random);
+  token.groups = random_tags(random);
   for (std::uint64_t left = random.below(3); left > 0; --left)
     token.vrfs.push_back(random_vrf(random));
   token.hash = base::sha256(random_text(random));
@@ -185,7 +202,10 @@ Command random_command(base::Random& random) {
       command.precondition->revisions.push_back(Revision(random_number(random)));
   }
   if (random.chance(20)) command.token = TokenId(random_number(random));
-  switch (random.below(23)) {
+  if (random.chance(20)) command.groups = random_tags(random);
+  switch (random.below(25)) {
+    case 23: command.body = random_grant(random); break;
+    case 24: command.body = DeleteGrant{GrantId(random_number(random))}; break;
     case 19: command.body = random_merge(random); break;
     case 18:
       command.body = SplitNetwork{NetworkId(random_number(random)),

@@ -34,6 +34,14 @@ void check_second(CommandBody body, std::string_view hex) {
   CHECK(decode_command(bytes) == VersionedCommand{command, 2});
 }
 
+// What the versions before 4 cannot say.
+void check_fourth(const Command& command, std::string_view hex) {
+  CHECK_FALSE(encode(command, 3));
+  const base::Bytes bytes = *encode(command, 4);
+  CHECK(hex_of(bytes) == hex);
+  CHECK(decode_command(bytes) == VersionedCommand{command, 4});
+}
+
 // By nobody, so that the hex is short: 01, the kind, 00 00, the fields.
 void check_body(CommandBody body, std::string_view hex) { check({"", std::move(body)}, hex); }
 
@@ -336,6 +344,28 @@ TEST_CASE("outcomes are these bytes") {
   check_outcome(Token(),
                 "0d000001000000000000000000000000000000000000000000000000000000000000000000000000"
                 "0000000000000000");
+}
+
+TEST_CASE("grants and groups are these bytes") {
+  check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}}, "H1");
+  check_fourth({"", CreateGrant{}}, "H2");
+  check_fourth({"", DeleteGrant{GrantId(300)}}, "H3");
+  check_fourth({"", CreateToken{.name = "n", .groups = {"g", "hh"}}}, "H4");
+  check_fourth({"", CreateToken{"n", Role::allocator}}, "H5");
+  // The token 0 announces the real token and the groups.
+  check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g", "hh"}}, "H6");
+  check_fourth({.actor = "a", .body = ExpireLeases(), .token = TokenId(301), .groups = {"g"}},
+               "H7");
+
+  const Grant grant{GrantId(300), "g",          Role::editor, {VrfId(301)}, net4,
+                    LabelId(302), LabelId(303), moment,       Revision(304)};
+  Token member = token();
+  member.groups = {"g", "hh"};
+  check_outcome(grant, "H8");
+  check_outcome(member, "H9");
+  check_digest(GrantPut{grant}, 0xd1);
+  check_digest(GrantDeleted{GrantId(1)}, 0xd2);
+  check_digest(TokenPut{member}, 0xd3);
 }
 
 TEST_CASE("changes have these digests") {

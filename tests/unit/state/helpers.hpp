@@ -144,7 +144,8 @@ class Node {
       : random_(seed), machine_(std::move(loaded.state_machine)), position_(loaded.position) {}
   explicit Node(std::uint64_t seed) : random_(seed) {}
 
-  ipam::Applied apply(state::StateStore& store, const ipam::CommandBody& body) {
+  ipam::Applied apply(state::StateStore& store, const ipam::CommandBody& body,
+                      std::vector<std::string> groups = {}) {
     ++position_.index;
     position_.term = 1 + position_.index / 100;
     now_ += static_cast<ipam::TimeMs>(random_.below(2000));
@@ -153,6 +154,7 @@ class Node {
       const std::uint64_t number = random_.below(20);
       command.idempotency = {fmt::format("key {}", number), number, 10};
     }
+    command.groups = std::move(groups);
     // A node that is behind still writes version 2, whose keys have another table.
     const bool is_old = position_.index % 2 == 0 && !command.idempotency.key.empty() &&
                         (std::holds_alternative<ipam::Allocate>(body) ||
@@ -171,7 +173,12 @@ class Node {
     return applied;
   }
 
-  ipam::Applied apply_random(state::StateStore& store) { return apply(store, random_command()); }
+  ipam::Applied apply_random(state::StateStore& store) {
+    const ipam::CommandBody body = random_command();
+    if (!std::holds_alternative<ipam::Allocate>(body) || !random_.chance(5))
+      return apply(store, body);
+    return apply(store, body, {random_group()});
+  }
 
   const ipam::StateMachine& machine() const { return machine_; }
   const state::Position& position() const { return position_; }
@@ -199,6 +206,7 @@ class Node {
         return unit::random_observation_command(random_, *there, machine_.counters().now);
     if (random_.chance(10))
       if (const ipam::Network* there = machine_.network(network)) return random_reshape(*there);
+    if (random_.chance(3)) return random_grant_command(vrf);
     if (kind < 3 && random_.chance(30)) return random_vrf_command(vrf);
     if (kind < 3 && random_.chance(15)) return random_token_command(vrf);
     if (kind < 3 && random_.chance(20))
@@ -289,7 +297,26 @@ class Node {
     ipam::CreateToken token{name, ipam::Role::editor, {}, base::sha256(name)};
     if (random_.chance(50)) token.vrfs = {vrf, ipam::vrf_default};
     if (random_.chance(50)) token.ttl_seconds = 30;
+    if (random_.chance(50)) token.groups = {random_group(), "staff"};
+    if (random_.chance(30)) token.role = ipam::Role::allocator;
     return token;
+  }
+
+  std::string random_group() { return random_.chance(50) ? "it's \"lab\"" : "ops"; }
+
+  ipam::CommandBody random_grant_command(const ipam::VrfReference& vrf) {
+    if (random_.chance(30))
+      return ipam::DeleteGrant{ipam::GrantId(1 + random_.below(machine_.counters().next_grant))};
+    ipam::CreateGrant grant{.group = random_group(), .role = ipam::Role::allocator};
+    if (random_.chance(50)) grant.role = ipam::Role::editor;
+    if (random_.chance(50)) grant.vrfs = {vrf, ipam::vrf_default};
+    if (random_.chance(50)) grant.within = ipam::parse_prefix(random_prefix());
+    machine_.catalog().labels().visit({}, [&](const ipam::Label& label) {
+      if (label.kind == ipam::LabelKind::site && random_.chance(30)) grant.site = label.name;
+      if (label.kind == ipam::LabelKind::tenant && random_.chance(30)) grant.tenant = label.name;
+      return true;
+    });
+    return grant;
   }
 
   std::string random_prefix() {

@@ -1,0 +1,286 @@
+// The promises of delegation. A caller changes only what its grants cover, with the role that they
+// give, and cannot make them cover more. The oracle compares the address plan before and after a
+// request, so it does not depend on which route or command made a change.
+#include <algorithm>
+
+#include "oracle.hpp"
+#include "rights.hpp"
+
+namespace hosts {
+namespace {
+
+ipam::Prefix host_prefix(const ipam::Address& address) {
+  return {address, ipam::bits_of(address.family)};
+}
+
+ipam::Metadata service_entries(const ipam::Allocation* allocation) {
+  ipam::Metadata entries;
+  if (allocation != nullptr)
+    for (const auto& [key, value] : ipam::metadata_of(*allocation))
+      if (key.starts_with("dns.") || key.starts_with("dhcp.")) entries[key] = value;
+  return entries;
+}
+
+bool is_withheld_in(const Plan& plan, const Spot& spot) {
+  const ipam::Network* const home = plan.network_of(spot);
+  return home != nullptr &&
+         (home->status() != ipam::NetworkStatus::active || !is_usable_in(*home, spot.address) ||
+          home->gateway() == spot.address || plan.reservation_of(spot) != nullptr);
+}
+
+// Calls `visit` with both versions of each object that differs. An absent version is nullptr.
+template <class Map>
+void for_each_difference(const Map& before, const Map& after, const auto& visit) {
+  for (const auto& [id, object] : before)
+    if (const auto* const later = lookup(after, id); later == nullptr || *later != object)
+      visit(&object, later);
+  for (const auto& [id, object] : after)
+    if (!before.contains(id)) visit(lookup(before, id), &object);
+}
+
+// Collects a demand for each change, and then looks for the grants that meet them.
+class GrantJudge {
+ public:
+  GrantJudge(const Step& step, std::vector<Right> rights, const std::vector<Spot>& quarantined)
+      : step_(step),
+        before_(step.before),
+        after_(step.after),
+        rights_(std::move(rights)),
+        quarantined_(quarantined) {}
+
+  void judge() {
+    check_catalog();
+    const auto each = [this](const auto& before, const auto& after) {
+      for_each_difference(before, after,
+                          [this](const auto* old, const auto* now) { this->changed(old, now); });
+    };
+    each(before_.networks, after_.networks);
+    each(before_.reservations, after_.reservations);
+    each(before_.allocations, after_.allocations);
+    if (changes_networks_)
+      for (const Spot& spot : borders()) follow_ownership(spot);
+    follow_observations();
+    check_demands();
+  }
+
+ private:
+  using Test = std::function<bool(const Right&)>;
+  struct Demand {
+    const char* rule;
+    std::string subject;
+    Test is_met_by;
+  };
+
+  void demand(const char* rule, std::string subject, Test is_met_by) {
+    demands_.push_back({rule, std::move(subject), std::move(is_met_by)});
+  }
+
+  void check_demands() const {
+    for (const Demand& one : demands_)
+      if (std::ranges::none_of(rights_, one.is_met_by))
+        throw Violation(one.rule, one.subject + " by " + step_.caller.actor);
+    // The operations of a transaction, an import or a bulk change can use different grants.
+    const Intent& intent = step_.intent;
+    if (intent.is_transaction || intent.skips_what_is_foreign) return;
+    if (demands_.empty() || !(changes_networks_ || intent.undoes)) return;
+    const auto meets_all = [this](const Right& right) {
+      return std::ranges::all_of(demands_, [&](const Demand& one) { return one.is_met_by(right); });
+    };
+    if (std::ranges::none_of(rights_, meets_all))
+      throw Violation("one operation used several grants", step_.caller.actor);
+  }
+
+  void check_catalog() const {
+    const auto refuse = [this](const char* rule, const std::string& subject) {
+      throw Violation(rule, subject + " by " + step_.caller.actor);
+    };
+    if (before_.vrfs != after_.vrfs) refuse("delegate changed the catalog", "a VRF");
+    const auto check_record = [&](const auto* old, const auto* now) {
+      for (const auto* const record : {old, now})
+        if (record != nullptr && !record->is_implicit)
+          refuse("delegate changed the catalog", ipam::to_string(record->id));
+    };
+    for_each_difference(before_.vlans, after_.vlans, check_record);
+    for_each_difference(before_.labels, after_.labels, check_record);
+    // An implicit VLAN can get its name from a network, but it also belongs to its other networks.
+    for (const auto& [id, network] : before_.networks) {
+      const ipam::Network* const later = lookup(after_.networks, id);
+      const ipam::Vlan* const had = before_.vlan_of(network);
+      const ipam::Vlan* const has = later != nullptr ? after_.vlan_of(*later) : nullptr;
+      if (had == nullptr || has == nullptr || had->name == has->name) continue;
+      const ipam::Network& user = network;
+      const auto edits = [&](const Right& one) {
+        return one.edits() && one.reaches(before_, user);
+      };
+      if (std::ranges::none_of(rights_, edits))
+        refuse("VLAN of an uncovered network renamed", ipam::to_string(id));
+    }
+  }
+
+  void changed(const ipam::Network* old, const ipam::Network* now) {
+    const std::string subject = ipam::to_string((old != nullptr ? old : now)->id);
+    demand("uncovered network changed", subject, [=, this](const Right& right) {
+      return right.edits() && std::ranges::all_of(std::array{old, now}, [&](const auto* one) {
+               return one == nullptr ||
+                      (right.reaches(before_, *one) && right.reaches(after_, *one));
+             });
+    });
+    if (old != nullptr && now != nullptr && old->vrf != now->vrf)
+      demand("network moved with a scoped grant", subject, [=](const Right& right) {
+        return right.edits() && !right.is_scoped() && right.reads(old->vrf) &&
+               right.reads(now->vrf);
+      });
+  }
+
+  // A transaction may change a range before or after it changes the networks around it, so either
+  // of its networks may be the covered one.
+  template <class Range>
+  Test in_home(const Range* old, const Range* now, bool needs_editor) const {
+    const Spot spot = old != nullptr ? Spot{before_.vrf_of(*old), old->first}
+                                     : Spot{after_.vrf_of(*now), now->first};
+    const bool has_steps = step_.intent.is_transaction;
+    const ipam::Network* const first =
+        old != nullptr || has_steps ? before_.network_of(spot) : nullptr;
+    const ipam::Network* const last = now != nullptr ? &after_.networks.at(now->network_id)
+                                      : has_steps    ? after_.network_of(spot)
+                                                     : nullptr;
+    return [=, this](const Right& right) {
+      return (needs_editor ? right.edits() : right.allocates()) &&
+             ((first != nullptr && right.reaches(before_, *first)) ||
+              (last != nullptr && right.reaches(after_, *last)));
+    };
+  }
+
+  template <class Range>
+  void follow_move(const Range* old, const Range* now) {
+    if (old == nullptr || now == nullptr || old->network_id == now->network_id) return;
+    demand("range moved into an uncovered network", ipam::to_string(now->id),
+           [=, this](const Right& right) {
+             return right.edits() && right.reaches(after_, after_.networks.at(now->network_id));
+           });
+  }
+
+  void changed(const ipam::Reservation* old, const ipam::Reservation* now) {
+    demand("uncovered reservation changed", ipam::to_string((old != nullptr ? old : now)->id),
+           in_home(old, now, true));
+    follow_move(old, now);
+  }
+
+  void changed(const ipam::Allocation* old, const ipam::Allocation* now) {
+    const std::string subject = ipam::to_string((old != nullptr ? old : now)->id);
+    demand("uncovered allocation changed", subject, in_home(old, now, false));
+    follow_move(old, now);
+    if (now == nullptr) return;
+    if (service_entries(old) != service_entries(now))
+      demand("allocator changed DNS or DHCP metadata", subject, in_home(old, now, true));
+    const auto is_withheld = [this](const Spot& spot) { return !was_free(spot); };
+    if (old == nullptr && std::ranges::any_of(after_.spots_of(*now), is_withheld))
+      demand("allocator took an address that was not free", subject, in_home(old, now, true));
+  }
+
+  // An observed address counts as free, because recording its host is an allocator's work.
+  bool was_free(const Spot& spot) const {
+    if (is_withheld_in(before_, spot) && is_withheld_in(after_, spot)) return false;
+    if (std::ranges::count(quarantined_, spot) > 0) return false;
+    // An address that the same request releases goes into quarantine first.
+    return std::ranges::none_of(before_.allocations, [&](const auto& entry) {
+      const ipam::Allocation& holder = entry.second;
+      const ipam::Network& home = before_.networks.at(holder.network_id);
+      return home.vrf == spot.vrf && holder.first <= spot.address && spot.address <= holder.last &&
+             home.quarantine_seconds > 0 &&
+             holder.expires_at.value_or(ipam::time_ms_max) > step_.now;
+    });
+  }
+
+  // Returns one address of each stretch in which the ownership and the caller's role are constant.
+  std::set<Spot> borders() const {
+    std::set<Spot> spots;
+    const auto add = [&spots](ipam::VrfId vrf, const ipam::Prefix& prefix) {
+      spots.insert({vrf, prefix.base});
+      const ipam::Address last = prefix.last();
+      if (last != ipam::Prefix{{last.family, 0}, 0}.last())
+        spots.insert({vrf, {last.family, last.value + 1}});
+    };
+    for (const Plan* const plan : {&before_, &after_})
+      for (const auto& [id, network] : plan->networks) add(network.vrf, network.prefix);
+    for (const Right& right : rights_)
+      for (const ipam::VrfId vrf : right.vrfs)
+        if (right.within) add(vrf, *right.within);
+    return spots;
+  }
+
+  // Returns 2 for an editor, 1 for an allocator and 0 for anybody else.
+  int rank_at(const Plan& plan, const Spot& spot) const {
+    int rank = 0;
+    for (const Right& right : rights_)
+      if (right.allocates() && right.reaches(plan, spot.vrf, host_prefix(spot.address)))
+        rank = std::max(rank, right.edits() ? 2 : 1);
+    return rank;
+  }
+
+  void follow_ownership(const Spot& spot) {
+    const ipam::Prefix host = host_prefix(spot.address);
+    if (ownership_of(before_, spot.vrf, host) == ownership_of(after_, spot.vrf, host)) return;
+    if (rank_at(after_, spot) > rank_at(before_, spot))
+      throw Violation("coverage grew", describe(spot) + " for " + step_.caller.actor);
+    // This also protects the coverage of all other callers.
+    demand("site or tenant changed", describe(spot), [=, this](const Right& right) {
+      return right.edits() && !right.has_owner() && right.reaches(before_, spot.vrf, host);
+    });
+  }
+
+  void follow_observations() {
+    const char* const rule = "uncovered observation changed";
+    const auto edits_at = [this](ipam::VrfId vrf, const ipam::Prefix& prefix) -> Test {
+      return
+          [=, this](const Right& one) { return one.edits() && one.reaches(before_, vrf, prefix); };
+    };
+    for (const Spot& spot : step_.recorded)
+      demand(rule, describe(spot), edits_at(spot.vrf, before_.network_of(spot)->prefix));
+    if (!step_.intent.forgets) return;
+    const auto& [vrf, within] = *step_.intent.forgets;
+    demand(rule, ipam::to_string(within), edits_at(vrf, within));
+    for (const auto& [id, network] : before_.networks)
+      if (network.vrf == vrf && within.contains(network.prefix))
+        demand(rule, ipam::to_string(id), edits_at(vrf, network.prefix));
+  }
+
+  const Step& step_;
+  const Plan& before_;
+  const Plan& after_;
+  const std::vector<Right> rights_;
+  const std::vector<Spot>& quarantined_;
+  const bool changes_networks_ = before_.networks != after_.networks;
+  std::vector<Demand> demands_;
+};
+
+void check_grant_records(const Step& step) {
+  if (step.before.grants != step.after.grants && !step.intent.edits_grants)
+    throw Violation("grant changed by another request", step.caller.actor);
+  for (const auto& [id, grant] : step.after.grants)
+    for (const ipam::LabelId used : {grant.site, grant.tenant}) {
+      const ipam::Label* const label = lookup(step.after.labels, used);
+      if (used && (label == nullptr || label->is_implicit))
+        throw Violation("grant lost its label", ipam::to_string(id));
+    }
+}
+
+}  // namespace
+
+void check_grants(const Step& step, const AddressOracle& addresses) {
+  check_grant_records(step);
+  if (!is_delegate(step.caller, step.before)) return;
+  std::vector<Right> rights = rights_of(step.caller, step.before);
+  const auto is_admin = [](const Right& right) { return right.role == ipam::Role::admin; };
+  if ((step.before.tokens != step.after.tokens || step.before.grants != step.after.grants) &&
+      std::ranges::none_of(rights, is_admin))
+    throw Violation("delegate changed a token or a grant", step.caller.actor);
+  const auto edits_everything = [](const Right& right) {
+    return right.edits() && right.vrfs.empty() && !right.is_scoped();
+  };
+  if (std::ranges::any_of(rights, edits_everything)) return;
+  const std::vector<Spot> quarantined = addresses.quarantined(step.now);
+  GrantJudge(step, std::move(rights), quarantined).judge();
+}
+
+}  // namespace hosts

@@ -1,0 +1,45 @@
+// Works out what a caller may do at a place in the address plan, by the rules of docs/security.md.
+// It searches plain lists and shares no code with the checks of the product.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "plan.hpp"
+
+namespace hosts {
+
+// The effective site and tenant of a prefix. A name is empty if no enclosing network has one.
+struct Ownership {
+  std::string site = {};
+  std::string tenant = {};
+
+  friend bool operator==(const Ownership&, const Ownership&) = default;
+};
+Ownership ownership_of(const Plan& plan, ipam::VrfId vrf, const ipam::Prefix& prefix);
+
+// One grant of a caller, or the role and the VRFs of its token.
+struct Right {
+  ipam::Role role = ipam::Role::viewer;
+  std::vector<ipam::VrfId> vrfs = {};
+  std::optional<ipam::Prefix> within = {};
+  Ownership owner = {};
+
+  bool allocates() const { return role == ipam::Role::allocator || edits(); }
+  bool edits() const { return role == ipam::Role::editor || role == ipam::Role::admin; }
+  bool has_owner() const { return owner != Ownership(); }
+  bool is_scoped() const { return within || has_owner(); }
+  bool reads(ipam::VrfId vrf) const;
+  bool reaches(const Plan& plan, ipam::VrfId vrf, const ipam::Prefix& prefix) const;
+  bool reaches(const Plan& plan, const ipam::Network& network) const {
+    return reaches(plan, network.vrf, network.prefix);
+  }
+};
+
+// It uses only the caller's token and the groups that the proxy sent.
+std::vector<Right> rights_of(const api::Caller& caller, const Plan& plan);
+
+// Returns true for a person, and for a token that has groups or the role allocator.
+bool is_delegate(const api::Caller& caller, const Plan& plan);
+
+}  // namespace hosts
