@@ -366,7 +366,7 @@ const FieldText parameters[] = {
     {"view", R"({"type":"string","enum":["all","touched"],"default":"all"})",
      "With touched, each event is a TouchedEvent that lists only which networks changed",
      R"("touched")"},
-    {"grants network", R"({"type":"string"})",
+    {"network", R"({"type":"string"})",
      "Return only the grants that cover the network with this ID or CIDR", R"("192.168.1.0/24")"},
     {"tokens network", R"({"type":"string"})",
      "Also return your role in the network with this ID or CIDR", R"("192.168.1.0/24")"},

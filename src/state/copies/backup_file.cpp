@@ -23,6 +23,8 @@ void skip_numbers(Database& database, Position& last, std::uint64_t size, std::s
     if (database.format() < format_with_table(Id()))
       gap.counters.*ipam::id_counter<Id> = database.counters().*ipam::id_counter<Id>;
   });
+  if (database.format() < format_with_grants)
+    gap.counters.next_grant = database.counters().next_grant;
   append_gap(database, last, gap);
 }
 
