@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "base/sha256.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "netbox/core/references.hpp"
 
 namespace netbox {
@@ -299,7 +300,13 @@ json::object Display::selected(json::object object, std::string_view brief) cons
 }
 
 http::Response answer(int status, const json::value& body) {
-  return api::json_response(status, json::serialize(body));
+  std::string text = json::serialize(body);
+  if (base::is_utf8(text)) return api::json_response(status, std::move(text));
+  // An error can quote a path or a query, which may contain any bytes, but JSON must be UTF-8.
+  std::string valid;
+  for (std::string_view rest = text; !rest.empty();)
+    base::append_utf8(valid, base::take_code_point(rest));
+  return api::json_response(status, std::move(valid));
 }
 
 http::Response not_found(std::string_view kind, std::uint64_t id) {
