@@ -97,7 +97,7 @@ void cause_reshaping_errors(Refusals& refusals) {
   refusals.begin(R"("cidr":"10.0.0.0/24","quarantine_seconds":60)");
   refusals.allocate(R"("ip":"10.0.0.127")");
   refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25")");
-  refusals.refuse(del("networks/net-1?allocations=parent"));
+  refusals.refuse(del("networks/net-1?allocations=to_parent"));
   refusals.accept("allocations/alloc-1/release");
   refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25")");
   refusals.refuse("networks/net-1/split", R"("prefix_length":25)");

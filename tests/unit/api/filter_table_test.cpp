@@ -283,7 +283,8 @@ const std::vector<TestedList>& netbox_lists() {
 // place. Their parameters are tested with their features.
 constexpr std::string_view other_lists =
     "/networks/{id}/children /networks/{id}/free /networks/{id}/observations /stats /stats/fullest "
-    "/vlan-groups /addresses/{id} /fields /audit /history /tokens /services /extras/custom-fields "
+    "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
+    "/extras/custom-fields "
     "/ipam/prefixes/{id}/available-ips /ipam/prefixes/{id}/available-prefixes "
     "/ipam/ip-ranges/{id}/available-ips /ipam/vlan-groups/{id}/available-vlans";
 

@@ -42,6 +42,7 @@ std::string target_of(std::string_view pattern) {
                                     : pattern.starts_with("/vlans")       ? "vlan-1"
                                     : pattern.starts_with("/labels")      ? "label-1"
                                     : pattern.starts_with("/tokens")      ? "token-1"
+                                    : pattern.starts_with("/grants")      ? "grant-1"
                                     : pattern.starts_with("/allocations") ? "alloc-1"
                                     : pattern.starts_with("/revisions")   ? "7"
                                     : pattern.starts_with("/addresses")   ? "192.168.1.1"
@@ -71,6 +72,7 @@ void fill_for_each_route(World& world) {
       {"vlans", R"({"vid":120})"},
       {"labels", R"({"kind":"site","name":"London"})"},
       {"tokens", R"({"name":"ci","role":"viewer"})"},
+      {"grants", R"({"group":"lab","role":"viewer"})"},
   };
   for (const auto& [target, body] : bodies)
     REQUIRE(world.perform(api_test::post(target, body)).status == 201);

@@ -186,8 +186,10 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   CHECK(parsed(it.world.perform(get("audit?actor=alice"))).as_array().size() == 1);
   const http::Request who = of(get("whoami"), {{"X-Forwarded-User", "alice"},
                                                {"X-Forwarded-Groups", "staff"}});
-  CHECK(perform(who).body == R"({"user":"alice","role":"viewer","vrfs":[]})");
-  CHECK(it.world.perform(get("whoami")).body == R"({"user":"system","role":"admin","vrfs":[]})");
+  CHECK(perform(who).body ==
+        R"({"user":"alice","role":"viewer","vrfs":[],"groups":[],"grants":[]})");
+  CHECK(it.world.perform(get("whoami")).body ==
+        R"({"user":"system","role":"admin","vrfs":[],"groups":[],"grants":[]})");
   const http::Request write = of(post("networks", R"({"cidr":"10.0.1.0/24"})"),
                                  {{"X-Forwarded-User", "alice"}, {"X-Forwarded-Groups", "staff"}});
   CHECK(text_at(perform(write), "detail") ==

@@ -50,6 +50,7 @@ TEST_CASE("a token is made, shown without its secret, and revoked") {
   CHECK(header_of(made, "Location") == "/api/v1/tokens/token-1");
   CHECK(header_of(made, "Cache-Control") == "no-store");
   CHECK(made.body == R"({"id":"token-1","name":"ci","role":"editor","vrfs":["vrf-1"],)"
+                     R"("groups":[],)"
                      R"("created_at":"2024-01-15T10:30:00Z","expires_at":"2024-01-15T10:31:00Z",)"
                      R"("last_used_at":null,"secret":"secret-1"})");
   const std::string shown = made.body.substr(0, made.body.find(",\"secret\"")) + "}";
@@ -163,11 +164,12 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
       CHECK(text_at(response, "detail") == "the token has expired");
     }
     const bool changes_cluster = route.pattern.starts_with("/tokens") ||
+                                 route.pattern.starts_with("/grants") ||
                                  (route.pattern.starts_with("/cluster") &&
                                   route.method != Method::get);
     for (int role = 1; role <= 3; ++role) {
       CAPTURE(role);
-      const bool may = is_open || role == 3 || role >= static_cast<int>(*route.access.role);
+      const bool may = is_open || ipam::includes(ipam::Role(role), *route.access.role);
       const http::Response response = answer(of_role[role]);
       CHECK(response.status != 401);
       CHECK((response.status == 403) == !may);
@@ -184,7 +186,7 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
     const bool needs_network = route.pattern == "/allocations" && route.method == Method::get;
     CHECK((answer(limited).status == 403) ==
           (needs_network || !route.access.for_limited ||
-           (route.access.role && *route.access.role > ipam::Role::editor)));
+           (route.access.role && !ipam::includes(ipam::Role::editor, *route.access.role))));
   }
   for (const http::Request& elsewhere :
        {get("/"), get("/api/v1/nothing"), request(Method::options, "networks"),

@@ -256,7 +256,7 @@ TEST_CASE("token commands") {
                  "--vrf must name a VRF; omit it to give the token access to all VRFs"},
                 2);
   check_failure({{"token", "create", "ci"}, {}, {},
-                 "--role is required and must be viewer, editor, admin or backup"}, 2);
+                 "--role is required and must be viewer, allocator, editor, admin or backup"}, 2);
   check_failure({{"token", "create", "ci", "--role", "viewer", "-T", "1", "--expires", "x"}, {}, {},
                  "give --ttl or --expires, not both"}, 2);
 }

@@ -37,6 +37,14 @@ std::optional<Values> values_of(const Setting& setting) {
   return std::nullopt;
 }
 
+// Parses `args` together with the options without which `setting` is refused.
+auto parse_for(const Setting& setting, std::vector<std::string> args,
+               const Variables& variables = {}) {
+  if (setting.option == "proxy-sign-in")
+    args.insert(args.end(), {"--auth", "required", "--proxy-addresses", "127.0.0.1"});
+  return parse(args, variables);
+}
+
 std::string upper(std::string_view option) {
   std::string name = "IPAM_";
   for (const char c : option)
@@ -70,7 +78,7 @@ TEST_CASE("the option of a setting wins over its variable, and each is named whe
     if (!values || setting.variable.empty()) continue;
     CAPTURE(setting.option);
     const std::string variable(setting.variable);
-    const auto by_variable = parse({}, {{variable, values->first}});
+    const auto by_variable = parse_for(setting, {}, {{variable, values->first}});
     REQUIRE(by_variable);
     CHECK(server::show_setting(setting, *by_variable) == values->first);
     CHECK(by_variable->origins.at(std::string(setting.option)).name == variable);
@@ -126,17 +134,17 @@ TEST_CASE("cluster.json may give the settings that have a key there, below varia
     const auto again = server::read_cluster_config(file);
     REQUIRE(again);
     CHECK(*again == *config);
-    const auto by_file = parse({"--cluster", "--config", file});
+    const auto by_file = parse_for(setting, {"--cluster", "--config", file});
     REQUIRE(by_file);
     CHECK(server::show_setting(setting, *by_file) == values->first);
     CHECK(by_file->origins.at(std::string(setting.option)).name == file);
     const auto by_option = setting.value_name.empty()
-                               ? parse({"--cluster", "--config", file, option})
+                               ? parse_for(setting, {"--cluster", "--config", file, option})
                                : parse({"--cluster", "--config", file, option, values->second});
     REQUIRE(by_option);
     CHECK(server::show_setting(setting, *by_option) == values->second);
-    const auto by_variable =
-        parse({"--cluster", "--config", file}, {{std::string(setting.variable), values->second}});
+    const auto by_variable = parse_for(setting, {"--cluster", "--config", file},
+                                       {{std::string(setting.variable), values->second}});
     REQUIRE(by_variable);
     CHECK(server::show_setting(setting, *by_variable) == values->second);
     config->settings = {{key, values->wrong}};
