@@ -187,7 +187,7 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   const http::Request who = of(get("whoami"), {{"X-Forwarded-User", "alice"},
                                                {"X-Forwarded-Groups", "staff"}});
   CHECK(perform(who).body ==
-        R"({"user":"alice","role":"viewer","vrfs":[],"groups":[],"grants":[]})");
+        R"({"user":"alice","role":"viewer","vrfs":[],"groups":["staff"],"grants":[]})");
   CHECK(it.world.perform(get("whoami")).body ==
         R"({"user":"system","role":"admin","vrfs":[],"groups":[],"grants":[]})");
   const http::Request write = of(post("networks", R"({"cidr":"10.0.1.0/24"})"),

@@ -347,25 +347,33 @@ TEST_CASE("outcomes are these bytes") {
 }
 
 TEST_CASE("grants and groups are these bytes") {
-  check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}}, "H1");
-  check_fourth({"", CreateGrant{}}, "H2");
-  check_fourth({"", DeleteGrant{GrantId(300)}}, "H3");
-  check_fourth({"", CreateToken{.name = "n", .groups = {"g", "hh"}}}, "H4");
-  check_fourth({"", CreateToken{"n", Role::allocator}}, "H5");
+  check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}},
+               "042700000167050200ac020104626c75650104180000000a01730174");
+  check_fourth({"", CreateGrant{}}, "04270000000100000000");
+  check_fourth({"", DeleteGrant{GrantId(300)}}, "04280000ac02");
+  check_fourth({"", CreateToken{.name = "n", .groups = {"g", "hh"}}},
+               "04150000016e01000000000000000000000000000000000000000000000000000000000000000000"
+               "0000020167026868");
+  check_fourth({"", CreateToken{"n", Role::allocator}},
+               "04150000016e05000000000000000000000000000000000000000000000000000000000000000000"
+               "000000");
   // The token 0 announces the real token and the groups.
-  check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g", "hh"}}, "H6");
+  check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g", "hh"}},
+               "04450161000000020167026868");
   check_fourth({.actor = "a", .body = ExpireLeases(), .token = TokenId(301), .groups = {"g"}},
-               "H7");
+               "044501610000ad02010167");
 
   const Grant grant{GrantId(300), "g",          Role::editor, {VrfId(301)}, net4,
                     LabelId(302), LabelId(303), moment,       Revision(304)};
   Token member = token();
   member.groups = {"g", "hh"};
-  check_outcome(grant, "H8");
-  check_outcome(member, "H9");
-  check_digest(GrantPut{grant}, 0xd1);
-  check_digest(GrantDeleted{GrantId(1)}, 0xd2);
-  check_digest(TokenPut{member}, 0xd3);
+  check_outcome(grant, "13ac0201670201ad020104180000000aae02af027b68e5cf8b010000b002");
+  check_outcome(member,
+                "840dac02016e0302ad02ae022bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97b"
+                "f527a25b7b68e5cf8b010000017c68e5cf8b010000017d68e5cf8b010000af02020167026868");
+  check_digest(GrantPut{grant}, 0x870bf1ee47bffa9a);
+  check_digest(GrantDeleted{GrantId(1)}, 0xa0add09bc19638d2);
+  check_digest(TokenPut{member}, 0x845a3cbddd4d72f5);
 }
 
 TEST_CASE("changes have these digests") {

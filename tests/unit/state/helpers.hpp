@@ -16,6 +16,7 @@
 #include <mutex>
 
 #include "base/random.hpp"
+#include "ipam/index/catalog.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/state_store.hpp"
@@ -310,7 +311,7 @@ class Node {
     ipam::CreateGrant grant{.group = random_group(), .role = ipam::Role::allocator};
     if (random_.chance(50)) grant.role = ipam::Role::editor;
     if (random_.chance(50)) grant.vrfs = {vrf, ipam::vrf_default};
-    if (random_.chance(50)) grant.within = ipam::parse_prefix(random_prefix());
+    if (random_.chance(50)) grant.within = *ipam::parse_prefix(random_prefix());
     machine_.catalog().labels().visit({}, [&](const ipam::Label& label) {
       if (label.kind == ipam::LabelKind::site && random_.chance(30)) grant.site = label.name;
       if (label.kind == ipam::LabelKind::tenant && random_.chance(30)) grant.tenant = label.name;

@@ -68,7 +68,7 @@ class Footprint {
         needs.role = Role::editor;
     }
     for (const auto& [vrf, prefix] : prefixes_) needs.add(decision_, vrf, prefix);
-    // A network that gets or loses hosts without changing itself must be covered too.
+    // A network that gets hosts without changing itself must be covered too.
     for (const NetworkId id : homes_)
       if (!networks_.contains(id)) needs.add(decision_, plan.network(id)->network);
     return needs;

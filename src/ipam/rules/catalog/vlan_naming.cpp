@@ -6,6 +6,7 @@
 #include <set>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/records/record_rules.hpp"
 
@@ -29,11 +30,17 @@ std::string_view vlan_name_in(const Metadata& metadata) {
   return name != nullptr ? std::string_view(*name) : std::string_view();
 }
 
+bool has_limited_caller(const Decision& decision) {
+  return !decision.vrfs.empty() ||
+         (decision.permissions != nullptr && !decision.permissions->edits_everything());
+}
+
 bool is_used_outside_scope(Decision& decision, const VlanPlace& place) {
   const auto is_foreign = [&](const Network& network) {
-    return !std::ranges::binary_search(decision.vrfs, network.vrf);
+    return (!decision.vrfs.empty() && !std::ranges::binary_search(decision.vrfs, network.vrf)) ||
+           !has_role_in(decision, Role::editor, network);
   };
-  return !decision.vrfs.empty() && find_network_of(decision.plan, place, is_foreign) != nullptr;
+  return has_limited_caller(decision) && find_network_of(decision.plan, place, is_foreign) != nullptr;
 }
 
 void name_vlan_of(Decision& decision, const Network& network) {
@@ -126,8 +133,8 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const Vlan* const found = plan.catalog().vlan(VlanId(reversal.id.number));
     if (found == nullptr || !has_same_content(*found, reversal.later.value())) continue;
     const Vlan vlan = *found;
-    // A limited token reaches a VLAN only through the networks that its undo changes.
-    if (!decision.vrfs.empty() && !relinked.contains(vlan.place())) continue;
+    // A limited caller reaches a VLAN only through the networks that its undo changes.
+    if (has_limited_caller(decision) && !relinked.contains(vlan.place())) continue;
     // Every network needs a VLAN that the write created. An older VLAN only loses its name.
     const auto needs_it = [&](const Network& network) {
       return !reversal.earlier || vlan_name_in(metadata_of(network)) == vlan.name;

@@ -12,7 +12,7 @@ namespace ipam {
 struct Decision;
 
 // Gives each implicit VLAN without a name the `vlan_name` of a network that the operation wrote,
-// which makes the VLAN permanent. A limited token cannot name a VLAN that another VRF uses.
+// which makes the VLAN permanent. Only an editor of all of its networks can name a VLAN.
 void name_vlans(Decision& decision);
 
 // These two change the metadata of a network, and never copy a name from another VRF into it.
