@@ -28,11 +28,18 @@ std::string status_unless_active(const boost::json::object& network) {
   return status == "active" ? "" : status;
 }
 
+// An import stores the Name column of a table as metadata. Such a table often has no description.
+std::string description_or_name(const boost::json::object& network) {
+  const std::string description = text_of(network, "description");
+  return description.empty() ? metadata_field("name")(network) : description;
+}
+
 std::vector<Column> network_columns() {
   return {
       {"ID", field("id")},
       {"CIDR", field("cidr")},
-      {"Description", field("description"), Shown::always, true},
+      {"Description", description_or_name, Shown::table_only, true},
+      {"Description", field("description"), Shown::csv_only, true},
       {"Tags", field("tags"), Shown::always, true},
       {"VRF", vrf_unless_default, Shown::table_only, false, false, true},
       {"VRF", field("vrf"), Shown::csv_only},

@@ -7,7 +7,6 @@
 
 #include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
-#include "transfer/rows/row_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_columns.hpp"
@@ -201,17 +200,6 @@ void take_range_as_subnet(std::vector<Field>& fields) {
   if (is_single && is_host_column) fields.push_back({"implied", "true", {}});
 }
 
-// A network has no name, so lists could not show it otherwise. The name also stays in the metadata.
-void describe_network_by_name(std::vector<Field>& fields) {
-  const Field* const name = filled_field(fields, "name");
-  const Field* const type = filled_field(fields, "type");
-  if (name == nullptr || std::ranges::count(fields, "description", &Field::name) > 0 ||
-      (type != nullptr && !is_one_of(row_type_named(type->value), {"", "network"})))
-    return;
-  fields.push_back({"description", description_from(name->value), {}});
-  fields.push_back(derived_field({"description"}));
-}
-
 void translate_network_status(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   Field* const status = filled_field(fields, "status");
   if (status == nullptr) return;
@@ -328,7 +316,6 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (filled_field(fields, "ip") == nullptr && network_of_row(fields)) {
     translate_network_status(fields, line, findings);
     check_gateway_word(fields, line, findings);
-    describe_network_by_name(fields);
   }
   const std::vector<Field> further = take_further_addresses(fields);
   if (further.size() >= row_addresses_max)

@@ -25,6 +25,16 @@ def check_warnings(warnings, *expected):
 
 
 @test()
+def name_beside_a_subnet_is_listed_and_is_no_description(env):
+    with open(env.path('plan.csv'), 'w', encoding='ascii') as file:
+        file.write('VLAN,Name,Subnet\n30,Cameras,172.20.4.0/23\n')
+    env.ipam('import', 'plan.csv')
+    check('Cameras' in env.ipam('network', 'list').stdout, 'the name is not listed')
+    [network] = json.loads(env.ipam('network', 'list', '--output', 'json').stdout)
+    check_equal(network['description'], '', 'the description')
+
+
+@test()
 def range_that_fits_its_mask_is_a_subnet(env):
     for columns, place in (('IP Range', '172.20.4.1 - 172.20.5.254'),
                            ('IP Address', '172.20.4.0-172.20.5.255'),
@@ -33,7 +43,7 @@ def range_that_fits_its_mask_is_a_subnet(env):
                            ('First IP', '172.20.4.1')):
         warnings, objects = imported_table(env, f'{columns},Mask,Name\n{place},255.255.254.0,Lab\n')
         check_equal((warnings, list(objects)), ([], ['172.20.4.0/23']), columns)
-        check_equal(objects['172.20.4.0/23']['description'], 'Lab', 'the name')
+        check_equal(objects['172.20.4.0/23']['metadata']['name'], 'Lab', 'the name')
     warnings, objects = imported_table(env, 'IP,Mask,Host\n172.20.1.0,/25,\n172.20.1.1,/25,gw\n')
     check_equal((warnings, list(objects)), ([], ['172.20.1.0/25', '172.20.1.1']), 'among hosts')
     _, objects = imported_table(env, 'Range,Mask\n172.20.0.0-172.20.255.255,/16\n'
