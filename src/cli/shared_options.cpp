@@ -12,8 +12,9 @@ namespace {
 constexpr std::string_view other_lists[] = {
     "audit", "history", "network children", "network free", "network fullest", "search", "stats"};
 
-constexpr std::string_view other_reads[] = {"audit verify", "backup", "cluster status", "export",
-                                            "map",          "tree",   "vlan free",      "watch"};
+constexpr std::string_view other_reads[] = {"audit verify", "backup", "cluster status",
+                                            "export",       "map",    "tree",
+                                            "vlan free",    "watch",  "whoami"};
 
 constexpr std::string_view commands_with_network[] = {
     "allocation edit", "allocation show",  "lease renew",      "list",

@@ -40,6 +40,8 @@ READS = {
     'cluster status': ('', 'Role'),
     'watch': ('--since 1 --count 1', 'node'),
     'token list': ('', 'robot'),
+    'grant list': ('', 'operators'),
+    'whoami': ('--network 10.77.1.0/24', 'admin'),
     'service list': ('', 'No services found'),
 }
 # These change something, or they contact no server. So does a command with one of WRITING_WORDS.
@@ -61,7 +63,7 @@ def fill(env, *target):
     for line in ('network add 10.77.0.0/16',
                  'network add 10.77.1.0/24 --metadata site=Lyon,vlan=120',
                  'allocate -c 10.77.1.0/24 -H mail', 'reservation add 10.77.1.0/24 10.77.1.200',
-                 'token create robot --role viewer'):
+                 'token create robot --role viewer', 'grant add operators --role editor'):
         env.ipam(*line.split(), *target)
 
 
