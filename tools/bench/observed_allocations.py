@@ -35,8 +35,8 @@ def start_server(env: Environment, observations: int) -> int:
     return port
 
 
-def allocations_per_second(env: Environment, port: int, seconds: int) -> float:
-    output = env.run(['wrk', '-t1', '-c64', f'-d{seconds}s', '-s',
+def allocations_per_second(env: Environment, port: int, seconds: int, *options: str) -> float:
+    output = env.run(['wrk', '-t1', '-c64', f'-d{seconds}s', *options, '-s',
                       os.path.join(ROOT, 'tests', 'e2e', 'performance', 'allocate.lua'),
                       f'http://127.0.0.1:{port}', '--', 'net-1']).stdout
     rate = re.search(r'Requests/sec:\s+([\d.]+)', output)
