@@ -18,7 +18,7 @@ from harness import Test, private_network
 OUTCOMES = ('ok', 'FAILED', 'skipped')  # by exit code
 CLONE_NEWNS, CLONE_NEWNET = 0x00020000, 0x40000000
 TIMES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'times.txt')
-TIMES_HEAD = '# Seconds, those of processor time, name of each test; run.py --times writes it.\n'
+TIMES_HEAD = '# The seconds and the name of each test. run.py --times writes this file.\n'
 
 Run = Callable[[Test], str]
 
@@ -75,12 +75,12 @@ class Jobs:
         self.run, self.count = run, count
         self.running: dict[int, Job] = {}  # by pid
         self.outcomes: dict[str, str] = {}  # by name
-        self.times: dict[str, tuple[float, float]] = {}  # by name, of those that passed
+        self.times: dict[str, float] = {}  # by name, of those that passed
 
     def run_all(self, tests: list[Test]) -> None:
         known = read_times()
         # A test that is not in the table may be the longest.
-        tests = sorted(tests, key=lambda test: -known.get(test.name, (float('inf'),))[0])
+        tests = sorted(tests, key=lambda test: -known.get(test.name, float('inf')))
         try:
             self._run_some([test for test in tests if not test.alone], self.count)
             self._run_some([test for test in tests if test.alone], 1)
@@ -98,7 +98,7 @@ class Jobs:
 
     def _wait(self) -> None:
         """For the end of one."""
-        pid, status, usage = os.wait3(0)
+        pid, status = os.wait()
         job = self.running.pop(pid)
         job.print_output()
         code = os.waitstatus_to_exitcode(status)
@@ -109,7 +109,7 @@ class Jobs:
             code = OUTCOMES.index('FAILED')
         self.outcomes[job.test.name] = OUTCOMES[code]
         if self.outcomes[job.test.name] == 'ok':
-            self.times[job.test.name] = seconds, usage.ru_utime + usage.ru_stime
+            self.times[job.test.name] = seconds
 
     def _end(self) -> None:
         """Each ends what it has started, and removes its folder."""
@@ -120,21 +120,21 @@ class Jobs:
 
 
 # ---- how long they take ----
-def read_times() -> dict[str, tuple[float, float]]:
+def read_times() -> dict[str, float]:
     times = {}
     if os.path.exists(TIMES):
         with open(TIMES, encoding='ascii') as file:
             for line in file:
                 if not line.startswith('#'):
-                    wall, processor, name = line.split()
-                    times[name] = float(wall), float(processor)
+                    seconds, name = line.split()
+                    times[name] = float(seconds)
     return times
 
 
-def write_times(times: dict[str, tuple[float, float]], names: set[str]) -> None:
+def write_times(times: dict[str, float], names: set[str]) -> None:
     """Those of this run, and what is known of the others of `names`."""
     known = {name: seconds for name, seconds in read_times().items() if name in names}
-    rows = sorted({**known, **times}.items(), key=lambda row: -row[1][0])
+    rows = sorted({**known, **times}.items(), key=lambda row: -row[1])
     with open(TIMES, 'w', encoding='ascii') as file:
         file.write(TIMES_HEAD)
-        file.writelines(f'{wall:.1f} {processor:.1f} {name}\n' for name, (wall, processor) in rows)
+        file.writelines(f'{seconds:.1f} {name}\n' for name, seconds in rows)
