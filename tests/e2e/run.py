@@ -20,8 +20,9 @@ import harness  # noqa: E402
 from harness import jobs  # noqa: E402
 
 MODULES = (
-    'api.bad_input', 'api.garbage', 'api.idempotency', 'api.libraries', 'api.openapi',
-    'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch', 'api.web',
+    'api.bad_input', 'api.garbage', 'api.grants', 'api.idempotency', 'api.libraries',
+    'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
+    'api.web',
     'cli.demo',
     'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
     'cli.dry_runs', 'cli.standalone', 'cli.terminal',
@@ -82,7 +83,7 @@ SELECTIONS = {'short': (
     'netbox_replays_a_terraform_configuration_with_sites_and_vlans', 'netbox_replays_proxmox',
     'netbox_replays_netbox_operator',
     # Who may do what, and what is refused.
-    'tokens_on_a_cluster', 'people_sign_in_at_a_proxy',
+    'tokens_on_a_cluster', 'people_sign_in_at_a_proxy', 'grants_work_for_tokens_as_documented',
     'peers_prove_the_secret', 'the_cli_speaks_tls_and_says_what_to_do',
     'bad_requests', 'bad_cluster_json', 'bad_flags', 'random_requests_find_no_500',
     'smuggled_requests_are_not_answered',

@@ -89,7 +89,8 @@ def people_sign_in_at_a_proxy(env):
     check_equal(Client(port).request('GET', '/networks').status, 302, 'who has not signed in')
     own = f'http://127.0.0.1:{port}'
     check_equal(ask('alice', 'GET', '/whoami').json(),
-                {'user': 'alice', 'role': 'editor', 'vrfs': []}, 'who alice is')
+                {'user': 'alice', 'role': 'editor', 'vrfs': [], 'groups': ['netops', 'staff'],
+                 'grants': []}, 'who alice is')
     check_equal(ask('alice', 'POST', '/networks', {'cidr': '10.0.0.0/24'}, Origin=own).status, 201,
                 'a network made on the page')
     made = ask('alice', 'POST', '/allocations', {'cidr': '10.0.0.0/24', 'hostname': 'web'},

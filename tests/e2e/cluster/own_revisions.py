@@ -84,6 +84,7 @@ class Walk:
             'ip-ranges': {'start_address': f'{base}.1/24', 'end_address': f'{base}.9/24'},
             'vlans': {'vid': number, 'name': name}, 'labels': {'kind': 'site', 'name': name},
             'tokens': {'name': name, 'role': 'viewer'}, 'vrfs': {'name': name},
+            'grants': {'group': name, 'role': 'viewer'},
             **{kind: {'name': name, 'slug': name} for kind in LABEL_KINDS}}[collection]
 
     def requests(self, method, pattern):

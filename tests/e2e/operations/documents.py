@@ -174,6 +174,7 @@ def prepare(env):
     client.post('/vlans', {'vid': 120})
     client.post('/labels', {'kind': 'role', 'name': 'servers'})
     client.post('/tokens', {'name': 'ci', 'role': 'viewer'})
+    client.post('/grants', {'group': 'staff', 'role': 'viewer'})
     client.expect(200, 'PUT', '/services/dns-ns1', {'kind': 'dns', 'state': 'ok'})
     client.close()
 
