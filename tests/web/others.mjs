@@ -51,7 +51,9 @@ await flow('each attribute that the server knows can be edited and is shown', as
   const sheet = page.getByRole('complementary');
   await sheet.getByRole('button', {name: 'Edit'}).click();
   const valueOf = (name) => (name === 'comments' ? 'two\nlines' : `value of ${name}`);
-  for (const [name, {title}] of attributes) await sheet.getByLabel(title).fill(valueOf(name));
+  // A title can be part of several labels, as "Name" is of "Hostname" and "Display name".
+  for (const [name, {title}] of attributes)
+    await sheet.getByLabel(title).and(sheet.locator(`[name="${name}"]`)).fill(valueOf(name));
   await sheet.getByRole('button', {name: 'Save'}).click();
   for (const [name] of attributes)
     await sheet.getByRole('definition').filter({hasText: valueOf(name)}).waitFor();
