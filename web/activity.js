@@ -36,6 +36,10 @@ function differences({action, changes}) {
       (/** @type {any} */ one) => difference(one.field, one.old, one.new));
 }
 
+/** @param {any} entry @returns {import('./api.js').Need} */
+const needToUndo = ({resource}) => (/^alloc-/.test(resource) ? 'allocator' :
+  /^(vrf|vlan|label)-/.test(resource) ? 'catalog' : 'editor');
+
 /** Describes the change in a sentence that links to the object. @param {any} entry */
 function sentence({action, name, resource, details, changes}) {
   let text = details || `${action.replaceAll('_', ' ')}: ${name || resource}`;
@@ -96,7 +100,8 @@ function row(entry, at, entries) {
   return make('div', {class: 'entry', role: 'row', 'data-revision': entry.revision},
       cell('mono quiet', localTime(entry.timestamp)), cell('quiet', entry.user),
       cell('what', make('span', {}, ...sentence(entry)), ...differences(entry)),
-      cell('', canUndo && make('button', {class: 'plain', 'data-writes': true,
+      cell('', canUndo && make('button', {class: 'plain',
+        'data-writes': needToUndo(entry),
         onclick: () => undo(entry, verb)}, verb, isSameWrite(entries[at + 1]) && ' all')));
 }
 

@@ -4,7 +4,8 @@
  * @typedef {{data: any, etag: string | null, next: string | null, total: number | null,
  *   revision: string | null, warning: string}} Answer
  *   `revision` is set only for a write that changed something and can be undone.
- * @typedef {{networks: string[], plan?: boolean, more?: boolean}} Touched what changed
+ * @typedef {{networks: string[], plan?: boolean, more?: boolean, grants?: boolean}} Touched
+ *   what changed
  */
 
 /** What the API refused, in its own words; or that nobody answered. */
@@ -41,22 +42,85 @@ export function readAt(at) {
 }
 export const isPast = () => moment !== '';
 
-let role = '';
-const isReadOnly = () => role === 'viewer' || role === 'backup';
-export const canWrite = () => !isReadOnly() && !isPast();
+/**
+ * @typedef {'allocator' | 'editor' | 'catalog'} Need the role that an action requires. `catalog`
+ *   stands for an editor without any limit, who may also change VRFs, VLANs and labels.
+ */
 
-/** Returns the current user. For a viewer, it disables every button with `data-writes`. */
+/** The roles `viewer` and `backup` have the lowest rank. */
+const rankOf = (/** @type {string} */ role) => ['allocator', 'editor', 'admin'].indexOf(role);
+
+/**
+ * `role` holds in all readable VRFs, and `highest` holds in at least one place.
+ * @type {{role: string, highest: string, hasAllVrfs: boolean} | null}
+ */
+let caller = null;
+
+/**
+ * Returns a sentence that names the role which the user lacks, or an empty string. Inside an
+ * element with `data-permission`, that role counts. Elsewhere the user's highest role counts,
+ * because the network is not known yet.
+ * @param {Need} need
+ * @param {Element} [element]
+ */
+export function missingRole(need, element) {
+  if (!caller) return '';
+  if (need === 'catalog')
+    return caller.hasAllVrfs && rankOf(caller.role) >= rankOf('editor') ? '' :
+      'This requires the role editor for all VRFs, without a scope.';
+  const here = element?.closest('[data-permission]')?.getAttribute('data-permission');
+  const role = here ?? caller.highest;
+  if (rankOf(role) >= rankOf(need)) return '';
+  return `This requires the role ${need}. Your role ${here ? 'in this network ' : ''}is ${role}.`;
+}
+
+/** @param {Need} need @param {Element} [element] */
+export const canWrite = (need, element) => !isPast() && !missingRole(need, element);
+
+/** Returns the user's role in a network. It sends a request only if that role can vary. */
+export async function permissionIn(/** @type {{id: string} | null} */ network) {
+  if (!caller) await identify();
+  const {role, highest} = /** @type {NonNullable<typeof caller>} */ (caller);
+  if (role === highest || !network || isPast()) return role;
+  try {
+    return /** @type {string} */ ((await read('whoami', {network: network.id})).data.permission);
+  } catch (error) {
+    if (error instanceof Refusal && error.status === 404) return role; // It was just deleted.
+    throw error;
+  }
+}
+
+/** The original titles of the buttons that a missing role has disabled. */
+const lockedTitles = new WeakMap();
+
+function updateButtons() {
+  for (const button of document.querySelectorAll('button[data-writes]')) {
+    if (!(button instanceof HTMLButtonElement)) continue;
+    const isLocked = lockedTitles.has(button);
+    const missing = missingRole(/** @type {Need} */ (button.dataset.writes), button);
+    if (missing && (isLocked || !button.disabled)) {
+      if (!isLocked) lockedTitles.set(button, button.title);
+      Object.assign(button, {disabled: true, title: missing});
+    } else if (isLocked) {
+      Object.assign(button, {disabled: false, title: lockedTitles.get(button)});
+      lockedTitles.delete(button);
+    }
+  }
+}
+const buttonObserver = new MutationObserver(updateButtons);
+
+/** Returns the current user, and keeps the buttons with `data-writes` in step with their roles. */
 export async function identify() {
   const {data} = await read('whoami');
-  ({role} = data);
-  if (!isReadOnly()) return data;
-  const disable = () => {
-    for (const button of document.querySelectorAll('[data-writes]:enabled'))
-      Object.assign(button, {disabled: true, title: `Your role is ${role}, which is read-only`});
-  };
-  new MutationObserver(disable).observe(document.body, {childList: true, subtree: true});
-  disable();
-  document.body.classList.add('viewer');
+  const highest = [data.token ?? data, ...data.grants ?? []].reduce(
+      (best, {role}) => (rankOf(role) > rankOf(best) ? role : best), data.role);
+  caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0};
+  if (missingRole('catalog'))
+    buttonObserver.observe(document.body,
+        {childList: true, subtree: true, attributeFilter: ['data-permission']});
+  else buttonObserver.disconnect();
+  updateButtons();
+  document.body.classList.toggle('viewer', missingRole('allocator') !== '');
   return data;
 }
 
@@ -287,7 +351,7 @@ export async function watch({changed, live}, signal) {
         if (response.status === 410) {
           // So far back nobody knows: all is read again, and watched from then on.
           revision = '';
-          changed({networks: [], more: true});
+          changed({networks: [], more: true, grants: true});
         } else {
           pause = retryRefusedMs;
         }

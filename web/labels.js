@@ -47,7 +47,7 @@ export async function showLabels(element, changed) {
   const kind = chosen;
   const button = (/** @type {string} */ text, /** @type {() => Promise<any>} */ act,
       name = 'plain') =>
-    make('button', {class: name, 'data-writes': true,
+    make('button', {class: name, 'data-writes': 'catalog',
       onclick: async () => await act() && changed()}, text);
   const row = (/** @type {any} */ label) => make('tr', {}, make('td', {}, label.name),
       make('td', {}, label.description),

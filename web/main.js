@@ -1,7 +1,7 @@
 // The entry point of the web UI. It builds the top bar, shows the view that the URL names, handles
 // the keyboard shortcuts and applies live updates.
-import {Refusal, canWrite, identify, isPast, onTokenWanted, onUndone, read, readAt, requests,
-  screenOf, setToken, token, watch} from './api.js';
+import {Refusal, canWrite, identify, isPast, onTokenWanted, onUndone, permissionIn, read, readAt,
+  requests, screenOf, setToken, token, watch} from './api.js';
 import {copy, fill, icon, linked, localTime, make, say} from './elements.js';
 import {NetworkPane, isParent} from './network.js';
 import {go, isNetworkView, linkTo, place} from './place.js';
@@ -66,7 +66,7 @@ async function makeNetwork(/** @type {string} */ cidr) {
 
 const actions = {choose, openAddress, makeNetwork, changed, vrf: () => place().vrf};
 const tree = new NetworkTable(true, actions);
-tree.table.tools.append(make('button', {class: 'plain', 'data-writes': true,
+tree.table.tools.append(make('button', {class: 'plain', 'data-writes': 'editor',
   onclick: () => makeNetwork('')}, 'New network'));
 fill(element('plan'), tree.table.element);
 const pane = new NetworkPane(element('network'), actions);
@@ -173,8 +173,10 @@ async function showNetwork(wanted, changes) {
         make('h1', {}, `Network ${cidr} does not exist`),
         network && make('p', {}, 'Its addresses are part of ',
             make('a', {href: linkTo({cidr: network.cidr})}, network.cidr), '.'),
-        make('button', {class: 'do first', 'data-writes': true, onclick: () => makeNetwork(cidr)},
-            'Create network')));
+        make('button', {class: 'do first', 'data-writes': 'editor',
+          onclick: () => makeNetwork(cidr)}, 'Create network')));
+  const permission = await permissionIn(network);
+  if (shown !== wanted) return undefined;
   const part = ['net', 'addresses'].includes(view) ? null :
     async (/** @type {Element} */ inside) => {
     // What somebody types stays, whatever others do.
@@ -183,7 +185,7 @@ async function showNetwork(wanted, changes) {
     if (changes === null || !isTyping) await showPart(inside, network, view, data.at(-2)?.cidr);
   };
   return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
-    pane.show(network, view, part)]);
+    pane.show(network, permission, view, part)]);
 }
 
 /**
@@ -286,7 +288,7 @@ const showLive = (/** @type {string} */ problem) => {
   fill(dot, problem ? 'not live' : 'live');
   if (problem || !hasMissed) return;
   hasMissed = false;
-  void follow({networks: [], more: true});
+  void follow({networks: [], more: true, grants: true});
 };
 
 const who = make('span', {class: 'quiet who'});
@@ -322,7 +324,7 @@ function showBar() {
   fill(element('bar'), make('a', {class: 'home', href: '#/'}, 'ipam'), vrfs,
       make('div', {class: 'search'}, icon('search'), searchBox, make('kbd', {}, '/'), suggestions),
       when, link('Overview', 'net'), link('VLANs', 'vlans'), link('Activity', 'activity'),
-      make('button', {class: 'plain', 'data-writes': true, onclick: async () =>
+      make('button', {class: 'plain', 'data-writes': 'allocator', onclick: async () =>
         (await screenOf('import')).importText(place().vrf, changed)}, 'Import'),
       systemLink, dot, who, signOut,
       make('button', {class: 'plain', 'aria-label': 'Keyboard shortcuts',
@@ -334,33 +336,38 @@ function showBar() {
 
 /** Who I am here, where the server wants to know it. */
 async function readWho() {
-  const {user, role} = await identify();
+  const {user, role, grants} = await identify();
   fill(who, user !== 'system' && user);
-  who.title = `Your role is ${role}`;
-  await pollServices();
+  who.title = grants?.length > 0 ? 'The System screen lists your grants' : `Your role is ${role}`;
 }
 
 async function readVrfs() {
   const {data} = await read('vrfs');
   fill(vrfs, ...data.map((/** @type {any} */ vrf) =>
     make('option', {value: vrf.name, selected: vrf.name === place().vrf}, vrf.name)),
-  canWrite() && make('option', {value: newVrf}, 'New VRF …'));
+  canWrite('catalog') && make('option', {value: newVrf}, 'New VRF …'));
 }
 
 // ---- the keyboard ----
 const isSheetOpen = () => sheet !== null && !sheet.element.hidden;
-/** @type {Record<string, [string, () => unknown]>} */
+const canAllocate = () => canWrite('allocator', pane.header);
+const canManage = () => canWrite('editor', pane.header);
+const canChangeShown = () => (isSheetOpen() ? canWrite('allocator', sheet?.element) : canManage());
+/**
+ * Each shortcut has a description, an action and, if it writes, a check of the user's role.
+ * @type {Record<string, [string, () => unknown, (() => boolean)?]>}
+ */
 const letters = {
   '/': ['Search (also Ctrl+K)', () => searchBox.focus()],
-  a: ['Allocate the next free address', () => pane.allocate('')],
-  c: ['Add subnets to this network', () => pane.carve()],
-  r: ['Reserve addresses', () => pane.reserve(place().sel)],
+  a: ['Allocate the next free address', () => pane.allocate(''), canAllocate],
+  c: ['Add subnets to this network', () => pane.carve(), canManage],
+  r: ['Reserve addresses', () => pane.reserve(place().sel), canManage],
   e: ['Edit the address or network that is shown',
-    () => (isSheetOpen() ? sheet?.edit() : pane.edit())],
+    () => (isSheetOpen() ? sheet?.edit() : pane.edit()), canChangeShown],
   Delete: ['Release the address or delete the network that is shown',
-    () => (isSheetOpen() ? sheet?.release() : pane.remove())],
+    () => (isSheetOpen() ? sheet?.release() : pane.remove()), canChangeShown],
   y: ['Copy the address or CIDR', () => copy(place().sel || place().cidr)],
-  n: ['Create a network', () => makeNetwork('')],
+  n: ['Create a network', () => makeNetwork(''), () => canWrite('editor')],
   '?': ['Show keyboard shortcuts', () => showKeys()],
 };
 
@@ -394,8 +401,7 @@ document.addEventListener('keydown', (event) => {
   const act = isSearch ? letters['/'] : letters[event.key];
   const {view, cidr} = place();
   const isForNetwork = !isSearch && !'/n?'.includes(event.key);
-  if (!act || (isForNetwork && (!isNetworkView(view) || !cidr)) ||
-      (!canWrite() && !isSearch && !'/y?'.includes(event.key)))
+  if (!act || (isForNetwork && (!isNetworkView(view) || !cidr)) || act[2]?.() === false)
     return undefined;
   event.preventDefault();
   return void act[1]();
@@ -405,16 +411,19 @@ document.addEventListener('dragover', (event) => event.preventDefault());
 document.addEventListener('drop', async (event) => {
   event.preventDefault();
   const file = event.dataTransfer?.files[0];
-  if (file && canWrite()) await (await screenOf('import')).importFile(file, place().vrf, changed);
+  if (file && canWrite('allocator'))
+    await (await screenOf('import')).importFile(file, place().vrf, changed);
 });
 
 // ---- what others do ----
 /** @type {Changes} */
 let unread = new Set();
 let isReading = false;
+let haveGrantsChanged = false;
 /** Reads again what is shown, so often that it is no burden; what comes meanwhile is once more. */
-async function follow(/** @type {import('./api.js').Touched} */ {networks, plan, more}) {
-  if (plan || more) unread = 'all';
+async function follow(/** @type {import('./api.js').Touched} */ {networks, plan, more, grants}) {
+  if (grants) haveGrantsChanged = true;
+  if (plan || more || grants) unread = 'all';
   else if (unread !== 'all') for (const id of networks) unread.add(id);
   if (isReading) return;
   isReading = true;
@@ -424,12 +433,16 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
       const before = requests;
       const begin = Date.now();
       unread = new Set();
+      const isWhoStale = haveGrantsChanged;
+      haveGrantsChanged = false;
       let pauseMs = 0;
       try {
+        if (isWhoStale) await readWho();
         if (changes === 'all' || isConcerned(changes)) await show(changes);
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
         unread = 'all'; // nobody will tell it again
+        haveGrantsChanged ||= isWhoStale;
         pauseMs = retryMs;
       }
       pauseMs = Math.max(pauseMs, Math.min(2500, ((requests - before) * 1000) / requestsPerSecond));
@@ -508,7 +521,7 @@ document.addEventListener('visibilitychange', pollObservations);
 setInterval(pollObservations, observationsMs);
 showScheme();
 showBar();
-void readWho();
+void readWho().then(pollServices);
 void show(null).finally(() => {
   watchWhileVisible();
   // An address is what people open next. Safari has no such callback.

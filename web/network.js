@@ -39,6 +39,8 @@ export class NetworkPane {
     /** @type {any} */
     this.network = null;
     this.zoom = '';
+    /** The title, the buttons and the tabs. */
+    this.header = make('div');
     /** The first page of the network's observations. @type {import('./api.js').Answer | null} */
     this.observed = null;
     this.map = new AddressMap({openAddress: actions.openAddress,
@@ -50,17 +52,18 @@ export class NetworkPane {
 
   /**
    * @param {any} network with its statistics, unless it comes from a point-in-time read
+   * @param {string} permission the user's role in the network
    * @param {string} view
    * @param {((element: Element) => Promise<void>) | null} part fills a tab that has no table
    */
-  async show(network, view, part) {
+  async show(network, permission, view, part) {
     const isOther = this.network?.id !== network.id;
     const {zoom} = place();
     const hasSubnets = view === 'net' && isParent(network);
     const {element: table} = hasSubnets ? this.subnets.table : this.addresses.table;
     const isMoved = isOther || zoom !== this.zoom || !table.isConnected;
     [this.network, this.zoom] = [network, zoom];
-    const top = this.top(network, view);
+    const top = (this.header = this.top(network, view));
     const [before, below] = this.element.children;
     const isSame = before?.className === 'top' &&
       (part ? !isOther && below?.className === `part ${view}` : table.isConnected);
@@ -75,6 +78,9 @@ export class NetworkPane {
       fill(this.element, top,
           ...(part ? [make('div', {class: `part ${view}`})] : [this.map.element, table]));
     }
+    // The list of subnets is left out, because each subnet can have a permission of its own.
+    for (const one of [top, part ? this.element.children[1] : this.addresses.table.element])
+      one.setAttribute('data-permission', permission);
     if (part) return part(this.element.children[1]);
     // The map and the table are drawn in separate tasks, so that neither delays input for long.
     const mapped = this.map.show(network, zoom).then(() => new Promise((done) => setTimeout(done)));
@@ -134,10 +140,12 @@ export class NetworkPane {
   top(network, view) {
     const next = network.stats?.first_available;
     const hasSubnets = isParent(network);
-    const button = (/** @type {string} */ text, /** @type {() => unknown} */ onclick, key = '',
-        isFirst = false) => make('button', {class: isFirst ? 'do first' : 'do', onclick,
-      'data-writes': true, title: key && `Shortcut: ${key}`}, text);
-    const allocate = button(next && !hasSubnets ? `Allocate ${next}` : 'Allocate address',
+    const buttonFor = (/** @type {import('./api.js').Need} */ need) =>
+      (/** @type {string} */ text, /** @type {() => unknown} */ onclick, key = '',
+          isFirst = false) => make('button', {class: isFirst ? 'do first' : 'do', onclick,
+        'data-writes': need, title: key && `Shortcut: ${key}`}, text);
+    const [hostButton, button] = [buttonFor('allocator'), buttonFor('editor')];
+    const allocate = hostButton(next && !hasSubnets ? `Allocate ${next}` : 'Allocate address',
         () => this.allocate(''), 'a', !hasSubnets && Boolean(next));
     const carve = button('Add subnet', () => this.carve(), 'c', hasSubnets);
     const current = view === 'addresses' && !hasSubnets ? 'net' : view;
@@ -152,7 +160,7 @@ export class NetworkPane {
         make('div', {class: 'title'}, make('h1', {}, network.cidr),
             make('span', {class: 'name'}, network.description), tagList(network.tags)),
         make('div', {class: 'actions'}, ...(hasSubnets ? [carve, allocate] :
-          [allocate, button('Paste hosts', () => this.paste()), carve]),
+          [allocate, hostButton('Paste hosts', () => this.paste()), carve]),
         button('Reserve', () => this.reserve(''), 'r'), button('Edit', () => this.edit(), 'e'),
         button('Delete', () => this.remove(), 'Delete')),
         make('div', {class: 'facts'}, ...facts(network)),

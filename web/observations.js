@@ -286,7 +286,7 @@ export function sectionOf({ip, observation, allocation, network, reservation, st
     (value ? [make('dt', {}, name), make('dd', {}, value)] : []);
   const finding = findings.get(observation.status);
   const isInPool = reservation?.tags.includes(poolTag) && ip !== network.gateway;
-  const canAdopt = canWrite() && !allocation && (status === 'free' || isInPool);
+  const canAdopt = canWrite('allocator') && !allocation && (status === 'free' || isInPool);
   return make('section', {class: 'observed', 'aria-label': 'Discovery'},
       make('h3', {}, 'Discovery'),
       finding && make('p', {}, markOf(observation.status),
@@ -295,7 +295,8 @@ export function sectionOf({ip, observation, allocation, network, reservation, st
           ...fact('first seen', dayOf(observation.first_seen)),
           ...fact('MAC', observation.mac), ...fact('other MAC', observation.other_mac),
           ...fact('hostname', observation.hostname)),
-      canAdopt && make('button', {class: 'do first adopt', 'data-writes': true,
+      canAdopt && make('button', {class: 'do first adopt',
+        'data-writes': status === 'free' ? 'allocator' : 'editor',
         title: 'Allocate this address with the observed MAC address and hostname',
         onclick: async () => await adopt(network, [observation]) && adopted()}, 'Adopt this host'));
 }

@@ -18,9 +18,12 @@ const countedMax = 500_000;
  *   changed: () => Promise<void>}} Options
  */
 
-/** @type {(text: string, onclick: () => unknown, name?: string) => HTMLElement} */
-const button = (text, onclick, name = 'do') =>
-  make('button', {class: name, 'data-writes': true, onclick}, text);
+/**
+ * @type {(need: import('./api.js').Need, text: string, onclick: () => unknown, name?: string) =>
+ *   HTMLElement}
+ */
+const button = (need, text, onclick, name = 'do') =>
+  make('button', {class: name, 'data-writes': need, onclick}, text);
 
 /** @param {Options} options @param {any} stored the VRF */
 function actionsOf({vrf, makeNetwork, changed}, stored) {
@@ -30,12 +33,15 @@ function actionsOf({vrf, makeNetwork, changed}, stored) {
     go({vrf: result.name ?? 'default', view: 'net', cidr: ''});
     await changed();
   };
-  return [button('New network', () => makeNetwork(''), 'do first'),
-    button('Paste a list', async () => (await screenOf('import')).importText(vrf, changed)),
-    button('Import a file', async () => (await screenOf('import')).chooseFile(vrf, changed)),
-    button('New VRF', () => onVrf('makeVrf')), button('Edit VRF', () => onVrf('editVrf')),
+  return [button('editor', 'New network', () => makeNetwork(''), 'do first'),
+    button('allocator', 'Paste a list',
+        async () => (await screenOf('import')).importText(vrf, changed)),
+    button('allocator', 'Import a file',
+        async () => (await screenOf('import')).chooseFile(vrf, changed)),
+    button('catalog', 'New VRF', () => onVrf('makeVrf')),
+    button('catalog', 'Edit VRF', () => onVrf('editVrf')),
     stored.network_count === 0 && vrf !== 'default' &&
-      button('Delete VRF', () => onVrf('deleteVrf'))];
+      button('catalog', 'Delete VRF', () => onVrf('deleteVrf'))];
 }
 
 /** @param {Element} element */

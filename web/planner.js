@@ -119,7 +119,7 @@ function draw(element, network, networks, blocks, actions) {
         'Nothing changes until you click Apply. Use your browser\'s Back button to undo a step.' :
         `${counted(steps.length, 'change')} not yet applied`),
       drafts.length > 0 && make('button', {class: 'do', onclick: () => change([])}, 'Start over'),
-      make('button', {class: 'do first', 'data-writes': true, disabled: steps.length === 0,
+      make('button', {class: 'do first', 'data-writes': 'editor', disabled: steps.length === 0,
         onclick: apply}, 'Apply …')));
   if (focused) document.getElementById(focused)?.focus();
 }

@@ -11,7 +11,7 @@ export async function showReservations(element, network, {changed, reserve}) {
   const [{data}, forms] =
     await Promise.all([read(`networks/${network.id}/reservations`), screenOf('address-forms')]);
   const button = (/** @type {string} */ text, /** @type {() => Promise<unknown>} */ act) =>
-    make('button', {class: 'plain', 'data-writes': true,
+    make('button', {class: 'plain', 'data-writes': 'editor',
       onclick: async () => await act() && changed()}, text);
   const line = (/** @type {any} */ one) => make('tr', {},
       make('td', {class: 'mono'}, one.start === one.end ? one.start : `${one.start} – ${one.end}`),
@@ -20,7 +20,7 @@ export async function showReservations(element, network, {changed, reserve}) {
           button('Delete', () => forms.deleteReservation(network, one))));
   if (data.length === 0)
     return fill(element, make('p', {class: 'quiet'}, 'This network has no reservations. '),
-        make('div', {}, make('button', {class: 'do', 'data-writes': true, onclick: reserve},
+        make('div', {}, make('button', {class: 'do', 'data-writes': 'editor', onclick: reserve},
             'Reserve addresses')));
   const names = ['Addresses', 'Reason', 'Tags'].map((name) => make('th', {scope: 'col'}, name));
   return fill(element, make('div', {class: 'scroll'}, make('table', {},

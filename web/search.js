@@ -146,7 +146,7 @@ export class Search {
       if (!isPast() && objects.some((one) => one.type === 'allocation' && one.vrf === vrf))
         return [];
       const {data: {status}} = await read(`addresses/${ip}`, {vrf});
-      const more = status === 'free' && canWrite() ? 'Allocate this free address' :
+      const more = status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
       return [{text: ip, more, vrf, open: () => this.actions.openAddress(ip)}];
     }
@@ -158,7 +158,7 @@ export class Search {
     if (at >= 0) objects.unshift(...objects.splice(at, 1));
     else if (network)
       return [{text: cidr, vrf, more: network.description, open: () => this.actions.choose(cidr)}];
-    return network || !canWrite() ? [] :
+    return network || !canWrite('editor') ? [] :
       [{text: cidr, vrf, more: 'Create this network', open: () => this.actions.makeNetwork(cidr)}];
   }
 

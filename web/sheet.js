@@ -1,5 +1,5 @@
 // The address panel: the current holder of an address, its previous holders, and its actions.
-import {canWrite, isPast, read, screenOf} from './api.js';
+import {isPast, missingRole, permissionIn, read, screenOf} from './api.js';
 import {copy, fill, hostName, icon, localTime, make, tagList, timeLeft} from './elements.js';
 import {go} from './place.js';
 
@@ -43,7 +43,9 @@ export class Sheet {
     if (!ip || this.isEdited) return; // what somebody types stays
     const {data} = await read(`addresses/${ip}`, {vrf});
     const discovery = data.observation && !isPast() ? await screenOf('observations') : null;
+    const permission = await permissionIn(data.network);
     if (this.ip !== ip || this.isEdited) return;
+    this.element.dataset.permission = permission;
     const observed = discovery?.sectionOf(data, async () => {
       this.isEdited = false;
       await this.actions.changed();
@@ -90,13 +92,13 @@ export class Sheet {
       fact('tags', allocation.tags.length > 0 && tagList(allocation.tags)),
       ...Object.entries(metadata).map(([name, value]) => fact(name, String(value)))].flat()),
     make('div', {class: 'buttons'},
-        make('button', {class: 'do', 'data-writes': true, onclick: () => this.edit()},
+        make('button', {class: 'do', 'data-writes': 'allocator', onclick: () => this.edit()},
             make('u', {}, 'E'), 'dit'),
-        !allocation.end_ip && make('button', {class: 'do', 'data-writes': true,
+        !allocation.end_ip && make('button', {class: 'do', 'data-writes': 'allocator',
           onclick: () => this.move(allocation, network)}, 'Move'),
-        allocation.expires_at && make('button', {class: 'do', 'data-writes': true,
+        allocation.expires_at && make('button', {class: 'do', 'data-writes': 'allocator',
           onclick: () => this.after(forms.renew(allocation))}, 'Renew'),
-        make('button', {class: 'do', 'data-writes': true, onclick: () => this.release()},
+        make('button', {class: 'do', 'data-writes': 'allocator', onclick: () => this.release()},
             'Release')));
   }
 
@@ -109,9 +111,12 @@ export class Sheet {
       data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
       data.status === 'unusable' ?
         'Network and broadcast addresses are not allocated automatically.' : '';
-    const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && canWrite();
+    const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
+    const missing = missingRole(data.status === 'free' ? 'allocator' : 'editor', this.element);
     return make('div', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
-        canHave && this.offer(data.network.id, data.ip));
+        canHave && (missing ?
+          make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :
+          this.offer(data.network.id, data.ip)));
   }
 
   /**

@@ -1,4 +1,4 @@
-// The System screen for administrators: cluster nodes, services, access tokens, exports and backups.
+// The System screen: cluster nodes, services, access tokens, grants, exports and backups.
 import {Refusal, download, read, screenOf, write} from './api.js';
 import {copy, fill, localTime, make} from './elements.js';
 
@@ -67,19 +67,31 @@ function services(/** @type {any[]} */ list) {
         one.last_success_at ? localTime(one.last_success_at) : 'never', one.messages[0]]));
 }
 
+/** Returns a function that names the VRFs of a token or a grant. A deleted VRF keeps its ID. */
+async function readVrfNames() {
+  const {data} = await read('vrfs');
+  const names = new Map(data.map((/** @type {any} */ {id, name}) => [id, name]));
+  return (/** @type {{vrfs: string[]}} */ {vrfs}) =>
+    vrfs.map((id) => names.get(id) ?? id).join(', ') || 'all';
+}
+
+const namesIn = (/** @type {string} */ text) =>
+  text.split(',').map((one) => one.trim()).filter(Boolean);
+
 /**
  * @param {() => Promise<void>} again
  * @param {boolean} isOpen whether the server accepts requests without a token
  */
 async function tokens(again, isOpen) {
-  const {data} = await read('tokens');
+  const [{data}, vrfsOf] = await Promise.all([read('tokens'), readVrfNames()]);
   const create = () => ask('New token', 'Create', [
     {name: 'name', label: 'Name', required: true},
-    {name: 'role', label: 'Role', options: ['viewer', 'editor', 'admin', 'backup']},
+    {name: 'role', label: 'Role', options: ['viewer', 'allocator', 'editor', 'admin', 'backup']},
     {name: 'vrfs', label: 'Limit to VRFs', hint: 'All VRFs, or names separated by commas'},
+    {name: 'groups', label: 'Groups', hint: 'No groups, or names separated by commas'},
     {name: 'days', label: 'Days until expiry', type: 'number', hint: 'Never expires'},
-  ], async ({name, role, vrfs, days}) => (await write('POST', 'tokens', {name, role,
-    ...(vrfs && {vrfs: vrfs.split(',').map((one) => one.trim()).filter(Boolean)}),
+  ], async ({name, role, vrfs, groups, days}) => (await write('POST', 'tokens', {name, role,
+    ...(vrfs && {vrfs: namesIn(vrfs)}), ...(groups && {groups: namesIn(groups)}),
     ...(days && {ttl: Number(days) * 86_400})},
     {key: ''})).data);
   const add = make('button', {class: 'do', onclick: async () => {
@@ -101,13 +113,63 @@ async function tokens(again, isOpen) {
   }}, 'Revoke');
   const day = (/** @type {string | null} */ time, /** @type {string} */ none) =>
     (time ? localTime(time) : none);
-  return make('div', {}, table('Tokens', ['name', 'role', 'VRFs', 'last used', 'expires', ''],
-      data.map(
-      (/** @type {any} */ token) => [token.name, token.role, token.vrfs.join(', ') || 'all',
+  return make('div', {}, table('Tokens',
+      ['name', 'role', 'VRFs', 'groups', 'last used', 'expires', ''],
+      data.map((/** @type {any} */ token) => [token.name, token.role, vrfsOf(token),
+        token.groups?.join(', ') ?? '',
         day(token.last_used_at, 'never'), day(token.expires_at, 'never'), revoke(token)])),
   isOpen && make('p', {class: 'notice'}, 'Authentication is off, so tokens are not required and ' +
     'every client has full access. To require tokens, start the server with "--auth required".'),
   add);
+}
+
+const grantColumns = ['group', 'role', 'VRFs', 'scope'];
+
+const scopeOf = (/** @type {any} */ grant) => ['within', 'site', 'tenant'].filter(
+    (key) => grant[key]).map((key) => `${key} ${grant[key]}`).join(', ') || 'all networks';
+
+/** @param {any} grant @param {(grant: any) => string} vrfsOf */
+const grantCells = (grant, vrfsOf) => [grant.group, grant.role, vrfsOf(grant), scopeOf(grant)];
+
+async function askForGrant() {
+  const {labelField} = await screenOf('fields');
+  return ask('New grant', 'Create', [
+    {name: 'group', label: 'Group', required: true, hint: 'A name, or * for every person'},
+    {name: 'role', label: 'Role', options: ['viewer', 'allocator', 'editor', 'admin']},
+    {name: 'vrfs', label: 'Limit to VRFs', hint: 'Names separated by commas'},
+    {name: 'within', label: 'Within CIDR'},
+    {...labelField('site'), name: 'site'}, {...labelField('tenant'), name: 'tenant'},
+  ], async ({vrfs, ...others}, once) => (await write('POST', 'grants', {
+    ...Object.fromEntries(Object.entries(others).filter(([, value]) => value)),
+    ...(vrfs && {vrfs: namesIn(vrfs)})}, once)).data,
+  {text: 'A CIDR, a site or a tenant limits the networks that the group can change. Unless you ' +
+    'name VRFs, such a grant covers the VRF default, and any other grant covers all VRFs.'});
+}
+
+/** All grants, for an admin. @param {() => Promise<void>} again */
+async function allGrants(again) {
+  const [{data}, vrfsOf] = await Promise.all([read('grants'), readVrfNames()]);
+  const remove = (/** @type {any} */ grant) => make('button', {class: 'plain', onclick: async () => {
+    const done = await ask(`Delete ${grant.id}`, 'Delete', [], async (_, once) => {
+      await write('DELETE', `grants/${grant.id}`, undefined, once);
+      return true;
+    }, {text: `The group ${grant.group} will immediately lose its grant of the role ` +
+      `${grant.role} (VRFs: ${vrfsOf(grant)}; scope: ${scopeOf(grant)}).`});
+    if (done) await again();
+  }}, 'Delete');
+  return make('div', {}, table('Grants', [...grantColumns, ''],
+      data.map((/** @type {any} */ grant) => [...grantCells(grant, vrfsOf), remove(grant)])),
+  make('button', {class: 'do', onclick: async () => await askForGrant() && again()}, 'New grant'));
+}
+
+/** @param {{groups: string[], grants: any[], token?: any}} caller from `GET /whoami` */
+async function ownAccess({groups, grants, token}) {
+  const vrfsOf = await readVrfNames();
+  return make('section', {'aria-label': 'Your access'}, make('h2', {}, 'Your access'),
+      make('p', {}, `Your groups: ${groups.join(', ')}`),
+      token && make('p', {}, `Your token has the role ${token.role} (VRFs: ${vrfsOf(token)}).`),
+      grants.length === 0 ? make('p', {class: 'quiet'}, 'Your groups have no grants.') :
+        table('Your grants', grantColumns, grants.map((grant) => grantCells(grant, vrfsOf))));
 }
 
 /**
@@ -116,7 +178,8 @@ async function tokens(again, isOpen) {
  */
 export async function showSystem(element, readServices) {
   document.title = 'System · ipam';
-  const {data: {user, role}} = await read('whoami');
+  const {data: caller} = await read('whoami');
+  const {user, role} = caller;
   const save = (/** @type {string} */ text, /** @type {string} */ path, /** @type {string} */ name,
       method = 'GET') =>
     make('button', {class: 'do', disabled: method === 'POST' && role !== 'admin',
@@ -125,11 +188,15 @@ export async function showSystem(element, readServices) {
   const access = make('div', {class: 'tokens'});
   const showTokens = async () =>
     fill(access, await part(() => tokens(showTokens, user === 'system')));
+  const grants = make('div');
+  const showGrants = async () => fill(grants, await part(() => allGrants(showGrants)));
   const showStatus = async () => fill(status,
       ...await Promise.all([part(nodes), part(async () => services(await readServices()))]));
-  await Promise.all([showStatus(), showTokens()]);
+  const [own] = await Promise.all([caller.groups?.length > 0 && part(() => ownAccess(caller)),
+    showStatus(), showTokens(), role === 'admin' && showGrants()]);
   fill(element, make('div', {class: 'screen system'},
-      make('div', {class: 'title'}, make('h1', {}, 'System')), status, access,
+      make('div', {class: 'title'}, make('h1', {}, 'System')), status, own, access,
+      role === 'admin' && grants,
       make('section', {class: 'files'}, make('h2', {}, 'Export and backup'),
           make('p', {class: 'quiet'},
               'A CSV or JSON export contains VRFs, networks, reservations and allocations, and ' +

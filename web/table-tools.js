@@ -96,10 +96,15 @@ function selectedType(/** @type {Table} */ table) {
   return prefixes.size === 1 ? types[/** @type {keyof types} */ ([...prefixes][0])] : null;
 }
 
+/** @param {string | null} type @returns {import('./api.js').Need} */
+const needToChange = (type) =>
+  (type === 'vlan' ? 'catalog' : type === 'allocation' || !type ? 'allocator' : 'editor');
+
 /** @param {Table} table @param {boolean} isRemoval */
 export async function changeSelected(table, isRemoval) {
   const type = /** @type {any} */ (selectedType(table));
   const records = selectedRecords(table);
+  if (!canWrite(needToChange(type), table.element)) return;
   if (records.length === 0) return void say('The selected hosts are not allocated.');
   if (!type) return void say('Select objects of one type to change them together.');
   const bulk = await screenOf('bulk');
@@ -128,11 +133,11 @@ export function showBulk(table) {
   if (table.bulk.dataset.shown === shown) return;
   table.bulk.dataset.shown = shown;
   const button = (/** @type {string} */ verb, /** @type {boolean} */ isRemoval) =>
-    make('button', {class: 'do', 'data-writes': true,
+    make('button', {class: 'do', 'data-writes': needToChange(type),
       onclick: () => changeSelected(table, isRemoval)}, `${verb} selected`);
   fill(table.bulk, make('b', {role: 'status'}, text),
-      records < table.selected.size && canWrite() && make('button', {class: 'do adopt',
-        'data-writes': true, onclick: () => adoptSelected(table)}, 'Adopt selected'),
+      records < table.selected.size && make('button', {class: 'do adopt',
+        'data-writes': 'allocator', onclick: () => adoptSelected(table)}, 'Adopt selected'),
       records > 0 && button('Edit', false),
       records > 0 && button(type === 'allocation' ? 'Release' : 'Delete', true),
       make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));

@@ -1,7 +1,7 @@
 // The table of networks, addresses, VLANs and search results. It has a filter, a column menu,
 // sorting, multiple selection and export, and it keeps its state in the URL. Only the visible rows
 // are DOM elements, so rendering time does not depend on the number of rows.
-import {canWrite, screenOf} from './api.js';
+import {screenOf} from './api.js';
 import {counted, fill, make, tagList} from './elements.js';
 import {go, linkTo, place} from './place.js';
 
@@ -530,7 +530,7 @@ export class Table {
     } else if (key === 'Enter') this.open(active);
     else if (key === ' ') this.toggle(active, shiftKey);
     else if (key === 'Escape' && this.selected.size > 0) this.select([]);
-    else if ((key === 'Delete' || key === 'e') && this.selected.size > 0 && canWrite())
+    else if ((key === 'Delete' || key === 'e') && this.selected.size > 0)
       void screenOf('table-tools').then((tools) => tools.changeSelected(this, key === 'Delete'));
     else if (key === 'ArrowRight' && row.isOpen) this.activate(active + 1);
     else if (row.fold && key === (row.isOpen ? 'ArrowLeft' : 'ArrowRight')) void row.fold();

@@ -2,7 +2,7 @@
 // holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
 import {blocksOf, contains, formatPrefix, formatRange, lastOf, parsePrefix, shortNumber,
   subnetUnitOf} from './addresses.js';
-import {isPast, read, readNext} from './api.js';
+import {canWrite, isPast, read, readNext} from './api.js';
 import {make} from './elements.js';
 import {Table, metadataColumn, tagsColumn} from './table.js';
 
@@ -294,8 +294,7 @@ export class NetworkTable {
     const open = () => {
       const [block] = blocksOf(start, last).sort((a, b) => a.length - b.length);
       const length = Math.max(block.length, whole.length + 1);
-      if (!document.body.matches('.viewer'))
-        this.actions.makeNetwork(formatPrefix({...block, length}));
+      if (canWrite('editor')) this.actions.makeNetwork(formatPrefix({...block, length}));
     };
     return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatRange(start, last),
       text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +

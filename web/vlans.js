@@ -21,7 +21,7 @@ const titleOf = (/** @type {any} */ {vid, group}) => `VLAN ${vid}${group && ` in
 
 /** @type {(text: string, onclick: () => unknown, name?: string) => HTMLElement} */
 const button = (text, onclick, name = 'do') =>
-  make('button', {class: name, 'data-writes': true, onclick}, text);
+  make('button', {class: name, 'data-writes': 'catalog', onclick}, text);
 
 /** @param {boolean} isNew */
 const fieldsOf = (isNew) => withMetadata([textField('name', 'Name'),
@@ -155,7 +155,9 @@ class VlanScreen {
     const others = vlan.network_count - vlan.networks.length;
     fill(this.chosen, make('div', {class: 'title'}, make('h2', {}, titleOf(vlan)),
         make('span', {}, [vlan.name, vlan.description].filter(Boolean).join(': ')),
-        make('span', {class: 'actions'}, button('Add network', after(addNetwork)),
+        make('span', {class: 'actions'},
+            make('button', {class: 'do', 'data-writes': 'editor', onclick: after(addNetwork)},
+                'Add network'),
             button('Edit', after(() => editVlan(id))),
             vlan.network_count === 0 && button('Delete', after(() => deleteVlan(vlan))))),
     make('p', {class: 'links'},

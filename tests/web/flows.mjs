@@ -5,7 +5,7 @@ import {end, servers, signInBy} from './browser.mjs';
 // How people are signed in where check.py is not told: all ways are tried in the time of one.
 const ways = {keyboard: 'none', mouse: 'token', planner: 'proxy', others: 'proxy', screens: 'none',
   people: 'token', losses: 'none', 'tasks-screens': 'alone', 'tasks-import': 'migration',
-  'tasks-tables': 'alone', discovery: 'token', services: 'token'};
+  'tasks-tables': 'alone', discovery: 'token', services: 'token', grants: 'token'};
 
 for (const part of servers.parts?.split(',') ?? Object.keys(ways)) {
   console.log(`${part}:`);

@@ -1,0 +1,140 @@
+// Grants: the buttons follow the user's role in each network, and an admin manages the grants.
+import {api, flow, heading, row, servers, signInBy, until} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+
+await signInBy('token');
+const markup = '<img src=x>';
+const site = '<b>Leeds';
+const [covered, foreign] = ['10.57.1.0/24', '10.58.0.0/24'];
+await api('networks', {cidr: '10.57.0.0/16', metadata: {site}});
+await api('networks', {cidr: covered, gateway: '10.57.1.254'});
+await api('allocations', {network_id: (await api('networks', {cidr: foreign})).id});
+
+const hashOf = (cidr) => `#/vrf/default/net/${cidr}`;
+const signedOut = {storageState: {cookies: [], origins: []}};
+const sheet = (page) => page.getByRole('complementary');
+const visit = (page, hash) => page.evaluate((wanted) => (location.hash = wanted), hash);
+const enabled = (scope, name) =>
+  scope.getByRole('button', {name, exact: true, disabled: false}).waitFor();
+const lacks = (scope, name, role) => scope.getByRole('button', {name, exact: true, disabled: true})
+    .and(scope.getByTitle(`This requires the role ${role}`)).waitFor();
+const cellsOf = async (page, table, name) => {
+  const found = page.getByRole('table', {name: table, exact: true}).getByRole('row', {name});
+  await found.waitFor();
+  return found.getByRole('cell').allTextContents();
+};
+
+async function signInWith(page, token) {
+  await submit(page, 'Sign in', {Token: (await api('tokens', token)).secret});
+  await page.getByText('live', {exact: true}).waitFor();
+}
+
+await flow('an admin adds and deletes grants, and puts a token into groups', async (page) => {
+  await press(page, 'New grant');
+  await enter(dialog(page), {Group: markup, 'Within CIDR': '10.57.0.0/20', Site: site});
+  await press(dialog(page), 'Create');
+  await dialog(page).getByRole('alert').getByText(/viewer/).waitFor(); // It cannot have a scope.
+  await checkAccessible(page, 'dialog');
+  await dialog(page).getByLabel('Role').selectOption('allocator');
+  await submit(page, 'Create');
+  checkEqual(await cellsOf(page, 'Grants', markup),
+      [markup, 'allocator', 'default', `within 10.57.0.0/20, site ${site}`, 'Delete']);
+
+  await press(page, 'New token');
+  await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});
+  await dialog(page).getByLabel('Role').selectOption('allocator');
+  await press(dialog(page), 'Create');
+  await heading(page, 'Secret for token deploy');
+  await submit(page, 'Done');
+  checkEqual((await cellsOf(page, 'Tokens', 'deploy')).slice(0, 4),
+      ['deploy', 'allocator', 'all', `${markup}, ops`]);
+  checkEqual(await pane(page).locator('table img, table b').count(), 0);
+  await checkAccessible(page, '#network');
+
+  await press(page, 'Delete');
+  await dialog(page).getByText(`The group ${markup} will`).waitFor();
+  await submit(page, 'Delete');
+  await page.getByRole('cell', {name: markup, exact: true}).waitFor({state: 'detached'});
+  checkEqual(await api('grants'), []);
+}, {hash: '#/vrf/default/system'});
+
+await flow('an allocator can use the buttons only in covered networks', async (page) => {
+  await api('grants', {group: markup, role: 'allocator', within: '10.57.0.0/20'});
+  await signInWith(page, {name: 'servers', role: 'viewer', groups: [markup]});
+  for (const name of ['Allocate 10.58.0.2', 'Paste hosts']) await lacks(page, name, 'allocator');
+  await lacks(page, 'New network', 'editor');
+  await page.keyboard.press('a');
+  await visit(page, `${hashOf(foreign)}?sel=10.58.0.1`);
+  await lacks(sheet(page), 'Release', 'allocator');
+  await page.keyboard.press('Delete');
+  await checkAccessible(page, '#network, aside');
+  checkEqual(await dialog(page).count(), 0);
+
+  await visit(page, `${hashOf(covered)}?sel=10.57.1.254`);
+  await sheet(page).getByText('This requires the role editor').waitFor();
+  await press(sheet(page), 'Close');
+  for (const name of ['Add subnet', 'Reserve', 'Edit', 'Delete']) await lacks(page, name, 'editor');
+  await press(page, 'Allocate 10.57.1.1');
+  await submit(page, 'Allocate');
+  await enabled(sheet(page), 'Release');
+
+  // The panel follows the network of its address, which need not be the network behind it.
+  await visit(page, `${hashOf('10.57.0.0/16')}?sel=10.57.1.1`);
+  await lacks(page, 'Allocate address', 'allocator');
+  await enabled(sheet(page), 'Release');
+
+  await press(page, 'System');
+  await page.getByText(`Your groups: ${markup}`).waitFor();
+  checkEqual(await cellsOf(page, 'Your grants', markup),
+      [markup, 'allocator', 'default', 'within 10.57.0.0/20']);
+  checkEqual(await page.getByRole('button', {name: 'New grant'}).count(), 0);
+  await checkAccessible(page, '#network');
+}, {hash: hashOf(foreign), ...signedOut});
+
+await flow('the buttons of an editor with a scope follow a grant that comes and goes',
+    async (page) => {
+  await signInWith(page, {name: 'leeds', role: 'viewer', groups: ['leeds']});
+  await lacks(page, 'New network', 'editor');
+  const {id} = await api('grants', {group: 'leeds', role: 'editor', site});
+  for (const name of ['New network', 'Add subnet', 'Reserve', 'Edit']) await enabled(page, name);
+  await row(page, foreign).click();
+  await heading(page, foreign);
+  await lacks(page, 'Reserve', 'editor');
+  await press(page, 'VLANs');
+  await lacks(page, 'New VLAN', 'editor for all VRFs');
+  await visit(page, hashOf(covered));
+  await enabled(page, 'Reserve');
+  await api(`grants/${id}`, undefined, 'DELETE');
+  for (const name of ['New network', 'Reserve']) await lacks(page, name, 'editor');
+}, {hash: hashOf(covered), ...signedOut});
+
+await flow('a token keeps its own role in its VRF if a grant lets it read more', async (page) => {
+  await api('vrfs', {name: 'lab'});
+  await api('networks', {cidr: '10.59.0.0/24', vrf: 'lab'});
+  await api('grants', {group: 'readers', role: 'viewer'});
+  await signInWith(page, {name: 'lab', role: 'editor', vrfs: ['lab'], groups: ['readers']});
+  await lacks(page, 'Reserve', 'editor');
+  await page.getByRole('combobox', {name: 'VRF'}).selectOption('lab');
+  await row(page, '10.59.0.0/24').click();
+  await enabled(page, 'Reserve');
+}, {hash: hashOf(foreign), ...signedOut});
+
+if (servers.ways.proxy) {
+  await signInBy('proxy');
+  await flow('a person without a token has the grants of their groups', async (page) => {
+    await api('grants', {group: 'sales', role: 'allocator', site});
+    const [cookie] = await page.context().cookies();
+    await page.context().addCookies([{...cookie, value: 'bob'}]);
+    await until('the node has the grant',
+        async () => (await page.request.get(new URL('api/v1/whoami', page.url()).href)).ok());
+    await page.reload();
+    await lacks(page, 'Reserve', 'editor');
+    await enabled(page, 'Paste hosts');
+    await press(page, 'System');
+    await page.getByText(/^Your groups: .*sales/).waitFor();
+    checkEqual(await cellsOf(page, 'Your grants', 'sales'),
+        ['sales', 'allocator', 'default', `site ${site}`]);
+  }, {hash: hashOf(covered), isAlone: true});
+}
+
+for (const {id} of await api('grants')) await api(`grants/${id}`, undefined, 'DELETE');
