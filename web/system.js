@@ -6,6 +6,11 @@ const {ask} = await screenOf('dialogs');
 
 const refreshMs = 3000;
 
+// A live update can draw the screen again while a dialog is open. These parts are reused, so that
+// the dialog's result still appears on the screen.
+const tokenPart = make('div', {class: 'tokens'});
+const grantPart = make('div');
+
 /**
  * @param {string} name
  * @param {string[]} columns
@@ -149,16 +154,17 @@ async function askForGrant() {
 /** All grants, for an admin. @param {() => Promise<void>} again */
 async function allGrants(again) {
   const [{data}, vrfsOf] = await Promise.all([read('grants'), readVrfNames()]);
-  const remove = (/** @type {any} */ grant) => make('button', {class: 'plain', onclick: async () => {
+  const remove = (/** @type {any} */ grant) => async () => {
     const done = await ask(`Delete ${grant.id}`, 'Delete', [], async (_, once) => {
       await write('DELETE', `grants/${grant.id}`, undefined, once);
       return true;
     }, {text: `The group ${grant.group} will immediately lose its grant of the role ` +
       `${grant.role} (VRFs: ${vrfsOf(grant)}; scope: ${scopeOf(grant)}).`});
     if (done) await again();
-  }}, 'Delete');
+  };
   return make('div', {}, table('Grants', [...grantColumns, ''],
-      data.map((/** @type {any} */ grant) => [...grantCells(grant, vrfsOf), remove(grant)])),
+      data.map((/** @type {any} */ grant) => [...grantCells(grant, vrfsOf),
+        make('button', {class: 'plain', onclick: remove(grant)}, 'Delete')])),
   make('button', {class: 'do', onclick: async () => await askForGrant() && again()}, 'New grant'));
 }
 
@@ -185,18 +191,16 @@ export async function showSystem(element, readServices) {
     make('button', {class: 'do', disabled: method === 'POST' && role !== 'admin',
       onclick: () => download(method, path, name)}, text);
   const status = make('div');
-  const access = make('div', {class: 'tokens'});
   const showTokens = async () =>
-    fill(access, await part(() => tokens(showTokens, user === 'system')));
-  const grants = make('div');
-  const showGrants = async () => fill(grants, await part(() => allGrants(showGrants)));
+    fill(tokenPart, await part(() => tokens(showTokens, user === 'system')));
+  const showGrants = async () => fill(grantPart, await part(() => allGrants(showGrants)));
   const showStatus = async () => fill(status,
       ...await Promise.all([part(nodes), part(async () => services(await readServices()))]));
   const [own] = await Promise.all([caller.groups?.length > 0 && part(() => ownAccess(caller)),
     showStatus(), showTokens(), role === 'admin' && showGrants()]);
   fill(element, make('div', {class: 'screen system'},
-      make('div', {class: 'title'}, make('h1', {}, 'System')), status, own, access,
-      role === 'admin' && grants,
+      make('div', {class: 'title'}, make('h1', {}, 'System')), status, own, tokenPart,
+      role === 'admin' && grantPart,
       make('section', {class: 'files'}, make('h2', {}, 'Export and backup'),
           make('p', {class: 'quiet'},
               'A CSV or JSON export contains VRFs, networks, reservations and allocations, and ' +

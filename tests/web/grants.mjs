@@ -41,6 +41,10 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
       [markup, 'allocator', 'default', `within 10.57.0.0/20, site ${site}`, 'Delete']);
 
   await press(page, 'New token');
+  // Somebody else's change draws the screen again behind the dialog.
+  const screen = await page.locator('.system').elementHandle();
+  await api('networks', {cidr: '10.60.0.0/24'});
+  await screen.waitForElementState('hidden');
   await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});
   await dialog(page).getByLabel('Role').selectOption('allocator');
   await press(dialog(page), 'Create');
