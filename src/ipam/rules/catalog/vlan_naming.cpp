@@ -40,7 +40,8 @@ bool is_used_outside_scope(Decision& decision, const VlanPlace& place) {
     return (!decision.vrfs.empty() && !std::ranges::binary_search(decision.vrfs, network.vrf)) ||
            !has_role_in(decision, Role::editor, network);
   };
-  return has_limited_caller(decision) && find_network_of(decision.plan, place, is_foreign) != nullptr;
+  return has_limited_caller(decision) &&
+         find_network_of(decision.plan, place, is_foreign) != nullptr;
 }
 
 void name_vlan_of(Decision& decision, const Network& network) {
