@@ -7,8 +7,8 @@ from harness import Cluster, check, check_equal, test, wait_until
 
 REQUESTS, REQUESTS_FULL = 1500, 30000
 RESERVATIONS = 20
-# Of the node that answers or of the moment, not of the data. The reports of services bypass the log, so they
-# reach the other nodes a little later.
+# Of the node that answers or of the moment, not of the data. Each node keeps its own list of services, with
+# times by its own clock, and a kill can lose the latest reports.
 OF_THE_NODE = re.compile(r'^/(?:health(?:/\w+)?|cluster/.*|metrics|watch|tokens|services|openapi\.json)?$')
 
 
