@@ -32,6 +32,7 @@ LAYERS = {
     'src/netbox': {'api', 'ipam', 'http', 'transfer', 'boost/json'},
     'src/page': {'http'},
     'src/client': {'api', 'ipam', 'http', 'net', 'boost/json'},
+    'src/oidc': {'client', 'http', 'net', 'ipam', 'boost/json', 'openssl'},
     'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
     'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
@@ -40,7 +41,7 @@ LAYERS = {
     'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
-                   'boost/json', 'openssl', 'client'},
+                   'boost/json', 'openssl', 'client', 'oidc'},
     # None: everything. It wires all the others.
     'src/app': None,
     'src/precompiled': None,
@@ -68,7 +69,8 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 # the files named; they alone see asio there.
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
-                  r'src/client/(?:attempts|endpoint|event_stream|json|problem|request|resend)\.|'
+                  r'src/client/(?:attempts|endpoint|event_stream|json|problem|proxy|request|resend)\.|'
+                  r'src/oidc/(?!cached|provider|transport)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
                   r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'

@@ -16,6 +16,7 @@
 #include "cli/common/output.hpp"
 #include "http/limits.hpp"
 #include "ipam/model/model.hpp"
+#include "oidc/settings.hpp"
 #include "server/config/cluster_config.hpp"
 
 namespace server {
@@ -40,6 +41,11 @@ struct ServerOptions {
   bool auth_required = false;  // whoever asks needs a token
   api::ProxyRules sign_in;     // by a proxy in front, where it is on
   std::string proxy_secret_file;
+  oidc::Settings oidc;        // Its `redirect_uri` is --public-url, exactly as it was given.
+  std::string public_origin;  // The origin of --public-url, as a browser sends it.
+  bool is_public_url_https = false;
+  std::uint64_t session_seconds = std::uint64_t{12} * 3600;
+  std::uint64_t personal_token_seconds = std::uint64_t{30} * 86400;  // 0 forbids personal tokens.
   std::vector<std::string> cors_origins;
   bool has_page = true;        // the web page is served
   bool is_netbox_strict = false;

@@ -1,0 +1,39 @@
+// Signs people in at one OpenID Connect provider, with the authorization code flow. A Provider
+// caches the discovery document and the signing keys, and remembers nothing about a sign-in.
+// All methods are thread-safe. They block, so the server must not call them on its `io` thread.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <string>
+
+#include "base/result.hpp"
+#include "oidc/outcome.hpp"
+#include "oidc/settings.hpp"
+
+namespace oidc {
+
+class Provider {
+ public:
+  using Deadline = std::chrono::steady_clock::time_point;
+
+  // This uses neither the network nor a file.
+  explicit Provider(Settings settings);
+  Provider(const Provider&) = delete;
+  Provider& operator=(const Provider&) = delete;
+  // REQUIRES: no call is running.
+  ~Provider();
+
+  base::Result<Start, Failure> start(Deadline deadline);
+  // Exchanges the code for an ID token, and verifies it. Both texts may come from anyone.
+  base::Result<Person, Failure> finish(const std::string& code, const std::string& verifier,
+                                       Deadline deadline);
+  // Makes running and later calls fail at once. It does not block.
+  void stop();
+
+ private:
+  class Flow;
+  std::unique_ptr<Flow> flow_;
+};
+
+}  // namespace oidc
