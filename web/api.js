@@ -138,10 +138,13 @@ export let requests = 0;
 // All changes up to this revision are known: those behind it are watched for.
 let revision = '';
 
-/** @type {() => Promise<void>} */
+/** @type {(hasProvider: boolean) => Promise<void>} */
 let askForToken = async () => {};
 
-/** @param {() => Promise<void>} ask called where the API wants to know who asks */
+/**
+ * @param {(hasProvider: boolean) => Promise<void>} ask is called after a 401 response.
+ *   `hasProvider` is true if the server offers sign-in at an OpenID provider.
+ */
 export function onTokenWanted(ask) {
   askForToken = ask;
 }
@@ -227,6 +230,10 @@ async function send(method, path, headers, body) {
 /** Whether the server takes the token. */
 export const tryToken = () => send('GET', 'vrfs', {}, undefined);
 
+/** Sends a POST request that is never repeated and never opens the sign-in dialog. */
+export const postOnce = (/** @type {string} */ path, /** @type {unknown} */ body = undefined) =>
+  send('POST', path, body ? {'Content-Type': 'application/json'} : {}, JSON.stringify(body));
+
 /**
  * Asks who it is where that is wanted, and then once more.
  * @param {string} method
@@ -239,7 +246,7 @@ async function sendAsSomebody(method, path, headers, body) {
     return await send(method, path, headers, body);
   } catch (error) {
     if (!(error instanceof Refusal) || error.status !== 401) throw error;
-    await askForToken();
+    await askForToken(error.problem.sign_in === true);
     return send(method, path, headers, body);
   }
 }
@@ -397,6 +404,7 @@ async function readEvents(body, changed) {
  *   activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
  *   import: typeof import('./import.js'), past: typeof import('./past.js'),
  *   planner: typeof import('./planner.js'), reservations: typeof import('./reservations.js'),
+ *   'sign-in': typeof import('./sign-in.js'), tokens: typeof import('./tokens.js'),
  *   sheet: typeof import('./sheet.js'), system: typeof import('./system.js')}} Screens
  */
 

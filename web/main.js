@@ -139,6 +139,7 @@ async function showView(wanted, changes) {
   if (changes instanceof Set) return undefined;
   if (name === 'search') return screen.showResults(whole, q, actions);
   if (name === 'vlans') return screen.showVlans(whole, {place: wanted, linkTo, go, changed});
+  if (name === 'tokens') return screen.showTokens(whole);
   return screen.showSystem(whole, readServices);
 }
 
@@ -292,7 +293,10 @@ const showLive = (/** @type {string} */ problem) => {
 };
 
 const who = make('span', {class: 'quiet who'});
-const signOut = make('button', {class: 'plain', hidden: !token(), onclick: () => {
+const tokensLink = Object.assign(link('My tokens', 'tokens'), {hidden: true});
+let hasSession = false;
+const signOut = make('button', {class: 'plain', hidden: !token(), onclick: async () => {
+  if (hasSession) await (await screenOf('sign-in')).endSession();
   setToken('', false);
   location.reload();
 }}, 'Sign out');
@@ -326,7 +330,7 @@ function showBar() {
       when, link('Overview', 'net'), link('VLANs', 'vlans'), link('Activity', 'activity'),
       make('button', {class: 'plain', 'data-writes': 'allocator', onclick: async () =>
         (await screenOf('import')).importText(place().vrf, changed)}, 'Import'),
-      systemLink, dot, who, signOut,
+      systemLink, dot, who, tokensLink, signOut,
       make('button', {class: 'plain', 'aria-label': 'Keyboard shortcuts',
         title: 'Keyboard shortcuts (press ?)', onclick: showKeys}, '?'),
       make('button', {class: 'plain', 'aria-label': 'Switch color theme', onclick: changeScheme},
@@ -336,7 +340,10 @@ function showBar() {
 
 /** Who I am here, where the server wants to know it. */
 async function readWho() {
-  const {user, role, grants} = await identify();
+  const {user, role, grants, credential} = await identify();
+  hasSession = credential === 'session';
+  tokensLink.hidden = !credential;
+  signOut.hidden = !hasSession && !token();
   fill(who, user !== 'system' && user);
   who.title = grants?.length > 0 ? 'The System screen lists your grants' : `Your role is ${role}`;
 }
@@ -508,12 +515,22 @@ window.addEventListener('unhandledrejection', (event) => {
 
 /** @type {Promise<any> | null} */
 let signingIn = null;
-onTokenWanted(async () => {
-  signingIn ??= screenOf('dialogs').then(({signIn}) => signIn()).finally(() => (signingIn = null));
+onTokenWanted(async (hasProvider) => {
+  signingIn ??= screenOf(hasProvider ? 'sign-in' : 'dialogs').then(async ({signIn}) => {
+    const isSignedIn = await signIn();
+    if (isSignedIn && who.title) void readWho(); // It may be another user than before.
+    return isSignedIn;
+  }).finally(() => (signingIn = null));
   if (!(await signingIn))
-    throw new Refusal(401, '', 'You are not signed in. Reload the page to sign in.');
-  signOut.hidden = false;
+    throw new Refusal(401, '', 'You are not signed in. Try again or reload the page to sign in.');
 });
+// An OpenID provider returns its code in the query, which must not stay in the browser's history.
+const query = new URLSearchParams(location.search);
+if (['code', 'state', 'error'].some((name) => query.has(name))) {
+  history.replaceState(null, '', location.pathname + location.hash);
+  await screenOf('sign-in').then(({finishSignIn}) => finishSignIn(query),
+      () => say('The sign-in could not be completed. Sign in again.'));
+}
 onUndone(changed);
 window.addEventListener('hashchange', () => void show(null));
 document.addEventListener('visibilitychange', watchWhileVisible);

@@ -6,15 +6,15 @@ import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresse
  * @typedef {{vrf: string, view: string, cidr: string, sel: string, at: string, by: string,
  *   draft: string, zoom: string, q: string} & Record<string, string>} Place
  *   `view` is `net`, `addresses`, `reservations`, `plan` or `history` for the network `cidr`, or
- *   else `activity`, `system`, `vlans` or `search`. `sel` is the open address, `at` is a time in
- *   UTC, `by` is a user, `draft` belongs to the planner, `zoom` to the map, and `q` to the search.
- *   The other names, such as `addresses.sort`, hold the state of the tables.
+ *   else `activity`, `system`, `tokens`, `vlans` or `search`. `sel` is the open address, `at` is a
+ *   time in UTC, `by` is a user, `draft` belongs to the planner, `zoom` to the map, and `q` to the
+ *   search. The other names, such as `addresses.sort`, hold the state of the tables.
  */
 
 const viewParts = {sel: '', by: '', draft: '', zoom: '', q: ''};
 
 export const isNetworkView = (/** @type {string} */ view) =>
-  !['activity', 'system', 'vlans', 'search'].includes(view);
+  !['activity', 'system', 'tokens', 'vlans', 'search'].includes(view);
 
 /** @param {string} text */
 function decoded(text) {

@@ -16,7 +16,7 @@ const grantPart = make('div');
  * @param {string[]} columns
  * @param {(Node | string | null)[][]} rows
  */
-const table = (name, columns, rows) => make('div', {class: 'scroll'}, make('table', {},
+export const table = (name, columns, rows) => make('div', {class: 'scroll'}, make('table', {},
     make('caption', {}, name), make('thead', {}, make('tr', {}, ...columns.map(
         (column) => (column ? make('th', {scope: 'col'}, column) : make('td'))))),
     make('tbody', {}, ...rows.map((cells) =>
@@ -31,6 +31,26 @@ async function part(/** @type {() => Promise<Node>} */ make_) {
     return make('p', {class: 'quiet'}, error.message);
   }
 }
+
+/** Shows the secret of a new token until the user closes the dialog. */
+export const showSecret = (/** @type {{name: string, secret: string}} */ {name, secret}) =>
+  ask(`Secret for token ${name}`, 'Done', [{name: 'secret', label: 'Secret', value: secret}],
+      async () => true, {text: make('span', {}, 'Copy the secret now. It will not be shown again. ',
+          make('button', {class: 'do', onclick: () => copy(secret)}, 'Copy'))});
+
+/**
+ * @param {string} path the list that contains the token
+ * @param {{id: string, name: string}} token
+ * @param {() => Promise<void>} again shows that list again
+ */
+export const revokeButton = (path, {id, name}, again) =>
+  make('button', {class: 'plain', onclick: async () => {
+    const done = await ask(`Revoke ${name}`, 'Revoke', [], async (_, once) => {
+      await write('DELETE', `${path}/${id}`, undefined, once);
+      return true;
+    }, {text: 'Clients that use this token will lose access immediately.'});
+    if (done) await again();
+  }}, 'Revoke');
 
 /** Health, and where there is a cluster its members. */
 async function nodes() {
@@ -102,20 +122,10 @@ async function tokens(again, isOpen) {
   const add = make('button', {class: 'do', onclick: async () => {
     const made = await create();
     if (!made) return;
-    const secret = {name: 'secret', label: 'Secret', value: made.secret};
-    await ask(`Secret for token ${made.name}`, 'Done', [secret], async () => true,
-    {text: make('span', {}, 'Copy the secret now. It will not be shown again. ',
-      make('button', {class: 'do', onclick: () => copy(made.secret)}, 'Copy'))});
+    await showSecret(made);
     await again();
   }}, 'New token');
-  const revoke = (/** @type {any} */ token) =>
-    make('button', {class: 'plain', onclick: async () => {
-    const done = await ask(`Revoke ${token.name}`, 'Revoke', [], async (_, once) => {
-      await write('DELETE', `tokens/${token.id}`, undefined, once);
-      return true;
-    }, {text: 'Clients that use this token will lose access immediately.'});
-    if (done) await again();
-  }}, 'Revoke');
+  const revoke = (/** @type {any} */ token) => revokeButton('tokens', token, again);
   const day = (/** @type {string | null} */ time, /** @type {string} */ none) =>
     (time ? localTime(time) : none);
   return make('div', {}, table('Tokens',

@@ -8,7 +8,7 @@ page_files = files('../../web/index.html', '../../web/style.css', '../../web/mai
   '../../web/table-tools.js', '../../web/observations.js',
   '../../web/map.js', '../../web/network.js', '../../web/past.js', '../../web/planner.js',
   '../../web/reservations.js', '../../web/search.js', '../../web/sheet.js', '../../web/system.js',
-  '../../web/tree.js')
+  '../../web/sign-in.js', '../../web/tokens.js', '../../web/tree.js')
 page_lib = static_library('page', 'page.cpp',
   custom_target('page files', input: page_files, output: 'page_files.cpp',
     command: [files('../../scripts/embed_page.py'), '@OUTPUT@', '@INPUT@']),

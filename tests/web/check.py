@@ -40,7 +40,8 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
            'crypto setTimeout setInterval clearInterval Node Element HTMLElement ResizeObserver '
            'matchMedia FormData getComputedStyle devicePixelRatio console process AbortController '
            'performance MutationObserver Blob File DataTransfer Event TextDecoderStream Buffer '
-           'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history HTMLButtonElement')
+           'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history HTMLButtonElement '
+           'BroadcastChannel')
 
 
 def install(env):
