@@ -47,6 +47,11 @@ if [ "$profile" = test ]; then
     lintian chromium python3-pynetbox ansible bind9 bind9-dnsutils knot pdns-server
     pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox
     containernetworking-plugins podman crun libreoffice-calc)
+  # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
+  packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
+    libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
+    libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
+    libcookie-baker-perl libio-string-perl libconvert-base32-perl)
   command -v npm >/dev/null || packages+=(nodejs npm)
 fi
 
@@ -63,7 +68,7 @@ TEXT
     "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \
     "man, systemd-analyze, dpkg-dev, lintian, clang-tidy 19, shellcheck, flake8, mypy, chromium," \
     "pynetbox, ansible, BIND, Knot, PowerDNS with SQLite, Kea, dnsmasq, ISC dhcpd, busybox," \
-    "the CNI reference plugins, Podman 4, crun, LibreOffice Calc" >&2
+    "the CNI reference plugins, Podman 4, crun, LibreOffice Calc, OpenLDAP, LemonLDAP::NG, Plack" >&2
   echo "Then set IPAM_SKIP_SETUP=1 and run the command again." >&2
   exit 1
 fi

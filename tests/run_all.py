@@ -307,6 +307,7 @@ def with_the_release_build(run, complete):
                 Step('openapi validator', ['python3', 'tests/openapi/validate.py']),
                 Step('generated clients', ['python3', 'tests/openapi/clients.py']),
                 Step('single sign-on', ['python3', 'tests/web/single_sign_on.py']),
+                Step('openid sign-in', ['python3', 'tests/web/openid_sign_in.py']),
                 Step('web page', ['python3', 'tests/web/check.py'])])
             if run.wants('web page'):
                 say('== web page: mouse and people with a token, planner and others signed in by a '

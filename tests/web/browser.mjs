@@ -8,8 +8,9 @@ export const servers = JSON.parse(readFileSync('servers.json', 'utf8'));
 /**
  * How people are signed in: `url` of the page at a node that follows, `api` of that node itself,
  * `nodes` with their pids; `token` of an admin, and `user` where a proxy names one.
+ * `issuer` is set if people sign in at an OpenID provider.
  */
-export let way = servers.ways.none;
+export let way = servers.ways.none ?? Object.values(servers.ways)[0];
 export let {url} = way;
 const browser = await chromium.launch({executablePath: servers.chromium, args: ['--no-sandbox']});
 const answerMsMax = 20_000; // the machine may be busy
@@ -61,12 +62,13 @@ export async function newPage(options, noise, start = url) {
     storageState: storageState(start), ...options});
   const page = await context.newPage();
   // The browser's own line about a refusal is none of the page's.
+  const isProviders = (address) => way.issuer && address.startsWith(way.issuer);
   page.on('console', (message) => message.text().startsWith('Failed to load resource') ||
-    noise.push(`console: ${message.text()}`));
+    isProviders(message.location().url) || noise.push(`console: ${message.text()}`));
   page.on('pageerror', (error) => noise.push(`error: ${error.message}`));
   page.on('request', (request) => {
     const asked = request.url();
-    if (!/^(data|blob|about):/.test(asked) && !asked.startsWith(start))
+    if (!/^(data|blob|about):/.test(asked) && !asked.startsWith(start) && !isProviders(asked))
       noise.push(`asked for ${asked}`);
   });
   page.setDefaultTimeout(answerMsMax);
@@ -80,8 +82,8 @@ const sharedNoise = [];
 /** The flows from now on are of people who sign in like this; by a token where there is no proxy. */
 export async function signInBy(name) {
   way = servers.ways[name] ?? servers.ways.token;
-  console.log(`  ${way.user ? 'signed in by a proxy' : way.token ? 'with a token' :
-    'on an open server'}`);
+  console.log(`  ${way.issuer ? 'with OpenID Connect' : way.user ? 'signed in by a proxy' :
+    way.token ? 'with a token' : 'on an open server'}`);
   ({url} = way);
   await shared?.context().close();
   shared = null;

@@ -44,14 +44,14 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
            'BroadcastChannel')
 
 
-def install(env):
+def install(env, packages=PACKAGES):
     """Empty, or why something is missing."""
     for program in ('npm', 'chromium'):
         if not shutil.which(program):
             return f'{program} is not installed; run scripts/setup.sh test'
     try:
         done = env.run(['npm', 'install', '--no-save', '--no-package-lock', '--no-audit',
-                        '--no-fund', '--prefix', env.directory, *PACKAGES], expect=None,
+                        '--no-fund', '--prefix', env.directory, *packages], expect=None,
                        seconds_max=INSTALL_SECONDS_MAX)
     except subprocess.TimeoutExpired:
         return f'the npm registry did not answer within {INSTALL_SECONDS_MAX} s'

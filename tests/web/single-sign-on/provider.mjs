@@ -1,21 +1,24 @@
-// An OpenID provider for single_sign_on.py. It signs in any of its users without a password.
+// An OpenID provider for single_sign_on.py and openid_sign_in.py. It signs in any of its users
+// without a password.
 import {randomUUID} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {createServer} from 'node:https';
 import Provider from 'oidc-provider';
 
-const {url, issuer, clientSecret} = JSON.parse(readFileSync('settings.json', 'utf8'));
+const settings = JSON.parse(readFileSync('settings.json', 'utf8'));
+const {url, issuer, clientSecret, redirectUri = `${url}/oauth2/callback`} = settings;
 
 // As with many real providers, subjects and most group names are UUIDs, which compress badly.
 const user = (name, groupCount, lastGroup) => ({sub: randomUUID(), email: `${name}@example.com`,
   groups: [...Array.from({length: groupCount - 1}, () => randomUUID()), lastGroup]});
-const users = [user('alice', 30, 'netops'), user('carol', 200, 'netops'), user('bob', 2, 'sales')];
+const users = settings.users ??
+  [user('alice', 30, 'netops'), user('carol', 200, 'netops'), user('bob', 2, 'sales')];
 
 const provider = new Provider(issuer, {
-  clients: [{client_id: 'ipam', client_secret: clientSecret,
-    redirect_uris: [`${url}/oauth2/callback`]}],
-  claims: {email: ['email'], groups: ['groups']},
-  conformIdTokenClaims: false, // This puts the email address and the groups into the ID token.
+  clients: [{client_id: 'ipam', client_secret: clientSecret, redirect_uris: [redirectUri]}],
+  claims: {profile: ['preferred_username'], email: ['email'], groups: ['groups']},
+  // False also puts the email address and the groups into the ID token.
+  conformIdTokenClaims: settings.isUserInfoOnly ?? false,
   cookies: {keys: [randomUUID()]},
   // The built-in login form loads a font from the internet.
   features: {devInteractions: {enabled: false}},
@@ -24,11 +27,18 @@ const provider = new Provider(issuer, {
 
 /** Shows the login form, and signs in the user whose email address the form submits. */
 async function logIn(request, response) {
-  const email = new URL(request.url, issuer).searchParams.get('email');
+  const query = new URL(request.url, issuer).searchParams;
+  if (query.has('deny')) {
+    await provider.interactionFinished(request, response,
+      {error: 'access_denied', error_description: '<img src=x>'});
+    return;
+  }
+  const email = query.get('email');
   const accountId = users.find((one) => one.email === email)?.sub;
   if (!accountId) {
     response.setHeader('Content-Type', 'text/html');
-    response.end('<form><label>Email <input name="email"></label><button>Log in</button></form>');
+    response.end('<form><label>Email <input name="email"></label><button>Log in</button>' +
+      '<button name="deny">Deny</button></form>');
     return;
   }
   const {params} = await provider.interactionDetails(request, response);

@@ -1,0 +1,258 @@
+// Signs in at the real OpenID providers that openid_sign_in.py has started.
+import {api, check, end, flow, heading, row, servers, signInBy, until, url, way}
+  from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, press, submit} from './steps.mjs';
+
+const {markup, otherOrigin} = servers;
+const [office, lab] = ['10.13.0.0/24', '10.14.0.0/24'];
+const linkTo = (cidr, query = '') => `#/vrf/default/net/${cidr}${query}`;
+const signInDialog = (page) => page.getByRole('dialog', {name: 'Sign in'});
+const checkAlert = (page, text) => page.getByRole('alert').getByText(text).waitFor();
+const checkUser = (page, name) => page.getByRole('banner').getByText(name, {exact: true}).waitFor();
+const responseTo = (page, path) => page.waitForResponse(`${url}/api/v1/${path}`);
+const stored = (page) => page.evaluate(() => Object.keys({...sessionStorage, ...localStorage}));
+const sessionsOf = async (user) =>
+  (await api(`people/tokens?user=${user}`)).filter(({kind}) => kind === 'session');
+
+/** Runs a flow in a new browser profile, which starts at a deep link. */
+const visit = (name, act, hash = linkTo(office)) =>
+  flow(name, act, {hash, ignoreHTTPSErrors: true, storageState: {cookies: [], origins: []}});
+
+/** Fills in the provider's form. */
+async function logIn(page, user) {
+  if (way === servers.ways.lemonldap) {
+    await page.locator('[name=user]').fill(user);
+    await page.locator('[name=password]').fill(servers.password);
+    await page.locator('[name=password]').press('Enter');
+  } else {
+    await page.getByLabel('Email').fill(`${user}@example.com`);
+    await press(page, 'Log in');
+  }
+}
+
+async function signIn(page, user) {
+  await press(page, 'Sign in');
+  await logIn(page, user);
+}
+
+async function checkNoMarkup(page) {
+  checkEqual(await page.locator('img').count(), 0);
+  check(await page.title() !== 'evil', 'a string became markup');
+}
+
+for (const provider of ['lemonldap', 'oidc-provider']) {
+  console.log(`${provider}:`);
+  await signInBy(provider);
+  for (const cidr of [office, lab]) await api('networks', {cidr});
+  await api('grants', {group: 'netops', role: 'editor'});
+
+  await visit('two tabs sign in at once, and each returns to its link', async (first) => {
+    const second = await first.context().newPage();
+    await second.goto(`${url}/${linkTo(lab, '?sel=10.14.0.7')}`);
+    const tabs = [first, second];
+    const links = tabs.map((tab) => tab.url());
+    const nodeOf = async (response) => (await response).headers()['x-node'];
+    const starts = [];
+    for (const tab of tabs) {
+      starts.push(nodeOf(responseTo(tab, 'sign-in/start')));
+      await press(tab, 'Sign in');
+      await tab.waitForURL(`${way.issuer}/**`);
+    }
+    const ends = [];
+    for (const tab of tabs) {
+      ends.push(nodeOf(responseTo(tab, 'sign-in')));
+      await logIn(tab, 'alice');
+      await checkUser(tab, 'alice');
+    }
+    checkEqual(await Promise.all([...starts, ...ends]), ['node1', 'node2', 'node3', 'node1']);
+    await heading(first, office);
+    await heading(second, '10.14.0.7');
+    checkEqual(tabs.map((tab) => tab.url()), links);
+    for (const tab of tabs) checkEqual(await stored(tab), []);
+    const [{name, httpOnly, secure, sameSite}] = await first.context().cookies(url);
+    checkEqual([name, httpOnly, secure, sameSite], ['__Host-ipam-session', true, true, 'Lax']);
+
+    await first.getByText('live', {exact: true}).waitFor();
+    await press(first, 'Allocate 10.13.0.1');
+    await submit(first, 'Allocate');
+    checkEqual((await api('audit?action=ip_allocated')).map(({user}) => user), ['alice']);
+  });
+
+  await visit('a person without a grant sees the reason and can sign in again', async (page) => {
+    await signIn(page, 'bob');
+    await checkAlert(page, /grant/);
+    await page.getByRole('button', {name: 'Sign in again'}).waitFor();
+    checkEqual([page.url(), await page.context().cookies(url)], [`${url}/${linkTo(office)}`, []]);
+  });
+}
+
+await visit('nothing starts without a click, and a foreign response is ignored', async (page) => {
+  const posts = [];
+  page.on('request', (request) => request.method() === 'POST' && posts.push(request.url()));
+  await page.goto(`${url}/?code=stolen&state=guessed`);
+  await checkAlert(page, 'does not belong to a sign-in');
+  checkEqual([page.url(), posts], [`${url}/`, []]);
+  await checkAccessible(page, 'dialog');
+
+  await press(page, 'Sign in again');
+  await page.getByLabel('Email').waitFor();
+  await page.goto(`${url}/?code=stolen&state=guessed&error=Call+this+number`);
+  await checkAlert(page, 'does not belong to a sign-in');
+  checkEqual(posts, [`${url}/api/v1/sign-in/start`]);
+});
+
+await visit("the provider's error and a lost response allow another sign-in", async (page) => {
+  await press(page, 'Sign in');
+  await press(page, 'Deny');
+  await checkAlert(page, 'access_denied: <img src=x>');
+  await checkNoMarkup(page);
+  await page.route('**/api/v1/sign-in', (route) => route.abort(), {times: 1});
+  await press(page, 'Sign in again');
+  await logIn(page, 'alice');
+  await checkAlert(page, 'The server is not responding');
+  await press(page, 'Sign in again'); // The provider still knows alice.
+  await heading(page, office);
+  checkEqual(page.url(), `${url}/${linkTo(office)}`);
+});
+
+await visit('a pasted token works, signing in deletes it, and Sign out revokes', async (page) => {
+  const {id, secret} = await api('tokens', {name: 'pasted', role: 'viewer'});
+  await press(page, 'Use a token');
+  await page.getByLabel('Stay signed in').check();
+  await submit(page, 'Sign in', {Token: secret});
+  await checkUser(page, 'pasted');
+  checkEqual([await stored(page), await page.getByText('My tokens').isVisible()],
+      [['ipam-token'], false]);
+  await api(`tokens/${id}`, undefined, 'DELETE');
+  await page.reload();
+  await signIn(page, 'alice');
+  await checkUser(page, 'alice');
+  checkEqual(await stored(page), []);
+
+  const before = await sessionsOf('alice');
+  await press(page, 'Sign out');
+  await signInDialog(page).waitFor();
+  checkEqual(await page.context().cookies(url), []);
+  checkEqual((await sessionsOf('alice')).length, before.length - 1);
+});
+
+await visit('a page of another origin cannot use the cookie', async (page) => {
+  await signIn(page, 'alice');
+  await checkUser(page, 'alice');
+  const other = await page.context().newPage();
+  await other.goto(otherOrigin);
+  // Browsers send these requests without a preflight, so only the server can refuse them.
+  const post = (tab, target) => tab.evaluate((address) => fetch(address, {method: 'POST',
+    mode: 'no-cors', credentials: 'include', body: '{"cidr": "10.66.0.0/24"}'}).catch(() => {}),
+  target);
+  const {id} = await api('networks', {cidr: '10.15.0.0/24'});
+  const [{revision}] = await api(`audit?resource=${id}`);
+  const undo = `${url}/api/v1/revisions/${revision}/undo`;
+  for (const target of [undo, `${url}/api/v1/networks`, `${url}/api/v1/sign-out`]) {
+    const answered = other.waitForResponse(target);
+    await post(other, target);
+    const response = await answered;
+    check((await response.request().allHeaders()).cookie, 'the browser did not send the cookie');
+    checkEqual([target, response.status()], [target, 403]);
+  }
+  // This origin is in --cors-origins, but CORS never allows credentials.
+  for (const [method, path] of [['GET', 'whoami'], ['DELETE', `networks/${id}`]])
+    checkEqual(await other.evaluate(([verb, target]) => fetch(target, {method: verb,
+      credentials: 'include'}).then(({status}) => status, () => 'blocked'),
+    [method, `${url}/api/v1/${path}`]), 'blocked');
+  const cidrs = async () => (await api('networks')).map(({cidr}) => cidr);
+  checkEqual(await cidrs(), [office, lab, '10.15.0.0/24']);
+
+  // The same request succeeds from the web UI's own origin.
+  checkEqual(await page.evaluate(async (target) => (await fetch(target, {method: 'POST'})).ok, undo),
+      true);
+  checkEqual(await cidrs(), [office, lab]);
+});
+
+await visit('a person creates and revokes personal tokens', async (page) => {
+  await signIn(page, 'alice');
+  await press(page, 'My tokens');
+  await page.getByText('You have no personal tokens.').waitFor();
+  const create = async (values, isReadOnly) => {
+    await press(page, 'New token');
+    await dialog(page).getByLabel('Read-only').setChecked(isReadOnly);
+    await enter(dialog(page), values);
+    await press(dialog(page), 'Create');
+    const secret = await page.getByLabel('Secret', {exact: true}).inputValue();
+    await submit(page, 'Done');
+    await page.getByRole('cell', {name: values.Name, exact: true}).waitFor();
+    return secret;
+  };
+  const allocate = async (secret) => (await fetch(`${way.api}/api/v1/allocations`, {method: 'POST',
+    headers: {Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json'},
+    body: JSON.stringify({cidr: lab})})).status;
+  const laptop = await create({Name: 'laptop'}, false);
+  const report = await create({Name: 'report', 'Days until expiry': '2'}, true);
+  checkEqual([await allocate(laptop), await allocate(report)], [201, 403]);
+  const days = (await api('people/tokens?user=alice')).filter(({kind}) => kind === 'personal').map(
+      (token) => Math.round((Date.parse(token.expires_at) - Date.now()) / 86_400_000));
+  checkEqual(days, [30, 2]);
+  check(!(await page.content()).includes(laptop), 'the secret is still on the screen');
+  await checkAccessible(page, 'body');
+
+  await press(page, 'New token');
+  await enter(dialog(page), {Name: 'forever', 'Days until expiry': '31'});
+  await press(dialog(page), 'Create');
+  await checkAlert(page, /\w/);
+  await checkAccessible(page, 'dialog');
+  await press(dialog(page), 'Cancel');
+
+  await press(page.getByRole('row', {name: 'laptop'}), 'Revoke');
+  await submit(page, 'Revoke');
+  await page.getByRole('cell', {name: 'laptop'}).waitFor({state: 'detached'});
+  await until('the token is refused', async () => await allocate(laptop) === 401);
+  for (const width of [360, 920]) {
+    await page.setViewportSize({width, height: 700});
+    const {x, width: size} = await page.getByLabel('Switch color theme').boundingBox();
+    check(x + size <= width, `the top bar is wider than ${width} pixels`);
+  }
+});
+
+// The server treats a revoked session like an expired one, and a browser drops an expired cookie.
+for (const [name, ip, isDialog, endSession] of [
+  ['a dialog outlives a revoked session', '10.13.0.2', true,
+    () => api('people/tokens?user=alice', undefined, 'DELETE')],
+  ['the address panel outlives an expired cookie', '10.13.0.9', false,
+    (page) => page.context().clearCookies({name: '__Host-ipam-session'})]])
+  await visit(`${name}, because sign-in opens in a new tab`, async (page) => {
+    await signIn(page, 'alice');
+    if (isDialog) await press(page, `Allocate ${ip}`);
+    const form = page.locator('form.edit');
+    await enter(form, {Hostname: 'typed-before'});
+    await endSession(page);
+    await form.getByRole('button', {name: /^Allocate/}).click();
+    await signInDialog(page).getByText('Sign-in opens in a new tab').waitFor();
+    checkEqual((await api(`addresses/${ip}`)).allocation, null);
+    checkEqual(await form.getByLabel('Hostname').inputValue(), 'typed-before');
+
+    const opened = page.context().waitForEvent('page');
+    await press(signInDialog(page), 'Sign in');
+    const tab = await opened; // The provider still knows alice.
+    await tab.getByText('Your form is still open in the other tab').waitFor();
+    checkEqual(await tab.evaluate(() => window.opener), null);
+    await heading(tab, office);
+    await page.getByText(`Allocated ${ip}`).waitFor();
+    checkEqual((await api(`addresses/${ip}`)).allocation.hostname, 'typed-before');
+  }, linkTo(office, isDialog ? '' : `?sel=${ip}`));
+
+await visit("a person's name stays text", async (page) => {
+  await signIn(page, 'mallory');
+  await checkUser(page, markup);
+  await row(page, office).waitFor();
+  await press(page, 'My tokens');
+  await page.getByText(`act as ${markup}`).waitFor();
+  await checkNoMarkup(page);
+});
+
+await visit('the groups in a refusal stay text', async (page) => {
+  await signIn(page, 'eve');
+  await checkAlert(page, '<img src=x');
+  await checkNoMarkup(page);
+});
+
+await end();
