@@ -24,7 +24,7 @@ async function showList(element) {
   const {data} = await read(path);
   const again = () => showList(element);
   const row = (/** @type {any} */ token) => [token.name,
-    token.read_only ? 'read-only' : 'all your permissions', localTime(token.created_at),
+    token.read_only ? 'read-only' : 'all your permissions',
     token.last_used_at ? localTime(token.last_used_at) : 'never', localTime(token.expires_at),
     revokeButton(path, token, again)];
   const create = async () => {
@@ -37,8 +37,7 @@ async function showList(element) {
       make('p', {}, `A personal token lets the CLI or a script act as ${user}, with the groups ` +
         'of your latest sign-in. It remains valid after you sign out.'),
       data.length === 0 ? make('p', {class: 'quiet'}, 'You have no personal tokens.') :
-        table('Your tokens', ['name', 'access', 'created', 'last used', 'expires', ''],
-            data.map(row)),
+        table('Your tokens', ['name', 'access', 'last used', 'expires', ''], data.map(row)),
       credential === 'session' ?
         make('div', {}, make('button', {class: 'do', onclick: create}, 'New token')) :
         make('p', {class: 'quiet'}, 'To create a token, sign in with your company account.'));
@@ -47,7 +46,7 @@ async function showList(element) {
 /** @param {Element} element */
 export async function showTokens(element) {
   document.title = 'Personal tokens · ipam';
-  const list = make('div', {class: 'screen'});
+  const list = make('div', {class: 'screen personal-tokens'});
   await showList(list);
   fill(element, make('div', {class: 'screen'},
       make('div', {class: 'title'}, make('h1', {}, 'Personal tokens')), list));

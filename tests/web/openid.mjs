@@ -223,12 +223,12 @@ for (const [name, ip, isDialog, endSession] of [
     await signIn(page, 'alice');
     if (isDialog) await press(page, `Allocate ${ip}`);
     const form = page.locator('form.edit');
-    await enter(form, {Hostname: 'typed-before'});
+    await enter(form, {Name: 'typed-before'});
     await endSession(page);
     await form.getByRole('button', {name: /^Allocate/}).click();
     await signInDialog(page).getByText('Sign-in opens in a new tab').waitFor();
     checkEqual((await api(`addresses/${ip}`)).allocation, null);
-    checkEqual(await form.getByLabel('Hostname').inputValue(), 'typed-before');
+    checkEqual(await form.getByLabel('Name', {exact: true}).inputValue(), 'typed-before');
 
     const opened = page.context().waitForEvent('page');
     await press(signInDialog(page), 'Sign in');
