@@ -518,6 +518,7 @@ let signingIn = null;
 onTokenWanted(async (hasProvider) => {
   signingIn ??= screenOf(hasProvider ? 'sign-in' : 'dialogs').then(async ({signIn}) => {
     const isSignedIn = await signIn();
+    if (isSignedIn) signOut.hidden = false;
     if (isSignedIn && who.title) void readWho(); // It may be another user than before.
     return isSignedIn;
   }).finally(() => (signingIn = null));

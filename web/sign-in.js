@@ -105,7 +105,7 @@ export function signIn() {
     make('button', {type: 'button', class: name, onclick: () => dialog.close(choice)}, text);
   const dialog = make('dialog', {'aria-label': 'Sign in'}, make('h2', {}, 'Sign in'),
       make('div', {class: 'text'}, hasForm ?
-        'You are no longer signed in. Sign-in opens in a new tab, so your form keeps its contents.' :
+        'You are signed out. Sign-in opens in a new tab, so your form keeps its contents.' :
         'Sign in with your company account.'),
       make('form', {onsubmit}, problem, make('div', {class: 'buttons'},
           button('Use a token', 'token', 'do back'), button('Cancel', ''), submit)));

@@ -6,6 +6,8 @@ const [{ask}, {revokeButton, showSecret, table}] =
   await Promise.all([screenOf('dialogs'), screenOf('system')]);
 
 const path = 'whoami/tokens';
+// A live update can draw the screen again while a dialog is open, so this element is reused.
+const list = make('div', {class: 'screen personal-tokens'});
 
 // The request has no idempotency key, because a repeated response cannot contain the secret.
 const askForToken = () => ask('New personal token', 'Create', [
@@ -15,25 +17,24 @@ const askForToken = () => ask('New personal token', 'Create', [
 ], async ({name, days, isReadOnly}) => (await write('POST', path, {name,
   read_only: isReadOnly === 'on', ...(days && {ttl: Number(days) * 86_400})}, {key: ''})).data);
 
-/** @param {Element} element */
-async function showList(element) {
+/** @returns {Promise<void>} */
+async function showList() {
   const {data: {user, credential}} = await read('whoami');
   if (!credential)
-    return fill(element, make('p', {}, 'Personal tokens are available only to people who have ' +
+    return fill(list, make('p', {}, 'Personal tokens are available only to people who have ' +
       'signed in with a company account.'));
   const {data} = await read(path);
-  const again = () => showList(element);
   const row = (/** @type {any} */ token) => [token.name,
     token.read_only ? 'read-only' : 'all your permissions',
     token.last_used_at ? localTime(token.last_used_at) : 'never', localTime(token.expires_at),
-    revokeButton(path, token, again)];
+    revokeButton(path, token, showList)];
   const create = async () => {
     const made = await askForToken();
     if (!made) return;
     await showSecret(made);
-    await again();
+    await showList();
   };
-  return fill(element,
+  return fill(list,
       make('p', {}, `A personal token lets the CLI or a script act as ${user}, with the groups ` +
         'of your latest sign-in. It remains valid after you sign out.'),
       data.length === 0 ? make('p', {class: 'quiet'}, 'You have no personal tokens.') :
@@ -46,8 +47,7 @@ async function showList(element) {
 /** @param {Element} element */
 export async function showTokens(element) {
   document.title = 'Personal tokens · ipam';
-  const list = make('div', {class: 'screen personal-tokens'});
-  await showList(list);
+  await showList();
   fill(element, make('div', {class: 'screen'},
       make('div', {class: 'title'}, make('h1', {}, 'Personal tokens')), list));
 }

@@ -164,8 +164,8 @@ await visit('a page of another origin cannot use the cookie', async (page) => {
   checkEqual(await cidrs(), [office, lab, '10.15.0.0/24']);
 
   // The same request succeeds from the web UI's own origin.
-  checkEqual(await page.evaluate(async (target) => (await fetch(target, {method: 'POST'})).ok, undo),
-      true);
+  check(await page.evaluate(async (target) => (await fetch(target, {method: 'POST'})).ok, undo),
+      'the web UI cannot undo the change');
   checkEqual(await cidrs(), [office, lab]);
 });
 
