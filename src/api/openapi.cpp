@@ -37,7 +37,7 @@ std::vector<std::string_view> route_groups() {
   ipam::CatalogKinds::for_each(
       [&groups]<class Record>() { groups.push_back(ipam::RecordKind<Record>::collection); });
   groups.insert(groups.end(), {"allocations", "search", "bulk", "changes", "tokens", "grants",
-                               "services", "cluster", "server"});
+                               "sign-in", "services", "cluster", "server"});
   return groups;
 }
 

@@ -19,7 +19,15 @@ namespace {
 namespace json = boost::json;
 
 // The rules in readable_name() would give these routes a misleading name.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 15> irregular_names{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 23> irregular_names{{
+    {"DELETE /people/tokens", "revokeTokensOfPerson"},
+    {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
+    {"GET /people/tokens", "listTokensOfPerson"},
+    {"GET /whoami/tokens", "listPersonalTokens"},
+    {"POST /sign-in", "signIn"},
+    {"POST /sign-in/start", "startSignIn"},
+    {"POST /sign-out", "signOut"},
+    {"POST /whoami/tokens", "createPersonalToken"},
     {"GET ", "getIndex"},
     {"GET /addresses/{id}", "getAddress"},
     {"GET /audit/verify", "verifyAuditLog"},

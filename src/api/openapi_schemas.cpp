@@ -246,7 +246,13 @@ const SchemaText schemas[] = {
 "groups":{"type":"array","items":{"type":"string"}},
 "created_at":{"$ref":"#/components/schemas/Time"},
 "expires_at":{"$ref":"#/components/schemas/TimeOrNull"},
-"last_used_at":{"$ref":"#/components/schemas/TimeOrNull"}}})"},
+"last_used_at":{"$ref":"#/components/schemas/TimeOrNull"},
+"kind":{"type":"string","enum":["session","personal"]},"user":{"type":"string"},
+"subject":{"type":"string"},"read_only":{"type":"boolean"}}})"},
+    {"SignInStart", R"({"type":"object","required":["state","verifier","url"],"properties":{
+"state":{"type":"string"},"verifier":{"type":"string"},"url":{"type":"string"}}})"},
+    {"Session", R"({"type":"object","required":["user","expires_at"],"properties":{
+"user":{"type":"string"},"expires_at":{"$ref":"#/components/schemas/Time"}}})"},
     {"NewToken", R"({"allOf":[{"$ref":"#/components/schemas/Token"},
 {"type":"object","required":["secret"],"properties":{"secret":{"type":"string"}}}]})"},
     {"Caller", R"({"type":"object","required":["user","role","vrfs","groups","grants"],
@@ -257,6 +263,7 @@ const SchemaText schemas[] = {
 "grants":{"type":"array","items":{"$ref":"#/components/schemas/Grant"}},
 "token":{"type":"object","required":["role","vrfs"],"properties":{"role":{"type":"string"},
 "vrfs":{"type":"array","items":{"type":"string"}}}},
+"credential":{"type":"string","enum":["session","personal_token"]},
 "permission":{"type":"string","enum":["viewer","allocator","editor","admin","backup"]}}})"},
     {"Grant", R"({"type":"object",
 "required":["id","group","role","vrfs","within","site","tenant","created_at"],"properties":{

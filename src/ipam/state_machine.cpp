@@ -92,6 +92,10 @@ void visit_from(const Tree& tree, const Key& from,
 }  // namespace
 
 std::optional<Error> Decision::check_access(const CommandBody& body) {
+  // These concern only the sender's own tokens, which their decisions check.
+  if (std::holds_alternative<RevokeOwnToken>(body) ||
+      std::holds_alternative<CreatePersonalToken>(body))
+    return std::nullopt;
   if (permissions != nullptr && !permissions->can_read()) return no_permissions(actor);
   if (auto error = check_scope(plan, vrfs, body, version)) return error;
   return permissions != nullptr ? check_grants(*this, body) : std::nullopt;
@@ -123,7 +127,8 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   Applied applied;
   KeyStore& keys = implementation_->keys;
   std::optional<CommandKey> key;
-  if (!command.idempotency.key.empty()) key.emplace(command, version);
+  if (!command.idempotency.key.empty())
+    key.emplace(command, version, plan.tokens().find(command.token));
   // A key adds its own record, and usually displaces one.
   applied.changes.reserve(changes_per_operation + (key ? 2 : 0));
   keys.expire(clock, applied.changes);
@@ -151,7 +156,8 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
 }
 
 bool StateMachine::has_key(const Command& command, CommandVersion version) const {
-  return !command.idempotency.key.empty() && implementation_->keys.contains({command, version});
+  return !command.idempotency.key.empty() &&
+         implementation_->keys.contains({command, version, token(command.token)});
 }
 
 KeyUsage StateMachine::key_usage() const { return implementation_->keys.usage(); }
@@ -476,6 +482,10 @@ const Token* StateMachine::token_of(const base::Sha256& hash) const {
   return implementation_->plan.tokens().find(hash);
 }
 
+std::vector<const Token*> StateMachine::tokens_of_person(const std::string& identity) const {
+  return implementation_->plan.tokens().of_person(identity);
+}
+
 void StateMachine::for_each_token(const std::function<void(const Token&)>& visit) const {
   for (const auto& [id, token] : implementation_->plan.tokens().all()) visit(token);
 }
@@ -676,7 +686,8 @@ void StateMachine::load_token(Token token) {
   if (!token.id) refuse("a token without an id");
   if (token.name.empty() || parse_token_id(token.name)) refuse("its name is none");
   if (plan.tokens().find(token.id) != nullptr) refuse("the id is there twice");
-  if (plan.tokens().find(std::string_view(token.name)) != nullptr)
+  if (token.owner && !token.expires_at) refuse("it has an owner but no expiry");
+  if (!token.owner && plan.tokens().find(std::string_view(token.name)) != nullptr)
     refuse("its name is there twice");
   if (plan.tokens().find(token.hash) != nullptr) refuse("its hash is there twice");
   if (std::adjacent_find(token.vrfs.begin(), token.vrfs.end(), std::greater_equal<>()) !=

@@ -124,7 +124,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   instance->executor_ =
       std::make_unique<Executor>(io, options.node, *instance->replica_, *instance->node_, hub,
                                  instance->metrics_, *instance->status_, backup_ended);
-  instance->gate_ = std::make_unique<Gate>(options.gate, *instance->replica_, *instance->node_,
+  instance->gate_ = std::make_unique<Gate>(io, options.gate, *instance->replica_, *instance->node_,
                                            *instance->executor_, instance->metrics_);
   return instance;
 }
@@ -190,6 +190,7 @@ void Instance::stop(std::function<void()> done) {
   keep_alive_timer_.cancel();
   upkeep_timer_.cancel();
   status_->stop();
+  gate_->stop();
   executor_->stop();
   services_->send_news();
   auto stopped = [this, done = std::move(done)] {

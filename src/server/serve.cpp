@@ -148,6 +148,12 @@ class Process {
     instance_options_.gate.is_netbox_strict = options_.is_netbox_strict;
     instance_options_.gate.sign_in.proxy = options_.sign_in;
     instance_options_.gate.sign_in.origins = options_.cors_origins;
+    instance_options_.gate.provider = options_.oidc;
+    if (!options_.oidc.issuer.empty())
+      instance_options_.gate.sign_in.sessions = {options_.public_origin,
+                                                 options_.is_public_url_https,
+                                                 options_.session_seconds,
+                                                 options_.personal_token_seconds};
     if (options_.auth_required) {
       secret = new_secret();
       instance_options_.gate.sign_in.is_required = true;

@@ -8,6 +8,7 @@
 
 #include "api/auth/sign_in.hpp"
 #include "api/core/action.hpp"
+#include "api/core/problems.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/services/service_table.hpp"
 #include "api/steps/reading.hpp"
@@ -89,8 +90,7 @@ struct Perform {
   }
   http::Response operator()(const api::IssueToken& issue) {
     const std::string secret = "ipam_0f";
-    ipam::Command command = issue.command;
-    std::get<ipam::CreateToken>(command.body).hash = base::sha256(secret);
+    const ipam::Command command = issue.command_for(secret);
     return issue.render(state.apply(ipam::Revision(100), 2000, command).outcome, secret);
   }
   http::Response operator()(const api::DryRun& asked) {
@@ -156,6 +156,7 @@ struct Perform {
       ASSERT(api::decode_services(api::encode_services(*news)) == news);
     return response;
   }
+  http::Response operator()(const api::AskProvider&) { return api::problem_sign_in_off(); }
   http::Response operator()(const api::CutLog& cut) { return cut.render({2, 1}); }
 };
 

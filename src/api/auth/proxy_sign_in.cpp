@@ -36,14 +36,6 @@ bool is_trusted(const ProxyRules& rules, const http::Request& request,
          base::equal_in_constant_time(*rules.secret_hash, base::sha256(secrets.front()));
 }
 
-// Why the audit log cannot have this name, if so. Others there are called so.
-std::optional<std::string> check_person(const std::string& name) {
-  if (auto complaint = check_text("the user name from the proxy", name, ipam::actor_bytes_max))
-    return complaint;
-  if (name != "system" && name != "cli") return std::nullopt;
-  return fmt::format("the user name {} is reserved for the audit log; use another name", name);
-}
-
 std::string why_no_token(const ProxyRules& rules, const std::string& name, std::string_view groups,
                          const GroupToken* without_token) {
   if (without_token != nullptr)
@@ -61,7 +53,14 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
                      quoted(name), quoted(groups));
 }
 
-// Returns the groups, including that of everybody, for which there is a grant.
+}  // namespace
+
+std::optional<std::string> check_person_name(std::string_view source, const std::string& name) {
+  if (auto complaint = check_text(source, name, ipam::actor_bytes_max)) return complaint;
+  if (name != "system" && name != "cli") return std::nullopt;
+  return fmt::format("the user name {} is reserved for the audit log; use another name", name);
+}
+
 std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
                                             const ipam::GrantTable& grants) {
   groups.emplace_back(ipam::everybody_group);
@@ -70,8 +69,6 @@ std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
   groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
   return groups;
 }
-
-}  // namespace
 
 Peer peer_of(const ProxyRules& rules, const http::Request& request) {
   auto address = ipam::parse_address(request.client_address);
@@ -103,7 +100,8 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
                                  "replace the value that clients send",
                                  names.size() > 1 ? rules.user_header : rules.groups_header)};
   const std::string name(names.front());
-  if (auto complaint = check_person(name)) return Forbidden{*std::move(complaint)};
+  if (auto complaint = check_person_name("the user name from the proxy", name))
+    return Forbidden{*std::move(complaint)};
   const std::string_view text = groups_given.empty() ? "" : groups_given.front();
   const auto groups = base::split_list(text);
   Caller caller{.actor = name, .is_person = true, .person_groups = {groups.begin(), groups.end()}};

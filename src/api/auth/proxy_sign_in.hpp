@@ -53,4 +53,10 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
                                            const ipam::StateMachine& state,
                                            const ipam::ExpiryClock& clock);
 
+// Returns a complaint if the audit log cannot show this name. `source` begins the complaint.
+std::optional<std::string> check_person_name(std::string_view source, const std::string& name);
+// Returns the groups, including that of everybody, for which there is a grant.
+std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
+                                            const ipam::GrantTable& grants);
+
 }  // namespace api

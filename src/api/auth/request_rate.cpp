@@ -6,7 +6,6 @@ namespace api {
 namespace {
 
 constexpr std::uint64_t request_cost = 1000;
-constexpr std::int64_t full_after_ms = 1000;  // whatever the rate
 
 }  // namespace
 
@@ -22,7 +21,7 @@ bool RequestRate::admit(const std::string& client, std::int64_t now) {
 
 void RequestRate::fill(Bucket& bucket, std::int64_t now) const {
   // An hour is as good as a second, and cannot overflow.
-  const std::int64_t passed = std::clamp<std::int64_t>(now - bucket.filled_at, 0, full_after_ms);
+  const std::int64_t passed = std::clamp<std::int64_t>(now - bucket.filled_at, 0, full_after_ms_);
   bucket.level = std::min(capacity(),
                           bucket.level + static_cast<std::uint64_t>(passed) * per_second_);
   bucket.filled_at = std::max(bucket.filled_at, now);
@@ -31,10 +30,10 @@ void RequestRate::fill(Bucket& bucket, std::int64_t now) const {
 // Who has not asked for a second has a full bucket, as who never did. Once a second, so that a
 // request costs one look-up.
 void RequestRate::forget_full(std::int64_t now) {
-  if (now - swept_at_ < full_after_ms) return;
+  if (now - swept_at_ < full_after_ms_) return;
   swept_at_ = now;
-  std::erase_if(buckets_, [now](const auto& entry) {
-    return now - entry.second.filled_at >= full_after_ms;
+  std::erase_if(buckets_, [this, now](const auto& entry) {
+    return now - entry.second.filled_at >= full_after_ms_;
   });
 }
 

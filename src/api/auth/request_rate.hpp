@@ -16,10 +16,12 @@ inline constexpr std::size_t rate_clients_max = 8192;
 
 class RequestRate {
  public:
-  // 0: as many as they like.
+  // 0: as many as they like. A silent client saves up the requests of `burst_seconds`.
   explicit RequestRate(std::uint32_t requests_per_second,
-                       std::size_t clients_max = rate_clients_max)
-      : per_second_(requests_per_second), clients_max_(clients_max) {}
+                       std::size_t clients_max = rate_clients_max, std::uint32_t burst_seconds = 1)
+      : per_second_(requests_per_second),
+        clients_max_(clients_max),
+        full_after_ms_(std::int64_t{burst_seconds} * 1000) {}
 
   bool is_off() const { return per_second_ == 0; }
   // Counts a request of that client; false: it is one too many, the next may come within a second.
@@ -34,13 +36,16 @@ class RequestRate {
     std::uint64_t level = 0;
     std::int64_t filled_at = 0;
   };
-  std::uint64_t capacity() const { return std::uint64_t{per_second_} * 1000; }
+  std::uint64_t capacity() const {
+    return std::uint64_t{per_second_} * static_cast<std::uint64_t>(full_after_ms_);
+  }
   void fill(Bucket& bucket, std::int64_t now) const;
   void forget_full(std::int64_t now);
   Bucket& bucket_of(const std::string& client, std::int64_t now);
 
   const std::uint32_t per_second_;
   const std::size_t clients_max_;
+  const std::int64_t full_after_ms_;  // whatever the rate
   std::unordered_map<std::string, Bucket> buckets_;
   Bucket others_;
   std::int64_t swept_at_ = 0;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/auth/cross_origin.hpp"
+#include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
 #include "base/ascii.hpp"
@@ -86,7 +87,18 @@ Authentication::Authentication(const SignInRules& rules, const http::Request& re
     : rules_(rules), request_(request), peer_(peer_of(rules.proxy, request)) {
   const Route* const route = find_route(request);
   is_open_ = route != nullptr && !route->access.role;
-  if (rules.is_required) secret_hash_ = presented_hash(request);
+  if (!rules.is_required) return;
+  secret_hash_ = presented_hash(request);
+  if (is_open_ || !rules.sessions.is_on() || request.header("Authorization") != nullptr) return;
+  if (peer_.is_trusted_proxy && rules.proxy.is_on())
+    if (const std::string* const user = request.header(rules.proxy.user_header);
+        user != nullptr && !user->empty())
+      return;
+  const auto cookie = session_cookie(rules.sessions, request);
+  if (!cookie) return;
+  has_cookie_ = true;
+  is_sign_out_ = route != nullptr && route->pattern == "/sign-out";
+  secret_hash_ = base::sha256(*cookie);
 }
 
 Identity Authentication::identify(const ipam::StateMachine& state,
@@ -101,19 +113,56 @@ Identity Authentication::identify(const ipam::StateMachine& state,
     return rules_.proxy.is_on() && request_.header(rules_.proxy.user_header) != nullptr
                ? Denial::untrusted_proxy
                : Denial::no_token;
+  const ipam::Token* const token = state.token_of(*secret_hash_);
+  if (has_cookie_) {
+    if (token == nullptr || !token->is_session() || clock.has_expired(*token))
+      return Denial::unknown_session;
+    if (auto why = check_session_origin(rules_.sessions, request_)) return Forbidden{*why};
+    return identify_owner(*token, state);
+  }
   if (rules_.local_hash && base::equal_in_constant_time(*rules_.local_hash, *secret_hash_))
     return Caller{.actor = local_actor};
-  const ipam::Token* const token = state.token_of(*secret_hash_);
-  if (token == nullptr) return Denial::unknown_token;
+  if (token == nullptr || token->is_session()) return Denial::unknown_token;
   if (clock.has_expired(*token)) return Denial::expired_token;
+  if (token->owner) return identify_owner(*token, state);
   Caller caller{token->name, token->role, token->vrfs, token->id};
   if (ipam::needs_permissions(*token)) caller.take_permissions(state);
   return caller;
 }
 
+Identity Authentication::identify_owner(const ipam::Token& token,
+                                        const ipam::StateMachine& state) const {
+  const ipam::TokenOwner& owner = token.owner.value();
+  Caller caller{.actor = owner.name,
+                .token = token.id,
+                .is_person = true,
+                .identity = owner.identity,
+                .is_session = owner.is_session,
+                .personal_token_seconds = rules_.sessions.personal_token_seconds};
+  if (caller.take_permissions(state) || is_sign_out_) return caller;
+  return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "
+                               "administrator for one, and then sign in again",
+                               quoted(owner.name)),
+                   true};
+}
+
+void Authentication::complete(http::Response& response) const {
+  if (!rules_.sessions.is_on()) return;
+  const Refusal* const refusal = response.status == 401 ? refusal_of(response) : nullptr;
+  if (refusal != nullptr)
+    response.body = problem(*refusal, [](JsonWriter& json) { json.boolean("sign_in", true); }).body;
+  if (!has_cookie_) return;
+  if (response.status == 401 || (is_sign_out_ && response.status == 204))
+    response.headers.push_back(clear_session_cookie(rules_.sessions));
+  std::erase_if(response.headers,
+                [](const http::Header& header) { return header.name == "Cache-Control"; });
+  response.headers.push_back({"Cache-Control", "no-store"});
+}
+
 std::string Authentication::counted_as(const Caller& caller) const {
   if (is_open_) return "";
-  if (caller.is_person) return "person " + caller.actor;
+  if (caller.is_person)
+    return "person " + (caller.identity.empty() ? caller.actor : caller.identity);
   if (caller.token) return ipam::to_string(caller.token);
   return rules_.is_required ? "" : source();
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "api/auth/proxy_sign_in.hpp"
+#include "api/auth/session_cookie.hpp"
 
 namespace api {
 
@@ -15,6 +16,7 @@ struct SignInRules {
   std::optional<base::Sha256> local_hash = {};
   ProxyRules proxy = {};
   std::vector<std::string> origins = {};  // whose pages are no strangers: cross_origin.hpp
+  SessionRules sessions = {};
 };
 
 // The client address and credentials of one request, which are read from its headers once.
@@ -32,13 +34,20 @@ class Authentication {
   http::Sender sender(const Identity& identity) const;
   const std::string& source() const { return peer_.source; }
   bool is_open() const { return is_open_; }  // The route needs no authentication.
+  // Adds what concerns sessions to the response: the offer to sign in, the end of the cookie, and
+  // that no cache may keep a person's data.
+  void complete(http::Response& response) const;
 
  private:
+  Identity identify_owner(const ipam::Token& token, const ipam::StateMachine& state) const;
+
   const SignInRules& rules_;
   const http::Request& request_;
   Peer peer_;
   std::optional<base::Sha256> secret_hash_;
   bool is_open_ = false;
+  bool has_cookie_ = false;  // `secret_hash_` is that of the cookie.
+  bool is_sign_out_ = false;
 };
 
 std::string client_name(std::string_view actor);

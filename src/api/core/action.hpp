@@ -73,11 +73,20 @@ struct Write {
   // `render` gets only the last outcome.
   std::function<bool(const ipam::Outcome&, ipam::Command&)> proceed = {};
 };
-// A Write of a CreateToken for which the shell makes a secret: its hash goes into the command, and
+// A Write of a new token or session for which the shell makes a secret: its hash goes into the command, and
 // it itself into the answer, which is the only one that ever has it.
 struct IssueToken {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&, const std::string& secret)> render;
+
+  // Returns the command with the hash of the secret in it.
+  ipam::Command command_for(std::string_view secret) const;
+};
+// One step of signing in, for which the shell calls the identity provider. Without a code, it asks
+// for the URL at which the person signs in.
+struct AskProvider {
+  std::string code = {};
+  std::string verifier = {};
 };
 // What the write would give, of a state that is up to date; nothing is changed.
 struct DryRun {
@@ -153,7 +162,8 @@ struct Resolve {
 
 using Body =
     std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
-                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve, UseServices>;
+                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve, UseServices,
+                  AskProvider>;
 
 struct Route;
 struct Action {

@@ -61,6 +61,8 @@ const ipam::Network* Caller::network(const ipam::PinnedView& plan, ipam::Network
 http::Response denied(Denial denial) {
   switch (denial) {
     case Denial::expired_token: return problem(Problem::unauthenticated, "the token has expired");
+    case Denial::unknown_session:
+      return problem(Problem::unauthenticated, "your session has ended; sign in again");
     case Denial::revoked_token: return problem(Problem::unauthenticated, "the token was revoked");
     case Denial::changed_grants:
       return problem(Problem::forbidden,

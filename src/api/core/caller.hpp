@@ -20,7 +20,7 @@ struct Caller {
   ipam::Role role = ipam::Role::admin;
   std::vector<ipam::VrfId> vrfs = {};  // limited to these, ascending; empty: not limited
   ipam::TokenId token = {};            // none where it is somebody of this machine
-  bool is_person = false;              // who has the rights of the token by a group of theirs
+  bool is_person = false;              // who signed in, here or at a proxy
 
   // If this is set, the state machine checks the role and the grants of each write. `role` is then
   // the role that applies in all of `vrfs`, which are the VRFs that the caller can read.
@@ -30,6 +30,10 @@ struct Caller {
   // Only a person has the next two. The second has the groups that some grant names.
   std::vector<std::string> person_groups = {};
   std::vector<std::string> granted_groups = {};
+  // Only a caller with a session or a personal token has an identity (ipam::TokenOwner).
+  std::string identity = {};
+  bool is_session = false;
+  std::uint64_t personal_token_seconds = 0;  // A session can create tokens that last this long.
 
   friend bool operator==(const Caller&, const Caller&) = default;
 
@@ -55,6 +59,7 @@ enum class Denial : std::uint8_t {
   no_token,
   untrusted_proxy,  // names somebody as a proxy would that signs people in
   unknown_token,
+  unknown_session,  // The cookie belongs to no session, or to one that has expired.
   expired_token,
   revoked_token,  // while the request was being answered
   changed_grants,  // This also happens during a request, and its status is 403.

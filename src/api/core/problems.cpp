@@ -114,6 +114,9 @@ constexpr std::array table{
     ProblemRow{P::service_not_found, 404, "SERVICE_NOT_FOUND", "Service not found"},
     ProblemRow{P::too_many_services, 409, "TOO_MANY_SERVICES", "Too many services"},
 
+    ProblemRow{P::sign_in_off, 404, "SIGN_IN_OFF", "Sign-in is not configured"},
+    ProblemRow{P::provider_failed, 502, "PROVIDER_FAILED", "The identity provider failed"},
+
     ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
 
@@ -335,6 +338,12 @@ http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t 
 
 http::Response problem_overloaded() {
   return problem(P::overloaded, "too many requests are waiting: nothing was changed; try again");
+}
+
+http::Response problem_sign_in_off() {
+  return problem(P::sign_in_off,
+                 "this server has no identity provider. Use a token, or ask an administrator to "
+                 "start the server with --oidc-issuer");
 }
 
 http::Response problem_too_new() {

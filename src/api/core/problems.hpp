@@ -90,6 +90,9 @@ enum class Problem : std::uint8_t {
   // These concern the table of services.
   service_not_found,
   too_many_services,
+  // These concern the identity provider.
+  sign_in_off,
+  provider_failed,
   // Who guesses secrets waits.
   too_many_attempts,
   too_many_requests,
@@ -166,6 +169,7 @@ http::Response problem_installing_snapshot();  // 503
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied);
 http::Response problem_overloaded();         // 503 OVERLOADED: not appended
 http::Response problem_write_too_large(std::size_t bytes_max);  // 413 BODY_TOO_LARGE
+http::Response problem_sign_in_off();
 http::Response problem_too_new();            // 503 NOT_READY, while a cluster is being updated
 http::Response problem_shutting_down();      // 503
 http::Response problem_for_status(int status, std::string_view detail);  // http::ErrorRenderer

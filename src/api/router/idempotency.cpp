@@ -24,7 +24,8 @@ std::uint64_t hash_of_request(const http::Request& request, const Caller& caller
   if (const auto condition = combined_header(request, "If-Match"))
     digest.add(std::string_view(*condition));
   for (const ipam::VrfId vrf : caller.vrfs) digest.add(vrf.value());
-  if (caller.is_person) digest.add(std::string_view(caller.actor));
+  if (caller.is_person)
+    digest.add(std::string_view(caller.identity.empty() ? caller.actor : caller.identity));
   return digest.value();
 }
 

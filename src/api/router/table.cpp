@@ -19,9 +19,9 @@ ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     allocation_list_routes, allocation_read_routes, audit_routes, backup_routes, bulk_routes,
     export_routes, field_routes, fullest_routes, grant_routes, history_routes, import_routes,
     label_routes, network_map_routes, network_routes, network_stats_routes, observation_read_routes,
-    observation_write_routes, openapi_routes, reservation_routes, reshape_routes, search_routes,
-    service_routes, subnet_routes, system_routes, token_routes, transaction_routes, undo_routes,
-    vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
+    observation_write_routes, openapi_routes, people_routes, reservation_routes, reshape_routes,
+    search_routes, service_routes, subnet_routes, system_routes, token_routes, transaction_routes,
+    undo_routes, vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
 
 namespace {
 
@@ -80,6 +80,7 @@ Routes all_native_routes() {
                                  watch_routes,
                                  token_routes,
                                  grant_routes,
+                                 people_routes,
                                  service_routes,
                                  system_routes,
                                  backup_routes}) {

@@ -213,7 +213,10 @@ std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
   for (const ipam::Grant* const grant : permissions.grants()) write_grant(json, *grant, state);
   json.end_array();
   // The token counts as one more grant, and `role` and `vrfs` above do not reveal what it allows.
-  if (caller.has_grants && caller.token) write_own_grant(json, state.token(caller.token));
+  if (caller.has_grants && caller.token && caller.identity.empty())
+    write_own_grant(json, state.token(caller.token));
+  if (!caller.identity.empty())
+    json.text("credential", caller.is_session ? "session" : "personal_token");
   if (position)
     json.text("permission",
               ipam::to_string(caller.has_grants ? permissions.role_at(*position) : caller.role));

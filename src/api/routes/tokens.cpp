@@ -1,5 +1,7 @@
 // Tokens: who may use this API. {id} is the id or the name. No answer but the one to POST has the
 // secret, and none its hash.
+#include "api/routes/tokens.hpp"
+
 #include <fmt/format.h>
 
 #include "api/core/field_parsers.hpp"
@@ -10,9 +12,19 @@
 
 namespace api {
 
-namespace {
+ipam::Command IssueToken::command_for(std::string_view secret) const {
+  ipam::Command completed = command;
+  const auto set_hash = [secret](auto& body) {
+    if constexpr (requires { body.hash; })
+      body.hash = base::sha256(secret);
+    else
+      ASSERT(false);
+  };
+  std::visit(set_hash, completed.body);
+  return completed;
+}
 
-void write_token(JsonWriter& json, const ipam::Token& token, std::string_view secret = {}) {
+void write_token(JsonWriter& json, const ipam::Token& token, std::string_view secret) {
   const auto moment = [&json](std::string_view name, const std::optional<ipam::TimeMs>& value) {
     if (value)
       json.moment(name, *value);
@@ -34,6 +46,12 @@ void write_token(JsonWriter& json, const ipam::Token& token, std::string_view se
   json.moment("created_at", token.created_at);
   moment("expires_at", token.expires_at);
   moment("last_used_at", token.last_used_at);
+  if (token.owner) {
+    json.text("kind", token.is_session() ? "session" : "personal");
+    json.text("user", token.owner->name);
+    json.text("subject", token.owner->subject);
+    json.boolean("read_only", token.owner->is_read_only);
+  }
   if (!secret.empty()) json.text("secret", secret);
   json.end_object();
 }
@@ -55,8 +73,8 @@ http::Response render_created_token(const ipam::Outcome& outcome, const std::str
   std::string body;
   JsonWriter json(body);
   write_token(json, *token, secret);
-  http::Response response =
-      created("/api/v1/tokens/" + ipam::to_string(token->id), std::move(body));
+  const std::string collection = token->owner ? "/api/v1/whoami/tokens/" : "/api/v1/tokens/";
+  http::Response response = created(collection + ipam::to_string(token->id), std::move(body));
   response.headers.push_back({"Cache-Control", "no-store"});
   return response;
 }
@@ -80,6 +98,8 @@ std::string read_token_name(Fields& fields) {
   return name;
 }
 
+namespace {
+
 ipam::Role read_role(Fields& fields) {
   const std::string text = fields.unchecked_text("role").value_or("");
   const auto role = ipam::parse_role(text);
@@ -96,7 +116,9 @@ Body list_tokens(const Call& call) {
                 std::string body;
                 JsonWriter json(body);
                 json.begin_array();
-                state.for_each_token([&](const ipam::Token& token) { write_token(json, token); });
+                state.for_each_token([&](const ipam::Token& token) {
+                  if (!token.owner) write_token(json, token);
+                });
                 json.end_array();
                 return json_response(200, std::move(body));
               }};
@@ -154,7 +176,7 @@ Routes token_routes() {
        .access = for_admins,
        .traits = Trait::reads_data,
        .group = "tokens",
-       .summary = "List tokens, sorted by ID",
+       .summary = "List the tokens of programs, sorted by ID",
        .returns = "[]Token"},
       {.method = http::Method::post,
        .pattern = "/tokens",

@@ -38,6 +38,19 @@ std::vector<Column> token_columns() {
   };
 }
 
+std::vector<Column> person_token_columns() {
+  return {
+      {"ID", field("id")},
+      {"Kind", field("kind")},
+      {"Name", field("name")},
+      {"Subject", field("subject")},
+      {"Read-only", field("read_only")},
+      {"Groups", field("groups")},
+      {"Expires", field("expires_at")},
+      {"Last used", field("last_used_at")},
+  };
+}
+
 CommandResult check_token_create(const Arguments& arguments) {
   if (!arguments.has("role"))
     return base::fail(
@@ -98,10 +111,27 @@ CommandResult token_create(Context& context) {
 }
 
 CommandResult token_list(Context& context) {
+  if (const auto user = context.arguments.get("user"))
+    return print_list(context, {"/people/tokens", {{"user", *user}}}, {person_token_columns()});
   return print_list(context, {"/tokens"}, {token_columns()});
 }
 
+CommandResult check_token_revoke(const Arguments& arguments) {
+  if (arguments.has("user") != arguments.positionals().empty())
+    return base::fail(usage("give either a token's name or id, or --user NAME"));
+  return base::Ok{};
+}
+
+CommandResult revoke_tokens_of(Context& context, const std::string& user) {
+  auto answer = context.client.remove("/people/tokens", {{"user", user}});
+  if (!answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::table)
+    context.io.out << "All sessions and personal tokens of this person were revoked\n";
+  return base::Ok{};
+}
+
 CommandResult token_revoke(Context& context) {
+  if (const auto user = context.arguments.get("user")) return revoke_tokens_of(context, *user);
   auto answer = context.client.remove("/tokens/" + context.arguments.positional(0));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table) context.io.out << "Token revoked successfully\n";
@@ -130,13 +160,19 @@ std::vector<Command> token_commands() {
          "ipam token create deploy --role viewer --group servers"}},
        check_token_create,
        token_create},
-      {{"token list", "List all tokens.", {}, {}, {"ipam token list"}}, nullptr, token_list},
+      {{"token list",
+        "List the tokens of programs, or those of one person.",
+        {},
+        {{"user", 0, "NAME", "list the sessions and personal tokens of this person"}},
+        {"ipam token list", "ipam token list --user alice"}},
+       nullptr,
+       token_list},
       {{"token revoke",
         "Revoke a token.",
-        {{"TOKEN", "the token's name or id (token-2)"}},
-        {},
-        {"ipam token revoke ci"}},
-       nullptr,
+        {{"TOKEN", "the token's name or id (token-2)", true}},
+        {{"user", 0, "NAME", "revoke all sessions and personal tokens of this person"}},
+        {"ipam token revoke ci", "ipam token revoke --user alice"}},
+       check_token_revoke,
        token_revoke},
   };
 }

@@ -35,11 +35,28 @@ const Token* TokenTable::find(const base::Sha256& hash) const {
   return nullptr;
 }
 
+std::vector<const Token*> TokenTable::of_person(const std::string& identity) const {
+  std::vector<const Token*> found;
+  for (auto it = by_person_.lower_bound({identity, TokenId()});
+       it != by_person_.end() && it->first == identity; ++it)
+    found.push_back(&tokens_.at(it->second));
+  return found;
+}
+
+const Token* TokenTable::first_to_expire_of_people() const {
+  return by_expiry_.empty() ? nullptr : &tokens_.at(by_expiry_.begin()->second);
+}
+
 void TokenTable::put(Token token) {
   const TokenId id = token.id;
   if (const auto it = tokens_.find(id); it != tokens_.end()) forget_keys(it->second);
-  const bool is_free = names_.emplace(token.name, id).second;
-  ASSERT(is_free);
+  if (token.owner) {
+    by_person_.emplace(token.owner->identity, id);
+    by_expiry_.emplace(token.expires_at.value(), id);
+  } else {
+    const bool is_free = names_.emplace(token.name, id).second;
+    ASSERT(is_free);
+  }
   by_hash_.emplace(beginning_of(token.hash), id);
   tokens_.insert_or_assign(id, std::move(token));
 }
@@ -54,13 +71,25 @@ Token TokenTable::remove(TokenId id) {
 }
 
 void TokenTable::forget_keys(const Token& token) {
-  names_.erase(token.name);
+  if (token.owner) {
+    by_person_.erase({token.owner->identity, token.id});
+    by_expiry_.erase({token.expires_at.value(), token.id});
+  } else {
+    names_.erase(token.name);
+  }
   const auto [begin, end] = by_hash_.equal_range(beginning_of(token.hash));
   for (auto it = begin; it != end; ++it)
     if (it->second == token.id) {
       by_hash_.erase(it);
       return;
     }
+}
+
+std::string describe_person_token(const Token& token) {
+  const TokenOwner& owner = token.owner.value();
+  if (owner.is_session) return "a session of " + owner.name;
+  return std::string(owner.is_read_only ? "the read-only" : "the") + " personal token " +
+         token.name + " of " + owner.name;
 }
 
 }  // namespace ipam

@@ -4,8 +4,11 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "ipam/model/model.hpp"
 
@@ -15,9 +18,15 @@ class TokenTable {
  public:
   // nullptr: no such token.
   const Token* find(TokenId id) const;
-  const Token* find(std::string_view name) const;
+  const Token* find(std::string_view name) const;  // It finds only the tokens of programs.
   // The comparison takes as long for every hash that begins as a token's does.
   const Token* find(const base::Sha256& hash) const;
+
+  // Returns the sessions and personal tokens of one person, oldest first.
+  std::vector<const Token*> of_person(const std::string& identity) const;
+  const Token* first_to_expire_of_people() const;
+  std::size_t count_of_people() const { return by_person_.size(); }
+  std::size_t count_of_programs() const { return names_.size(); }
 
   // Adds it, or replaces the one of the same id. REQUIRES: no other has its name.
   void put(Token token);
@@ -32,6 +41,13 @@ class TokenTable {
   std::map<TokenId, Token> tokens_;
   std::map<std::string, TokenId, std::less<>> names_;
   std::multimap<std::uint64_t, TokenId> by_hash_;  // by how their hash begins
+  // These two have only the tokens that have an owner.
+  std::set<std::pair<std::string, TokenId>> by_person_;
+  std::set<std::pair<TimeMs, TokenId>> by_expiry_;
 };
+
+// Returns a phrase for the audit log, such as "the personal token laptop of alice".
+// REQUIRES: the token has an owner.
+std::string describe_person_token(const Token& token);
 
 }  // namespace ipam

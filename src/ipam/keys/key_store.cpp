@@ -36,10 +36,12 @@ const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
 
 }  // namespace
 
-CommandKey::CommandKey(const Command& keyed, CommandVersion written_in)
+CommandKey::CommandKey(const Command& keyed, CommandVersion written_in, const Token* token)
     : command(keyed),
       version(written_in),
-      owner(key_owner(keyed, written_in)),
+      // No name has a control character, so this owner cannot be mistaken for one.
+      person(token != nullptr && token->owner ? '\n' + token->owner->identity : std::string()),
+      owner(person.empty() ? key_owner(keyed, written_in) : person),
       fingerprint(fingerprint_of(owner, keyed.idempotency.key)) {}
 
 void KeyStore::expire(const ExpiryClock& clock, std::vector<Change>& changes) {

@@ -15,10 +15,14 @@ namespace ipam {
 
 // The idempotency key of one command. It refers to the command, which must outlive it.
 struct CommandKey {
-  CommandKey(const Command& keyed, CommandVersion written_in);
+  // `token` is that of the command, or nullptr.
+  CommandKey(const Command& keyed, CommandVersion written_in, const Token* token);
+  CommandKey(const CommandKey&) = delete;
+  CommandKey& operator=(const CommandKey&) = delete;
 
   const Command& command;
   CommandVersion version;
+  std::string person;  // It holds `owner` for a signed-in person, whose keys follow their identity.
   std::string_view owner;
   KeyFingerprint fingerprint;
 };

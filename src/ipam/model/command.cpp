@@ -236,6 +236,9 @@ bool may_be_operation(const CommandBody& body) {
          !std::holds_alternative<Observe>(body) && !std::holds_alternative<CutAudit>(body) &&
          !std::holds_alternative<SaveRecords>(body) &&
          !std::holds_alternative<CreateGrant>(body) && !std::holds_alternative<DeleteGrant>(body) &&
+         !std::holds_alternative<SignIn>(body) && !std::holds_alternative<RevokePerson>(body) &&
+         !std::holds_alternative<CreatePersonalToken>(body) &&
+         !std::holds_alternative<RevokeOwnToken>(body) &&
          !std::holds_alternative<ForgetObservations>(body) &&
          !std::holds_alternative<RecordEvent>(body) && !std::holds_alternative<Transaction>(body) &&
          !std::holds_alternative<Import>(body) && !std::holds_alternative<CreateToken>(body) &&

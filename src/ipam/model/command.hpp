@@ -12,6 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "ipam/model/access/grant_commands.hpp"
+#include "ipam/model/access/person_commands.hpp"
 #include "ipam/model/addresses/overrides.hpp"
 #include "ipam/model/boot_guard.hpp"
 #include "ipam/model/label.hpp"
@@ -50,9 +51,6 @@ struct DeleteVrf {
   static void fields(auto& it, auto visit) { visit(it.vrf); }
   friend bool operator==(const DeleteVrf&, const DeleteVrf&) = default;
 };
-
-// By its id or by its name.
-using TokenReference = std::variant<TokenId, std::string>;
 
 struct CreateToken {
   std::string name;
@@ -645,7 +643,8 @@ using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release
                                   TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
                                   RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
                                   UpdateLabel, DeleteLabel, Undo, Observe, ForgetObservations,
-                                  CutAudit, SaveRecords, CreateGrant, DeleteGrant>;
+                                  CutAudit, SaveRecords, CreateGrant, DeleteGrant, SignIn,
+                                  CreatePersonalToken, RevokeOwnToken, RevokePerson>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t {

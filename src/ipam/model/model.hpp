@@ -78,25 +78,42 @@ constexpr bool is_valid(Role role) { return role >= Role::viewer && role <= role
 std::string_view to_string(Role role);
 std::optional<Role> parse_role(std::string_view text);
 
+// The person to whom a session or a personal token belongs.
+struct TokenOwner {
+  std::string identity;  // It is derived from the issuer and the subject, and never changes.
+  std::string subject;
+  std::string name;  // The audit log shows this name, which is that of the last sign-in.
+  bool is_session = false;
+  bool is_read_only = false;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.identity, it.subject, it.name, it.is_session, it.is_read_only);
+  }
+  friend bool operator==(const TokenOwner&, const TokenOwner&) = default;
+};
+
 // A client that may speak to the API. Its secret is random and of 256 bits, so that a plain hash
 // keeps it: nobody tries that many, which a slow hash would make harder for weak ones alone.
 struct Token {
-  TokenId id;
-  std::string name;  // unique, and never of the form token-N
+  TokenId id = {};
+  std::string name;  // never of the form token-N; unique among the tokens that have no owner
   Role role = Role::viewer;
-  std::vector<VrfId> vrfs;  // it is limited to these, ascending; empty: to none, it may all
+  std::vector<VrfId> vrfs = {};  // it is limited to these, ascending; empty: to none, it may all
   base::Sha256 hash{};      // of the secret
   TimeMs created_at = 0;
-  std::optional<TimeMs> expires_at;
-  std::optional<TimeMs> last_used_at;  // to the minute
-  Revision revision;                   // at which it was made
+  std::optional<TimeMs> expires_at = {};
+  std::optional<TimeMs> last_used_at = {};  // to the minute
+  Revision revision = {};                   // at which it was made
   std::vector<std::string> groups = {};  // The token also has the grants of these groups.
+  // With an owner, `role` and `vrfs` mean nothing, and the token always has an expiry.
+  std::optional<TokenOwner> owner = {};
 
   bool is_expired(TimeMs now) const { return expires_at && *expires_at <= now; }
+  bool is_session() const { return owner && owner->is_session; }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.name, it.role, it.vrfs, it.hash, it.created_at, it.expires_at, it.last_used_at,
-          it.revision, base::since(4, it.groups));
+          it.revision, base::since(4, it.groups), base::since(4, it.owner));
   }
   friend bool operator==(const Token&, const Token&) = default;
 };

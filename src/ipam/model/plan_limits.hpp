@@ -30,6 +30,14 @@ inline constexpr std::size_t grants_max = 10'000;
 inline constexpr std::size_t vrfs_max = 10'000;
 // One response lists all tokens, and one command records the use of all of them.
 inline constexpr std::size_t tokens_max = 1000;
+// Sessions and personal tokens do not count against tokens_max, but against these limits.
+inline constexpr std::size_t people_tokens_max = 100'000;
+inline constexpr std::size_t sessions_per_person_max = 20;
+inline constexpr std::size_t personal_tokens_per_person_max = 20;
+inline constexpr std::size_t expired_per_sign_in_max = 100;
+inline constexpr std::size_t person_groups_max = 1000;  // Only groups with a grant count.
+inline constexpr std::size_t subject_bytes_max = 255;   // OpenID Connect Core §2
+inline constexpr std::size_t issuer_bytes_max = 1024;
 // The last use of all tokens is recorded with one write per interval.
 inline constexpr TimeMs token_use_interval_ms = 60'000;
 inline constexpr std::size_t metadata_entries_max = 32;

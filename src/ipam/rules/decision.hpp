@@ -111,6 +111,10 @@ struct Decision {
   Outcome decide(const TouchTokens& command);
   Outcome decide(const CreateGrant& command);
   Outcome decide(const DeleteGrant& command);
+  Outcome decide(const SignIn& command);
+  Outcome decide(const CreatePersonalToken& command);
+  Outcome decide(const RevokeOwnToken& command);
+  Outcome decide(const RevokePerson& command);
   Outcome decide(const ReleaseNetwork& command);
   Outcome decide(const CreateVlan& command);
   Outcome decide(const UpdateVlan& command);

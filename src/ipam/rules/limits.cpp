@@ -276,6 +276,29 @@ struct BodyCheck {
     return check_text("tenant", command.tenant, label_name_bytes_max);
   }
   std::optional<Error> operator()(const DeleteGrant&) { return std::nullopt; }
+  std::optional<Error> operator()(const SignIn& command) {
+    if (command.subject.empty() || command.name.empty() || command.name == "system" ||
+        command.name == "cli")
+      return invalid("a person needs a subject and a name other than system and cli");
+    if (auto error = check_text("issuer", command.issuer, issuer_bytes_max)) return error;
+    if (auto error = check_text("subject", command.subject, subject_bytes_max)) return error;
+    if (auto error = check_text("the name", command.name, actor_bytes_max)) return error;
+    if (command.groups.size() > person_groups_max)
+      return invalid(
+          fmt::format("a person can be in at most {} groups with grants", person_groups_max));
+    for (const std::string& group : command.groups)
+      if (auto error = check_group(group)) return error;
+    return check_ttl(command.ttl_seconds);
+  }
+  std::optional<Error> operator()(const CreatePersonalToken& command) {
+    return (*this)(CreateToken{.name = command.name, .ttl_seconds = command.ttl_seconds});
+  }
+  std::optional<Error> operator()(const RevokeOwnToken& command) {
+    return (*this)(RevokeToken{command.token});
+  }
+  std::optional<Error> operator()(const RevokePerson& command) {
+    return check_text("the name", command.name, actor_bytes_max);
+  }
   std::optional<Error> operator()(const RevokeToken& command) {
     const auto* name = std::get_if<std::string>(&command.token);
     if (name == nullptr) return std::nullopt;

@@ -35,7 +35,7 @@ constexpr CommandVersion expired_tokens_make_room = 2;
 
 const Token* first_expired(const TokenTable& tokens, const ExpiryClock& clock) {
   for (const auto& [id, token] : tokens.all())
-    if (clock.has_expired(token)) return &token;
+    if (!token.owner && clock.has_expired(token)) return &token;
   return nullptr;
 }
 
@@ -48,7 +48,7 @@ Outcome Decision::decide(const CreateToken& command) {
                                                       command.name, to_string(existing->id))};
   if (tokens.find(command.hash) != nullptr)
     return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
-  const bool is_full = tokens.all().size() >= tokens_max;
+  const bool is_full = tokens.count_of_programs() >= tokens_max;
   const Token* const expired = is_full && version >= expired_tokens_make_room
                                    ? first_expired(tokens, {counters.now, boot_guard})
                                    : nullptr;
@@ -89,7 +89,9 @@ Outcome Decision::decide(const RevokeToken& command) {
   if (token == nullptr) return token_not_found(command.token);
   const TokenId id = token->id;
   changes.push_back(TokenRevoked{id});
-  audit("token_revoked", to_string(id), "Revoked token " + described(*token));
+  const std::string what =
+      token->owner ? describe_person_token(*token) : "token " + described(*token);
+  audit("token_revoked", to_string(id), "Revoked " + what);
   plan.remove_token(id);
   return std::monostate();
 }

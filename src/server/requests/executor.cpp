@@ -198,6 +198,8 @@ void Executor::perform_now(api::Body&& body, Reply&& reply) {
     using Kind = std::remove_cvref_t<decltype(action)>;
     if constexpr (std::is_same_v<Kind, api::ReadStatus>) reply(action.render(status_.read()));
     else if constexpr (std::is_same_v<Kind, api::ReadMetrics>) reply(status_.metrics_response());
+    // The gate performs this action itself if the server has a provider.
+    else if constexpr (std::is_same_v<Kind, api::AskProvider>) reply(api::problem_sign_in_off());
     else perform(std::move(action), std::move(reply));
   };
   std::visit(act, body);
@@ -450,12 +452,12 @@ void Executor::perform_series(const std::shared_ptr<api::Write>& write, Reply&& 
 // The secret is in this process until the answer is sent, and nowhere else.
 void Executor::perform(api::IssueToken&& issue, Reply&& reply) {
   std::string secret = new_secret();
-  std::get<ipam::CreateToken>(issue.command.body).hash = base::sha256(secret);
+  ipam::Command command = issue.command_for(secret);
   auto render = [render = std::move(issue.render),
                  secret = std::move(secret)](const ipam::Outcome& outcome) {
     return render(outcome, secret);
   };
-  perform(api::Write{std::move(issue.command), std::move(render)}, std::move(reply));
+  perform(api::Write{std::move(command), std::move(render)}, std::move(reply));
 }
 
 void Executor::perform(api::DryRun&& dry_run, Reply&& reply) {

@@ -41,6 +41,23 @@ bool may_lack_new_grant(const http::Request& request, const api::Identity& ident
 
 }  // namespace
 
+Gate::Gate(asio::io_context& io, const GateOptions& options, Replica& replica, raft::Node& node,
+           Executor& executor, NodeMetrics& metrics)
+    : options_(options),
+      replica_(replica),
+      node_(node),
+      executor_(executor),
+      rate_(options.requests_per_second),
+      counts_(metrics.denied) {
+  if (options.sign_in.sessions.is_on())
+    sign_ins_.emplace(io, options.provider, options.sign_in.sessions, replica, node, executor,
+                      metrics.sign_ins);
+}
+
+void Gate::stop() {
+  if (sign_ins_) sign_ins_->stop();
+}
+
 http::Admission Gate::admit(const http::Request& request) {
   Visit visit{request, api::Authentication(options_.sign_in, request),
               netbox::has_path(request.path), netbox::is_open(request)};
@@ -57,8 +74,9 @@ http::Admission Gate::admit(const http::Request& request) {
 void Gate::line_up(const Visit& visit, Executor::Done done) {
   const http::Request& request = visit.request;
   const api::Origins origins = options_.sign_in.origins;
-  if (visit.is_netbox || !origins.empty() || !api::forwarded_prefix(request).empty())
+  if (visit.is_netbox || sign_ins_ || !origins.empty() || !api::forwarded_prefix(request).empty())
     done = [&visit, origins, done = std::move(done)](http::Response response) mutable {
+      visit.authentication.complete(response);
       if (visit.is_netbox) response = netbox::translated(std::move(response));
       api::prefix_links(visit.request, response);
       api::allow_origin(origins, visit.request, response);
@@ -90,9 +108,11 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
     return node_.read([this, &visit, done = std::move(done)](bool) mutable {
       perform_as(visit, identify(visit), std::move(done));
     });
-  if (identity != api::Identity(api::Denial::unknown_token))
+  // The session may be as new as a token, but a wrong cookie never counts as a failed attempt.
+  const bool has_unknown_token = identity == api::Identity(api::Denial::unknown_token);
+  if (!has_unknown_token && identity != api::Identity(api::Denial::unknown_session))
     return perform_as(visit, identity, std::move(done));
-  if (attempts_.are_too_many(visit.authentication.source(), steady_ms()))
+  if (has_unknown_token && attempts_.are_too_many(visit.authentication.source(), steady_ms()))
     return perform_as(visit, api::Denial::too_many_attempts, std::move(done));
   // Only a secret that turns out to be nobody's counts: many requests with a new token may be on
   // their way to a node that does not know it yet. Trying many at once gains nothing against 256
@@ -123,6 +143,9 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   } catch (const std::exception& error) {  // no session is below a turn to catch it
     action.body = api::Answer{api::problem_for_status(500, error.what())};
   }
+  if (sign_ins_ && std::holds_alternative<api::AskProvider>(action.body))
+    return sign_ins_->perform(std::move(action), request, visit.authentication.source(),
+                              steady_ms(), std::move(done));
   // The use of a token is recorded by a log entry, which the reports of services must not cause.
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller != nullptr && !is_service_report(action)) note_use(*caller);
@@ -134,6 +157,7 @@ void Gate::count(api::Denial denial) {
     case api::Denial::no_token:
     case api::Denial::untrusted_proxy: ++counts_.without_token; break;
     case api::Denial::unknown_token: ++counts_.unknown_token; break;
+    case api::Denial::unknown_session:
     case api::Denial::expired_token: ++counts_.expired_token; break;
     case api::Denial::too_many_attempts: ++counts_.too_many_attempts; break;
     case api::Denial::too_many_requests: ++counts_.too_many_requests; break;
@@ -158,7 +182,7 @@ api::Identity Gate::identify(const Visit& visit) const {
 void Gate::note_use(const api::Caller& caller) {
   const ipam::Token* const token =
       caller.token ? replica_.state_machine().token(caller.token) : nullptr;
-  if (token == nullptr) return;
+  if (token == nullptr || token->is_session()) return;
   const bool is_noted = token->last_used_at && std::abs(node_.time_ms() - *token->last_used_at) <
                                                    ipam::token_use_interval_ms;
   if (!is_noted) used_.insert(token->id);
@@ -167,8 +191,10 @@ void Gate::note_use(const api::Caller& caller) {
 void Gate::note_uses() {
   if (used_.empty() || noting_ || node_.stopping()) return;
   ipam::TouchTokens touch;
-  for (const ipam::TokenId id : std::exchange(used_, {}))
+  while (!used_.empty() && touch.tokens.size() < ipam::tokens_max) {
+    const ipam::TokenId id = used_.extract(used_.begin()).value();
     if (replica_.state_machine().token(id) != nullptr) touch.tokens.push_back(id);
+  }
   noting_ = true;
   // Where it fails the next use is noted: a time to the minute needs no retry.
   replica_.write({"system", std::move(touch)}, [this](WriteResult) { noting_ = false; });

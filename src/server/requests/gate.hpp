@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 
 #include "api/auth/failed_attempts.hpp"
@@ -16,6 +17,7 @@
 #include "http/handler.hpp"
 #include "netbox/core/bookmarks.hpp"
 #include "server/requests/executor.hpp"
+#include "server/requests/sign_in_performer.hpp"
 
 namespace server {
 
@@ -26,24 +28,21 @@ struct GateOptions {
   // like. Who has the secret of the data directory is not held up.
   std::uint32_t requests_per_second = 0;
   bool is_netbox_strict = false;
+  oidc::Settings provider = {};  // It is used if sign_in.sessions is on.
 };
 
 class Gate {
  public:
-  Gate(const GateOptions& options, Replica& replica, raft::Node& node, Executor& executor,
-       NodeMetrics& metrics)
-      : options_(options),
-        replica_(replica),
-        node_(node),
-        executor_(executor),
-        rate_(options.requests_per_second),
-        counts_(metrics.denied) {}
+  Gate(asio::io_context& io, const GateOptions& options, Replica& replica, raft::Node& node,
+       Executor& executor, NodeMetrics& metrics);
 
   // An http::Admit. The handler has the executor perform the request in the turn of its client.
   http::Admission admit(const http::Request& request);
 
   // Called now and then: proposes that the tokens were used which came since.
   void note_uses();
+  // Ends the sign-ins that wait for the identity provider.
+  void stop();
 
  private:
   // What is worked out once for each request. Its handler owns it until `done` is called.
@@ -71,6 +70,7 @@ class Gate {
   api::RequestRate rate_;
   DeniedRequests& counts_;
   netbox::Bookmarks bookmarks_;
+  std::optional<SignInPerformer> sign_ins_;
   std::set<ipam::TokenId> used_;  // and not noted in the state yet; at most as many as there are
   bool noting_ = false;           // a TouchTokens of ours is under way
 };

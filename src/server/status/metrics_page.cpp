@@ -71,6 +71,13 @@ void write_http(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
   page.sample(metrics.denied.expired_token, {{"reason", "expired_token"}});
   page.sample(metrics.denied.too_many_attempts, {{"reason", "too_many_attempts"}});
   page.sample(metrics.denied.too_many_requests, {{"reason", "too_many_requests"}});
+  page.family("ipam_sign_ins_total", Type::counter,
+              "Attempts to sign in with OpenID Connect, by result");
+  page.sample(metrics.sign_ins.ok, {{"result", "ok"}});
+  page.sample(metrics.sign_ins.refused, {{"result", "refused"}});
+  page.sample(metrics.sign_ins.forbidden, {{"result", "forbidden"}});
+  page.sample(metrics.sign_ins.provider_failed, {{"result", "provider_failed"}});
+  page.sample(metrics.sign_ins.unavailable, {{"result", "unavailable"}});
   write_connections(page, readings.http);
   page.single("ipam_watchers", Type::gauge, "Number of clients reading the change stream",
               std::uint64_t{readings.watchers});

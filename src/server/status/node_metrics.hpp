@@ -26,6 +26,15 @@ struct DeniedRequests {
   std::uint64_t too_many_requests = 0;
 };
 
+// Attempts to sign in with OpenID Connect, by their result.
+struct SignInCounts {
+  std::uint64_t ok = 0;
+  std::uint64_t refused = 0;
+  std::uint64_t forbidden = 0;
+  std::uint64_t provider_failed = 0;
+  std::uint64_t unavailable = 0;
+};
+
 class NodeMetrics : public raft::NodeObserver {
  public:
   NodeMetrics() : requests_(api::route_table().size() + netbox::route_table().size() + 1) {}
@@ -69,6 +78,7 @@ class NodeMetrics : public raft::NodeObserver {
   std::uint64_t writes_overloaded = 0;  // certainly not appended
   std::uint64_t writes_unknown = 0;
   DeniedRequests denied;
+  SignInCounts sign_ins;
   std::int64_t last_backup_seconds = 0;  // It is a Unix time, or 0 if no backup was sent.
   // By "ok" or the reason of the refusal.
   std::map<std::string_view, std::uint64_t> allocations;

@@ -40,6 +40,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"tokens", check_by_reading<read_token>},
     {"grants", check_by_reading<read_grant>},
     {"token_groups", check_by_reading<read_token_groups>},
+    {"token_owners", check_by_reading<read_token_owner>},
     {"idempotency", check_by_reading<read_outcome>},
     {"outcomes", check_key_row},
 });

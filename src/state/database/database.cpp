@@ -430,11 +430,11 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
                  [&](const ipam::TokenPut& put_) {
                    put(put_token_, put_.token);
-                   if (grants_) grants_->write_groups(put_.token);
+                   if (grants_) grants_->write(put_.token);
                  },
                  [&](const ipam::TokenRevoked& gone) {
                    delete_token_.run(gone.id.value());
-                   if (grants_) grants_->erase_groups(gone.id);
+                   if (grants_) grants_->erase(gone.id);
                  },
                  [&](const ipam::GrantPut& put_) { grants_.value().write(put_.grant); },
                  [&](const ipam::GrantDeleted& gone) { grants_.value().erase(gone.id); },

@@ -92,7 +92,7 @@ base::Result<Loaded, std::string> Database::load() {
     });
     for_each_numbered(connection_, "tokens", counters_.next_token, [&](const Row& row) {
       ipam::Token token = read_token(row);
-      if (grants_) token.groups = grants_->groups_of(token.id);
+      if (grants_) grants_->read_groups_and_owner(token);
       machine.load_token(std::move(token));
     });
     if (grants_)

@@ -26,7 +26,11 @@ GrantRows::GrantRows(sqlite::Connection& connection)
       delete_grant_(connection.prepare("DELETE FROM grants WHERE id=?")),
       put_groups_(connection.prepare("INSERT OR REPLACE INTO token_groups VALUES(?,?,?)")),
       delete_groups_(connection.prepare("DELETE FROM token_groups WHERE token_id=?")),
-      put_meta_(connection.prepare("INSERT OR REPLACE INTO grant_meta VALUES(?,?,?)")) {}
+      put_meta_(connection.prepare("INSERT OR REPLACE INTO grant_meta VALUES(?,?,?)")),
+      put_owner_(connection.prepare("INSERT OR REPLACE INTO token_owners VALUES(?,?,?,?,?,?,?)")),
+      delete_owner_(connection.prepare("DELETE FROM token_owners WHERE token_id=?")),
+      get_groups_(connection.prepare("SELECT * FROM token_groups WHERE token_id=?")),
+      get_owner_(connection.prepare("SELECT * FROM token_owners WHERE token_id=?")) {}
 
 void GrantRows::write(const ipam::Grant& grant) {
   const std::optional<std::string> within =
@@ -36,9 +40,21 @@ void GrantRows::write(const ipam::Grant& grant) {
           grant.site.value(), grant.tenant.value(), grant.created_at, grant.revision.value());
 }
 
-void GrantRows::write_groups(const ipam::Token& token) {
+void GrantRows::write(const ipam::Token& token) {
   if (!token.groups.empty())
     put_row(put_groups_, "token_groups", token.id.value(), to_json(token.groups));
+  if (!token.owner) return;
+  // Only a sign-in can take away the groups of a token.
+  if (token.groups.empty()) delete_groups_.run(token.id.value());
+  const ipam::TokenOwner& owner = *token.owner;
+  put_row(put_owner_, "token_owners", token.id.value(), owner.identity, owner.subject, owner.name,
+          static_cast<std::int64_t>(owner.is_session),
+          static_cast<std::int64_t>(owner.is_read_only));
+}
+
+void GrantRows::erase(ipam::TokenId id) {
+  delete_groups_.run(id.value());
+  delete_owner_.run(id.value());
 }
 
 void GrantRows::write_meta(const ipam::Counters& counters) {
@@ -53,10 +69,13 @@ void GrantRows::read_meta(ipam::Counters& counters) {
   counters.next_grant = next_grant_ = row.number(1);
 }
 
-std::vector<std::string> GrantRows::groups_of(ipam::TokenId id) {
-  sqlite::Statement row = connection_.prepare("SELECT * FROM token_groups WHERE token_id=?");
-  row.start(id.value());
-  return row.step() ? read_token_groups(row) : std::vector<std::string>();
+void GrantRows::read_groups_and_owner(ipam::Token& token) {
+  get_groups_.start(token.id.value());
+  if (get_groups_.step()) token.groups = read_token_groups(get_groups_);
+  get_groups_.reset();
+  get_owner_.start(token.id.value());
+  if (get_owner_.step()) token.owner = read_token_owner(get_owner_);
+  get_owner_.reset();
 }
 
 ipam::Grant read_grant(const Row& row) {
@@ -83,6 +102,12 @@ std::vector<std::string> read_token_groups(const Row& row) {
   auto groups = tags_from_json(row.text(1));
   if (!groups) damaged_access_row("token_groups", row, "names");
   return *std::move(groups);
+}
+
+ipam::TokenOwner read_token_owner(const Row& row) {
+  check_row("token_owners", row, 6);
+  return {std::string(row.text(1)), std::string(row.text(2)), std::string(row.text(3)),
+          row.number(4) != 0, row.number(5) != 0};
 }
 
 }  // namespace state

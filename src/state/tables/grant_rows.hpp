@@ -1,5 +1,6 @@
 // The tables that format 13 adds (migrations.cpp). `grants` has no history. `token_groups` has a
-// row for each token that is in a group, and `grant_meta` has one row once a grant id was used.
+// row for each token that is in a group, `token_owners` has one for each session and personal
+// token, and `grant_meta` has one row once a grant id was used.
 // Database owns this from that format on.
 #pragma once
 
@@ -19,23 +20,26 @@ class GrantRows {
 
   void write(const ipam::Grant& grant);
   void erase(ipam::GrantId id) { delete_grant_.run(id.value()); }
-  void write_groups(const ipam::Token& token);
-  void erase_groups(ipam::TokenId id) { delete_groups_.run(id.value()); }
+  // These two store and delete the groups and the owner of a token.
+  void write(const ipam::Token& token);
+  void erase(ipam::TokenId id);
   // Writes the counter if it has changed.
   void write_meta(const ipam::Counters& counters);
 
   // These two throw Damage.
   void read_meta(ipam::Counters& counters);
-  std::vector<std::string> groups_of(ipam::TokenId id);
+  void read_groups_and_owner(ipam::Token& token);
 
  private:
   sqlite::Connection& connection_;
-  sqlite::Statement put_grant_, delete_grant_, put_groups_, delete_groups_, put_meta_;
+  sqlite::Statement put_grant_, delete_grant_, put_groups_, delete_groups_, put_meta_, put_owner_,
+      delete_owner_, get_groups_, get_owner_;
   std::uint64_t next_grant_ = 1;  // This is the stored value.
 };
 
 // These throw Damage if a value or the checksum is wrong.
 ipam::Grant read_grant(const Row& row);
 std::vector<std::string> read_token_groups(const Row& row);
+ipam::TokenOwner read_token_owner(const Row& row);
 
 }  // namespace state

@@ -73,6 +73,9 @@ constexpr std::array<Migration, 5> migration_table = {{
                       revision INTEGER NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE token_groups(token_id INTEGER PRIMARY KEY, names TEXT NOT NULL,
                             crc INTEGER NOT NULL);
+  CREATE TABLE token_owners(token_id INTEGER PRIMARY KEY, identity TEXT NOT NULL,
+                            subject TEXT NOT NULL, name TEXT NOT NULL, is_session INTEGER NOT NULL,
+                            is_read_only INTEGER NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE grant_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_grant INTEGER NOT NULL,
                           crc INTEGER NOT NULL);)"},
 }};

@@ -186,12 +186,12 @@ class World {
     return api::rendered(write.render, applied.outcome, applied.replayed);
   }
   http::Response run(const api::IssueToken& issue) {
-    ipam::Command command = issue.command;
     const std::string secret = "secret-" + std::to_string(++secrets_);
-    std::get<ipam::CreateToken>(command.body).hash = base::sha256(secret);
+    const ipam::Command command = issue.command_for(secret);
     if (!ipam::encode(command, version)) return api::problem_too_new();
     return issue.render(apply(command).outcome, secret);
   }
+  http::Response run(const api::AskProvider&) { return api::problem_sign_in_off(); }
   http::Response run(const api::DryRun& asked) {
     api::DryRun dry_run = asked;
     if (auto refusal = prepare(dry_run)) return *std::move(refusal);

@@ -45,9 +45,17 @@ Permissions::Permissions(const AddressPlan& plan, const Token* token,
   for (const std::string& name : groups) add_group(plan.grants(), name);
   if (token != nullptr)
     for (const std::string& name : token->groups) add_group(plan.grants(), name);
+  const bool has_owner = token != nullptr && token->owner;
+  if (has_owner) add_group(plan.grants(), std::string(everybody_group));
+  if (is_read_only()) {
+    GrantSummary reading;
+    reading.readable = std::move(summary_.readable);
+    summary_ = std::move(reading);
+  }
   // A grant keeps the ids of deleted VRFs, which are never used again.
   std::erase_if(summary_.readable.ids, [&](VrfId id) { return plan.vrf(id) == nullptr; });
-  if (token != nullptr) summary_.add(own_.emplace(Grant{.role = token->role, .vrfs = token->vrfs}));
+  if (token != nullptr && !has_owner)
+    summary_.add(own_.emplace(Grant{.role = token->role, .vrfs = token->vrfs}));
 }
 
 void Permissions::add_group(const GrantTable& table, const std::string& name) {
@@ -70,6 +78,7 @@ bool Permissions::any(const Position& position, Role role, const GroupGrants::Vi
     ++steps;
     return includes(grant.role, role) && covers(grant, position) && (!accepts || accepts(grant));
   };
+  if (role != Role::viewer && is_read_only()) return false;
   if (own_ && allows(*own_)) return true;
   const GroupGrants::Visit visit = std::cref(allows);
   return std::ranges::any_of(groups_, [&](const GroupGrants* group) {

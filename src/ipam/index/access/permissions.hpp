@@ -22,15 +22,16 @@ Position position_of(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
 
 // Returns true if the token's role and VRFs are not enough to say what it may change.
 inline bool needs_permissions(const Token& token) {
-  return !token.groups.empty() || token.role == Role::allocator;
+  return !token.groups.empty() || token.role == Role::allocator || token.owner.has_value();
 }
 
 class Permissions {
  public:
   // `token` may be nullptr. Its role and VRFs count as one more grant, and its groups are added to
-  // those of the person.
+  // those of the person. A token that has an owner has only the grants of its groups and of `*`.
   Permissions(const AddressPlan& plan, const Token* token, std::span<const std::string> groups);
 
+  const Token* token() const { return token_; }
   // Returns the VRFs that can be read. An empty list means all of them, so check can_read() first.
   const std::vector<VrfId>& vrfs() const { return summary_.readable.ids; }
   bool can_read() const { return !summary_.readable.is_empty(); }
@@ -53,6 +54,9 @@ class Permissions {
 
  private:
   void add_group(const GrantTable& table, const std::string& name);
+  bool is_read_only() const {
+    return token_ != nullptr && token_->owner && token_->owner->is_read_only;
+  }
 
   const Token* token_;
   std::span<const std::string> person_groups_;

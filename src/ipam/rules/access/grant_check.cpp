@@ -182,7 +182,7 @@ struct GrantCheck {
   Result operator()(const Body&) const {
     return everywhere();
   }
-  template <OneOf<CreateToken, RevokeToken, CreateGrant, DeleteGrant> Body>
+  template <OneOf<CreateToken, RevokeToken, RevokePerson, CreateGrant, DeleteGrant> Body>
   Result operator()(const Body&) const {
     return somewhere(Role::admin);
   }

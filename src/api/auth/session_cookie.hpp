@@ -1,0 +1,34 @@
+// The cookie that holds the secret of a session, and the settings of sessions. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "http/message.hpp"
+
+namespace api {
+
+struct SessionRules {
+  std::string origin = {};  // It is the origin of --public-url, or empty if sign-in is off.
+  bool is_https = true;
+  std::uint64_t session_seconds = 0;
+  std::uint64_t personal_token_seconds = 0;  // The value 0 forbids personal tokens.
+
+  bool is_on() const { return !origin.empty(); }
+};
+
+// Returns the value of the session cookie. If the browser sent several, one may have been planted
+// by another site, so the result is a value that matches no session.
+std::optional<std::string_view> session_cookie(const SessionRules& rules,
+                                               const http::Request& request);
+
+http::Header set_session_cookie(const SessionRules& rules, std::string_view secret);
+http::Header clear_session_cookie(const SessionRules& rules);
+
+// Returns the reason for a refusal if a page of another origin sent this change.
+std::optional<std::string> check_session_origin(const SessionRules& rules,
+                                                const http::Request& request);
+
+}  // namespace api

@@ -1,0 +1,23 @@
+// What the routes of programs' tokens share with those of people's tokens. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "api/core/json.hpp"
+#include "api/core/json_writer.hpp"
+#include "http/message.hpp"
+#include "ipam/model/change.hpp"
+#include "ipam/model/command.hpp"
+
+namespace api {
+
+void write_token(JsonWriter& json, const ipam::Token& token, std::string_view secret = {});
+http::Response render_created_token(const ipam::Outcome& outcome, const std::string& secret);
+http::Response render_revoked_token(const ipam::Outcome& outcome);
+http::Response token_not_found(std::string_view id);
+
+ipam::TokenReference parse_token(std::string_view text);
+std::string read_token_name(Fields& fields);
+
+}  // namespace api

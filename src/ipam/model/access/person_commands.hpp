@@ -1,0 +1,62 @@
+// The commands for the sessions and personal tokens of people. They belong to command version 4.
+// No command holds a secret, only its hash. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "ipam/model/model.hpp"
+
+namespace ipam {
+
+// Names a token by its id or by its name.
+using TokenReference = std::variant<TokenId, std::string>;
+
+// A node has verified this person at the identity provider. The command gives the person's tokens
+// the name and the groups. Its outcome is the new session, or std::monostate if no grant applies.
+struct SignIn {
+  std::string issuer = {};
+  std::string subject = {};
+  std::string name = {};
+  std::vector<std::string> groups = {};  // It has at most person_groups_max.
+  base::Sha256 hash{};
+  std::uint64_t ttl_seconds = 0;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.issuer, it.subject, it.name, it.groups, it.hash, it.ttl_seconds);
+  }
+  friend bool operator==(const SignIn&, const SignIn&) = default;
+};
+
+// The token of the command must be a session.
+struct CreatePersonalToken {
+  std::string name = {};
+  bool is_read_only = false;
+  base::Sha256 hash{};
+  std::uint64_t ttl_seconds = 0;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.name, it.is_read_only, it.hash, it.ttl_seconds);
+  }
+  friend bool operator==(const CreatePersonalToken&, const CreatePersonalToken&) = default;
+};
+
+// Revokes a session or a personal token of the person who sends the command. It needs no grant.
+struct RevokeOwnToken {
+  TokenReference token = {};
+
+  static void fields(auto& it, auto visit) { visit(it.token); }
+  friend bool operator==(const RevokeOwnToken&, const RevokeOwnToken&) = default;
+};
+
+// Revokes all sessions and personal tokens of everybody who has this name.
+struct RevokePerson {
+  std::string name = {};
+
+  static void fields(auto& it, auto visit) { visit(it.name); }
+  friend bool operator==(const RevokePerson&, const RevokePerson&) = default;
+};
+
+}  // namespace ipam

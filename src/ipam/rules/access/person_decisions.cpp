@@ -1,0 +1,193 @@
+// Decides the commands for the sessions and personal tokens of people.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+namespace {
+
+// Names can change and be reused, so only the issuer and the subject identify a person (OpenID
+// Connect Core §5.7). The result is stored, so its form must never change.
+std::string person_identity(const SignIn& command) {
+  constexpr std::ptrdiff_t bytes_kept = 16;
+  const base::Sha256 hash = base::sha256(command.issuer + '\n' + command.subject);
+  return fmt::format("{:02x}", fmt::join(hash.begin(), hash.begin() + bytes_kept, ""));
+}
+
+void store_person_token(Decision& decision, Token token) {
+  decision.changes.push_back(TokenPut{token});
+  decision.plan.put_token(std::move(token));
+}
+
+void drop_person_token(Decision& decision, TokenId id) {
+  decision.changes.push_back(TokenRevoked{id});
+  decision.plan.remove_token(id);
+}
+
+const Token* first_expired_of_people(const Decision& decision) {
+  const Token* const first = decision.plan.tokens().first_to_expire_of_people();
+  const ExpiryClock clock{decision.counters.now, decision.boot_guard};
+  return first != nullptr && clock.has_expired(*first) ? first : nullptr;
+}
+
+void drop_expired_of_people(Decision& decision) {
+  for (std::size_t count = 0; count < expired_per_sign_in_max; ++count) {
+    const Token* const expired = first_expired_of_people(decision);
+    if (expired == nullptr) return;
+    drop_person_token(decision, expired->id);
+  }
+}
+
+bool has_room_for_people(const Decision& decision) {
+  return decision.plan.tokens().count_of_people() < people_tokens_max ||
+         first_expired_of_people(decision) != nullptr;
+}
+
+Error no_room_for_people() {
+  return {ErrorCode::too_many_tokens,
+          fmt::format("the cluster already has {} sessions and personal tokens, which is the "
+                      "maximum. An admin can revoke some with ipam token revoke --user",
+                      people_tokens_max)};
+}
+
+std::optional<Error> check_new_hash(const Decision& decision, const base::Sha256& hash) {
+  if (decision.plan.tokens().find(hash) == nullptr) return std::nullopt;
+  return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
+}
+
+// Completes the token and stores it.
+Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seconds) {
+  token.id = TokenId(decision.counters.next_token++);
+  token.created_at = decision.counters.now;
+  token.expires_at = decision.counters.now + static_cast<TimeMs>(ttl_seconds) * 1000;
+  token.revision = decision.revision;
+  store_person_token(decision, token);
+  return token;
+}
+
+// Returns nullptr unless the command came with a session or a personal token.
+const Token* token_of_sender(const Decision& decision) {
+  const Token* const token =
+      decision.permissions != nullptr ? decision.permissions->token() : nullptr;
+  return token != nullptr && token->owner ? token : nullptr;
+}
+
+}  // namespace
+
+Outcome Decision::decide(const SignIn& command) {
+  const TokenTable& tokens = plan.tokens();
+  const std::string identity = person_identity(command);
+  if (tokens.find(std::string_view(command.name)) != nullptr)
+    return Error{ErrorCode::forbidden,
+                 fmt::format("{} cannot sign in, because a program's token has this name in the "
+                             "audit log. An admin can replace that token, or choose another claim "
+                             "with --oidc-name-claim",
+                             command.name)};
+  if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
+  // A person who has tokens is never refused here, because their groups must be replaced.
+  if (!has_room_for_people(*this) && tokens.of_person(identity).empty())
+    return no_room_for_people();
+  drop_expired_of_people(*this);
+
+  Token session{.name = "session", .hash = command.hash, .groups = command.groups};
+  std::erase_if(session.groups, [this](const std::string& group) {
+    return group == everybody_group || plan.grants().of_group(group) == nullptr;
+  });
+  std::ranges::sort(session.groups);
+  session.groups.erase(std::unique(session.groups.begin(), session.groups.end()),
+                       session.groups.end());
+  session.owner = TokenOwner{identity, command.subject, command.name, true, false};
+
+  std::vector<TokenId> sessions;
+  for (const Token* const there : tokens.of_person(identity)) {
+    if (there->is_session()) sessions.push_back(there->id);
+    Token updated = *there;
+    updated.groups = session.groups;
+    updated.owner->name = command.name;
+    if (updated != *there) store_person_token(*this, std::move(updated));
+  }
+  if (!Permissions(plan, &session, {}).can_read()) return std::monostate();
+
+  if (sessions.size() >= sessions_per_person_max ||
+      (!sessions.empty() && !has_room_for_people(*this)))
+    drop_person_token(*this, sessions.front());
+  const Token issued = issue_person_token(*this, std::move(session), command.ttl_seconds);
+  audit("signed_in", to_string(issued.id),
+        fmt::format("{} signed in as the subject {} of {}", command.name, command.subject,
+                    command.issuer));
+  return issued;
+}
+
+Outcome Decision::decide(const CreatePersonalToken& command) {
+  const Token* const session = token_of_sender(*this);
+  if (session == nullptr || !session->is_session())
+    return Error{ErrorCode::forbidden, "only a signed-in person can create a personal token"};
+  if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
+  const ExpiryClock clock{counters.now, boot_guard};
+  std::vector<TokenId> expired;
+  std::size_t valid = 0;
+  for (const Token* const there : plan.tokens().of_person(session->owner->identity)) {
+    if (there->is_session()) continue;
+    if (clock.has_expired(*there)) {
+      expired.push_back(there->id);
+      continue;
+    }
+    ++valid;
+    if (there->name == command.name)
+      return Error{ErrorCode::token_exists,
+                   fmt::format("you already have a token with the name {} ({})", command.name,
+                               to_string(there->id))};
+  }
+  if (valid >= personal_tokens_per_person_max)
+    return Error{ErrorCode::too_many_tokens,
+                 fmt::format("you already have {} personal tokens; revoke one first", valid)};
+  if (expired.empty() && plan.tokens().count_of_people() >= people_tokens_max)
+    return no_room_for_people();
+
+  Token token{.name = command.name, .hash = command.hash, .groups = session->groups};
+  token.owner = session->owner;
+  token.owner->is_session = false;
+  token.owner->is_read_only = command.is_read_only;
+  for (const TokenId id : expired) drop_person_token(*this, id);
+  const Token issued = issue_person_token(*this, std::move(token), command.ttl_seconds);
+  audit("token_created", to_string(issued.id), "Created " + describe_person_token(issued));
+  return issued;
+}
+
+Outcome Decision::decide(const RevokeOwnToken& command) {
+  const Token* const sender = token_of_sender(*this);
+  if (sender == nullptr)
+    return Error{ErrorCode::forbidden, "this request needs a session or a personal token"};
+  const auto* const id = std::get_if<TokenId>(&command.token);
+  const auto* const name = std::get_if<std::string>(&command.token);
+  for (const Token* const token : plan.tokens().of_person(sender->owner->identity)) {
+    if (id != nullptr ? token->id != *id : token->is_session() || token->name != *name) continue;
+    if (sender->owner->is_read_only && token != sender)
+      return Error{ErrorCode::forbidden, "a read-only token can revoke only itself"};
+    if (!token->is_session()) return decide(RevokeToken{token->id});
+    audit("signed_out", to_string(token->id), token->owner->name + " signed out");
+    drop_person_token(*this, token->id);
+    return std::monostate();
+  }
+  return Error{ErrorCode::token_not_found,
+               "token not found: " + (id != nullptr ? to_string(*id) : *name)};
+}
+
+Outcome Decision::decide(const RevokePerson& command) {
+  std::vector<TokenId> found;
+  for (const auto& [id, token] : plan.tokens().all())
+    if (token.owner && token.owner->name == command.name) found.push_back(id);
+  if (found.empty())
+    return Error{ErrorCode::token_not_found,
+                 fmt::format("nobody with the name {} has a session or a personal token. Names "
+                             "are compared exactly, as the audit log shows them",
+                             command.name)};
+  for (const TokenId id : found) decide(RevokeToken{id});
+  return std::monostate();
+}
+
+}  // namespace ipam

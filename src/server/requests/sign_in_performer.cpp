@@ -1,0 +1,141 @@
+#include "server/requests/sign_in_performer.hpp"
+
+#include <chrono>
+#include <exception>
+#include <utility>
+
+#include "api/auth/new_session.hpp"
+#include "api/core/problems.hpp"
+#include "api/core/render.hpp"
+
+namespace server {
+namespace {
+
+// It includes the wait for a thread, and leaves time to respond within ten seconds.
+constexpr auto provider_timeout = std::chrono::seconds(9);
+
+api::Answer answer_of_failure(const oidc::Failure& failure) {
+  const bool is_refusal = failure.kind == oidc::Failure::Kind::refused;
+  return {api::problem(is_refusal ? api::Problem::unauthenticated : api::Problem::provider_failed,
+                       failure.detail)};
+}
+
+api::Answer answer_of_start(const oidc::Start& start) {
+  std::string body;
+  api::JsonWriter json(body);
+  json.begin_object();
+  json.text("state", start.state);
+  json.text("verifier", start.verifier);
+  json.text("url", start.url);
+  json.end_object();
+  http::Response response = api::json_response(200, std::move(body));
+  response.headers.push_back({"Cache-Control", "no-store"});
+  return {std::move(response)};
+}
+
+void count_sign_in(SignInCounts& counts, int status) {
+  switch (status) {
+    case 200: ++counts.ok; break;
+    case 401: ++counts.refused; break;
+    case 403: ++counts.forbidden; break;
+    case 502: ++counts.provider_failed; break;
+    default: ++counts.unavailable; break;
+  }
+}
+
+}  // namespace
+
+SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& settings,
+                                 api::SessionRules rules, Replica& replica, raft::Node& node,
+                                 Executor& executor, SignInCounts& counts)
+    : rules_(std::move(rules)),
+      replica_(replica),
+      node_(node),
+      executor_(executor),
+      counts_(counts),
+      rate_(sign_in_requests_per_second, api::rate_clients_max, sign_in_burst_seconds),
+      provider_(settings),
+      calls_(io) {}
+
+SignInPerformer::~SignInPerformer() { provider_.stop(); }
+
+void SignInPerformer::perform(api::Action action, const http::Request& request,
+                              const std::string& source, std::int64_t now_ms, Executor::Done done) {
+  api::AskProvider ask = std::get<api::AskProvider>(std::move(action.body));
+  // A successful start is not yet the result of an attempt.
+  auto counted = [this, is_start = ask.code.empty(),
+                  done = std::move(done)](http::Response response) mutable {
+    if (!is_start || response.status != 200) count_sign_in(counts_, response.status);
+    done(std::move(response));
+  };
+  const AttemptId id = next_attempt_++;
+  attempts_.emplace(id, Attempt{action.route, std::move(counted)});
+  if (auto refusal = refuse(request, source, now_ms))
+    return conclude(id, api::Answer{*std::move(refusal)});
+  if (!calls_.submit(call_for(id, std::move(ask))))
+    conclude(id, api::Answer{api::problem(api::Problem::overloaded,
+                                          "nobody was signed in, because too many sign-ins are "
+                                          "waiting for the identity provider; try again")});
+}
+
+std::optional<http::Response> SignInPerformer::refuse(const http::Request& request,
+                                                      const std::string& source,
+                                                      std::int64_t now_ms) {
+  if (is_stopped_) return api::problem_shutting_down();
+  if (const auto why = api::check_session_origin(rules_, request))
+    return api::problem(api::Problem::forbidden, *why);
+  if (!rate_.admit(source, now_ms)) return api::denied(api::Denial::too_many_requests);
+  // A code works only once, so it is not spent on a session that the cluster cannot store.
+  if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))
+    return api::problem_too_new();
+  return std::nullopt;
+}
+
+// The call runs on another thread, where it touches only the provider.
+ProviderCalls::Call SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {
+  const auto deadline = std::chrono::steady_clock::now() + provider_timeout;
+  return [this, id, deadline, ask = std::move(ask)]() -> std::function<void()> {
+    const auto respond = [this, id](const api::Answer& answer) {
+      return [this, id, answer] { conclude(id, answer); };
+    };
+    try {
+      if (ask.code.empty()) {
+        const auto start = provider_.start(deadline);
+        return respond(start ? answer_of_start(*start) : answer_of_failure(start.error()));
+      }
+      const auto person = provider_.finish(ask.code, ask.verifier, deadline);
+      if (!person) return respond(answer_of_failure(person.error()));
+      return [this, id, verified = *person] { create_session(id, verified); };
+    } catch (const std::exception& error) {
+      return respond({api::problem_for_status(500, error.what())});
+    }
+  };
+}
+
+// The barrier makes sure that a grant which was just added on another node counts.
+void SignInPerformer::create_session(AttemptId id, oidc::Person person) {
+  if (!attempts_.contains(id)) return;
+  node_.read([this, id, person = std::move(person)](bool is_up_to_date) {
+    if (!is_up_to_date) return conclude(id, api::Answer{api::problem_read_timeout()});
+    if (replica_.is_replacing_state())
+      return conclude(id, api::Answer{api::problem_installing_snapshot()});
+    const api::VerifiedPerson verified{person.issuer, person.subject,     person.name,
+                                       person.groups, person.claim_names, person.has_group_overage};
+    conclude(id, api::new_session(rules_, verified, replica_.state_machine()));
+  });
+}
+
+void SignInPerformer::conclude(AttemptId id, api::Body body) {
+  auto entry = attempts_.extract(id);
+  if (entry.empty()) return;
+  executor_.perform({0, std::move(body), entry.mapped().route}, std::move(entry.mapped().done));
+}
+
+void SignInPerformer::stop() {
+  is_stopped_ = true;
+  provider_.stop();
+  while (!attempts_.empty())
+    conclude(attempts_.begin()->first, api::Answer{api::problem_shutting_down()});
+}
+
+}  // namespace server

@@ -1,0 +1,65 @@
+// Performs the two steps of signing in with OpenID Connect (api::AskProvider). These requests need
+// no token, so they have their own rate limit, and they write to the log only after the provider
+// has verified a person. Runs on the io thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "api/auth/request_rate.hpp"
+#include "api/auth/session_cookie.hpp"
+#include "oidc/provider.hpp"
+#include "server/requests/executor.hpp"
+#include "server/requests/provider_calls.hpp"
+
+namespace server {
+
+// Each client address has these limits for both steps together.
+inline constexpr std::uint32_t sign_in_requests_per_second = 20;
+inline constexpr std::uint32_t sign_in_burst_seconds = 10;
+
+class SignInPerformer {
+ public:
+  SignInPerformer(asio::io_context& io, const oidc::Settings& settings, api::SessionRules rules,
+                  Replica& replica, raft::Node& node, Executor& executor, SignInCounts& counts);
+  ~SignInPerformer();
+  SignInPerformer(const SignInPerformer&) = delete;
+  SignInPerformer& operator=(const SignInPerformer&) = delete;
+
+  // `source` is the client's address, and `now_ms` is from a clock that never goes back.
+  // REQUIRES: the body of the action is an AskProvider.
+  void perform(api::Action action, const http::Request& request, const std::string& source,
+               std::int64_t now_ms, Executor::Done done);
+  // Responds to all requests that wait for the provider, and ends the calls to it.
+  void stop();
+
+ private:
+  struct Attempt {
+    const api::Route* route = nullptr;
+    Executor::Done done;
+  };
+  using AttemptId = std::uint64_t;
+
+  std::optional<http::Response> refuse(const http::Request& request, const std::string& source,
+                                       std::int64_t now_ms);
+  ProviderCalls::Call call_for(AttemptId id, api::AskProvider ask);
+  void create_session(AttemptId id, oidc::Person person);
+  // Performs the last action of the attempt, unless stop() has already responded to it.
+  void conclude(AttemptId id, api::Body body);
+
+  const api::SessionRules rules_;
+  Replica& replica_;
+  raft::Node& node_;
+  Executor& executor_;
+  SignInCounts& counts_;
+  api::RequestRate rate_;
+  std::map<AttemptId, Attempt> attempts_;
+  AttemptId next_attempt_ = 1;
+  bool is_stopped_ = false;
+  oidc::Provider provider_;
+  ProviderCalls calls_;  // Its threads use the provider, so it is destroyed first.
+};
+
+}  // namespace server
