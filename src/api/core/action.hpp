@@ -73,8 +73,8 @@ struct Write {
   // `render` gets only the last outcome.
   std::function<bool(const ipam::Outcome&, ipam::Command&)> proceed = {};
 };
-// A Write of a new token or session for which the shell makes a secret: its hash goes into the command, and
-// it itself into the answer, which is the only one that ever has it.
+// A Write of a new token or session, for which the shell makes a secret. The command gets only its
+// hash, and no other response than this one ever has the secret.
 struct IssueToken {
   ipam::Command command;
   std::function<http::Response(const ipam::Outcome&, const std::string& secret)> render;
