@@ -139,7 +139,11 @@ Identity Authentication::identify_owner(const ipam::Token& token,
                 .identity = owner.identity,
                 .is_session = owner.is_session,
                 .personal_token_seconds = rules_.sessions.personal_token_seconds};
-  if (caller.take_permissions(state) || is_sign_out_) return caller;
+  if (caller.take_permissions(state)) return caller;
+  // A person who has lost all grants must still be able to see who they are, and to sign out.
+  const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
+  const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
+  if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "
                                "administrator for one, and then sign in again",
                                quoted(owner.name)),
