@@ -143,6 +143,7 @@ Identity Authentication::identify_owner(const ipam::Token& token,
   // A person who has lost all grants must still be able to see who they are, and to sign out.
   const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
+  caller.has_grants = false;  // Otherwise the check before the response would refuse it.
   if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "
                                "administrator for one, and then sign in again",
