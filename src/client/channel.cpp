@@ -10,6 +10,9 @@
 #include <cerrno>
 #include <cstring>
 
+#include "client/lookup.hpp"
+#include "http/response_parser.hpp"
+
 namespace client {
 
 namespace {
@@ -43,17 +46,12 @@ base::Result<Socket, std::string> connect_address(const addrinfo& address,
 
 // Tries the addresses of the name in turn; the error is the last one's.
 base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
-                                             const SocketWait& wait) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const std::string port = std::to_string(endpoint.port);
-  const int error = ::getaddrinfo(endpoint.host.c_str(), port.c_str(), &hints, &found);
-  if (error != 0) return base::fail(std::string(::gai_strerror(error)));
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, ::freeaddrinfo);
+                                             const SocketWait& wait, bool limits_lookup) {
+  const auto addresses = limits_lookup ? look_up_within(endpoint, wait.limits) : look_up(endpoint);
+  if (!addresses) return base::fail(addresses.error());
   std::string reason = "no address";
-  for (const addrinfo* address = found; address != nullptr; address = address->ai_next) {
+  for (const addrinfo* address = addresses->get(); address != nullptr;
+       address = address->ai_next) {
     auto socket = connect_address(*address, wait);
     if (socket) return socket;
     reason = socket.error();
@@ -100,15 +98,40 @@ std::string names_text(const std::vector<std::string>& names) {
 
 base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
                                                  net::TlsContext::Pointer tls, Timeout timeout,
-                                                 WaitLimits limits, TlsSettingNames names) {
-  auto socket = connect_to(endpoint, SocketWait{timeout, limits});
-  if (!socket) return base::fail(socket.error());
+                                                 WaitLimits limits, TlsSettingNames names,
+                                                 const Dialing& dialing) {
+  const std::optional<Proxy>& proxy = dialing.proxy;
+  const std::string hop =
+      proxy ? fmt::format("through the proxy {}: ", to_string(proxy->endpoint)) : "";
+  auto socket = connect_to(proxy ? proxy->endpoint : endpoint, SocketWait{timeout, limits},
+                           dialing.limits_lookup);
+  if (!socket) return base::fail(hop + socket.error());
   Channel channel(std::move(*socket), endpoint, limits);
+  if (proxy) {
+    if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
+  }
   if (!tls) return channel;
   channel.names_ = names;
   channel.tls_ = std::make_unique<net::TlsEngine>(std::move(tls), endpoint.host);
   if (auto reason = channel.handshake(timeout)) return base::fail(*reason);
   return channel;
+}
+
+std::optional<std::string> Channel::tunnel(const Proxy& proxy, Timeout timeout) {
+  using Step = http::ResponseParser::Step;
+  if (auto reason = send(connect_request(proxy, endpoint_), timeout)) return reason;
+  http::ResponseParser parser(http::Limits{});
+  parser.expect(http::Method::head);  // The tunnel begins after the headers.
+  for (Step step = Step::need_more; step != Step::response;) {
+    const auto received = receive(parser.prepare(), timeout);
+    if (!received) return received.error();
+    parser.commit(*received);
+    step = *received > 0 ? parser.next() : parser.finish();
+    if (step == Step::error) return std::string(parser.error());
+  }
+  const int status = parser.response().status;
+  if (status / 100 == 2) return std::nullopt;
+  return fmt::format("CONNECT was refused with status {}", status);
 }
 
 std::optional<std::string> Channel::handshake(Timeout timeout) {

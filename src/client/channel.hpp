@@ -15,6 +15,7 @@
 
 #include "base/result.hpp"
 #include "client/endpoint.hpp"
+#include "client/dialing.hpp"
 #include "client/tls_setting_names.hpp"
 #include "client/wait_limits.hpp"
 #include "net/tls_engine.hpp"
@@ -46,7 +47,8 @@ class Channel {
   static base::Result<Channel, std::string> open(const Endpoint& endpoint,
                                                  net::TlsContext::Pointer tls, Timeout timeout,
                                                  WaitLimits limits = {},
-                                                 TlsSettingNames names = {});
+                                                 TlsSettingNames names = {},
+                                                 const Dialing& dialing = {});
 
   // Sends all of it, or says why not; a server may answer and close before it has read everything.
   // `timeout` is for each wait.
@@ -61,6 +63,7 @@ class Channel {
  private:
   Channel(Socket socket, Endpoint endpoint, WaitLimits limits)
       : socket_(std::move(socket)), endpoint_(std::move(endpoint)), limits_(limits) {}
+  std::optional<std::string> tunnel(const Proxy& proxy, Timeout timeout);
   std::optional<std::string> handshake(Timeout timeout);
   std::optional<std::string> send_output(Timeout timeout);
   std::optional<std::string> feed(Timeout timeout, bool& ended);

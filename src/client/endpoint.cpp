@@ -105,6 +105,12 @@ std::string to_string(const ServerUrl& url) {
   return (url.tls ? "https://" : "http://") + to_string(url.endpoint) + url.prefix;
 }
 
+std::string authority_of(const ServerUrl& url) {
+  std::string text = to_string(url.endpoint);
+  if (url.endpoint.port == (url.tls ? 443 : 80)) text.erase(text.rfind(':'));
+  return text;
+}
+
 std::string local_url(const Endpoint& listen, bool tls) {
   Endpoint endpoint = listen;
   if (endpoint.host == "0.0.0.0") endpoint.host = "127.0.0.1";

@@ -38,6 +38,8 @@ struct ServerUrl {
 // "host:port", which is http.
 base::Result<ServerUrl, std::string> parse_server_url(std::string_view text);
 std::string to_string(const ServerUrl& url);
+// Returns the host and the port as in a Host header, which omits the scheme's default port.
+std::string authority_of(const ServerUrl& url);
 
 // The URL under which this machine reaches a server that listens on `listen`: the wildcard
 // addresses 0.0.0.0 and [::] become loopback.

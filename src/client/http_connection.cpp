@@ -14,8 +14,7 @@ namespace client {
 
 namespace {
 
-constexpr std::size_t body_bytes_max = std::size_t{1} << 30;  // the list of ten million records
-// One that is handed over as it comes takes no memory.
+// A body that is handed over as it comes takes no memory.
 constexpr std::size_t streamed_bytes_max = std::numeric_limits<std::int64_t>::max();
 
 // One request and its response, on a connection of their own.
@@ -25,17 +24,17 @@ class HttpExchange : public BodyReader {
 
   static base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(
       const ServerUrl& url, const net::TlsContext::Pointer& tls, const Timeouts& timeouts,
-      WaitLimits wait_limits, TlsSettingNames names, const http::Request& request,
-      bool is_streamed) {
-    auto channel =
-        Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect, wait_limits, names);
+      WaitLimits wait_limits, TlsSettingNames names, const Dialing& dialing,
+      const http::Request& request, std::size_t body_bytes_max) {
+    auto channel = Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect,
+                                 wait_limits, names, dialing);
     if (!channel) {
       return base::fail(
           ConnectionError{ConnectionError::Kind::not_reachable,
                           fmt::format("cannot reach {}: {}", to_string(url), channel.error())});
     }
     http::Limits limits;
-    limits.body_bytes_max = is_streamed ? streamed_bytes_max : body_bytes_max;
+    limits.body_bytes_max = body_bytes_max;
     auto exchange = std::make_unique<HttpExchange>(std::move(*channel), to_string(url), limits,
                                                    timeouts.silence);
     exchange->parser_.expect(request.method);
@@ -104,7 +103,7 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
   if (!request.query.empty()) target += "?" + request.query;
   std::string bytes =
       fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: ipam/{}\r\nConnection: close\r\n",
-                  http::to_string(request.method), target, to_string(url.endpoint), IPAM_VERSION);
+                  http::to_string(request.method), target, authority_of(url), IPAM_VERSION);
   for (const http::Header& header : request.headers)
     bytes += fmt::format("{}: {}\r\n", header.name, header.value);
   if (request.method != http::Method::get || !request.body.empty())
@@ -114,12 +113,15 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
 
 base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     const http::Request& request, Wait wait, const TakeBytes& take) {
-  const auto begun =
-      HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, request, take != nullptr);
+  const auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, dialing_, request,
+                                         take ? streamed_bytes_max : body_bytes_max_);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
   while (!current.is_complete()) {
+    // A server that sends without a pause causes no wait that would notice the deadline.
+    if (WaitLimits::Clock::now() >= limits_.deadline)
+      return base::fail(current.failure(std::string(deadline_passed)));
     if (const auto reason = current.receive(idle)) return base::fail(current.failure(*reason));
     if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
   }
@@ -127,7 +129,8 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
 }
 
 base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
-  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, request, true);
+  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, dialing_, request,
+                                   streamed_bytes_max);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   while (!current.is_complete() && !current.has_head_of_200()) {

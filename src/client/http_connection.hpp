@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "client/connection.hpp"
+#include "client/dialing.hpp"
 #include "client/endpoint.hpp"
 #include "client/tls_setting_names.hpp"
 #include "net/tls_context.hpp"
@@ -39,6 +40,9 @@ class HttpConnection : public Connection {
   }
   base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
   void limit_waits(WaitLimits limits) override { limits_ = limits; }
+  // A larger body is an error. This does not apply to a body that is streamed.
+  void limit_response(std::size_t bytes_max) { body_bytes_max_ = bytes_max; }
+  void set_dialing(Dialing dialing) { dialing_ = std::move(dialing); }
 
  private:
   base::Result<http::Response, ConnectionError> exchange(const http::Request& request, Wait wait,
@@ -49,6 +53,8 @@ class HttpConnection : public Connection {
   const Timeouts timeouts_;
   const TlsSettingNames names_;
   WaitLimits limits_;
+  Dialing dialing_;
+  std::size_t body_bytes_max_ = std::size_t{1} << 30;  // A list of ten million records fits.
 };
 
 // The bytes of a request, with Host, Content-Length and Connection: close. Pure.

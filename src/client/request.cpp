@@ -7,16 +7,22 @@
 
 namespace client {
 
+std::string encode_query(const Query& query) {
+  std::string text;
+  for (const auto& [name, value] : query) {
+    if (!text.empty()) text += '&';
+    text += percent_encode(name) + "=" + percent_encode(value);
+  }
+  return text;
+}
+
 http::Request api_request(http::Method method, std::string_view path, const Query& query) {
   ASSERT(path.starts_with('/'));
   http::Request request;
   request.method = method;
   request.path = fmt::format("/api/v1{}", path);
   request.headers.push_back({"Accept", "application/json"});
-  for (const auto& [name, value] : query) {
-    if (!request.query.empty()) request.query += '&';
-    request.query += percent_encode(name) + "=" + percent_encode(value);
-  }
+  request.query = encode_query(query);
   return request;
 }
 

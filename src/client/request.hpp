@@ -13,6 +13,9 @@ namespace client {
 // The names and values are not encoded yet. A name may occur several times.
 using Query = std::vector<std::pair<std::string, std::string>>;
 
+// Returns the pairs as a query string, which is also a valid body of a form.
+std::string encode_query(const Query& query);
+
 // `path` is the decoded part that follows /api/v1.
 http::Request api_request(http::Method method, std::string_view path, const Query& query = {});
 

@@ -14,7 +14,7 @@ std::optional<std::string> WaitLimits::wait(int descriptor, short events,
   constexpr std::chrono::hours poll_time_max{1};  // poll(2) takes its milliseconds as an int.
   while (true) {
     const auto now = Clock::now();
-    if (now >= deadline) return "the deadline for the request has passed";
+    if (now >= deadline) return std::string(deadline_passed);
     const auto end = std::clamp<Clock::time_point>(std::min(until, deadline), now,
                                                    now + poll_time_max);
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - now);

@@ -10,6 +10,7 @@ namespace client {
 
 // The reason that WaitLimits::wait() returns if only its own time has run out.
 inline constexpr std::string_view wait_timed_out = "timed out";
+inline constexpr std::string_view deadline_passed = "the deadline for the request has passed";
 
 struct WaitLimits {
   using Clock = std::chrono::steady_clock;

@@ -16,13 +16,14 @@ server_lib = static_library('server', server_sources,
 # Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
 server_config_sources = files(
   'config/cluster_config.cpp', 'config/cluster_secret.cpp',
-  'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/options.cpp',
+  'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/oidc_settings.cpp',
+  'config/options.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp',
   'config/shared_settings.cpp')
 server_config_lib = static_library('server_config', server_config_sources,
-  dependencies: [usual, base, api, cli, boost_json])
+  dependencies: [usual, base, api, cli, oidc, boost_json])
 server_config = declare_dependency(link_with: server_config_lib,
-  dependencies: [base, api, cli, boost_json])
+  dependencies: [base, api, cli, oidc, boost_json])
 
 # What the simulator runs too: it knows no socket and no thread.
 server_node_sources = files(

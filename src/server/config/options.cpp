@@ -8,6 +8,7 @@
 #include "client/endpoint.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/ignored_variables.hpp"
+#include "server/config/oidc_settings.hpp"
 #include "server/config/proxy_settings.hpp"
 #include "server/config/settings.hpp"
 
@@ -246,6 +247,7 @@ base::Result<ServerOptions, CommandError> parse_server_options(
   if (auto done = check_heartbeat(options); !done) return base::fail(done.error());
   if (auto done = check_tls(options); !done) return base::fail(done.error());
   if (auto done = complete_proxy_settings(options); !done) return base::fail(done.error());
+  if (auto done = check_oidc_settings(options); !done) return base::fail(done.error());
   return options;
 }
 

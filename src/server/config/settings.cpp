@@ -10,6 +10,7 @@
 #include "client/endpoint.hpp"
 #include "ipam/model/address.hpp"
 #include "server/config/cluster_config.hpp"
+#include "server/config/oidc_settings.hpp"
 #include "server/config/options.hpp"
 #include "server/config/proxy_settings.hpp"
 
@@ -28,6 +29,8 @@ constexpr std::uint64_t log_entries_max = 10000000;  // the log is held in memor
 constexpr std::uint64_t idempotency_seconds_min = 60;
 constexpr std::uint64_t idempotency_keys_min = 1000;
 constexpr std::uint64_t history_days_max = 36500;  // a hundred years
+constexpr std::uint64_t session_lifetime_seconds_max = 365 * 86400;
+constexpr std::uint64_t personal_token_lifetime_seconds_max = 3650 * 86400;
 constexpr std::uint64_t port_max = 65535;
 constexpr std::uint64_t connections_max = 1'000'000;  // each has a descriptor, which cost memory
 // Every request that is no transaction and no import fits (api::json_body_bytes_max), and the API
@@ -208,6 +211,55 @@ std::vector<Setting> make_settings() {
        .variable = "IPAM_PROXY_GROUPS_HEADER", .file_key = "proxy_groups_header",
        .kind = proxy_groups_header_kind(),
        .help = "header in which the proxy sends the user's groups, separated by commas"},
+      {.option = "public-url", .value_name = "URL",
+       .variable = "IPAM_PUBLIC_URL", .file_key = "public_url",
+       .kind = public_url_kind(),
+       .help = "address of the web UI, which is also the redirect URI for sign-in; it must use "
+               "HTTPS, except on loopback"},
+      {.option = "oidc-issuer", .value_name = "URL",
+       .variable = "IPAM_OIDC_ISSUER", .file_key = "oidc_issuer",
+       .kind = oidc_issuer_kind(),
+       .help = "issuer of the OpenID Connect provider at which people sign in; requires --auth "
+               "required"},
+      {.option = "oidc-client-id", .value_name = "ID",
+       .variable = "IPAM_OIDC_CLIENT_ID", .file_key = "oidc_client_id",
+       .kind = text([](ServerOptions& o) -> std::string& { return o.oidc.client_id; }),
+       .help = "client ID under which ipam is registered at the provider"},
+      {.option = "oidc-secret-file", .value_name = "FILE",
+       .variable = "IPAM_OIDC_SECRET_FILE", .file_key = "oidc_secret_file",
+       .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.secret_file; }),
+       .help = "file with the client secret; it is read at each sign-in"},
+      {.option = "oidc-ca-file", .value_name = "FILE",
+       .variable = "IPAM_OIDC_CA_FILE", .file_key = "oidc_ca_file",
+       .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.ca_file; }),
+       .help = "PEM file with the CA of the provider's certificate; by default, the system's CAs "
+               "are trusted"},
+      {.option = "oidc-scopes", .value_name = "SCOPE,...",
+       .variable = "IPAM_OIDC_SCOPES", .file_key = "oidc_scopes",
+       .kind = oidc_scopes_kind(),
+       .help = "scopes to request; by default openid, profile and email, and also groups if the "
+               "provider lists it"},
+      {.option = "oidc-name-claim", .value_name = "NAME",
+       .variable = "IPAM_OIDC_NAME_CLAIM", .file_key = "oidc_name_claim",
+       .kind = oidc_name_claim_kind(),
+       .help = "claim that contains a person's name; by default preferred_username, then email, "
+               "then sub"},
+      {.option = "oidc-groups-claim", .value_name = "NAME,...",
+       .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
+       .kind = oidc_groups_claim_kind(),
+       .help = "claims that contain a person's groups, by default groups; email counts only if "
+               "the provider has verified it"},
+      {.option = "session-lifetime", .value_name = "SECONDS",
+       .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
+       .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),
+       .help = "time after which a person must sign in again, in seconds or as a duration such "
+               "as 12h"},
+      {.option = "personal-token-lifetime", .value_name = "SECONDS",
+       .variable = "IPAM_PERSONAL_TOKEN_LIFETIME", .file_key = "personal_token_lifetime",
+       .kind = number(&ServerOptions::personal_token_seconds, 0,
+                      personal_token_lifetime_seconds_max),
+       .help = "default and maximum lifetime of new personal tokens, in seconds or as a duration "
+               "such as 30d; 0 forbids them"},
       {.option = "cors-origins", .value_name = "ORIGIN,...", .variable = "IPAM_CORS_ORIGINS",
        .file_key = "cors_origins", .kind = cors_origins_kind(),
        .help = "origins that may call the API from a browser (CORS), such as "

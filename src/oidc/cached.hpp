@@ -1,0 +1,110 @@
+// A value that is fetched on demand and shared by threads. One thread fetches at a time, and it
+// holds no lock while it does. Other threads use the old value, or wait until their own deadline.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string_view>
+
+#include "oidc/responses.hpp"
+
+namespace oidc {
+
+inline constexpr std::chrono::seconds refetch_pause{10};
+// A refresh must leave time for the sign-in that happens to perform it.
+inline constexpr std::chrono::seconds refresh_timeout{3};
+
+template <class T>
+class Cached {
+ public:
+  using Clock = std::chrono::steady_clock;
+  using Time = Clock::time_point;
+  using Value = std::shared_ptr<const T>;
+  using Fetch = std::function<Outcome<T>(Time deadline)>;
+
+  explicit Cached(Clock::duration lifetime) : lifetime_(lifetime) {}
+
+  // Returns the value, and fetches it if it is missing or too old at `now`. An old value is kept
+  // for as long as fetching fails. `source` names the value in an error.
+  Outcome<Value> get(Time now, Time deadline, std::string_view source, const Fetch& fetch) {
+    std::unique_lock lock(mutex_);
+    if (!idle_.wait_until(lock, deadline, [this] { return value_ || !is_fetching_; }))
+      return timed_out(source);
+    if (!value_) return run(lock, now, deadline, fetch);
+    if (is_fetching_ || now < refresh_at_) return value_;
+    if (!run(lock, now, std::min(deadline, now + refresh_timeout), fetch))
+      refresh_at_ = now + refetch_pause;
+    return value_;
+  }
+
+  // Returns a newer value for a caller who has found that the one from get() is outdated. `now` is
+  // the time that it passed to get(). Within `refetch_pause` of the previous renewal, this returns
+  // the result of that renewal.
+  Outcome<Value> renew(Time now, Time deadline, std::string_view source, const Fetch& fetch) {
+    std::unique_lock lock(mutex_);
+    if (!idle_.wait_until(lock, deadline, [this] { return !is_fetching_; }))
+      return timed_out(source);
+    ASSERT(value_ != nullptr);
+    if (fetched_at_ >= now) return value_;
+    if (now >= renewable_at_) {
+      renewable_at_ = now + refetch_pause;
+      if (const auto result = run(lock, now, deadline, fetch); !result) failure_ = result.error();
+    }
+    if (failure_) return base::fail(*failure_);
+    return value_;
+  }
+
+ private:
+  // Releases the lock for the duration of a fetch, even if the fetch throws.
+  class Fetching {
+   public:
+    Fetching(Cached& cache, std::unique_lock<std::mutex>& lock) : cache_(cache), lock_(lock) {
+      ASSERT(!cache_.is_fetching_);
+      cache_.is_fetching_ = true;
+      lock_.unlock();
+    }
+    ~Fetching() {
+      lock_.lock();
+      cache_.is_fetching_ = false;
+      cache_.idle_.notify_all();
+    }
+
+   private:
+    Cached& cache_;
+    std::unique_lock<std::mutex>& lock_;
+  };
+
+  static base::Failure<Failure> timed_out(std::string_view source) {
+    return provider_failed("no answer from " + std::string(source) + ": timed out");
+  }
+
+  Outcome<Value> run(std::unique_lock<std::mutex>& lock, Time now, Time deadline,
+                     const Fetch& fetch) {
+    Outcome<T> result = [&] {
+      const Fetching fetching(*this, lock);
+      return fetch(deadline);
+    }();
+    if (!result) return base::fail(result.error());
+    value_ = std::make_shared<const T>(std::move(*result));
+    fetched_at_ = now;
+    refresh_at_ = now + lifetime_;
+    failure_.reset();
+    return value_;
+  }
+
+  const Clock::duration lifetime_;
+  std::mutex mutex_;
+  std::condition_variable idle_;
+  bool is_fetching_ = false;
+  Value value_;
+  Time fetched_at_;
+  Time refresh_at_;
+  Time renewable_at_ = Time::min();
+  std::optional<Failure> failure_;  // It is set if the latest renewal failed.
+};
+
+}  // namespace oidc

@@ -1,0 +1,159 @@
+#include "oidc/claims.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "base/unicode.hpp"
+#include "client/json.hpp"
+
+namespace oidc {
+
+namespace {
+
+constexpr int clock_skew_seconds_max = 60;
+constexpr std::size_t identifier_bytes_max = 255;  // Core §2 sets this limit for `sub`.
+
+std::string_view string_claim(const Claims& claims, std::string_view name) {
+  return client::view_of(client::member(claims, name));
+}
+
+std::optional<double> time_claim(const Claims& claims, std::string_view name) {
+  const boost::json::value& value = client::member(claims, name);
+  if (!value.is_number()) return std::nullopt;
+  return value.to_number<double>();
+}
+
+// Subjects and names appear in logs and terminals, so they must have no control characters.
+bool is_usable_identifier(std::string_view text) {
+  if (text.empty() || text.size() > identifier_bytes_max) return false;
+  while (!text.empty()) {
+    const char32_t c = base::take_code_point(text);
+    if (c < 0x20 || (c >= 0x7f && c <= 0x9f)) return false;
+  }
+  return true;
+}
+
+std::vector<std::string> name_claims_of(const Settings& settings) {
+  if (settings.name_claims.empty()) return {"preferred_username", "email"};
+  return settings.name_claims;
+}
+
+std::vector<std::string> groups_claims_of(const Settings& settings) {
+  if (settings.groups_claims.empty()) return {"groups"};
+  return settings.groups_claims;
+}
+
+// Returns null unless the claim is a string or a list. An address and its verification must come
+// from the same source, because the two sources may have different addresses.
+const boost::json::value* find_groups_claim(const Claims& claims, std::string_view name) {
+  if (name == "email" && client::member(claims, "email_verified") != boost::json::value(true))
+    return nullptr;
+  const boost::json::value& value = client::member(claims, name);
+  return value.is_string() || value.is_array() ? &value : nullptr;
+}
+
+// Microsoft Entra ID sends one of these instead of the groups if there are too many.
+bool announces_overage(const Claims& claims, std::string_view name) {
+  return !client::member(client::member(claims, "_claim_names"), name).is_null() ||
+         (name == "groups" && claims.contains("hasgroups"));
+}
+
+Outcome<base::Ok> check_audience(const Claims& claims, const std::string& client_id,
+                                 const Secrets& secrets) {
+  const boost::json::value& audience = client::member(claims, "aud");
+  if (client::view_of(audience) != client_id && !lists(audience, client_id))
+    return refused(fmt::format("the ID token's audience (aud) is {}, not the client ID '{}'",
+                               secrets.quote(client::text_of(claims, "aud")), client_id));
+  const bool needs_party =
+      client::elements_of(audience).size() > 1 || !client::member(claims, "azp").is_null();
+  if (needs_party && string_claim(claims, "azp") != client_id)
+    return refused(fmt::format(
+        "the ID token is meant for another audience as well, and its authorized party (azp) is {}, "
+        "not the client ID '{}'",
+        secrets.quote(string_claim(claims, "azp")), client_id));
+  return base::Ok{};
+}
+
+Outcome<base::Ok> check_validity_period(const Claims& claims, double now) {
+  constexpr std::string_view advice = "check the clocks of this node and of the provider";
+  const auto expiry = time_claim(claims, "exp");
+  if (!expiry) return refused("the ID token has no expiry time (exp)");
+  if (now - *expiry > clock_skew_seconds_max)
+    return refused(
+        fmt::format("the ID token expired {:.6g} seconds ago (exp); {}", now - *expiry, advice));
+  if (time_claim(claims, "nbf").value_or(now) - now > clock_skew_seconds_max)
+    return refused(fmt::format("the ID token is not valid yet (nbf); {}", advice));
+  return base::Ok{};
+}
+
+std::string_view choose_name(const Claims& id_claims, const Claims& user_info,
+                             const Settings& settings) {
+  for (const std::string& claim : name_claims_of(settings))
+    for (const Claims* source : {&id_claims, &user_info})
+      if (const auto name = string_claim(*source, claim); is_usable_identifier(name)) return name;
+  return string_claim(id_claims, "sub");
+}
+
+}  // namespace
+
+Outcome<base::Ok> check_id_claims(const Claims& claims, const Settings& settings,
+                                  std::string_view nonce, std::int64_t now,
+                                  const Secrets& secrets) {
+  ASSERT(!settings.issuer.empty() && !settings.client_id.empty() && !nonce.empty());
+  if (string_claim(claims, "iss") != settings.issuer)
+    return refused(fmt::format("the ID token's issuer (iss) is {}, not '{}'",
+                               secrets.quote(string_claim(claims, "iss")), settings.issuer));
+  if (auto checked = check_audience(claims, settings.client_id, secrets); !checked) return checked;
+  if (!is_usable_identifier(string_claim(claims, "sub")))
+    return refused(
+        fmt::format("the ID token's subject (sub) must be a string of 1 to {} bytes without "
+                    "control characters",
+                    identifier_bytes_max));
+  if (string_claim(claims, "nonce") != nonce)
+    return refused("the ID token's nonce does not belong to this sign-in");
+  return check_validity_period(claims, static_cast<double>(now));
+}
+
+bool needs_user_info(const Claims& id_claims, const Settings& settings) {
+  if (!is_usable_identifier(string_claim(id_claims, name_claims_of(settings).front()))) return true;
+  return std::ranges::any_of(groups_claims_of(settings), [&id_claims](const std::string& claim) {
+    return find_groups_claim(id_claims, claim) == nullptr;
+  });
+}
+
+Outcome<base::Ok> check_user_info(const Claims& user_info, const Claims& id_claims) {
+  if (string_claim(user_info, "sub") == string_claim(id_claims, "sub")) return base::Ok{};
+  return refused("the subject (sub) of UserInfo differs from that of the ID token");
+}
+
+Person person_of(const Claims& id_claims, const Claims& user_info, const Settings& settings) {
+  Person person;
+  person.issuer = settings.issuer;
+  person.subject = string_claim(id_claims, "sub");
+  person.name = choose_name(id_claims, user_info, settings);
+  std::set<std::string_view> seen;
+  const auto add_group = [&](const boost::json::value& value) {
+    const std::string_view group = client::view_of(value);
+    if (!group.empty() && seen.insert(group).second) person.groups.emplace_back(group);
+  };
+  for (const std::string& claim : groups_claims_of(settings)) {
+    const boost::json::value* value = find_groups_claim(id_claims, claim);
+    if (value == nullptr) value = find_groups_claim(user_info, claim);
+    if (value == nullptr) {
+      if (announces_overage(id_claims, claim)) person.has_group_overage = true;
+      continue;
+    }
+    add_group(*value);
+    std::ranges::for_each(client::elements_of(*value), add_group);
+  }
+  std::set<std::string> names;
+  for (const Claims* source : {&id_claims, &user_info})
+    for (const auto& claim : *source) names.emplace(claim.key());
+  person.claim_names.assign(names.begin(), names.end());
+  return person;
+}
+
+}  // namespace oidc

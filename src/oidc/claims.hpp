@@ -1,0 +1,28 @@
+// Checks the claims of an ID token (OpenID Connect Core §3.1.3.7) and of UserInfo (§5.3.2), and
+// finds the person's name and groups in them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "oidc/responses.hpp"
+#include "oidc/settings.hpp"
+
+namespace oidc {
+
+using Claims = boost::json::object;
+
+// `now` is in seconds since 1970.
+Outcome<base::Ok> check_id_claims(const Claims& claims, const Settings& settings,
+                                  std::string_view nonce, std::int64_t now, const Secrets& secrets);
+
+// Returns whether the ID token lacks the preferred name claim or one of the groups claims.
+bool needs_user_info(const Claims& id_claims, const Settings& settings);
+
+Outcome<base::Ok> check_user_info(const Claims& user_info, const Claims& id_claims);
+
+// A claim of the ID token takes precedence over the same claim of UserInfo, which may be empty.
+// REQUIRES: both have passed their checks.
+Person person_of(const Claims& id_claims, const Claims& user_info, const Settings& settings);
+
+}  // namespace oidc

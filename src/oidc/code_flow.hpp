@@ -1,0 +1,41 @@
+// The messages of the authorization code flow (OpenID Connect Core §3.1) with PKCE (RFC 7636).
+// A request has no path, because the Url to which it is sent has one. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "oidc/discovery.hpp"
+#include "oidc/settings.hpp"
+
+namespace oidc {
+
+// The nonce is derived from the verifier, so a stolen code is useless without the verifier even if
+// the provider ignores PKCE (RFC 9700 §2.1.1).
+std::string nonce_of(std::string_view verifier);
+
+std::string authorization_url(const Settings& settings, const Discovery& discovery,
+                              std::string_view state, std::string_view verifier);
+
+struct CodeGrant {
+  std::string code;
+  std::string verifier;
+  std::string client_secret;
+};
+
+// Adds everything confidential in the request to `secrets`.
+http::Request token_request(const Settings& settings, const Discovery& discovery,
+                            const CodeGrant& grant, Secrets& secrets);
+
+struct Tokens {
+  std::string id_token;
+  std::string access_token;
+};
+
+// Adds the tokens to `secrets`.
+Outcome<Tokens> read_tokens(const boost::json::object& response, const Url& source,
+                            Secrets& secrets);
+
+Outcome<http::Request> user_info_request(const Discovery& discovery, const Tokens& tokens);
+
+}  // namespace oidc

@@ -1,0 +1,170 @@
+#include "oidc/provider.hpp"
+
+#include <fmt/format.h>
+#include <openssl/rand.h>
+
+#include <array>
+#include <stdexcept>
+
+#include "base/base64.hpp"
+#include "base/file.hpp"
+#include "oidc/cached.hpp"
+#include "oidc/claims.hpp"
+#include "oidc/code_flow.hpp"
+#include "oidc/signature.hpp"
+#include "oidc/transport.hpp"
+
+namespace oidc {
+
+namespace {
+
+constexpr std::chrono::minutes document_lifetime{60};
+constexpr std::size_t client_secret_bytes_max = 4096;
+constexpr std::size_t code_bytes_max = 8192;
+constexpr std::size_t verifier_bytes_max = 128;  // RFC 7636 §4.1 sets this limit.
+
+// Returns 256 random bits as 43 characters.
+std::string random_url_text() {
+  std::array<unsigned char, 32> bytes{};
+  if (RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) != 1)
+    throw std::runtime_error("OpenSSL cannot generate random bytes");
+  return base::encode_base64url({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+Outcome<std::string> read_client_secret(const std::string& file) {
+  auto secret = base::read_file(file, client_secret_bytes_max);
+  if (!secret)
+    return provider_failed(
+        fmt::format("cannot read the client secret in {} (--oidc-secret-file): {}", file,
+                    secret.error().message()));
+  if (secret->ends_with('\n')) secret->pop_back();
+  if (secret->ends_with('\r')) secret->pop_back();
+  if (secret->empty())
+    return provider_failed(
+        fmt::format("the client secret in {} (--oidc-secret-file) is empty", file));
+  return std::move(*secret);
+}
+
+std::int64_t unix_seconds_now() {
+  const auto elapsed = std::chrono::system_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::seconds>(elapsed).count();
+}
+
+}  // namespace
+
+class Provider::Flow {
+ public:
+  explicit Flow(Settings settings)
+      : settings_(std::move(settings)), transport_(settings_.ca_file) {}
+
+  Outcome<Start> start(Deadline deadline) {
+    const auto discovery = discover(deadline);
+    if (!discovery) return base::fail(discovery.error());
+    Start begun{random_url_text(), random_url_text(), ""};
+    begun.url = authorization_url(settings_, **discovery, begun.state, begun.verifier);
+    return begun;
+  }
+
+  Outcome<Person> finish(const std::string& code, const std::string& verifier, Deadline deadline) {
+    if (code.empty() || code.size() > code_bytes_max)
+      return refused(fmt::format("the code must have 1 to {} bytes", code_bytes_max));
+    if (verifier.empty() || verifier.size() > verifier_bytes_max)
+      return refused(fmt::format("the verifier must have 1 to {} bytes", verifier_bytes_max));
+    const auto found = discover(deadline);
+    if (!found) return base::fail(found.error());
+    const Discovery& discovery = **found;
+    Secrets secrets;
+    const auto tokens = exchange(discovery, code, verifier, secrets, deadline);
+    if (!tokens) return base::fail(tokens.error());
+    const auto claims = verified_claims(discovery, tokens->id_token, secrets, deadline);
+    if (!claims) return base::fail(claims.error());
+    const auto checked =
+        check_id_claims(*claims, settings_, nonce_of(verifier), unix_seconds_now(), secrets);
+    if (!checked) return base::fail(checked.error());
+    if (!discovery.user_info || !needs_user_info(*claims, settings_))
+      return person_of(*claims, {}, settings_);
+
+    // A failure here ends the sign-in. To continue would remove the person's groups.
+    const auto request = user_info_request(discovery, *tokens);
+    if (!request) return base::fail(request.error());
+    const auto info = fetch(*discovery.user_info, *request, Resource::personal, secrets, deadline);
+    if (!info) return base::fail(info.error());
+    if (const auto same = check_user_info(*info, *claims); !same) return base::fail(same.error());
+    return person_of(*claims, *info, settings_);
+  }
+
+  void stop() { transport_.stop(); }
+
+ private:
+  Outcome<boost::json::object> fetch(const Url& url, const http::Request& request,
+                                     Resource resource, const Secrets& secrets, Deadline deadline) {
+    const auto response = transport_.send(url, request, deadline);
+    if (!response) return base::fail(response.error());
+    return read_object(*response, url, resource, secrets);
+  }
+
+  Outcome<Cached<Discovery>::Value> discover(Deadline deadline) {
+    if (transport_.is_stopped()) return provider_failed("this node is stopping");
+    const auto url = discovery_url(settings_.issuer);
+    if (!url) return base::fail(url.error());
+    const auto fetch_document = [&](Deadline until) -> Outcome<Discovery> {
+      const auto document = fetch(*url, {}, Resource::document, {}, until);
+      if (!document) return base::fail(document.error());
+      return read_discovery(*document, *url, settings_.issuer);
+    };
+    return discovery_.get(Deadline::clock::now(), deadline, url->text, fetch_document);
+  }
+
+  Outcome<Tokens> exchange(const Discovery& discovery, const std::string& code,
+                           const std::string& verifier, Secrets& secrets, Deadline deadline) {
+    const auto secret = read_client_secret(settings_.secret_file);
+    if (!secret) return base::fail(secret.error());
+    const auto request = token_request(settings_, discovery, {code, verifier, *secret}, secrets);
+    const auto response = fetch(discovery.token, request, Resource::personal, secrets, deadline);
+    if (!response) return base::fail(response.error());
+    return read_tokens(*response, discovery.token, secrets);
+  }
+
+  Outcome<Claims> verified_claims(const Discovery& discovery, const std::string& id_token,
+                                  const Secrets& secrets, Deadline deadline) {
+    auto token = read_signed_token(id_token, secrets);
+    if (!token) return base::fail(token.error());
+    const auto fetch_keys = [&](Deadline until) -> Outcome<KeySet> {
+      const auto document = fetch(discovery.keys, {}, Resource::document, secrets, until);
+      if (!document) return base::fail(document.error());
+      return read_key_set(*document, discovery.keys);
+    };
+    const auto now = Deadline::clock::now();
+    auto keys = keys_.get(now, deadline, discovery.keys.text, fetch_keys);
+    if (!keys) return base::fail(keys.error());
+    Verdict verdict = verify_signature(*token, **keys);
+    if (verdict == Verdict::unknown_key || verdict == Verdict::weak_key) {
+      keys = keys_.renew(now, deadline, discovery.keys.text, fetch_keys);
+      if (!keys) return base::fail(keys.error());
+      verdict = verify_signature(*token, **keys);
+    }
+    if (verdict != Verdict::valid)
+      return refused(describe(verdict, *token, discovery.keys, secrets));
+    return std::move(token->claims);
+  }
+
+  const Settings settings_;
+  Transport transport_;
+  Cached<Discovery> discovery_{document_lifetime};
+  Cached<KeySet> keys_{document_lifetime};
+};
+
+Provider::Provider(Settings settings) : flow_(std::make_unique<Flow>(std::move(settings))) {}
+
+Provider::~Provider() = default;
+
+Outcome<Start> Provider::start(Deadline deadline) { return flow_->start(deadline); }
+
+Outcome<Person> Provider::finish(const std::string& code, const std::string& verifier,
+                                 Deadline deadline) {
+  return flow_->finish(code, verifier, deadline);
+}
+
+void Provider::stop() { flow_->stop(); }
+
+}  // namespace oidc

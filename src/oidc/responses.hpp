@@ -1,0 +1,32 @@
+// Reads the JSON object or the error in a provider's response. Pure.
+#pragma once
+
+#include <boost/json.hpp>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+#include "http/message.hpp"
+#include "oidc/outcome.hpp"
+#include "oidc/secrets.hpp"
+#include "oidc/url.hpp"
+
+namespace oidc {
+
+template <class T>
+using Outcome = base::Result<T, Failure>;
+
+base::Failure<Failure> provider_failed(std::string detail);
+base::Failure<Failure> refused(std::string detail);
+
+// A provider can refuse a request about a person. Any error for a public document is its failure.
+enum class Resource : std::uint8_t { document, personal };
+
+Outcome<boost::json::object> read_object(const http::Response& response, const Url& url,
+                                         Resource resource, const Secrets& secrets);
+
+// Returns whether `list` is an array that contains the string.
+bool lists(const boost::json::value& list, std::string_view item);
+
+}  // namespace oidc

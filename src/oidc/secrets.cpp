@@ -1,0 +1,48 @@
+#include "oidc/secrets.hpp"
+
+#include <algorithm>
+
+#include "client/endpoint.hpp"
+#include "http/message.hpp"
+
+namespace oidc {
+
+namespace {
+
+constexpr std::size_t quoted_bytes_max = 300;
+// A provider may truncate a secret, so this many consecutive bytes of one count as the secret.
+constexpr std::size_t secret_part_bytes = 8;
+// The header and the payload of a JWT begin with {", which has this form in Base64.
+constexpr std::string_view jwt_beginning = "eyJ";
+
+}  // namespace
+
+void Secrets::add(std::string_view secret) {
+  if (secret.empty()) return;
+  forms_.emplace_back(secret);
+  if (std::string encoded = client::percent_encode(secret); encoded != secret)
+    forms_.push_back(std::move(encoded));
+}
+
+bool Secrets::are_in(std::string_view text) const {
+  if (text.find(jwt_beginning) != std::string_view::npos) return true;
+  for (const std::string& form : forms_) {
+    const std::size_t part = std::min(form.size(), secret_part_bytes);
+    for (std::size_t at = 0; at + part <= text.size(); ++at)
+      if (form.find(text.substr(at, part)) != std::string::npos) return true;
+  }
+  return false;
+}
+
+std::string Secrets::quote(std::string_view text) const {
+  const std::string_view examined = text.substr(0, quoted_bytes_max + secret_part_bytes);
+  std::string decoded;
+  if (are_in(examined) || (http::percent_decode(examined, decoded) && are_in(decoded)))
+    return "(omitted, because it may contain a secret)";
+  std::string shown(text.substr(0, quoted_bytes_max));
+  std::ranges::replace_if(
+      shown, [](char c) { return c < ' ' || c > '~'; }, ' ');
+  return "'" + shown + (text.size() > shown.size() ? "...'" : "'");
+}
+
+}  // namespace oidc

@@ -1,0 +1,25 @@
+// Quotes a provider's text in error messages without revealing a code, a secret or a token, which
+// some providers repeat in their errors. Each sign-in has its own object. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace oidc {
+
+class Secrets {
+ public:
+  void add(std::string_view secret);
+
+  // Returns the beginning of `text` as printable ASCII in quotes. If it contains a part of a secret
+  // or of a JWT, all of it is omitted, because the words around a gap could reveal the gap.
+  std::string quote(std::string_view text) const;
+
+ private:
+  bool are_in(std::string_view text) const;
+
+  std::vector<std::string> forms_;
+};
+
+}  // namespace oidc
