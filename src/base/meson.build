@@ -1,4 +1,4 @@
-base_lib = static_library('base', 'assert.cpp', 'base64.cpp', 'bytes.cpp', 'crc32c.cpp', 'file.cpp', 'log.cpp',
+base_lib = static_library('base', 'assert.cpp', 'bytes.cpp', 'crc32c.cpp', 'file.cpp', 'log.cpp',
   'log_queue.cpp', 'sha256.cpp', 'unicode.cpp',
   include_directories: include, dependencies: [busy, fmt, openssl, threads])
 base = declare_dependency(link_with: base_lib, include_directories: include,

@@ -15,7 +15,7 @@
 
 #include "base/result.hpp"
 #include "client/endpoint.hpp"
-#include "client/dialing.hpp"
+#include "client/proxy.hpp"
 #include "client/tls_setting_names.hpp"
 #include "client/wait_limits.hpp"
 #include "net/tls_engine.hpp"
@@ -35,6 +35,13 @@ class Socket {
 
  private:
   int descriptor_;
+};
+
+// How a connection reaches its host. The default is a direct connection.
+struct Dialing {
+  std::optional<Proxy> proxy = {};  // The proxy resolves the host's name.
+  // The WaitLimits also end a DNS lookup, which then needs a thread of its own.
+  bool limits_lookup = false;
 };
 
 class Channel {

@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 
-#include "client/channel.hpp"
 #include "http/response_parser.hpp"
 
 namespace client {

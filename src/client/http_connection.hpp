@@ -5,8 +5,8 @@
 
 #include <chrono>
 
+#include "client/channel.hpp"
 #include "client/connection.hpp"
-#include "client/dialing.hpp"
 #include "client/endpoint.hpp"
 #include "client/tls_setting_names.hpp"
 #include "net/tls_context.hpp"

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "base/base64.hpp"
 #include "base/text.hpp"
 #include "http/message.hpp"
 #include "ipam/model/address.hpp"
+#include "net/base64.hpp"
 
 namespace client {
 
@@ -37,7 +37,7 @@ std::optional<Proxy> parse_proxy_url(std::string_view text) {
     std::string credentials;
     if (!http::percent_decode(text.substr(0, at), credentials)) return std::nullopt;
     if (credentials.find(':') == std::string::npos) credentials += ':';
-    proxy.authorization = "Basic " + base::encode_base64(credentials);
+    proxy.authorization = "Basic " + net::encode_base64(credentials);
     text.remove_prefix(at + 1);
   }
   const auto url = parse_server_url(fmt::format("{}{}", scheme, text));

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "base/base64.hpp"
 #include "base/sha256.hpp"
 #include "client/json.hpp"
 #include "client/request.hpp"
+#include "net/base64.hpp"
 
 namespace oidc {
 
@@ -16,7 +16,7 @@ namespace {
 
 std::string url_safe_hash(std::string_view text) {
   const base::Sha256 hash = base::sha256(text);
-  return base::encode_base64url({reinterpret_cast<const char*>(hash.data()), hash.size()});
+  return net::encode_base64url({reinterpret_cast<const char*>(hash.data()), hash.size()});
 }
 
 std::vector<std::string> requested_scopes(const Settings& settings, const Discovery& discovery) {
@@ -68,8 +68,8 @@ http::Request token_request(const Settings& settings, const Discovery& discovery
   } else {
     // RFC 6749 §2.3.1 requires form encoding inside the Base64.
     const std::string credentials =
-        base::encode_base64(client::percent_encode(settings.client_id) + ":" +
-                            client::percent_encode(grant.client_secret));
+        net::encode_base64(client::percent_encode(settings.client_id) + ":" +
+                           client::percent_encode(grant.client_secret));
     secrets.add(credentials);
     request.headers.push_back({"Authorization", "Basic " + credentials});
   }

@@ -6,8 +6,8 @@
 #include <array>
 #include <stdexcept>
 
-#include "base/base64.hpp"
 #include "base/file.hpp"
+#include "net/base64.hpp"
 #include "oidc/cached.hpp"
 #include "oidc/claims.hpp"
 #include "oidc/code_flow.hpp"
@@ -28,7 +28,7 @@ std::string random_url_text() {
   std::array<unsigned char, 32> bytes{};
   if (RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) != 1)
     throw std::runtime_error("OpenSSL cannot generate random bytes");
-  return base::encode_base64url({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+  return net::encode_base64url({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
 Outcome<std::string> read_client_secret(const std::string& file) {

@@ -11,9 +11,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/base64.hpp"
 #include "base/text.hpp"
 #include "client/json.hpp"
+#include "net/base64.hpp"
 
 namespace oidc {
 
@@ -48,7 +48,7 @@ std::optional<PublicKey> read_public_key(const boost::json::value& jwk) {
     return client::string_of(client::member(jwk, name));
   };
   const auto bytes = [&text](std::string_view name) {
-    return base::decode_base64url(text(name)).value_or("");
+    return net::decode_base64url(text(name)).value_or("");
   };
   if (!text("use").empty() && text("use") != "sig") return std::nullopt;
   const boost::json::value& operations = client::member(jwk, "key_ops");
@@ -134,7 +134,7 @@ bool key_fits_token(const PublicKey& key, const SignedToken& token) {
 }
 
 boost::json::value decode_token_part(std::string_view part) {
-  return client::parse_or_null(base::decode_base64url(part).value_or(""));
+  return client::parse_or_null(net::decode_base64url(part).value_or(""));
 }
 
 }  // namespace
@@ -159,7 +159,7 @@ Outcome<SignedToken> read_signed_token(std::string_view text, const Secrets& sec
   if (parts.size() != 3) return refused("the ID token is not a signed JWT");
   const boost::json::value header = decode_token_part(parts[0]);
   boost::json::value claims = decode_token_part(parts[1]);
-  auto signature = base::decode_base64url(parts[2]);
+  auto signature = net::decode_base64url(parts[2]);
   if (!header.is_object() || !claims.is_object() || !signature)
     return refused("the ID token is not a signed JWT");
   std::string algorithm = client::string_of(client::member(header, "alg"));

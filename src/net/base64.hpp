@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace base {
+namespace net {
 
 std::string encode_base64(std::string_view bytes);
 
@@ -15,4 +15,4 @@ std::string encode_base64url(std::string_view bytes);
 // Accepts the text with or without padding, and refuses all characters outside the alphabet.
 std::optional<std::string> decode_base64url(std::string_view text);
 
-}  // namespace base
+}  // namespace net

@@ -1,4 +1,4 @@
-#include "base/base64.hpp"
+#include "net/base64.hpp"
 
 #include <openssl/evp.h>
 
@@ -7,7 +7,7 @@
 
 #include "base/assert.hpp"
 
-namespace base {
+namespace net {
 
 std::string encode_base64(std::string_view bytes) {
   ASSERT(bytes.size() < INT_MAX / 2);
@@ -47,4 +47,4 @@ std::optional<std::string> decode_base64url(std::string_view text) {
   return bytes;
 }
 
-}  // namespace base
+}  // namespace net
