@@ -14,9 +14,9 @@
 
 namespace oidc {
 
-inline constexpr std::chrono::seconds refetch_pause{10};
+inline constexpr std::chrono::seconds refetch_pause_seconds{10};
 // A refresh must leave time for the sign-in that happens to perform it.
-inline constexpr std::chrono::seconds refresh_timeout{3};
+inline constexpr std::chrono::seconds refresh_seconds_max{3};
 
 template <class T>
 class Cached {
@@ -36,14 +36,14 @@ class Cached {
       return timed_out(source);
     if (!value_) return run(lock, now, deadline, fetch);
     if (is_fetching_ || now < refresh_at_) return value_;
-    if (!run(lock, now, std::min(deadline, now + refresh_timeout), fetch))
-      refresh_at_ = now + refetch_pause;
+    if (!run(lock, now, std::min(deadline, now + refresh_seconds_max), fetch))
+      refresh_at_ = now + refetch_pause_seconds;
     return value_;
   }
 
   // Returns a newer value for a caller who has found that the one from get() is outdated. `now` is
-  // the time that it passed to get(). Within `refetch_pause` of the previous renewal, this returns
-  // the result of that renewal.
+  // the time that it passed to get(). Within `refetch_pause_seconds` of the previous renewal, this
+  // returns the result of that renewal.
   Outcome<Value> renew(Time now, Time deadline, std::string_view source, const Fetch& fetch) {
     std::unique_lock lock(mutex_);
     if (!idle_.wait_until(lock, deadline, [this] { return !is_fetching_; }))
@@ -51,7 +51,7 @@ class Cached {
     ASSERT(value_ != nullptr);
     if (fetched_at_ >= now) return value_;
     if (now >= renewable_at_) {
-      renewable_at_ = now + refetch_pause;
+      renewable_at_ = now + refetch_pause_seconds;
       if (const auto result = run(lock, now, deadline, fetch); !result) failure_ = result.error();
     }
     if (failure_) return base::fail(*failure_);

@@ -17,7 +17,7 @@ constexpr std::size_t response_bytes_max = 1 << 20;
 // The trusted certificates are read again after this time, so a new CA needs no restart.
 constexpr std::chrono::seconds trust_lifetime{10};
 // This leaves time for the next address of a host whose first address is unreachable.
-constexpr std::chrono::seconds provider_connect_timeout{4};
+constexpr std::chrono::seconds provider_connect_seconds{4};
 
 std::string proxy_variable(const char* name, const char* alternative) {
   for (const char* candidate : {name, alternative})
@@ -57,7 +57,7 @@ Outcome<http::Response> Transport::send(const Url& url, http::Request request, D
       });
   if (!tls) return base::fail(tls.error());
 
-  client::HttpConnection connection(url.server, **tls, {.connect = provider_connect_timeout},
+  client::HttpConnection connection(url.server, **tls, {.connect = provider_connect_seconds},
                                     {.authority = "--oidc-ca-file"});
   connection.limit_waits({deadline, stopped_.get()});
   connection.limit_response(response_bytes_max);

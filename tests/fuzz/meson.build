@@ -15,6 +15,7 @@ fuzzers = [
   ['key_records', [state]],
   ['services', [api]],
   ['event_stream', [client]],
+  ['oidc_response', [oidc]],
   ['dns_sync', [syncer_dns]],
   ['scan_reply', [scan_core]],
   ['cni', [cni]],

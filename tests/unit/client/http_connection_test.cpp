@@ -161,3 +161,34 @@ TEST_CASE("a server that says nothing gives no answer in time") {
   CHECK(worked_on.error().message.ends_with(": timed out"));
   CHECK(std::chrono::steady_clock::now() - began < timeouts.idle);
 }
+
+TEST_CASE("the Host header omits the default port of its scheme") {
+  const auto has_host = [](const client::ServerUrl& url, const std::string& host) {
+    return client::serialize_request(get("/"), url).find("Host: " + host + "\r") != host.npos;
+  };
+  CHECK(has_host({{"h", 443}, "", true}, "h"));
+  CHECK(has_host({{"::1", 80}, "", false}, "[::1]"));
+  CHECK(has_host({{"h", 80}, "", true}, "h:80"));
+}
+
+TEST_CASE("a response above the connection's limit is an error") {
+  for (const std::size_t limit : {4, 5}) {
+    Listener listener;
+    listener.serve("\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n12345");
+    HttpConnection connection(listener.url());
+    connection.limit_response(limit);
+    CHECK(connection.perform(get("/")).ok() == (limit == 5));
+  }
+}
+
+TEST_CASE("a proxy gets a CONNECT request, and its refusal is reported") {
+  Listener proxy;
+  proxy.serve("\r\n\r\n", "HTTP/1.1 407 No\r\nContent-Length: 9\r\n\r\n");
+  HttpConnection connection({{"localhost", 1}, ""});
+  connection.set_dialing({client::Proxy{proxy.url().endpoint, ""}, true});
+  const auto response = connection.perform(get("/"));
+  REQUIRE_FALSE(response);
+  CHECK(response.error().kind == ConnectionError::Kind::not_reachable);
+  CHECK(response.error().message.ends_with("CONNECT was refused with status 407"));
+  CHECK(proxy.received() == "CONNECT localhost:1 HTTP/1.1\r\nHost: localhost:1\r\n\r\n");
+}

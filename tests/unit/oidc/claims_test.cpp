@@ -1,0 +1,85 @@
+#include "oidc/claims.hpp"
+
+#include "samples.hpp"
+
+namespace {
+
+using Strings = std::vector<std::string>;
+
+// Checks valid claims at the time 1000, after replacing some of them.
+oidc::Outcome<base::Ok> check_changed(std::string_view changes) {
+  auto claims =
+      json_object(R"({"iss":"https://login.test","aud":"ipam","sub":"7","nonce":"n","exp":1000})");
+  for (const auto& change : json_object(changes)) claims[change.key()] = change.value();
+  return oidc::check_id_claims(claims, sample_settings(), "n", 1000, {});
+}
+
+}  // namespace
+
+TEST_CASE("each claim of an ID token is checked") {
+  for (const char* valid : {"{}", R"({"aud":["ipam"]})", R"({"aud":["x","ipam"],"azp":"ipam"})",
+                            R"({"exp":940})", R"({"exp":1000.5,"nbf":1060})"})
+    CHECK_MESSAGE(check_changed(valid).ok(), std::string(valid));
+  for (const auto& [changes, cause] : std::vector<std::pair<const char*, const char*>>{
+           {R"({"iss":"https://login.test/"})", "(iss)"},
+           {R"({"iss":null})", "(iss)"},
+           {R"({"aud":"ipam2"})", "(aud)"},
+           {R"({"aud":[]})", "(aud)"},
+           {R"({"aud":["x","ipam"]})", "(azp)"},
+           {R"({"azp":"x"})", "(azp)"},
+           {R"({"sub":""})", "(sub)"},
+           {R"({"sub":7})", "(sub)"},
+           {R"({"sub":"a\nb"})", "(sub)"},
+           {R"({"nonce":"m"})", "nonce"},
+           {R"({"nonce":null})", "nonce"},
+           {R"({"exp":939})", "expired"},
+           {R"({"exp":"2000"})", "(exp)"},
+           {R"({"nbf":1061})", "(nbf)"}})
+    check_failure(check_changed(changes), kind_refused, cause);
+}
+
+TEST_CASE("UserInfo supplies only the claims that the ID token lacks") {
+  const auto settings = sample_settings();
+  const auto bare = json_object(R"({"sub":"7","email":"a@test"})");
+  const auto complete = json_object(R"({"sub":"7","preferred_username":"a","groups":[]})");
+  const auto info = json_object(R"({"sub":"7","preferred_username":"b","groups":["x",1,"y","x"]})");
+  CHECK(oidc::needs_user_info(bare, settings));
+  CHECK_FALSE(oidc::needs_user_info(complete, settings));
+  const oidc::Person merged = oidc::person_of(bare, info, settings);
+  CHECK(merged.name == "b");
+  CHECK(merged.groups == Strings{"x", "y"});
+  CHECK(merged.claim_names == Strings{"email", "groups", "preferred_username", "sub"});
+  CHECK(oidc::person_of(complete, info, settings).name == "a");
+  CHECK(oidc::person_of(complete, info, settings).groups.empty());
+  CHECK(oidc::check_user_info(info, bare).ok());
+  check_failure(oidc::check_user_info(json_object(R"({"sub":"8"})"), bare), kind_refused, "sub");
+  check_failure(oidc::check_user_info({}, bare), kind_refused, "sub");
+}
+
+TEST_CASE("a missing or unusable name falls back to the address and then to the subject") {
+  const auto name = [](std::string_view claims) {
+    return oidc::person_of(json_object(claims), {}, sample_settings()).name;
+  };
+  CHECK(name(R"({"sub":"7","preferred_username":"a\u001b","email":"a@test"})") == "a@test");
+  CHECK(name(R"({"sub":"7"})") == "7");
+}
+
+TEST_CASE("an address is a group only if the same source says that it is verified") {
+  auto settings = sample_settings();
+  settings.groups_claims = {"email", "role"};
+  const auto groups = [&](std::string_view token, std::string_view info) {
+    return oidc::person_of(json_object(token), json_object(info), settings).groups;
+  };
+  CHECK(groups(R"({"email":"a","email_verified":true,"role":"r"})", "{}") == Strings{"a", "r"});
+  CHECK(groups(R"({"email":"a","email_verified":"false"})", "{}").empty());
+  CHECK(groups(R"({"email":"a"})", R"({"email_verified":true})").empty());
+  CHECK(groups(R"({"email":"a"})", R"({"email":"b","email_verified":true})") == Strings{"b"});
+}
+
+TEST_CASE("an overage counts only for a groups claim that is in use") {
+  const auto claims = json_object(R"({"sub":"7","_claim_names":{"groups":"src1"},"roles":["r"]})");
+  auto settings = sample_settings();
+  CHECK(oidc::person_of(claims, {}, settings).has_group_overage);
+  settings.groups_claims = {"roles"};
+  CHECK_FALSE(oidc::person_of(claims, {}, settings).has_group_overage);
+}
