@@ -137,24 +137,24 @@ await visit('a pasted token works, signing in deletes it, and Sign out revokes',
 });
 
 await visit('a page of another origin cannot use the cookie', async (page) => {
-  await signIn(page, 'alice');
-  await checkUser(page, 'alice');
   const other = await page.context().newPage();
   await other.goto(otherOrigin);
   // Browsers send these requests without a preflight, so only the server can refuse them.
-  const post = (tab, target) => tab.evaluate((address) => fetch(address, {method: 'POST',
-    mode: 'no-cors', credentials: 'include', body: '{"cidr": "10.66.0.0/24"}'}).catch(() => {}),
-  target);
+  const post = async (target) => {
+    const answered = other.waitForResponse(target);
+    await other.evaluate((address) => fetch(address, {method: 'POST', mode: 'no-cors',
+      credentials: 'include', body: '{"cidr": "10.66.0.0/24"}'}).catch(() => {}), target);
+    return (await answered).status();
+  };
+  // The balancer returns 418 without the cookie, so each 403 below is about a request with it.
+  checkEqual(await post(`${url}/api/v1/networks`), 418);
+  await signIn(page, 'alice');
+  await checkUser(page, 'alice');
   const {id} = await api('networks', {cidr: '10.15.0.0/24'});
   const [{revision}] = await api(`audit?resource=${id}`);
   const undo = `${url}/api/v1/revisions/${revision}/undo`;
-  for (const target of [undo, `${url}/api/v1/networks`, `${url}/api/v1/sign-out`]) {
-    const answered = other.waitForResponse(target);
-    await post(other, target);
-    const response = await answered;
-    check((await response.request().allHeaders()).cookie, 'the browser did not send the cookie');
-    checkEqual([target, response.status()], [target, 403]);
-  }
+  for (const target of [undo, `${url}/api/v1/networks`, `${url}/api/v1/sign-out`])
+    checkEqual([target, await post(target)], [target, 403]);
   // This origin is in --cors-origins, but CORS never allows credentials.
   for (const [method, path] of [['GET', 'whoami'], ['DELETE', `networks/${id}`]])
     checkEqual(await other.evaluate(([verb, target]) => fetch(target, {method: verb,
@@ -223,12 +223,13 @@ for (const [name, ip, isDialog, endSession] of [
     await signIn(page, 'alice');
     if (isDialog) await press(page, `Allocate ${ip}`);
     const form = page.locator('form.edit');
-    await enter(form, {Name: 'typed-before'});
+    const hostname = isDialog ? 'typed-in-dialog' : 'typed-in-panel';
+    await enter(form, {Name: hostname});
     await endSession(page);
     await form.getByRole('button', {name: /^Allocate/}).click();
     await signInDialog(page).getByText('Sign-in opens in a new tab').waitFor();
     checkEqual((await api(`addresses/${ip}`)).allocation, null);
-    checkEqual(await form.getByLabel('Name', {exact: true}).inputValue(), 'typed-before');
+    checkEqual(await form.getByLabel('Name', {exact: true}).inputValue(), hostname);
 
     const opened = page.context().waitForEvent('page');
     await press(signInDialog(page), 'Sign in');
@@ -237,7 +238,7 @@ for (const [name, ip, isDialog, endSession] of [
     checkEqual(await tab.evaluate(() => window.opener), null);
     await heading(tab, office);
     await page.getByText(`Allocated ${ip}`).waitFor();
-    checkEqual((await api(`addresses/${ip}`)).allocation.hostname, 'typed-before');
+    checkEqual((await api(`addresses/${ip}`)).allocation.hostname, hostname);
   }, linkTo(office, isDialog ? '' : `?sel=${ip}`));
 
 await visit("a person's name stays text", async (page) => {
@@ -253,6 +254,18 @@ await visit('the groups in a refusal stay text', async (page) => {
   await signIn(page, 'eve');
   await checkAlert(page, '<img src=x');
   await checkNoMarkup(page);
+});
+
+await visit('a person whose last grant was deleted can still sign out', async (page) => {
+  await signIn(page, 'alice');
+  await heading(page, office);
+  const [{id}] = await api('grants');
+  await api(`grants/${id}`, undefined, 'DELETE');
+  await page.reload();
+  await heading(page, 'Access denied');
+  await press(page, 'Sign out');
+  await signInDialog(page).waitFor();
+  checkEqual(await page.context().cookies(url), []);
 });
 
 await end();

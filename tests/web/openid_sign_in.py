@@ -55,6 +55,9 @@ class Site:
                    for node in self.cluster.nodes]
         return [f'listen {self.name}', f'bind 127.0.0.1:{self.port} ssl crt both.pem',
                 'http-response set-header X-Node %s',
+                # A page of another origin sees only the status, so this reports a missing cookie.
+                'http-request return status 418 if METH_POST { hdr(sec-fetch-site) same-site } '
+                '!{ req.cook(__Host-ipam-session) -m found }',
                 f'use_backend {self.name}-sign-in if {{ path_beg /api/v1/sign-in }}', *servers,
                 f'backend {self.name}-sign-in', *servers]
 
