@@ -12,6 +12,9 @@ RUN scripts/build.sh build && strip build/src/server/ipam \
     && scripts/third-party-notices.sh >build/third-party-notices.txt
 
 FROM debian:bookworm-slim
+# Sign-in checks the certificate of the OpenID provider against the system's certificates.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates \
+    && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin ipam \
     && mkdir /data && chown ipam:ipam /data
 COPY --from=build /src/build/src/server/ipam /usr/bin/ipam

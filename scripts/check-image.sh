@@ -131,6 +131,8 @@ base_size=$(podman image inspect $slim --format '{{.Size}}')
 say "image: $((size / 1000000)) MB, of which debian:bookworm-slim is $((base_size / 1000000)) MB"
 [ "$(podman image inspect localhost/ipam --format '{{.Config.User}}')" = ipam ] ||
   fail "the image runs as root"
+podman run --rm --network none --entrypoint test localhost/ipam \
+  -s /etc/ssl/certs/ca-certificates.crt || fail "the image has no CA certificates"
 if ! have docker.io/library/nginx:stable &&
   ! timeout 60 buildah pull -q docker.io/library/nginx:stable >/dev/null 2>&1; then
   say "creating nginx:stable from Debian's nginx package"

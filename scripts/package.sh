@@ -112,6 +112,7 @@ Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$tree" | cut -f1)
 Depends: $depends
 Static-Built-Using: $built_using
+Recommends: ca-certificates
 Suggests: nginx | haproxy, prometheus
 Section: net
 Priority: optional
