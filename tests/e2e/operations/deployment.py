@@ -107,7 +107,7 @@ def deployment_guide_secures_a_cluster_and_restores_it(env):
     check('web-server' in shell(env, f'{variables}; ipam list'), 'node 2 lacks the allocation')
 
 
-def start_like_systemd(env, machine):
+def start_like_systemd(env, machine, other_drop_in=''):
     """Runs the unit's commands with the guide's settings and credentials, below the test's folder.
     This does not apply the unit's sandbox."""
     node = machine.node
@@ -124,7 +124,7 @@ def start_like_systemd(env, machine):
     settings = settings.replace('=node1.example.com:5001', f'=node{node}.example.com:500{node}')
     prefix = [*machine.inside(), 'env', *settings.split()]
     with open(UNIT, encoding='utf-8') as file:
-        unit = adapted(file.read() + drop_in).replace('\\\n', ' ')
+        unit = adapted(file.read() + drop_in + other_drop_in).replace('\\\n', ' ')
 
     def values(key):
         return re.findall(rf'^{key}=(.*)', unit, re.M)
@@ -142,6 +142,18 @@ def deployment_guide_settings_fit_the_systemd_unit(env):
         start_like_systemd(env, machine)
     wait_until_secured(env, machines)
     check_raft_ports_use_tls(env, machines)
+
+
+@test()
+def deployment_guide_offers_sign_in_with_systemd(env):
+    machines = prepare(env)
+    drop_in, = blocks_of('7. Let people sign in (optional)', GUIDE, 'ini')
+    for machine in machines:
+        shell(env, f'echo secret > node{machine.node}-keys/client.secret')
+        start_like_systemd(env, machine, drop_in)
+    wait_until_secured(env, machines)
+    with open(env.path('body'), encoding='utf-8') as file:
+        check_equal(json.load(file).get('sign_in'), True, 'the invitation in the last 401')
 
 
 @test()
