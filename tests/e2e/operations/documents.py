@@ -13,6 +13,8 @@ from reference import api_pages
 
 # What a server alone, with what prepare() has made, cannot do: there is no cluster.
 NO_CLUSTER = ('/cluster/nodes', '/cluster/transfer-leader')
+# These examples need a person who has signed in. api/sessions.py sends such requests.
+NO_PERSON = ('/sign-in', '/sign-out', '/whoami/tokens', '/people/tokens')
 
 
 def read_document(path):
@@ -194,6 +196,8 @@ def api_examples(env):
         status = answered(env, command)
         if any(path in command for path in NO_CLUSTER) or '/cluster/status' in command:
             check(status < 500, f'{status} for {command}')
+        elif any(path in command for path in NO_PERSON):
+            check(status in (200, 403, 404), f'{status} for {command}')
         elif not 200 <= status < 300:
             with open(env.path('body'), encoding='utf-8') as file:
                 refused.append(f'{status} for {command}\n{file.read()}')
