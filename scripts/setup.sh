@@ -45,7 +45,7 @@ fi
 if [ "$profile" = test ]; then
   packages+=(libclang-rt-19-dev llvm-19 haproxy bind9-utils wrk zsh fish groff man-db systemd dpkg-dev
     lintian chromium python3-pynetbox ansible bind9 bind9-dnsutils knot pdns-server
-    pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox
+    pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
     containernetworking-plugins podman crun libreoffice-calc)
   # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
   packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl

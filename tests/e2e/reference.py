@@ -187,7 +187,7 @@ def example_of(schema):
 EXAMPLE_IDS = {'/networks/': 'net-1', '/allocations/': 'alloc-1', '/vrfs/': 'red', '/tokens/': 'ci',
                '/vlans/': 'vlan-1', '/labels/': 'label-1', '/revisions/': '8',
                '/cluster/nodes/': '4', '/addresses/': '192.168.1.1', '/services/': 'dns-ns1',
-               '/grants/': 'grant-1'}
+               '/grants/': 'grant-1', '/whoami/tokens/': 'laptop'}
 # Of bodies that are not JSON, which have no examples in the document.
 EXAMPLE_TEXTS = {'text/plain': '10.9.0.0/16', 'text/csv': 'cidr,description'}
 # Where a request says something only with a parameter that is not required by itself.

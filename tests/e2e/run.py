@@ -22,7 +22,7 @@ from harness import jobs  # noqa: E402
 MODULES = (
     'api.bad_input', 'api.garbage', 'api.grants', 'api.idempotency', 'api.libraries',
     'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
-    'api.web',
+    'api.web', 'api.providers', 'api.sessions',
     'cli.demo',
     'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
     'cli.dry_runs', 'cli.standalone', 'cli.terminal',
@@ -84,6 +84,8 @@ SELECTIONS = {'short': (
     'netbox_replays_netbox_operator',
     # Who may do what, and what is refused.
     'tokens_on_a_cluster', 'people_sign_in_at_a_proxy', 'grants_work_for_tokens_as_documented',
+    'session_begins_and_ends_as_the_api_document_says',
+    'provider_with_a_wrong_id_token_creates_no_session',
     'peers_prove_the_secret', 'the_cli_speaks_tls_and_says_what_to_do',
     'bad_requests', 'bad_cluster_json', 'bad_flags', 'random_requests_find_no_500',
     'smuggled_requests_are_not_answered',
