@@ -389,7 +389,8 @@ void Executor::answer_repeatable(http::Response response, Reply&& reply) {
 
 void Executor::perform(api::Answer&& answer, Reply&& reply) {
   const api::Route* const route = reply.route();
-  if (route == nullptr || route->method == http::Method::get ||
+  // Anybody can call a route that needs no role, so its response must not make the log grow.
+  if (route == nullptr || !route->access.role || route->method == http::Method::get ||
       route->method == http::Method::options)
     return reply(std::move(answer.response));
   answer_without_command(std::move(answer.response), std::move(reply));
