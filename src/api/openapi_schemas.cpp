@@ -318,7 +318,7 @@ const SchemaText schemas[] = {
 "detail":{"type":"string"},"error":{"type":"string"},"code":{"type":"integer"},
 "reason":{"type":"string"},"field":{"type":"string"},"operation":{"type":"integer","minimum":0},
 "current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
-"conflicts":{"type":"array","items":{"type":"string"}},
+"conflicts":{"type":"array","items":{"type":"string"}},"sign_in":{"type":"boolean"},
 "position":{"type":"integer","minimum":0},"source":{"type":"string"},"format":{"type":"string"},
 "columns":{"type":"array","items":{"type":"object"}},
 "warnings":{"type":"array","items":{"type":"object"}},
