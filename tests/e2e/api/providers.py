@@ -37,7 +37,7 @@ def malformed_responses(provider):
     return [(lambda request: request.respond(302, b'', moved), 'redirect'),
             (lambda request: request.respond(200, b'<html>Maintenance</html>', html), 'JSON'),
             (lambda request: request.respond(503, b'<html>Maintenance</html>', html), '503'),
-            (send_endless_body, 'MiB')]
+            (send_endless_body, 'too large')]
 
 
 @test()
