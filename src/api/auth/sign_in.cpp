@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/auth/cross_origin.hpp"
+#include "api/core/json_writer.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
@@ -144,6 +145,7 @@ Identity Authentication::identify_owner(const ipam::Token& token,
   const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
   caller.has_grants = false;  // Otherwise the check before the response would refuse it.
+  caller.role = ipam::Role::viewer;  // An empty set of VRFs would make the person an editor.
   if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "
                                "administrator for one, and then sign in again",
