@@ -174,7 +174,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* const name : {"If-None-Match", "If-Match", "Authorization"}) {
     const std::size_t tab = content_type.rfind('\t');
     if (tab == std::string::npos) continue;
-    request.headers.push_back({name, content_type.substr(tab + 1)});
+    const std::string value = content_type.substr(tab + 1);
+    if (value != "-") request.headers.push_back({name, value});  // A dash omits the header.
     content_type.resize(tab);
   }
   if (!content_type.empty()) request.headers.push_back({"Content-Type", std::move(content_type)});
@@ -194,7 +195,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ipam::CreateToken token{"t", ipam::Role::editor, {ipam::vrf_default}, base::sha256("t"), {}, {}};
   state.apply(ipam::Revision(4), 1000, {.body = std::move(token)});
   state.apply(ipam::Revision(5), 1000, {.body = ipam::Observe{.sightings = {{reserved, 0, 2}}}});
-  const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr};
+  // "Bearer p" is a personal token of alice, and "session" stands for her cookie.
+  state.apply(ipam::Revision(6), 1000,
+              {.body = ipam::CreateGrant{.group = "*", .role = ipam::Role::allocator}});
+  state.apply(ipam::Revision(7), 1000,
+              {.body = ipam::SignIn{"issuer", "17", "alice", {}, base::sha256("s"), 60}});
+  state.apply(ipam::Revision(8), 1000,
+              {.body = ipam::CreatePersonalToken{"p", false, base::sha256("p"), 60},
+               .token = ipam::TokenId(2)});
+  const api::SignInRules rules{.is_required = request.header("Authorization") != nullptr,
+                               .sessions = {"http://localhost", false, 60, 60}};
+  for (http::Header& header : request.headers)
+    if (header.name == "Authorization" && header.value == "session")
+      header = {"Cookie", "ipam-session=s"};
   const bool is_netbox = netbox::has_path(request.path);
   const api::Identity identity = api::Authentication(rules, request).identify(state, 1000);
   const api::Action action =

@@ -11,6 +11,7 @@
 #include "api/core/route_table.hpp"
 #include "api/openapi_records.hpp"
 #include "harness.hpp"
+#include "sessions.hpp"
 
 namespace {
 
@@ -53,6 +54,8 @@ std::string target_of(std::string_view pattern) {
 std::string target_of(const api::Route& route) {
   if (route.method == http::Method::delete_ && route.pattern == "/services/{id}")
     return "/api/v1/services/" + api::service_id({.name = "dns-ns1"});
+  if (route.pattern == "/whoami/tokens/{id}") return "/api/v1/whoami/tokens/desk";
+  if (route.pattern == "/people/tokens") return "/api/v1/people/tokens?user=alice";
   const bool needs_within =
       route.method == http::Method::delete_ && route.pattern == "/observations";
   return target_of(route.pattern) + (needs_within ? "?within=192.168.1.0/24" : "");
@@ -179,8 +182,15 @@ TEST_CASE("every example is answered as described") {
     CAPTURE(target);
     World world;
     fill_for_each_route(world);
-    const auto answer = world.perform(api_test::request(
-        route.method, target, body.empty() ? std::string() : json::serialize(body)));
+    const http::Request example = api_test::request(
+        route.method, target, body.empty() ? std::string() : json::serialize(body));
+    // The harness has no provider. tests/e2e/api/sessions.py sends these two requests to one.
+    const bool needs_provider = route.pattern.starts_with("/sign-in");
+    CHECK(needs_provider == std::holds_alternative<api::AskProvider>(api::route(example).body));
+    if (route.pattern == "/sign-in/start") continue;
+    const http::Response answer =
+        needs_provider ? api_test::finish_sign_in(world, api_test::verified_person("bob", {"lab"}))
+                       : api_test::RouteUser(world, route).perform(example);
     CHECK(answer.status == route.status);
     if (route.returns.empty()) {
       CHECK(answer.body.empty());
@@ -240,9 +250,9 @@ TEST_CASE("the routes that are said to take an Idempotency-Key are those that do
     if (!body.empty()) request.body = json::serialize(body);
     World world;
     fill_for_each_route(world);
-    const auto answer = world.perform(request);
+    const auto answer = api_test::RouteUser(world, route).perform(request);
     const bool refused = answer.status == 400 && text_at(answer, "reason") == "INVALID_HEADER";
-    if (route.method == http::Method::post && route.pattern == "/tokens") {
+    if (route.method == http::Method::post && route.pattern.ends_with("/tokens")) {
       CHECK(refused);  // whatever the key is: tokens_test.cpp
       continue;
     }

@@ -64,6 +64,19 @@ TEST_CASE("a client that was silent may send a second's worth at once, then at t
   CHECK(slowest.admit("a", now + 1000));
 }
 
+TEST_CASE("a client saves up the requests of the whole burst time, and no more") {
+  RequestRate rate(20, api::rate_clients_max, 10);
+  const auto admitted_at = [&rate](std::int64_t now) {
+    int count = 0;
+    while (count < 1000 && rate.admit("a", now)) ++count;
+    return count;
+  };
+  CHECK(admitted_at(600'000) == 200);
+  CHECK(admitted_at(601'000) == 20);
+  CHECK(admitted_at(610'000) == 180);  // The sweep at this time must not forget the client.
+  CHECK(admitted_at(900'000) == 200);
+}
+
 TEST_CASE("clients beyond the bound share one bucket, until others are back at a full one") {
   RequestRate rate(5, 3);
   std::int64_t now = 600'000;

@@ -18,7 +18,8 @@ struct SampleWrite {
   bool has_same_preview = true;  // The dry run returns exactly the body of the real write.
 };
 
-// Each of these requests succeeds after fill_for_sample_writes(). Its tag is label-1.
+// Each of these requests succeeds after fill_for_sample_writes(). Its tag is label-1. The requests
+// about people also need a RouteUser (sessions.hpp).
 inline const std::map<std::string, SampleWrite>& sample_writes() {
   static const std::map<std::string, SampleWrite> samples = {
       {"POST /vrfs", {"vrfs", R"({"name":"red"})"}},
@@ -59,6 +60,8 @@ inline const std::map<std::string, SampleWrite>& sample_writes() {
       {"DELETE /tokens/{id}", {"tokens/ci"}},
       {"POST /grants", {"grants", R"({"group":"lab","role":"editor"})"}},
       {"DELETE /grants/{id}", {"grants/grant-1"}},
+      {"DELETE /whoami/tokens/{id}", {"whoami/tokens/desk"}},
+      {"DELETE /people/tokens", {"people/tokens?user=alice"}},
   };
   return samples;
 }
@@ -88,7 +91,8 @@ inline std::string name_of_write(const api::Route& route) {
 inline std::string everything_in(World& world) {
   std::string text;
   for (const char* list : {"vrfs", "networks", "stats", "allocations", "vlans", "labels", "tokens",
-                           "grants", "networks/net-1/reservations", "networks/net-1/observations"})
+                           "grants", "networks/net-1/reservations", "networks/net-1/observations",
+                           "people/tokens?user=alice"})
     text += world.perform(get(list)).body;
   return text;
 }

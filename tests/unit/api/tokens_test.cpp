@@ -6,6 +6,7 @@
 #include "api/auth/sign_in.hpp"
 #include "api/core/route_table.hpp"
 #include "harness.hpp"
+#include "sessions.hpp"
 #include "ipam/rules/limits.hpp"
 
 using namespace api_test;
@@ -148,7 +149,8 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
     };
     // Refused before the request is looked at: nothing of it is told, and nothing of the tokens.
     const std::string nobody = perform_as(world, plain).body;
-    const bool is_open = route.pattern.starts_with("/health");
+    const bool is_open =
+        route.pattern.starts_with("/health") || route.pattern.starts_with("/sign-in");
     CHECK(is_open == !route.access.role);
     CHECK(is_open == api::Authentication({}, plain).is_open());
     for (const std::string& secret : {std::string("wrong"), revoked, of_role[1] + "x"}) {
@@ -163,7 +165,15 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
       CHECK(response.status == 401);
       CHECK(text_at(response, "detail") == "the token has expired");
     }
+    if (is_only_for_people(route)) {
+      const char* const body = route.needs_body() ? R"({"name":"mine"})" : "";
+      const http::Request valid = request(route.method, plain.path, body);
+      for (const std::string& secret : {of_role[1], of_role[2], of_role[3], of_role[4], limited})
+        CHECK(perform_as(world, with_token(valid, secret)).status == 403);
+      continue;
+    }
     const bool changes_cluster = route.pattern.starts_with("/tokens") ||
+                                 route.pattern.starts_with("/people") ||
                                  route.pattern.starts_with("/grants") ||
                                  (route.pattern.starts_with("/cluster") &&
                                   route.method != Method::get);
@@ -176,7 +186,7 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
       if (!may) CHECK(text_at(response, "reason") == "FORBIDDEN");
       // What the roles mean, apart from the table.
       const bool is_report = route.method == Method::put && route.pattern == "/services/{id}";
-      if (role == 1 && route.method != Method::get) CHECK(may == is_report);
+      if (role == 1 && route.method != Method::get) CHECK(may == (is_report || is_open));
       if (role < 3 && changes_cluster) CHECK_FALSE(may);
       if (role == 3) CHECK(may);
     }

@@ -467,6 +467,9 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
   }
   CHECK(answers > unit::rounds(500));
   if (unit::is_short) return;  // too few seeds for the rarest writes
-  for (const api::Route& route : api::route_table())
+  for (const api::Route& route : api::route_table()) {
+    // The teams are programs. tests/unit/grants checks that people do not share their tokens.
+    if (route.group == "sign-in" && route.access.for_limited) continue;
     CHECK_MESSAGE(routes.contains(&route), std::string(route.pattern));
+  }
 }

@@ -7,6 +7,7 @@
 
 #include "api/core/route_table.hpp"
 #include "sample_writes.hpp"
+#include "sessions.hpp"
 
 using namespace api_test;
 
@@ -49,10 +50,15 @@ TEST_CASE("only the listed writes lack dry runs or idempotency keys") {
     if (!route.has(api::Trait::keyed)) without_key.insert(name_of_write(route));
     if (!route.has(api::Trait::dry_run)) without_dry_run.insert(name_of_write(route));
   }
-  CHECK(without_key == std::set<std::string>{"POST /observations", "POST /tokens"});
-  CHECK(without_dry_run == std::set<std::string>{"DELETE /grants/{id}", "DELETE /observations",
-                                                 "DELETE /tokens/{id}", "POST /grants",
-                                                 "POST /tokens"});
+  CHECK(without_key == std::set<std::string>{"POST /observations", "POST /sign-in",
+                                             "POST /sign-in/start", "POST /sign-out",
+                                             "POST /tokens", "POST /whoami/tokens"});
+  CHECK(without_dry_run == std::set<std::string>{
+                               "DELETE /grants/{id}", "DELETE /observations",
+                               "DELETE /people/tokens", "DELETE /tokens/{id}",
+                               "DELETE /whoami/tokens/{id}", "POST /grants", "POST /sign-in",
+                               "POST /sign-in/start", "POST /sign-out", "POST /tokens",
+                               "POST /whoami/tokens"});
 }
 
 TEST_CASE("a dry run of each write changes nothing and predicts the result") {
@@ -89,17 +95,18 @@ TEST_CASE("each keyed write is applied once and repeats its first response") {
     CAPTURE(name_of_write(route));
     World world;
     fill_for_sample_writes(world);
+    RouteUser user(world, route);
     const http::Request keyed = with_key(sample_request(route), "k");
-    const http::Response first = world.perform(keyed);
+    const http::Response first = user.perform(keyed);
     REQUIRE_MESSAGE(first.status == route.status, first.body);
     CHECK(header_of(first, "Idempotent-Replayed").empty());
     const std::string after = everything_in(world);
-    const http::Response second = world.perform(keyed);
+    const http::Response second = user.perform(keyed);
     CHECK(second.status == first.status);
     CHECK(second.body == first.body);
     CHECK(header_of(second, "Idempotent-Replayed") == "true");
     CHECK(everything_in(world) == after);
-    CHECK(world.perform(with_key(post("vrfs", R"({"name":"other"})"), "k")).status == 422);
+    CHECK(user.perform(with_key(post("vrfs", R"({"name":"other"})"), "k")).status == 422);
   }
 }
 
@@ -109,9 +116,10 @@ TEST_CASE("a deletion with dry_run in its body never deletes") {
     CAPTURE(name_of_write(route));
     World world;
     fill_for_sample_writes(world);
+    RouteUser user(world, route);
     const ipam::Revision revision = world.revision();
     const auto status_with = [&](const char* body) {
-      return world.perform(request(route.method, sample_of(route).target, body)).status;
+      return user.perform(request(route.method, sample_of(route).target, body)).status;
     };
     CHECK(status_with(R"({"dry_run":true})") == (route.has(api::Trait::dry_run) ? 200 : 400));
     CHECK(status_with(R"({"dry_run":"yes"})") == 400);

@@ -116,10 +116,13 @@ TEST_CASE("every writing route of the API is known to honor the key or not") {
         (route.method == http::Method::post && route.pattern == "/observations") ||
         (route.method == http::Method::put && is_of_service);
     const bool has_no_key = route.pattern.starts_with("/cluster/") || route.pattern == "/tokens" ||
+                            route.pattern == "/whoami/tokens" ||
+                            route.pattern.starts_with("/sign-") ||
                             is_report || is_of_service;
     CHECK(client::is_read_only(request) == is_read);
     CHECK(client::honors_idempotency_key(request) == (!is_read && !has_no_key));
-    CHECK(client::is_safe_to_resend(request) == (is_read || is_report));
+    CHECK(client::is_safe_to_resend(request) ==
+          (is_read || is_report || route.pattern == "/sign-out"));
   }
 }
 

@@ -10,6 +10,7 @@
 #include "api/auth/sign_in.hpp"
 #include "tests/unit/api/both_apis.hpp"
 #include "tests/unit/api/sample_writes.hpp"
+#include "tests/unit/api/sessions.hpp"
 
 namespace api_test {
 
@@ -31,6 +32,7 @@ struct GuardedWorld : World {
     sign_in.local_hash = base::sha256("local");
     sign_in.proxy.is_enabled = true;
     sign_in.proxy.addresses = {*ipam::parse_prefix("127.0.0.1/32")};
+    sign_in.sessions = usual_session_rules();
   }
 
   api::Identity identify(const Credentials& who) const {
@@ -59,6 +61,19 @@ struct GuardedWorld : World {
     const http::Response made =
         perform(post("tokens", fmt::format(R"({{"name":"{}","role":"{}"{}{}}})", name, role,
                                            fields.empty() ? "" : ",", fields)));
+    REQUIRE_MESSAGE(made.status == 201, made.body);
+    return bearer_of(text_at(made, "secret"));
+  }
+
+  Credentials session(const api::VerifiedPerson& person) {
+    return {cookie_from(finish_sign_in(*this, person, sign_in.sessions))};
+  }
+
+  Credentials personal_token(const Credentials& owner, const std::string& name,
+                             const std::string& fields = {}) {
+    const std::string body =
+        fmt::format(R"({{"name":"{}"{}{}}})", name, fields.empty() ? "" : ",", fields);
+    const http::Response made = as(owner, post("whoami/tokens", body));
     REQUIRE_MESSAGE(made.status == 201, made.body);
     return bearer_of(text_at(made, "secret"));
   }

@@ -72,6 +72,7 @@ GuardedWrites guarded_native_writes() {
       {"DELETE /tokens/{id}", {admin}},
       {"POST /grants", {admin}},
       {"DELETE /grants/{id}", {admin}},
+      {"DELETE /people/tokens", {admin}},
       {"PUT /services/{id}",
        {viewer, "services/dns", R"({"kind":"dns","state":"pending","interval_seconds":10})"}},
       {"DELETE /services/{id}", {admin, "services/SERVICE"}},
@@ -172,6 +173,19 @@ struct DelegatedWorld : GuardedWorld {
                                   R"("site":"Berlin","tenant":"Other")", R"("vrfs":["blue"])"})
         add_group(role, outside, viewer);
     }
+    add_person("alice", "admin", "", admin);
+    add_person("bob", "editor", R"("site":"Berlin")", editor);
+  }
+
+  // Adds a session, a personal token and a read-only personal token of a person with one grant.
+  void add_person(const std::string& name, const std::string& role, const std::string& scope,
+                  Level level) {
+    grant("team of " + name, role, scope);
+    const Credentials cookie = session(verified_person(name, {"team of " + name}));
+    callers.push_back({"session of " + name, level, cookie});
+    callers.push_back({"personal token of " + name, level, personal_token(cookie, "desk")});
+    callers.push_back({"read-only token of " + name, Level::viewer,
+                       personal_token(cookie, "reports", R"("read_only":true)")});
   }
 
   // Adds a group with one grant, and a person and a token who are in it.
@@ -222,6 +236,8 @@ void check_guarded_write(const api::Route& route, const GuardedWrite& write) {
 void check_guarded_writes(std::span<const api::Route> routes, GuardedWrites writes) {
   for (const api::Route& route : routes) {
     if (route.method == http::Method::get || route.method == http::Method::options) continue;
+    // No role gives access to these. session_test.cpp and personal_token_test.cpp cover them.
+    if (!route.access.role || is_only_for_people(route)) continue;
     const auto [first, last] = writes.equal_range(name_of_write(route));
     CHECK_MESSAGE((first != last), "add a row for ", name_of_write(route));
     for (auto row = first; row != last; ++row) check_guarded_write(route, row->second);

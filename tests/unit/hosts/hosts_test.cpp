@@ -133,9 +133,12 @@ TEST_CASE("the model finds the faults of command version 3") {
 TEST_CASE("every write route of both APIs has exactly one generator") {
   std::multiset<std::string> routes;
   const auto add = [&routes](std::string_view prefix, std::span<const api::Route> table) {
-    for (const api::Route& route : table)
+    for (const api::Route& route : table) {
+      // These change no address, and the model has no sessions. tests/unit/grants covers them.
+      if (route.group == "sign-in") continue;
       if (route.method != http::Method::get && route.method != http::Method::options)
         routes.insert(fmt::format("{} {}{}", http::to_string(route.method), prefix, route.pattern));
+    }
   };
   add("/api/v1", api::route_table());
   add("/api", netbox::route_table());

@@ -161,6 +161,21 @@ CreateToken random_token(base::Random& random) {
   return token;
 }
 
+CommandBody random_person_command(base::Random& random) {
+  const base::Sha256 hash = base::sha256(random_text(random));
+  switch (random.below(5)) {
+    case 0:
+      return SignIn{random_text(random), random_text(random), random_text(random),
+                    random_tags(random), hash,                random_number(random)};
+    case 1:
+      return CreatePersonalToken{random_text(random), random.chance(50), hash,
+                                 random_number(random)};
+    case 2: return RevokeOwnToken{TokenId(random_number(random))};
+    case 3: return RevokeOwnToken{random_text(random)};
+    default: return RevokePerson{random_text(random)};
+  }
+}
+
 Command random_command(base::Random& random);
 
 Transaction random_transaction(base::Random& random) {
@@ -203,7 +218,8 @@ Command random_command(base::Random& random) {
   }
   if (random.chance(20)) command.token = TokenId(random_number(random));
   if (random.chance(20)) command.groups = random_tags(random);
-  switch (random.below(25)) {
+  switch (random.below(26)) {
+    case 25: command.body = random_person_command(random); break;
     case 23: command.body = random_grant(random); break;
     case 24: command.body = DeleteGrant{GrantId(random_number(random))}; break;
     case 19: command.body = random_merge(random); break;

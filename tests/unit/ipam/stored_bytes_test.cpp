@@ -346,6 +346,17 @@ TEST_CASE("outcomes are these bytes") {
                 "0000000000000000");
 }
 
+TEST_CASE("the commands about people are these bytes") {
+  const std::string of_hash = "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b";
+  check_fourth({"", SignIn{"i", "s", "n", {"g", "hh"}, hash, 300}},
+               "0429000001690173016e020167026868" + of_hash + "ac02");
+  check_fourth({"", CreatePersonalToken{"n", true, hash, 300}},
+               "042a0000016e01" + of_hash + "ac02");
+  check_fourth({"", RevokeOwnToken{TokenId(300)}}, "042b000000ac02");
+  check_fourth({"", RevokeOwnToken{"n"}}, "042b000001016e");
+  check_fourth({"", RevokePerson{"n"}}, "042c0000016e");
+}
+
 TEST_CASE("grants and groups are these bytes") {
   check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}},
                "042700000167050200ac020104626c75650104180000000a01730174");

@@ -146,7 +146,7 @@ class Node {
   explicit Node(std::uint64_t seed) : random_(seed) {}
 
   ipam::Applied apply(state::StateStore& store, const ipam::CommandBody& body,
-                      std::vector<std::string> groups = {}) {
+                      std::vector<std::string> groups = {}, ipam::TokenId token = {}) {
     ++position_.index;
     position_.term = 1 + position_.index / 100;
     now_ += static_cast<ipam::TimeMs>(random_.below(2000));
@@ -156,6 +156,7 @@ class Node {
       command.idempotency = {fmt::format("key {}", number), number, 10};
     }
     command.groups = std::move(groups);
+    command.token = token;
     // A node that is behind still writes version 2, whose keys have another table.
     const bool is_old = position_.index % 2 == 0 && !command.idempotency.key.empty() &&
                         (std::holds_alternative<ipam::Allocate>(body) ||
@@ -176,6 +177,8 @@ class Node {
 
   ipam::Applied apply_random(state::StateStore& store) {
     const ipam::CommandBody body = random_command();
+    if (std::holds_alternative<ipam::RecordEvent>(body) && people_random_.chance(70))
+      return apply_person_command(store);
     if (!std::holds_alternative<ipam::Allocate>(body) || !random_.chance(5))
       return apply(store, body);
     return apply(store, body, {random_group()});
@@ -185,6 +188,32 @@ class Node {
   const state::Position& position() const { return position_; }
 
  private:
+  ipam::Applied apply_person_command(state::StateStore& store) {
+    base::Random& random = people_random_;
+    const std::string name = fmt::format("it's {}", random.between(4, 6));
+    const base::Sha256 hash = base::sha256(std::to_string(position_.index));
+    const std::uint64_t ttl_seconds = random.between(30, 900);
+    std::vector<ipam::TokenId> of_people;
+    machine_.for_each_token([&of_people](const ipam::Token& token) {
+      if (token.owner) of_people.push_back(token.id);
+    });
+    const std::uint64_t kind = of_people.empty() ? 0 : random.below(10);
+    if (kind < 5) {
+      ipam::SignIn sign_in{.issuer = "https://login.example.com",
+                           .subject = fmt::format("\"{}\"", random.below(3)),
+                           .name = name,
+                           .hash = hash,
+                           .ttl_seconds = ttl_seconds};
+      if (random.chance(70)) sign_in.groups = {"it's \"lab\"", "ops"};
+      return apply(store, sign_in);
+    }
+    if (kind == 5) return apply(store, ipam::RevokePerson{name});
+    const ipam::TokenId sender = of_people[random.below(of_people.size())];
+    if (kind == 6) return apply(store, ipam::RevokeOwnToken{sender}, {}, sender);
+    return apply(store, ipam::CreatePersonalToken{name, random.chance(50), hash, ttl_seconds}, {},
+                 sender);
+  }
+
   ipam::NetworkExtras random_extras() {
     ipam::NetworkExtras extras;
     if (random_.chance(50)) return extras;
@@ -327,6 +356,8 @@ class Node {
   }
 
   base::Random random_;
+  // It is a generator of its own, so that people do not change the address plan of a seed.
+  base::Random people_random_ = random_;
   ipam::StateMachine machine_;
   state::Position position_;
   ipam::TimeMs now_ = 1'700'000'000'000;

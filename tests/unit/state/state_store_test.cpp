@@ -22,6 +22,40 @@ TEST_CASE("a new store is empty and at position 0") {
   CHECK(ask<ipam::AuditEntry>(loop, *store, ipam::AuditQuery{}).empty());
 }
 
+TEST_CASE("the tokens of a person are loaded with their owner and their latest groups") {
+  TemporaryDirectory directory;
+  Loop loop;
+  auto store = open(directory.path(), loop);
+  Node node(1, store->take_loaded());
+  const auto reloaded_tokens = [&] {
+    store.reset();
+    store = open(directory.path(), loop);
+    const state::Loaded loaded = store->take_loaded();
+    check_equal(loaded, node);
+    std::vector<ipam::Token> tokens;
+    loaded.state_machine.for_each_token([&](const ipam::Token& one) { tokens.push_back(one); });
+    return tokens;
+  };
+  node.apply(*store, ipam::CreateGrant{.group = "ops", .role = ipam::Role::editor});
+  node.apply(*store, ipam::SignIn{"issuer", "17", "alice", {"ops"}, base::sha256("1"), 600});
+  node.apply(*store, ipam::CreatePersonalToken{"desk", true, base::sha256("2"), 600}, {},
+             ipam::TokenId(1));
+  std::vector<ipam::Token> tokens = reloaded_tokens();
+  REQUIRE(tokens.size() == 2);
+  CHECK(tokens[0].is_session());
+  CHECK(tokens[1].owner.value().is_read_only);
+  CHECK(tokens[1].groups == std::vector<std::string>{"ops"});
+
+  node.apply(*store, ipam::SignIn{"issuer", "17", "alicia", {}, base::sha256("3"), 600});
+  tokens = reloaded_tokens();
+  REQUIRE(tokens.size() == 2);
+  CHECK(tokens[1].owner.value().name == "alicia");
+  CHECK(tokens[1].groups.empty());
+
+  node.apply(*store, ipam::RevokePerson{"alicia"});
+  CHECK(reloaded_tokens().empty());
+}
+
 TEST_CASE("what the change stream wrote gives an equal state machine, closed or killed") {
   for (std::uint64_t seed = 1; seed <= unit::rounds(10u); ++seed) {
     CAPTURE(seed);

@@ -16,7 +16,7 @@ std::string contents(const fs::path& directory) {
     std::string text;
     for (const char* table : {"networks", "allocations", "old_networks", "old_allocations",
                               "moved_allocations", "reservations", "tokens", "vrfs", "audit",
-                              "observations",
+                              "observations", "token_groups", "token_owners",
                               "idempotency", "meta"}) {
       sqlite::Statement row = connection.prepare(fmt::format("SELECT * FROM {}", table));
       sqlite::Statement names = connection.prepare(

@@ -1,0 +1,75 @@
+// Signs people in to a World without an identity provider, and sends requests with their cookie.
+#pragma once
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/auth/new_session.hpp"
+#include "api/auth/sign_in.hpp"
+#include "api/core/route_table.hpp"
+#include "harness.hpp"
+
+namespace api_test {
+
+inline api::SessionRules usual_session_rules() {
+  return {.origin = "https://ipam.example.com",
+          .is_https = true,
+          .session_seconds = 3600,
+          .personal_token_seconds = 86'400};
+}
+
+// The subject is derived from the name, so that different names are different people.
+inline api::VerifiedPerson verified_person(const std::string& name,
+                                           std::vector<std::string> groups = {}) {
+  return {.issuer = "https://login.example.com",
+          .subject = "subject-of-" + name,
+          .name = name,
+          .groups = std::move(groups)};
+}
+
+// Does what the server does after the provider has verified the person.
+inline http::Response finish_sign_in(World& world, const api::VerifiedPerson& person,
+                                     const api::SessionRules& rules = usual_session_rules()) {
+  return world.perform(api::Action{0, api::new_session(rules, person, world.state)});
+}
+
+// Returns the header with which a browser sends the cookie of a successful sign-in.
+inline http::Header cookie_from(const http::Response& signed_in) {
+  REQUIRE_MESSAGE(signed_in.status == 200, signed_in.body);
+  const std::string cookie = header_of(signed_in, "Set-Cookie");
+  return {"Cookie", cookie.substr(0, cookie.find(';'))};
+}
+
+// Returns true for the routes that refuse everybody who has no session or personal token.
+inline bool is_only_for_people(const api::Route& route) {
+  return route.pattern == "/sign-out" || route.pattern.starts_with("/whoami/tokens");
+}
+
+// Sends requests to one route as somebody who may use it. For the routes about people, it first
+// signs in alice, who gets the personal token "desk". The group "lab" or "*" must have a grant.
+class RouteUser {
+ public:
+  RouteUser(World& world, const api::Route& route) : world_(world) {
+    if (route.group != "sign-in") return;
+    cookie_ = cookie_from(finish_sign_in(world, verified_person("alice", {"lab"})));
+    REQUIRE(perform(post("whoami/tokens", R"({"name":"desk"})")).status == 201);
+    if (!is_only_for_people(route)) cookie_.reset();
+  }
+
+  http::Response perform(http::Request sent) {
+    if (!cookie_) return world_.perform(sent);
+    sent.headers.push_back(*cookie_);
+    const api::SignInRules rules{.is_required = true, .sessions = usual_session_rules()};
+    const api::Authentication authentication(rules, sent);
+    return world_.perform(api::route(sent, authentication.identify(world_.state, world_.now)));
+  }
+
+ private:
+  World& world_;
+  std::optional<http::Header> cookie_;
+};
+
+}  // namespace api_test
