@@ -27,8 +27,8 @@ void RequestRate::fill(Bucket& bucket, std::int64_t now) const {
   bucket.filled_at = std::max(bucket.filled_at, now);
 }
 
-// Who has not asked for a second has a full bucket, as who never did. Once a second, so that a
-// request costs one look-up.
+// A client that was silent for the burst time has a full bucket, like a new client. The sweep runs
+// only once in that time, so that a request costs one look-up.
 void RequestRate::forget_full(std::int64_t now) {
   if (now - swept_at_ < full_after_ms_) return;
   swept_at_ = now;
