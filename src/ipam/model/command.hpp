@@ -437,9 +437,11 @@ struct UpdateLabel {
   std::optional<std::string> slug = {};  // derived from the name if it is empty
   std::optional<std::string> description = {};
   std::optional<MetadataPatch> metadata = {};
+  // If this is set, the label is merged into that one, and the fields above are ignored.
+  LabelId into = {};
 
   static void fields(auto& it, auto visit) {
-    visit(it.id, it.name, it.slug, it.description, it.metadata);
+    visit(it.id, it.name, it.slug, it.description, it.metadata, base::since(4, it.into));
   }
   friend bool operator==(const UpdateLabel&, const UpdateLabel&) = default;
 };

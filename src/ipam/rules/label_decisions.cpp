@@ -1,4 +1,5 @@
-// Creates, changes and deletes labels. Renaming a label rewrites the objects that use its name.
+// Creates, changes, merges and deletes labels. Renaming or merging a label rewrites the objects
+// that use its name.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,7 +39,16 @@ std::vector<LabelId> referrers_of(const Decision& decision, const LabelName& nam
   return ids;
 }
 
-// Rewrites the users of a label, each as its own update would. Every network keeps its VLAN.
+// Copies into the survivor of a merge what only the other record has.
+template <class Record>
+std::optional<Error> inherit_missing(Record& survivor, const Record& merged) {
+  if (survivor.description.empty()) survivor.description = merged.description;
+  survivor.metadata.insert(merged.metadata.begin(), merged.metadata.end());
+  return patch_metadata(survivor.metadata, {});
+}
+
+// Rewrites the users of a label, each as its own update would. Every network keeps its VLAN. If the
+// two labels have different ids, this is a merge, in which VLANs with the same VID become one.
 class Renaming {
  public:
   Renaming(Decision& decision, const Label& before, const Label& after)
@@ -46,7 +56,8 @@ class Renaming {
         plan_(decision.plan),
         kind_(before.kind),
         from_(before.name),
-        to_(after.name) {}
+        to_(after.name),
+        is_merge_(before.id != after.id) {}
 
   // After an error, the caller undoes what has changed.
   std::optional<Error> run() {
@@ -112,6 +123,8 @@ class Renaming {
   }
 
   void rename_in(std::vector<std::string>& tags, Metadata& metadata) const {
+    if (kind_ == LabelKind::tag && is_merge_ && std::ranges::count(tags, to_) > 0)
+      std::erase(tags, from_);
     if (kind_ == LabelKind::tag) return std::replace(tags.begin(), tags.end(), from_, to_);
     const auto it = metadata.find(std::string(to_string(kind_)));
     if (it != metadata.end() && it->second == from_) it->second = to_;
@@ -121,7 +134,34 @@ class Renaming {
     rename_in(vlan.tags, vlan.metadata);
     if (moves) vlan.group = to_;
     const Vlan* const other = plan_.catalog().vlan(vlan.place());
-    if (other != nullptr && other->id != vlan.id) return vlan_exists(*other);
+    if (other != nullptr && other->id != vlan.id)
+      return is_merge_ ? merge_vlans(*other, vlan) : vlan_exists(*other);
+    return store(std::move(vlan));
+  }
+
+  std::optional<Error> merge_vlans(Vlan survivor, const Vlan& merged) {
+    survivors_.emplace(merged.id, survivor.id);
+    // A VLAN that is not permanent has nothing to pass on, and it ends with its last network.
+    if (!is_permanent(merged)) return std::nullopt;
+    const std::string title = to_string(plan_.catalog().vlan(merged.id)->place());
+    delete_record(decision_, merged.id);
+    decision_.audit("vlan_deleted", to_string(merged.id),
+                    fmt::format("Merged {} into {}", title, to_string(survivor.place())));
+    const Vlan before = survivor;
+    if (auto error = inherit_missing(survivor, merged)) return error;
+    if (survivor.name.empty()) survivor.name = merged.name;
+    for (const std::string& tag : merged.tags)
+      if (std::ranges::count(survivor.tags, tag) == 0) survivor.tags.push_back(tag);
+    if (survivor.tags.size() > tags_max)
+      return Error{ErrorCode::invalid_argument,
+                   fmt::format("the {} {} was not merged, because {} would have more than {} tags; "
+                               "remove some of them first",
+                               noun_of(kind_), from_, to_string(survivor.place()), tags_max)};
+    survivor.is_implicit = survivor.is_implicit && merged.is_implicit;
+    return survivor == before ? std::nullopt : store(std::move(survivor));
+  }
+
+  std::optional<Error> store(Vlan vlan) {
     const Vlan changed = put_record(decision_, std::move(vlan));
     const bool keeps_names = decision_.version >= command_version_with_address_rules;
     if (keeps_names ? is_permanent(changed) : !changed.is_implicit)
@@ -150,7 +190,13 @@ class Renaming {
     std::vector<std::string> tags = object.tags;
     Metadata metadata = metadata_of(object);
     rename_in(tags, metadata);
-    const Vlan* const vlan = plan_.catalog().vlan(link);
+    const auto survivor = survivors_.find(link);
+    const bool is_relinked = survivor != survivors_.end();
+    const Vlan* const vlan = plan_.catalog().vlan(is_relinked ? survivor->second : link);
+    // The network must not keep the name of the VLAN that it leaves.
+    if (const std::string* const name = find_value(metadata, vlan_name_key);
+        is_relinked && name != nullptr && *name != vlan->name)
+      metadata.erase(std::string(vlan_name_key));
     if (vlan != nullptr && vlan_place_of(metadata) != vlan->place())
       stay_in_vlan(decision_, *vlan, metadata);
     Outcome outcome = decision_.decide(
@@ -163,7 +209,33 @@ class Renaming {
   const AddressPlan& plan_;
   const LabelKind kind_;
   const std::string from_, to_;
+  const bool is_merge_;
+  std::map<VlanId, VlanId> survivors_;  // This maps each merged VLAN to the one that replaces it.
 };
+
+Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
+  std::optional<Label> survivor = decision.plan.catalog().labels().find(into);
+  if (!survivor) return record_not_found(into);
+  if (survivor->id == merged.id || survivor->kind != merged.kind)
+    return Error{ErrorCode::invalid_argument,
+                 fmt::format("the {} cannot be merged into the {}; choose another {}",
+                             title_of(merged), title_of(*survivor), noun_of(merged.kind))};
+  if (auto error = inherit_missing(*survivor, merged)) return *std::move(error);
+  survivor->is_implicit = false;
+  Attempt attempt(decision);
+  put_record(decision, *survivor);
+  decision.audit("label_updated", to_string(into),
+                 fmt::format("Merged {} into {}", title_of(merged), survivor->name));
+  if (auto error = Renaming(decision, merged, *survivor).run()) {
+    attempt.undo();
+    return *std::move(error);
+  }
+  // The deletion is refused if a grant names the label, which then stays.
+  if (!merged.is_implicit) decision.decide(DeleteLabel{merged.id});
+  attempt.keep();
+  decision.plan.touch(LabelName{merged.kind, merged.name});
+  return decision.plan.catalog().labels().find(into).value();
+}
 
 }  // namespace
 
@@ -196,6 +268,7 @@ Outcome Decision::decide(const CreateLabel& command) {
 Outcome Decision::decide(const UpdateLabel& command) {
   const auto before = plan.catalog().labels().find(command.id);
   if (!before) return record_not_found(command.id);
+  if (command.into) return merge_label(*this, *before, command.into);
   Label after = *before;
   after.is_implicit = false;
   if (after.kind == LabelKind::tag && command.name.value_or(after.name).size() > tag_bytes_max)
