@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/digest.hpp"
+#include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/placement.hpp"
@@ -77,10 +78,20 @@ struct Refusal {
 std::optional<Error> check_withheld_address(Decision& decision, const NetworkState& state,
                                             const Allocation& allocation, const Claim& claim) {
   const AddressRange range{allocation.first, allocation.last};
-  if (decision.permissions == nullptr || is_free_for_allocators(decision.plan, state, range) ||
-      find_obstacle(decision.plan, state, range, claim))
-    return std::nullopt;
-  return check_role_in(decision, Role::editor, state.network, withheld_address_purpose);
+  if (decision.permissions == nullptr) return std::nullopt;
+  const std::string purpose = editor_purpose_of_taking(decision.plan, state, range);
+  if (purpose.empty() || find_obstacle(decision.plan, state, range, claim)) return std::nullopt;
+  return check_role_in(decision, Role::editor, state.network, purpose);
+}
+
+// `purpose` says why the request needs an editor, or is empty.
+std::optional<Error> check_allocating_role(Decision& decision, const Network& network,
+                                           const Allocate& command, std::string_view purpose) {
+  if (decision.permissions == nullptr) return std::nullopt;
+  if (!purpose.empty()) return check_role_in(decision, Role::editor, network, purpose);
+  if (command.options && command.options->ip)
+    return check_role_at(decision, Role::allocator, network, *command.options->ip);
+  return check_role_in(decision, Role::allocator, network);
 }
 
 // Makes the record of the command's fields, unless there is an obstacle.
@@ -311,9 +322,9 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 }
 
 Outcome Decision::decide(const Allocate& command) {
-  const Role role = permissions != nullptr && command.options
-                        ? role_for_metadata({}, command.options->metadata)
-                        : Role::allocator;
+  const std::string purpose = permissions != nullptr && command.options
+                                  ? editor_purpose_of_metadata(*this, {}, command.options->metadata)
+                                  : std::string();
   const NetworkState* state = nullptr;
   if (command.where) {
     U128 skipped = 0;
@@ -324,9 +335,11 @@ Outcome Decision::decide(const Allocate& command) {
       return false;
     };
     const auto chosen = select_network(
-        *this, *command.where, role,
+        *this, *command.where, purpose.empty() ? Role::allocator : Role::editor,
         command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
         has_room);
+    if (!chosen && chosen.error().code == ErrorCode::forbidden && !purpose.empty())
+      return grant_refusal(*this, "the role editor is required " + purpose);
     if (!chosen) return with_skipped(chosen.error(), skipped);
     state = chosen.value();
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
@@ -341,8 +354,7 @@ Outcome Decision::decide(const Allocate& command) {
       return Error{ErrorCode::network_not_found, "network not found: " + to_string(prefix)};
   }
   const Network& network = state->network;
-  if (auto error = check_role_in(*this, role, network,
-                                 role == Role::editor ? service_metadata_purpose : ""))
+  if (auto error = check_allocating_role(*this, network, command, purpose))
     return *std::move(error);
   // This obstacle comes before every other error of the request.
   if (!hands_out_addresses(network.status()) &&

@@ -278,6 +278,12 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   const bool is_moved = network.vrf != vrf_before;
   if (is_moved)
     if (auto error = check_vrf_change(*this, *state, network.vrf)) return *std::move(error);
+  const bool renames_vlan = corrects_vlan_name(*this, state->network, network);
+  if (renames_vlan) {
+    const VlanPlace place = vlan_place_of(metadata_of(network)).value();
+    if (auto error = count_rewrites(networks_of(plan, place).size(), to_string(place)))
+      return *std::move(error);
+  }
   note_change(network, state->network, counters.now, version);
   network.revision = revision;
   const std::string fields = changed_fields(state->network, network);
@@ -306,6 +312,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
           fmt::format("Updated network {}{}: {}", to_string(changed.prefix), where, fields));
   const std::uint64_t moved = take_in(*this, std::move(holdings), changed);
   note_threshold(*state, was_reached);
+  if (renames_vlan) correct_vlan_name(*this, changed);
   return NetworkView{changed, plan.context(changed), moved};
 }
 

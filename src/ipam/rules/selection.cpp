@@ -106,6 +106,31 @@ class NetworkChoice {
   std::uint64_t matches_ = 0;
 };
 
+// Grants follow the site and the tenant of enclosing networks, so users expect a filter to do so.
+Error no_covered_match(const Decision& decision, const NetworkSelector& selector, Role role,
+                       const Network& uncovered) {
+  std::string reason = fmt::format(
+      "you do not have the role {} in any network that matches the filter, such as {}{}",
+      to_string(role), to_string(uncovered.prefix), in_vrf(decision.plan.vrf(uncovered.vrf)->vrf));
+  for (const std::string_view key : {site_key, tenant_key})
+    if (find_value(selector.metadata, key) != nullptr)
+      return grant_refusal(decision, fmt::format("{}. The filter does not match a subnet that only "
+                                                 "inherits its {} from an enclosing network",
+                                                 reason, key));
+  return grant_refusal(decision, reason);
+}
+
+Error no_match(const Decision& decision, const NetworkSelector& selector) {
+  std::string detail =
+      "no network matches the filter; check the spelling and the letter case of its values";
+  // The text is stored under an idempotency key, so the earlier versions must keep theirs.
+  if (decision.version >= command_version_with_address_rules)
+    for (const auto& [key, value] : selector.metadata)
+      if (const auto kind = parse_label_kind(key))
+        detail += letter_case_hint(decision, *kind, value);
+  return {ErrorCode::network_not_found, std::move(detail)};
+}
+
 }  // namespace
 
 base::Result<const NetworkState*, Error> select_network(
@@ -132,13 +157,8 @@ base::Result<const NetworkState*, Error> select_network(
   }
   if (choice.best() != nullptr) return choice.best();
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
-    return base::fail(check_role_in(decision, role, *choice.uncovered(),
-                                    "or in another network that matches the filter")
-                          .value());
-  if (choice.matches() == 0)
-    return base::fail(Error{ErrorCode::network_not_found,
-                            "no network matches the filter; check the spelling and the letter case "
-                            "of its values"});
+    return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));
+  if (choice.matches() == 0) return base::fail(no_match(decision, selector));
   return base::fail(Error{
       ErrorCode::network_full,
       choice.matches() == 1

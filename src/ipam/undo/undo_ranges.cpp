@@ -6,7 +6,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
-#include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -286,7 +286,7 @@ void Undoing::put_allocation(const Step& step) {
   const Overrides overrides =
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);
   if (now == nullptr && decision_.permissions != nullptr &&
-      !is_free_for_allocators(plan_, state, {allocation.first, allocation.last}))
+      !editor_purpose_of_taking(plan_, state, {allocation.first, allocation.last}).empty())
     decision_.took_withheld_address = true;
   if (!take(allocation, subject, overrides)) return;
   if (now == nullptr) ++decision_.counters.next_allocation;

@@ -106,6 +106,37 @@ def grants_work_for_tokens_as_documented(env: Any) -> None:
 
 
 @test()
+def grants_example_works_with_filters_and_vlans(env: Any) -> None:
+    _, port, secrets = start_example(env)
+    deploy, london = ({'env': {**env.variables, 'IPAM_TOKEN': secrets[name]}}
+                      for name in ('deploy', 'london'))
+    says(env.ipam('allocate', '--where', 'site=London', **deploy), '10.1.17.1')
+    subnet = ('network', 'add', '10.1.18.0/24', '--vlan', '100')
+    complains(env.ipam(*subnet, expect=None, **london), EXIT_FAILED, 'Set its site to London')
+    check_equal(env.ipam(*subnet, '--site', 'London', **london).stderr, '', 'the warnings')
+    for name in ('srvers', 'servers'):
+        env.ipam('network', 'edit', SERVERS, '--metadata', f'vlan_name={name}', **london)
+    vlans = bearer(port, secrets['root']).get('/vlans').json()
+    check_equal([(one['group'], one['vid'], one['name']) for one in vlans],
+                [('London', 100, 'servers')], 'the VLANs')
+    warning = env.ipam('network', 'add', '10.1.19.0/24', '--vlan', '100').stderr
+    check('VLAN 100 of the site London' in warning, f'the admin is not warned: {warning}')
+
+
+@test()
+def grants_that_a_new_token_would_not_use_cause_a_warning(env: Any) -> None:
+    start_example(env)
+    for name, role, group, warning in (('a', 'editor', 'servers', 'role editor in all networks'),
+                                       ('b', 'viewer', 'Servers', 'Servers has no grants'),
+                                       ('c', 'viewer', 'servers', '')):
+        made = env.ipam('token', 'create', name, '--role', role, '--group', group,
+                        '--output', 'json')
+        check(json.loads(made.stdout)['secret'], 'the token has no secret')
+        check(warning in made.stderr and made.stderr.count('Warning') == bool(warning),
+              f'the warnings for {role} in {group}: {made.stderr}')
+
+
+@test()
 def grants_work_for_proxy_users_and_add_up(env: Any) -> None:
     _, port, secrets = start_example(env)
     admin = bearer(port, secrets['root'])

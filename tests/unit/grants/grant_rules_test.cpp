@@ -206,14 +206,15 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 6: one grant must allow a whole operation"
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 5: a team does not name a VLAN that it shares") {
   const Credentials team = grant("team", "editor", R"("within":"10.1.2.0/24")");
   succeed(*this, patch("networks/net-3", R"({"metadata":{"vlan":"7"}})"));
-  bool is_shared = false;
-  SUBCASE("with no other network") {}
-  SUBCASE("with a foreign network") {
-    is_shared = true;
-    succeed(*this, patch("networks/net-2", R"({"metadata":{"vlan":"7"}})"));
+  const http::Request naming = patch("networks/net-3", R"({"metadata":{"vlan_name":"ours"}})");
+  SUBCASE("with no other network") {
+    check_allowed(team, naming);
+    CHECK(text_at(perform(get("vlans/vlan-1")), "name") == "ours");
   }
-  check_allowed(team, patch("networks/net-3", R"({"metadata":{"vlan_name":"ours"}})"));
-  CHECK((text_at(perform(get("vlans/vlan-1")), "name") == "ours") == !is_shared);
+  SUBCASE("with a foreign network") {
+    succeed(*this, patch("networks/net-2", R"({"metadata":{"vlan":"7"}})"));
+    check_forbidden(team, naming, "10.1.1.0/24 uses that VLAN too");
+  }
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 7: a filter chooses only among covered networks") {

@@ -21,11 +21,23 @@ ipam::Metadata service_entries(const ipam::Allocation* allocation) {
   return entries;
 }
 
-bool is_withheld_in(const Plan& plan, const Spot& spot) {
+bool is_set_apart_in(const Plan& plan, const Spot& spot) {
   const ipam::Network* const home = plan.network_of(spot);
   return home != nullptr &&
-         (home->status() != ipam::NetworkStatus::active || !is_usable_in(*home, spot.address) ||
-          home->gateway() == spot.address || plan.reservation_of(spot) != nullptr);
+         (!is_usable_in(*home, spot.address) || home->gateway() == spot.address ||
+          plan.reservation_of(spot) != nullptr);
+}
+
+bool is_withheld_in(const Plan& plan, const Spot& spot) {
+  const ipam::Network* const home = plan.network_of(spot);
+  return is_set_apart_in(plan, spot) ||
+         (home != nullptr && home->status() != ipam::NetworkStatus::active);
+}
+
+bool has_label_named(const Plan& plan, ipam::LabelKind kind, const std::string& name) {
+  return std::ranges::any_of(plan.labels, [&](const auto& entry) {
+    return entry.second.kind == kind && entry.second.name == name;
+  });
 }
 
 // Calls `visit` with both versions of each object that differs. An absent version is nullptr.
@@ -80,9 +92,8 @@ class GrantJudge {
       if (std::ranges::none_of(rights_, one.is_met_by))
         throw Violation(one.rule, one.subject + " by " + step_.caller.actor);
     // The operations of a transaction, an import or a bulk change can use different grants.
-    const Intent& intent = step_.intent;
-    if (intent.is_transaction || intent.skips_what_is_foreign) return;
-    if (demands_.empty() || !(changes_networks_ || intent.undoes)) return;
+    if (has_several_operations()) return;
+    if (demands_.empty() || !(changes_networks_ || step_.intent.undoes)) return;
     const auto meets_all = [this](const Right& right) {
       return std::ranges::all_of(demands_, [&](const Demand& one) { return one.is_met_by(right); });
     };
@@ -130,6 +141,48 @@ class GrantJudge {
         return right.edits() && !right.is_scoped() && right.reads(old->vrf) &&
                right.reads(now->vrf);
       });
+    if (now != nullptr) follow_vlan(*now);
+  }
+
+  bool has_several_operations() const {
+    return step_.intent.is_transaction || step_.intent.skips_what_is_foreign;
+  }
+
+  // A scope keeps a network out of another site's VLAN, unless the team already had one in it.
+  void follow_vlan(const ipam::Network& network) {
+    const ipam::Vlan* const vlan = after_.vlan_of(network);
+    if (vlan == nullptr) return;
+    const std::string* const own_site = ipam::find_value(vlan->metadata, "site");
+    const std::string site = own_site != nullptr ? *own_site : vlan->group;
+    if (!has_label_named(before_, ipam::LabelKind::site, site) ||
+        !has_label_named(after_, ipam::LabelKind::site, site) ||
+        site == ownership_of(after_, network.vrf, network.prefix).site)
+      return;
+    for (const auto& entry : before_.networks) {
+      const ipam::Vlan* const had = before_.vlan_of(entry.second);
+      const auto edits = [&](const Right& one) {
+        return one.edits() && one.reaches(before_, entry.second);
+      };
+      if (had != nullptr && had->place() == vlan->place() && std::ranges::any_of(rights_, edits))
+        return;
+    }
+    // With a grant for a CIDR, a later operation may have given the network another site.
+    demand("network joined a VLAN of another site", ipam::to_string(network.id),
+           [this](const Right& right) {
+             return right.edits() &&
+                    (has_several_operations() ? !right.has_owner() : !right.is_scoped());
+           });
+  }
+
+  void follow_labels(const ipam::Allocation* old, const ipam::Allocation& now) {
+    using enum ipam::LabelKind;
+    for (const ipam::LabelKind kind : {site, tenant, vlan_group}) {
+      const std::string* const name = ipam::find_value(ipam::metadata_of(now), to_string(kind));
+      if (name == nullptr || name->empty() || has_label_named(before_, kind, *name)) continue;
+      // An earlier operation may have created the label in another network.
+      demand("allocator created a label", *name,
+             has_several_operations() ? Test(&Right::edits) : in_home(old, &now, true));
+    }
   }
 
   // A transaction may change a range before or after it changes the networks around it, so either
@@ -170,7 +223,13 @@ class GrantJudge {
     const std::string subject = ipam::to_string((old != nullptr ? old : now)->id);
     demand("uncovered allocation changed", subject, in_home(old, now, false));
     follow_move(old, now);
+    const auto is_set_apart = [this](const Spot& spot) {
+      return is_set_apart_in(before_, spot) && is_set_apart_in(after_, spot);
+    };
+    if (old != nullptr && std::ranges::any_of(before_.spots_of(*old), is_set_apart))
+      demand("allocator changed a protected allocation", subject, in_home(old, now, true));
     if (now == nullptr) return;
+    follow_labels(old, *now);
     if (service_entries(old) != service_entries(now))
       demand("allocator changed DNS or DHCP metadata", subject, in_home(old, now, true));
     const auto is_withheld = [this](const Spot& spot) { return !was_free(spot); };

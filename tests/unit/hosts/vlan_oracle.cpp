@@ -1,9 +1,11 @@
 // The promises for VIDs. A network uses its VID as a host uses its address.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "oracle.hpp"
+#include "rights.hpp"
 
 namespace hosts {
 namespace {
@@ -35,6 +37,17 @@ void check_one_record_per_vid(const Plan& plan) {
       throw Violation("VID in use has no VLAN", ipam::to_string(id));
 }
 
+// A team corrects an inherited name in a network that has it. check_grants() judges the coverage.
+bool is_corrected_by_team(const Step& step, const ipam::Vlan& vlan) {
+  const auto has_name = [&vlan](const auto& entry) {
+    const std::string* const name = ipam::find_value(ipam::metadata_of(entry.second), "vlan_name");
+    return name != nullptr && *name == vlan.name;
+  };
+  return vlan.is_implicit && is_delegate(step.caller, step.before) &&
+         std::ranges::count_if(step.after.networks, has_name) <
+             std::ranges::count_if(step.before.networks, has_name);
+}
+
 void check_named_vlans_stay(const Step& step, const Lineage& lineage) {
   if (step.intent.edits_vlans) return;
   for (const auto& [id, vlan] : step.before.vlans) {
@@ -45,6 +58,7 @@ void check_named_vlans_stay(const Step& step, const Lineage& lineage) {
       if (written != nullptr && (old == nullptr || *old != *written)) continue;
     }
     const ipam::Vlan* const later = counterpart(step.after.vlans, lineage, id);
+    if (later != nullptr && !later->name.empty() && is_corrected_by_team(step, vlan)) continue;
     if (later == nullptr || (!vlan.name.empty() && later->name != vlan.name))
       throw Violation("named VLAN lost", title_of(vlan));
   }

@@ -1,5 +1,7 @@
 #include "ipam/rules/access/footprint.hpp"
 
+#include <fmt/format.h>
+
 #include <map>
 #include <set>
 #include <span>
@@ -8,7 +10,10 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/unicode.hpp"
+#include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/access/vlan_access.hpp"
 
 namespace ipam {
 namespace {
@@ -39,10 +44,44 @@ bool is_filled_by_others(const std::set<PrefixInVrf>& prefixes,
   return false;
 }
 
+// Returns the `vlan_name` that the request itself contains, or an empty string.
+std::string stated_vlan_name(const CommandBody& body) {
+  const std::string* name = nullptr;
+  if (const auto* const create = std::get_if<CreateNetwork>(&body); create && create->extras)
+    name = find_value(create->extras->metadata, vlan_name_key);
+  if (const auto* const carve = std::get_if<CarveNetworks>(&body))
+    name = find_value(carve->metadata, vlan_name_key);
+  if (const auto* const update = std::get_if<UpdateNetwork>(&body); update && update->metadata) {
+    const auto entry = update->metadata->entries.find(std::string(vlan_name_key));
+    if (entry != update->metadata->entries.end()) return entry->second.value_or("");
+  }
+  return name != nullptr ? *name : std::string();
+}
+
+// REQUIRES: the address plan is as the command leaves it, and may lack the label of a new name.
+std::string describe_relabeling(const AddressPlan& plan, const Position& before,
+                                const Position& after) {
+  const LabelKind kind = before.site != after.site ? LabelKind::site : LabelKind::tenant;
+  const auto old =
+      plan.catalog().labels().find(kind == LabelKind::site ? before.site : before.tenant);
+  std::string name;
+  if (const VrfState* const vrf = plan.vrf(after.vrf))
+    vrf->tree.for_each_containing(after.prefix, [&](const NetworkState& around) {
+      const std::string* const own = find_value(metadata_of(around.network), to_string(kind));
+      if (own != nullptr && !own->empty()) name = *own;
+    });
+  const bool is_respelled = old && base::fold_case(old->name) == base::fold_case(name);
+  return fmt::format("the {} of {} would change from {} to {}{}", noun_of(kind),
+                     to_string(before.prefix), old ? old->name : "none",
+                     name.empty() ? "none" : name,
+                     is_respelled ? " (the letter case matters)" : "");
+}
+
 // What one trial has changed.
 class Footprint {
  public:
-  explicit Footprint(Decision& decision) : decision_(decision) {}
+  Footprint(Decision& decision, const CommandBody& body)
+      : decision_(decision), stated_name_(stated_vlan_name(body)) {}
 
   void take(std::span<const Change> changes) {
     for (const Change& change : changes)
@@ -61,12 +100,9 @@ class Footprint {
       prefixes_.emplace(old.vrf, old.prefix);
       if (vrf && vrf != old.vrf) needs.moved = Position{old.vrf, old.prefix};
     }
-    for (const auto& [id, metadata] : allocations_) {
-      const PackedAllocation old = plan.allocation(id);
-      if (role_for_metadata(old ? metadata_of(old.unpacked()) : Metadata(), metadata) ==
-          Role::editor)
-        needs.role = Role::editor;
-    }
+    if (role_ == Role::allocator) needs.purpose = editor_purpose();
+    if (!needs.purpose.empty()) needs.role = Role::editor;
+    needs.vlan_refusal = vlan_refusal();
     for (const auto& [vrf, prefix] : prefixes_) needs.add(decision_, vrf, prefix);
     // A network that gets hosts without changing itself must be covered too.
     for (const NetworkId id : homes_)
@@ -83,15 +119,52 @@ class Footprint {
       const Position& before = needs.positions[index];
       const Position& after = needs.positions.back();
       if (!needs.relabeled && (before.site != after.site || before.tenant != after.tenant) &&
-          !is_filled_by_others(prefixes_, one))
+          !is_filled_by_others(prefixes_, one)) {
         needs.relabeled = before;
+        needs.relabeling = describe_relabeling(decision_.plan, before, after);
+      }
     }
   }
 
   bool has_networks() const { return !networks_.empty(); }
 
  private:
+  // Returns why an allocator could not have made the changes of the allocations.
+  std::string editor_purpose() const {
+    for (const auto& [id, metadata] : allocations_) {
+      const PackedAllocation old = decision_.plan.allocation(id);
+      std::string purpose = old ? editor_purpose_of_changing(decision_.plan, old) : "";
+      if (purpose.empty() && metadata)
+        purpose = editor_purpose_of_metadata(
+            decision_, old ? metadata_of(old.unpacked()) : Metadata(), *metadata);
+      if (!purpose.empty()) return purpose;
+    }
+    return {};
+  }
+
+  std::string vlan_refusal() const {
+    for (const auto& [network, position] : vlan_members_) {
+      const NetworkState* const old = decision_.plan.network(network.id);
+      const Metadata before = old != nullptr ? metadata_of(old->network) : Metadata();
+      const Metadata& after = metadata_of(network);
+      const bool joins = vlan_place_of(before) != vlan_place_of(after);
+      const auto has_stated_name = [this](const Metadata& metadata) {
+        const std::string* const name = find_value(metadata, vlan_name_key);
+        return name != nullptr && !name->empty() && *name == stated_name_;
+      };
+      std::string reason = joins ? why_not_joinable(decision_, {network, position}) : "";
+      if (reason.empty() && !renames_vlan_ && has_stated_name(after) && !has_stated_name(before))
+        reason = why_name_is_ignored(decision_, {network, position});
+      if (!reason.empty()) return reason;
+    }
+    return {};
+  }
+
+  void note(const VlanPut&) { renames_vlan_ = true; }
   void note(const NetworkPut& put) {
+    if (vlan_place_of(metadata_of(put.network)))
+      vlan_members_.emplace_back(put.network,
+                                 counted_position(decision_, put.network.vrf, put.network.prefix));
     role_ = Role::editor;
     networks_[put.network.id] = put.network.vrf;
     prefixes_.emplace(put.network.vrf, put.network.prefix);
@@ -102,8 +175,9 @@ class Footprint {
   }
   void note(const AllocationPut& put) {
     homes_.insert(put.allocation.network_id);
+    std::optional<Metadata>& metadata = allocations_[put.allocation.id];
     if (put.allocation.status == AllocationStatus::allocated)
-      allocations_[put.allocation.id] = metadata_of(put.allocation);
+      metadata = metadata_of(put.allocation);
   }
   void note(const ReservationPut& put) {
     role_ = Role::editor;
@@ -117,11 +191,14 @@ class Footprint {
   void note(const auto&) {}
 
   Decision& decision_;
+  const std::string stated_name_;
   Role role_ = Role::allocator;
+  bool renames_vlan_ = false;
   std::map<NetworkId, VrfId> networks_;  // It has the VRF afterwards, or 0 for a deleted network.
   std::set<PrefixInVrf> prefixes_;       // These are their old and new prefixes.
   std::set<NetworkId> homes_;            // These have changed allocations or reservations.
-  std::map<AllocationId, Metadata> allocations_;
+  std::map<AllocationId, std::optional<Metadata>> allocations_;  // A released one has no metadata.
+  std::vector<std::pair<Network, Position>> vlan_members_;  // The written networks with a VLAN.
 };
 
 // Decides the command, calls `look` with its changes if it succeeds, and rolls everything back.
@@ -143,7 +220,7 @@ std::optional<Error> run_trial(Decision& decision, const CommandBody& body, cons
 std::optional<Error> check_footprint(Decision& decision, const CommandBody& body) {
   ASSERT(decision.permissions != nullptr);
   if (!can_change_networks(body) || decision.permissions->edits_everything()) return std::nullopt;
-  Footprint footprint(decision);
+  Footprint footprint(decision, body);
   if (auto error = run_trial(decision, body, [&](auto changes) { footprint.take(changes); }))
     return error;
   Needs needs = footprint.needs_before();

@@ -7,7 +7,8 @@
 #include <set>
 
 #include "base/assert.hpp"
-#include "ipam/rules/addresses/taking.hpp"
+#include "base/unicode.hpp"
+#include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 
 namespace ipam {
@@ -15,57 +16,41 @@ namespace {
 
 constexpr std::size_t groups_in_refusal_max = 10;
 
-bool has_grant(Decision& decision, const Position& position, Role role,
-               const GroupGrants::Visit& accepts = {}) {
-  std::uint64_t steps = 0;
-  const bool is_found = decision.permissions->any(position, role, accepts, steps);
-  decision.plan.note_steps(steps);
-  return is_found;
-}
-
-Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix) {
-  std::uint64_t steps = 0;
-  const Position position = position_of(decision.plan, vrf, prefix, steps);
-  decision.plan.note_steps(steps);
-  return position;
-}
-
 std::string position_name(const Decision& decision, const Position& position) {
   const VrfState* const vrf = decision.plan.vrf(position.vrf);
   return to_string(position.prefix) + (vrf != nullptr ? in_vrf(vrf->vrf) : "");
 }
 
-// The text is stored under an idempotency key, so it must be the same on every node.
-Error grant_refusal(const Decision& decision, std::string_view reason) {
-  std::vector<std::string_view> groups = decision.permissions->group_names();
-  const std::size_t count = groups.size();
-  groups.resize(std::min(count, groups_in_refusal_max));
-  const std::string names =
-      count == 0 ? "no group"
-                 : fmt::format("the group{} {}{}", count == 1 ? "" : "s", fmt::join(groups, ", "),
-                               count > groups.size() ? " and others" : "");
-  return {ErrorCode::forbidden,
-          fmt::format("{}; {} is in {}. Nothing was changed. An admin can add a grant", reason,
-                      decision.actor, names)};
+bool differs_only_in_case(std::string_view one, std::string_view other) {
+  return one != other && base::fold_case(one) == base::fold_case(other);
 }
 
-Error missing_role(const Decision& decision, Role role, const Position& position,
+// Returns a remark if a grant would cover the position but for the letter case of a label.
+std::string misspelled_scope(Decision& decision, Role role, const Position& position) {
+  const LabelTable& labels = decision.plan.catalog().labels();
+  for (const auto member : {&Position::site, &Position::tenant}) {
+    const auto actual = labels.find(position.*member);
+    // Of two such labels, the older one has the plain slug and the other one has a suffix.
+    for (const std::string_view suffix : {"", "-2"}) {
+      if (!actual) break;
+      const auto granted = labels.find_slug(actual->kind, slug_of(actual->name).append(suffix));
+      if (!granted || !differs_only_in_case(granted->name, actual->name)) continue;
+      Position respelled = position;
+      respelled.*member = granted->id;
+      if (has_grant(decision, respelled, role))
+        return fmt::format(" (its {} is {}, but your grant is for {}, and the letter case matters)",
+                           noun_of(actual->kind), actual->name, granted->name);
+    }
+  }
+  return {};
+}
+
+Error missing_role(Decision& decision, Role role, const Position& position,
                    std::string_view purpose = {}) {
-  return grant_refusal(decision, fmt::format("the role {} in {} is required{}{}", to_string(role),
-                                             position_name(decision, position),
-                                             purpose.empty() ? "" : " ", purpose));
-}
-
-bool is_service_key(std::string_view key) {
-  return key.starts_with("dns.") || key.starts_with("dhcp.");
-}
-
-bool has_service_keys_of(const Metadata& metadata, const Metadata& other) {
-  return std::ranges::all_of(other, [&](const auto& entry) {
-    if (!is_service_key(entry.first)) return true;
-    const std::string* const value = find_value(metadata, entry.first);
-    return value != nullptr && *value == entry.second;
-  });
+  return grant_refusal(
+      decision, fmt::format("the role {} in {} is required{}{}{}", to_string(role),
+                            position_name(decision, position), purpose.empty() ? "" : " ", purpose,
+                            misspelled_scope(decision, role, position)));
 }
 
 template <class Body, class... Listed>
@@ -81,42 +66,57 @@ struct GrantCheck {
     const NetworkState* const state = plan.network(id);
     return state != nullptr ? check_role_in(decision, role, state->network, purpose) : std::nullopt;
   }
+  Result at(NetworkId id, Role role, const Address& address) const {
+    const NetworkState* const state = plan.network(id);
+    return state != nullptr ? check_role_at(decision, role, state->network, address) : std::nullopt;
+  }
+  // An empty purpose requires nothing (allocator_limits.hpp).
+  Result as_editor(NetworkId id, std::string_view purpose) const {
+    return purpose.empty() ? std::nullopt : in(id, Role::editor, purpose);
+  }
   Result in(AllocationId id) const {
     const PackedAllocation allocation = plan.allocation(id);
-    return allocation ? in(allocation.network_id(), Role::allocator) : std::nullopt;
+    if (!allocation) return std::nullopt;
+    if (auto error = at(allocation.network_id(), Role::allocator, allocation.first())) return error;
+    return as_editor(allocation.network_id(), editor_purpose_of_changing(plan, allocation));
   }
   Result in(ReservationId id) const {
     const Reservation* const reservation = plan.reservation(id);
-    return reservation != nullptr ? in(reservation->network_id, Role::editor) : std::nullopt;
+    if (reservation == nullptr) return std::nullopt;
+    return at(reservation->network_id, Role::editor, reservation->first);
   }
   Result somewhere(Role role) const {
     if (includes(decision.permissions->highest_role(), role)) return std::nullopt;
     return grant_refusal(decision, fmt::format("the role {} is required", to_string(role)));
   }
-  Result everywhere() const {
+  Result everywhere(std::string_view remark = {}) const {
     if (decision.permissions->edits_everything()) return std::nullopt;
-    return grant_refusal(decision,
-                         "changing VRFs, VLANs or labels requires the role editor for "
-                         "the whole address plan");
+    return grant_refusal(decision, fmt::format("changing VRFs, VLANs or labels requires the role "
+                                               "editor for the whole address plan{}",
+                                               remark));
   }
 
   Result operator()(const Allocate&) const { return somewhere(Role::allocator); }
   Result operator()(const Release& command) const { return in(command.id); }
   Result operator()(const RenewLease& command) const { return in(command.id); }
-  Result operator()(const ReleaseNetwork& command) const { return in(command.id, Role::allocator); }
+  Result operator()(const ReleaseNetwork& command) const {
+    const NetworkState* const state = plan.network(command.id);
+    if (state == nullptr) return std::nullopt;
+    if (auto error = in(command.id, Role::allocator)) return error;
+    return as_editor(command.id, editor_purpose_of_emptying(decision.plan, *state));
+  }
   Result operator()(const UpdateAllocation& command) const {
     if (auto error = in(command.id)) return error;
     const PackedAllocation held = plan.allocation(command.id);
     if (!held || !command.metadata) return std::nullopt;
     const Metadata before = metadata_of(held.unpacked());
-    if (role_for_metadata(before, patched(before, *command.metadata)) == Role::allocator)
-      return std::nullopt;
-    return in(held.network_id(), Role::editor, service_metadata_purpose);
+    const Metadata after = patched(before, *command.metadata);
+    return as_editor(held.network_id(), editor_purpose_of_metadata(decision, before, after));
   }
 
   // An import resolves the network of a row first, and then checks the row again.
   Result operator()(const CreateReservation& command) const {
-    return in(command.network_id, Role::editor);
+    return at(command.network_id, Role::editor, command.first);
   }
   Result operator()(const UpdateReservation& command) const { return in(command.id); }
   Result operator()(const DeleteReservation& command) const { return in(command.id); }
@@ -176,9 +176,15 @@ struct GrantCheck {
   Result operator()(const Body&) const {
     return somewhere(Role::allocator);
   }
-  template <OneOf<CreateVrf, UpdateVrf, DeleteVrf, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
-                  UpdateLabel, DeleteLabel>
-                Body>
+  template <OneOf<CreateVlan, UpdateVlan> Body>
+  Result operator()(const Body&) const {
+    return everywhere(
+        " (the editor of a network can create and name its VLAN with the network's "
+        "metadata keys vlan and vlan_name)");
+  }
+  template <
+      OneOf<CreateVrf, UpdateVrf, DeleteVrf, DeleteVlan, CreateLabel, UpdateLabel, DeleteLabel>
+          Body>
   Result operator()(const Body&) const {
     return everywhere();
   }
@@ -193,6 +199,45 @@ struct GrantCheck {
 };
 
 }  // namespace
+
+bool has_grant(Decision& decision, const Position& position, Role role,
+               const GroupGrants::Visit& accepts) {
+  std::uint64_t steps = 0;
+  const bool is_found = decision.permissions->any(position, role, accepts, steps);
+  decision.plan.note_steps(steps);
+  return is_found;
+}
+
+Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix) {
+  std::uint64_t steps = 0;
+  const Position position = position_of(decision.plan, vrf, prefix, steps);
+  decision.plan.note_steps(steps);
+  return position;
+}
+
+// The text is stored under an idempotency key, so it must be the same on every node.
+Error grant_refusal(const Decision& decision, std::string_view reason) {
+  std::vector<std::string_view> groups = decision.permissions->group_names();
+  const std::size_t count = groups.size();
+  groups.resize(std::min(count, groups_in_refusal_max));
+  const std::string names =
+      count == 0 ? "no group"
+                 : fmt::format("the group{} {}{}", count == 1 ? "" : "s", fmt::join(groups, ", "),
+                               count > groups.size() ? " and others" : "");
+  return {ErrorCode::forbidden,
+          fmt::format("{}; {} is in {}. Nothing was changed. An admin can add a grant", reason,
+                      decision.actor, names)};
+}
+
+// The slug of a name is in lower case, so it finds the other spelling without a scan.
+std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name) {
+  // A caller who is limited to VRFs sees only the labels of its own networks.
+  if (!decision.vrfs.empty()) return {};
+  const auto other = decision.plan.catalog().labels().find_slug(kind, slug_of(name));
+  if (!other || !differs_only_in_case(other->name, name)) return {};
+  return fmt::format(" (the {} {} differs from {} only in letter case)", noun_of(kind), other->name,
+                     name);
+}
 
 void Needs::add(Decision& decision, VrfId vrf, const Prefix& prefix) {
   positions.push_back(counted_position(decision, vrf, prefix));
@@ -210,7 +255,8 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
                                [&](const Position& position) { return covers(grant, position); });
   };
   const auto allows_all = [&](const Grant& grant) {
-    return !(needs.relabeled && grant.has_label()) && !(needs.moved && grant.has_scope()) &&
+    const bool needs_whole_vrf = needs.moved || !needs.vlan_refusal.empty();
+    return !(needs.relabeled && grant.has_label()) && !(needs_whole_vrf && grant.has_scope()) &&
            covers_all(grant);
   };
   const Position& first = needs.positions.front();
@@ -219,18 +265,29 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
   const auto has_role_at = [&](const Position& one) {
     return has_grant(decision, one, needs.role);
   };
-  if (!has_role_at(first)) return missing_role(decision, needs.role, first);
+  if (!has_role_at(first)) return missing_role(decision, needs.role, first, needs.purpose);
   if (needs.moved)
     return grant_refusal(decision, fmt::format("moving {} to another VRF requires the role editor "
                                                "in the whole of both VRFs",
                                                position_name(decision, *needs.moved)));
   const auto is_labeled = [](const Grant& grant) { return grant.has_label(); };
   if (needs.relabeled && has_grant(decision, *needs.relabeled, needs.role, is_labeled))
-    return grant_refusal(decision, fmt::format("the site or the tenant of {} would change, which "
-                                               "a grant for a site or a tenant does not allow",
-                                               position_name(decision, *needs.relabeled)));
+    return grant_refusal(
+        decision, needs.relabeling + ", which a grant for a site or a tenant does not allow");
   const auto outside = std::ranges::find_if_not(needs.positions, has_role_at);
-  if (outside != needs.positions.end()) return missing_role(decision, needs.role, *outside);
+  if (outside != needs.positions.end()) {
+    const auto is_same_prefix = [&](const Position& one) {
+      return one.vrf == outside->vrf && one.prefix == outside->prefix;
+    };
+    // A prefix that is covered before the operation can lose that only with its site or tenant.
+    if (std::none_of(needs.positions.begin(), outside, is_same_prefix))
+      return missing_role(decision, needs.role, *outside, needs.purpose);
+    return grant_refusal(
+        decision, fmt::format("your grant comes from the site or the tenant of {}, so that network "
+                              "must remain. Create subnets inside it instead",
+                              position_name(decision, *outside)));
+  }
+  if (!needs.vlan_refusal.empty()) return grant_refusal(decision, needs.vlan_refusal);
   return missing_role(decision, needs.role, first,
                       "from one grant that also covers everything else that this request changes");
 }
@@ -238,17 +295,6 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
 std::optional<Error> check_grants(Decision& decision, const CommandBody& body) {
   ASSERT(decision.permissions != nullptr);
   return std::visit(GrantCheck{decision}, body);
-}
-
-Role role_for_metadata(const Metadata& before, const Metadata& after) {
-  const bool is_same = has_service_keys_of(before, after) && has_service_keys_of(after, before);
-  return is_same ? Role::allocator : Role::editor;
-}
-
-bool is_free_for_allocators(const AddressPlan& plan, const NetworkState& network,
-                            const AddressRange& range) {
-  // Recording a host that a scan has found is daily work, and its address counts as free.
-  return !find_obstacle(plan, network, range, {.overrides = {.observation = true}});
 }
 
 bool has_role_in(Decision& decision, Role role, const Network& network) {
@@ -259,7 +305,26 @@ bool has_role_in(Decision& decision, Role role, const Network& network) {
 std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
                                    std::string_view purpose) {
   if (has_role_in(decision, role, network)) return std::nullopt;
-  return missing_role(decision, role, {network.vrf, network.prefix}, purpose);
+  return missing_role(decision, role, counted_position(decision, network.vrf, network.prefix),
+                      purpose);
+}
+
+std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
+                                   const Address& address) {
+  auto error = check_role_in(decision, role, network);
+  if (!error) return error;
+  const NetworkState* const home = decision.plan.network_of(network.vrf, address);
+  if (home == nullptr || home->network.id != network.id) return error;
+  const Prefix host{address, bits_of(address.family)};
+  const Position position = counted_position(decision, network.vrf, host);
+  if (!has_grant(decision, position, role)) return error;
+  return grant_refusal(
+      decision,
+      fmt::format("{0} is inside the CIDR of your grant, but it belongs to the larger network {1}, "
+                  "in which the role {2} is required. An editor must first create a subnet that "
+                  "contains {0} and lies inside that CIDR",
+                  to_string(address), position_name(decision, {network.vrf, network.prefix}),
+                  to_string(role)));
 }
 
 }  // namespace ipam

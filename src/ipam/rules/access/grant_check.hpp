@@ -4,6 +4,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "ipam/index/access/permissions.hpp"
@@ -17,8 +19,12 @@ struct Needs {
   std::vector<Position> positions = {};  // The grant must cover all of them.
   // The effective site or tenant changes here, which a grant with a site or a tenant forbids.
   std::optional<Position> relabeled = {};
+  std::string relabeling = {};  // It describes that change.
   // This network moves to another VRF, which a grant with a scope forbids.
   std::optional<Position> moved = {};
+  // If it is not empty, it says why a grant with a scope does not allow this use of a VLAN.
+  std::string vlan_refusal = {};
+  std::string purpose = {};  // It may say what `role` is required for.
 
   void add(Decision& decision, VrfId vrf, const Prefix& prefix);
   void add(Decision& decision, const Network& network);
@@ -31,22 +37,23 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs);
 // object that does not exist is left to the decision, and so is the network of an Allocate.
 std::optional<Error> check_grants(Decision& decision, const CommandBody& body);
 
-// These complete the sentence "the role editor in … is required".
-inline constexpr std::string_view service_metadata_purpose =
-    "to change metadata keys such as dns.aliases and dhcp.sync";
-inline constexpr std::string_view withheld_address_purpose =
-    "to take an address that is not free, or one in a network that is not active";
+// These two count their steps. `accepts` may be empty.
+Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix);
+bool has_grant(Decision& decision, const Position& position, Role role,
+               const GroupGrants::Visit& accepts = {});
 
-// Returns the role that changing the metadata of an allocation requires.
-Role role_for_metadata(const Metadata& before, const Metadata& after);
-// Returns true if an allocator may take the addresses: they are free, in an active network.
-bool is_free_for_allocators(const AddressPlan& plan, const NetworkState& network,
-                            const AddressRange& range);
+// Returns the 403 error with this reason, followed by the caller's groups.
+Error grant_refusal(const Decision& decision, std::string_view reason);
+// Returns a remark in parentheses if a label has this name in another letter case.
+std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name);
 
 // Returns true if the caller has the role in the network. It also accepts a caller without grants.
 bool has_role_in(Decision& decision, Role role, const Network& network);
 // The same as an error. `purpose` may be empty, and otherwise completes "is required".
 std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
                                    std::string_view purpose = {});
+// The same for a request about one address. The error explains if only a subnet is missing.
+std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
+                                   const Address& address);
 
 }  // namespace ipam

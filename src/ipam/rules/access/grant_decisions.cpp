@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/records/record_rules.hpp"
 
@@ -26,15 +27,15 @@ std::string grant_title(const AddressPlan& plan, const Grant& grant) {
 }
 
 // An empty name leaves `id` unchanged.
-std::optional<Error> find_scope_label(const AddressPlan& plan, LabelKind kind,
+std::optional<Error> find_scope_label(const Decision& decision, LabelKind kind,
                                       const std::string& name, LabelId& id) {
   if (name.empty()) return std::nullopt;
-  const auto label = plan.catalog().labels().find_name(kind, name);
+  const auto label = decision.plan.catalog().labels().find_name(kind, name);
   if (!label)
     return Error{ErrorCode::label_not_found,
-                 fmt::format("the grant was not added, because there is no {} named {}; check the "
-                             "spelling and the letter case",
-                             noun_of(kind), name)};
+                 fmt::format("the grant was not added, because there is no {} named {}{}; check "
+                             "the spelling and the letter case",
+                             noun_of(kind), name, letter_case_hint(decision, kind, name))};
   id = label->id;
   return std::nullopt;
 }
@@ -59,9 +60,9 @@ Outcome Decision::decide(const CreateGrant& command) {
   }
   std::ranges::sort(grant.vrfs);
   grant.vrfs.erase(std::unique(grant.vrfs.begin(), grant.vrfs.end()), grant.vrfs.end());
-  if (auto error = find_scope_label(plan, LabelKind::site, command.site, grant.site))
+  if (auto error = find_scope_label(*this, LabelKind::site, command.site, grant.site))
     return *std::move(error);
-  if (auto error = find_scope_label(plan, LabelKind::tenant, command.tenant, grant.tenant))
+  if (auto error = find_scope_label(*this, LabelKind::tenant, command.tenant, grant.tenant))
     return *std::move(error);
   if (grant.has_scope() && grant.vrfs.empty()) grant.vrfs = {vrf_default};
 

@@ -7,32 +7,24 @@
 
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/access/vlan_access.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/records/record_rules.hpp"
 
 namespace ipam {
 namespace {
 
-// Returns the oldest network of the VLAN that satisfies the predicate, or nullptr.
-const Network* find_network_of(AddressPlan& plan, const VlanPlace& place, const auto& predicate) {
-  const Network* found = nullptr;
-  plan.catalog().terms(Table::networks).visit(Term::link(place), 0, [&](std::uint64_t id) {
-    plan.note_steps(1);
-    const Network& network = plan.network(NetworkId(id))->network;
-    if (predicate(network) && vlan_place_of(metadata_of(network)) == place) found = &network;
-    return found == nullptr;
-  });
-  return found;
-}
-
 std::string_view vlan_name_in(const Metadata& metadata) {
   const std::string* const name = find_value(metadata, vlan_name_key);
   return name != nullptr ? std::string_view(*name) : std::string_view();
 }
 
+bool has_delegated_caller(const Decision& decision) {
+  return decision.permissions != nullptr && !decision.permissions->edits_everything();
+}
+
 bool has_limited_caller(const Decision& decision) {
-  return !decision.vrfs.empty() ||
-         (decision.permissions != nullptr && !decision.permissions->edits_everything());
+  return !decision.vrfs.empty() || has_delegated_caller(decision);
 }
 
 bool is_used_outside_scope(Decision& decision, const VlanPlace& place) {
@@ -44,13 +36,33 @@ bool is_used_outside_scope(Decision& decision, const VlanPlace& place) {
          find_network_of(decision.plan, place, is_foreign) != nullptr;
 }
 
+bool may_name_vlan_of(Decision& decision, const Network& network, const VlanPlace& place) {
+  return !is_used_outside_scope(decision, place) &&
+         !(has_delegated_caller(decision) && has_foreign_vlan(decision, network));
+}
+
+// Returns true if the name is all that differs.
+bool is_same_but_for_name(Vlan earlier, const Vlan& later) {
+  if (earlier.name == later.name) return false;
+  earlier.id = later.id;
+  earlier.name = later.name;
+  return changed_fields(earlier, later).empty();
+}
+
+void rename_inherited(Decision& decision, Vlan vlan, std::string name, std::string_view verb) {
+  vlan.name = std::move(name);
+  const Vlan renamed = put_record(decision, std::move(vlan));
+  decision.audit("vlan_updated", to_string(renamed.id),
+                 fmt::format("{} {} ({}): name", verb, to_string(renamed.place()), renamed.name));
+}
+
 void name_vlan_of(Decision& decision, const Network& network) {
   const std::string_view name = vlan_name_in(metadata_of(network));
   const auto place = vlan_place_of(metadata_of(network));
   if (name.empty() || !place) return;
   const Vlan* const existing = decision.plan.catalog().vlan(*place);
   if (existing != nullptr && is_permanent(*existing)) return;
-  if (is_used_outside_scope(decision, *place)) return;
+  if (!may_name_vlan_of(decision, network, *place)) return;
   Vlan vlan{.id = existing != nullptr ? existing->id : decision.implied.next_id<Vlan>(),
             .group = place->group,
             .vid = place->vid,
@@ -64,12 +76,46 @@ void name_vlan_of(Decision& decision, const Network& network) {
 
 }  // namespace
 
+const Network* find_network_of(AddressPlan& plan, const VlanPlace& place,
+                               const std::function<bool(const Network&)>& predicate) {
+  const Network* found = nullptr;
+  plan.catalog().terms(Table::networks).visit(Term::link(place), 0, [&](std::uint64_t id) {
+    plan.note_steps(1);
+    const Network& network = plan.network(NetworkId(id))->network;
+    if (predicate(network) && vlan_place_of(metadata_of(network)) == place) found = &network;
+    return found == nullptr;
+  });
+  return found;
+}
+
 void name_vlans(Decision& decision) {
   if (decision.version < command_version_with_address_rules) return;
   // An operation that was rolled back may have noted a network that does not exist.
   for (const NetworkId id : decision.plan.catalog().naming_networks())
     if (const NetworkState* const state = decision.plan.network(id))
       name_vlan_of(decision, state->network);
+}
+
+bool corrects_vlan_name(Decision& decision, const Network& before, const Network& after) {
+  if (!has_delegated_caller(decision) || before.vrf != after.vrf) return false;
+  const Vlan* const vlan = decision.plan.catalog().vlan_of(before);
+  const std::string_view name = vlan_name_in(metadata_of(after));
+  return vlan != nullptr && has_inherited_name(*vlan) && !name.empty() && name != vlan->name &&
+         vlan_name_in(metadata_of(before)) == vlan->name &&
+         vlan_place_of(metadata_of(after)) == vlan->place() &&
+         may_name_vlan_of(decision, before, vlan->place());
+}
+
+void correct_vlan_name(Decision& decision, const Network& network) {
+  const Vlan before = *decision.plan.catalog().vlan_of(network);
+  const std::string name(vlan_name_in(metadata_of(network)));
+  rename_inherited(decision, before, name, "Updated");
+  const MetadataPatch patch{.clears = false, .entries = {{std::string(vlan_name_key), name}}};
+  for (const NetworkId id : networks_of(decision.plan, before.place())) {
+    if (vlan_name_in(metadata_of(decision.plan.network(id)->network)) != before.name) continue;
+    const Outcome outcome = decision.decide(UpdateNetwork{.id = id, .metadata = patch});
+    ASSERT(!std::holds_alternative<Error>(outcome));
+  }
 }
 
 void stay_in_vlan(const Decision& decision, const Vlan& vlan, Metadata& metadata) {
@@ -121,7 +167,8 @@ bool is_naming(const Reversal& reversal) {
   const Vlan* const later = reversal.later ? std::get_if<Vlan>(&*reversal.later) : nullptr;
   const Vlan* const earlier = reversal.earlier ? std::get_if<Vlan>(&*reversal.earlier) : nullptr;
   return reversal.id.kind == ObjectKind::vlan && later != nullptr && has_inherited_name(*later) &&
-         (earlier == nullptr || (earlier->is_implicit && earlier->name.empty()));
+         (earlier == nullptr || (earlier->is_implicit && (earlier->name.empty() ||
+                                                          is_same_but_for_name(*earlier, *later))));
 }
 
 void take_back_names(Decision& decision, const Undo& command, std::vector<UndoneObject>& report) {
@@ -141,6 +188,14 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
       return !reversal.earlier || vlan_name_in(metadata_of(network)) == vlan.name;
     };
     if (find_network_of(plan, vlan.place(), needs_it) != nullptr) continue;
+    if (has_delegated_caller(decision) && is_used_outside_scope(decision, vlan.place())) continue;
+    if (reversal.earlier && has_inherited_name(std::get<Vlan>(*reversal.earlier))) {
+      rename_inherited(decision, vlan, std::get<Vlan>(*reversal.earlier).name, "Reverted");
+      if (decision.vrfs.empty())
+        report.push_back(
+            {UndoAction::reverted, reversal.id, reversal.id.number, display_name(vlan)});
+      continue;
+    }
     decision.changes.push_back(VlanDeleted{vlan.id, false});
     const bool stays = plan.catalog().terms(Table::networks).first(Term::link(vlan.place())) != 0;
     plan.remove_record(vlan.id);

@@ -1,0 +1,96 @@
+#include "ipam/rules/access/allocator_limits.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/addresses/taking.hpp"
+
+namespace ipam {
+namespace {
+
+bool is_service_key(std::string_view key) {
+  return key.starts_with("dns.") || key.starts_with("dhcp.");
+}
+
+bool has_service_keys_of(const Metadata& metadata, const Metadata& other) {
+  return std::ranges::all_of(other, [&](const auto& entry) {
+    if (!is_service_key(entry.first)) return true;
+    const std::string* const value = find_value(metadata, entry.first);
+    return value != nullptr && *value == entry.second;
+  });
+}
+
+// Returns a text such as "10.0.0.1, which is the gateway", or an empty string.
+std::string withheld_part_of(const NetworkState& state, const Address& first, const Address& last) {
+  if (first < state.usable.first || state.usable.last < last)
+    return to_string(first < state.usable.first ? first : last) + ", which is not a usable address";
+  if (const auto gateway = state.network.gateway();
+      gateway && first <= *gateway && *gateway <= last)
+    return to_string(*gateway) + ", which is the gateway";
+  const Reservation* const reservation = state.first_reservation_in(first.value, last.value);
+  if (reservation == nullptr) return {};
+  return fmt::format("{}, which is reserved by {}", to_string(std::max(first, reservation->first)),
+                     to_string(reservation->id));
+}
+
+}  // namespace
+
+std::string editor_purpose_of_metadata(const Decision& decision, const Metadata& before,
+                                       const Metadata& after) {
+  if (!has_service_keys_of(before, after) || !has_service_keys_of(after, before))
+    return "to change metadata keys such as dns.aliases and dhcp.sync";
+  for (const LabelKind kind : {LabelKind::site, LabelKind::tenant, LabelKind::vlan_group}) {
+    const std::string* const name = find_value(after, to_string(kind));
+    if (name == nullptr || name->empty() || decision.plan.catalog().labels().find_name(kind, *name))
+      continue;
+    return fmt::format("to create the {} {}, which does not exist yet{}", noun_of(kind), *name,
+                       letter_case_hint(decision, kind, *name));
+  }
+  return {};
+}
+
+std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
+                                     const AddressRange& range) {
+  // Recording a host that a scan has found is daily work, and its address counts as free.
+  const auto found = find_obstacle(plan, network, range, {.overrides = {.observation = true}});
+  if (!found) return {};
+  if (std::holds_alternative<obstacle::NotActive>(*found))
+    return fmt::format("to allocate in it, because its status is {}",
+                       to_string(network.network.status()));
+  if (const auto* const waiting = std::get_if<obstacle::InQuarantine>(&*found))
+    return fmt::format("to allocate {}, which is in quarantine",
+                       to_string(std::max(range.first, waiting->quarantine->first)));
+  const std::string part =
+      range.first <= range.last ? withheld_part_of(network, range.first, range.last) : "";
+  return "to allocate " + (part.empty() ? "an address that is not free" : part);
+}
+
+std::string editor_purpose_of_changing(const AddressPlan& plan, PackedAllocation allocation) {
+  const std::string part = withheld_part_of(*plan.network(allocation.network_id()),
+                                            allocation.first(), allocation.last());
+  return part.empty() ? part : "to change or release " + part;
+}
+
+std::string editor_purpose_of_emptying(AddressPlan& plan, const NetworkState& network) {
+  const U128 first = network.network.prefix.base.value;
+  const U128 last = network.network.prefix.last().value;
+  const auto purpose_in = [&](U128 from, U128 to) {
+    const PackedAllocation held = network.first_allocation_in(from, to);
+    return held ? editor_purpose_of_changing(plan, held) : std::string();
+  };
+  const auto gateway = network.network.gateway();
+  for (const U128 address : {first, gateway ? gateway->value : first, last})
+    if (std::string purpose = purpose_in(address, address); !purpose.empty()) return purpose;
+  U128 from = first;
+  while (const Reservation* const reservation = network.first_reservation_in(from, last)) {
+    plan.note_steps(1);
+    std::string purpose = purpose_in(reservation->first.value, reservation->last.value);
+    if (!purpose.empty() || reservation->last.value >= last) return purpose;
+    from = reservation->last.value + 1;
+  }
+  return {};
+}
+
+}  // namespace ipam

@@ -1,0 +1,147 @@
+#include "ipam/rules/access/vlan_access.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/catalog/vlan_naming.hpp"
+
+namespace ipam {
+namespace {
+
+// The VLAN need not exist yet. Its own site or tenant comes before that of its VLAN group.
+std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
+  if (const Vlan* const vlan = catalog.vlan(place))
+    if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
+  if (place.group.empty()) return {};
+  if (kind == LabelKind::site && catalog.labels().find_name(kind, place.group)) return place.group;
+  const auto group = catalog.labels().find_name(LabelKind::vlan_group, place.group);
+  const std::string* const name = group ? find_value(group->metadata, to_string(kind)) : nullptr;
+  return name != nullptr ? *name : std::string();
+}
+
+// How the site and the tenant of a VLAN compare with those of a network.
+struct VlanOwnership {
+  std::string foreign = {};  // It names the site or the tenant that differs.
+  bool matches = false;      // The VLAN has a site or a tenant, and the network has the same.
+  bool is_managed = false;   // The caller's grant covers the VLAN's whole site.
+};
+
+VlanOwnership vlan_ownership(Decision& decision, const VlanPlace& place, const Position& position) {
+  const Catalog& catalog = decision.plan.catalog();
+  const auto is_for_site = [](const Grant& one) { return one.site && !one.tenant && !one.within; };
+  VlanOwnership ownership;
+  for (const auto& [kind, id] :
+       {std::pair(LabelKind::site, position.site), std::pair(LabelKind::tenant, position.tenant)}) {
+    const std::string name = vlan_owner_name(catalog, place, kind);
+    if (name.empty()) continue;
+    const auto label = catalog.labels().find_name(kind, name);
+    if (!label || label->id != id)
+      return {.foreign = fmt::format("the {} {}", noun_of(kind), name)};
+    ownership.matches = true;
+    ownership.is_managed =
+        kind == LabelKind::site && has_grant(decision, position, Role::editor, is_for_site);
+    if (ownership.is_managed) break;
+  }
+  return ownership;
+}
+
+bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
+  bool is_found = false;
+  const TermIndex& index = decision.plan.catalog().terms(Table::networks);
+  index.visit(Term::label(LabelKind::vlan_group, group), 0, [&](std::uint64_t id) {
+    decision.plan.note_steps(1);
+    const Network& network = decision.plan.network(NetworkId(id))->network;
+    const std::string* const own = find_value(metadata_of(network), vlan_group_key);
+    is_found = own != nullptr && *own == group && has_role_in(decision, Role::editor, network);
+    return !is_found;
+  });
+  return is_found;
+}
+
+// A grant inherits the site of an enclosing network, but the group of a VLAN does not.
+std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& member,
+                                  std::uint32_t vid) {
+  const auto site = catalog.labels().find(member.position.site);
+  if (!site || catalog.vlan(VlanPlace{site->name, vid}) == nullptr ||
+      find_value(metadata_of(member.network), vlan_group_key) != nullptr)
+    return {};
+  return fmt::format(
+      "{0} has no site of its own, so it would join a VLAN {1} without a group instead of VLAN {1} "
+      "in {2}. Set its site to {2} as well",
+      to_string(member.network.prefix), vid, site->name);
+}
+
+}  // namespace
+
+std::string why_not_joinable(Decision& decision, const VlanMember& member) {
+  const Catalog& catalog = decision.plan.catalog();
+  const VlanPlace place = vlan_place_of(metadata_of(member.network)).value();
+  bool is_used = false;
+  const auto is_own = [&](const Network& network) {
+    is_used = true;
+    return has_role_in(decision, Role::editor, network);
+  };
+  if (find_network_of(decision.plan, place, is_own) != nullptr) return {};
+  if (place.group.empty())
+    if (std::string reason = why_vlan_is_duplicate(catalog, member, place.vid); !reason.empty())
+      return reason;
+
+  const auto refusal = [&](std::string_view reason) {
+    return fmt::format("{} cannot join {}, because {}", to_string(member.network.prefix),
+                       to_string(place), reason);
+  };
+  const VlanOwnership ownership = vlan_ownership(decision, place, member.position);
+  if (!ownership.foreign.empty()) return refusal("that VLAN belongs to " + ownership.foreign);
+  if (ownership.is_managed) return {};
+  if (is_used) return refusal("only networks that you cannot edit use that VLAN");
+  if (ownership.matches || !catalog.labels().find_name(LabelKind::vlan_group, place.group) ||
+      edits_network_in_vlan_group(decision, place.group))
+    return {};
+  return refusal("none of the networks that you can edit is in that VLAN group");
+}
+
+std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
+  const Metadata& metadata = metadata_of(member.network);
+  const VlanPlace place = vlan_place_of(metadata).value();
+  const std::string& name = *find_value(metadata, vlan_name_key);
+  const Vlan* const vlan = decision.plan.catalog().vlan(place);
+  // A caller who is limited to VRFs sees the `vlan_name` of its own networks in place of an
+  // inherited name, and must not learn anything about the networks of other VRFs.
+  const bool has_visible_name =
+      vlan != nullptr && (!vlan->is_implicit || (decision.vrfs.empty() && !vlan->name.empty()));
+  if (vlan != nullptr && vlan->name == name) return {};
+  const auto refusal = [&](std::string_view reason) {
+    return fmt::format("vlan_name cannot name {}, because {}", to_string(place), reason);
+  };
+  const auto is_foreign = [&](const Network& network) {
+    return (decision.vrfs.empty() || std::ranges::binary_search(decision.vrfs, network.vrf)) &&
+           !has_role_in(decision, Role::editor, network);
+  };
+  if (const Network* const other = find_network_of(decision.plan, place, is_foreign))
+    return refusal(fmt::format("{} uses that VLAN too, and you cannot edit that network",
+                               to_string(other->prefix)));
+  if (const auto owner = vlan_ownership(decision, place, member.position).foreign; !owner.empty())
+    return refusal("that VLAN belongs to " + owner);
+  if (!has_visible_name) return {};
+  if (!vlan->is_implicit)
+    return refusal(
+        "only an editor of the whole address plan can rename a VLAN that was created "
+        "or renamed directly");
+  return refusal(
+      fmt::format("it is already named {0}. To correct that name, change vlan_name in a "
+                  "network in which it is {0}",
+                  vlan->name));
+}
+
+bool has_foreign_vlan(Decision& decision, const Network& network) {
+  const Position position = counted_position(decision, network.vrf, network.prefix);
+  const auto is_unscoped = [](const Grant& grant) { return !grant.has_scope(); };
+  return !has_grant(decision, position, Role::editor, is_unscoped) &&
+         !vlan_ownership(decision, vlan_place_of(metadata_of(network)).value(), position)
+              .foreign.empty();
+}
+
+}  // namespace ipam
