@@ -150,6 +150,30 @@ std::vector<OptionSpec> with_vrf(std::vector<OptionSpec> options) {
   return options;
 }
 
+// A VID is unique in the network's own site. Users expect the site of an enclosing network to
+// count.
+void warn_about_inherited_site(Context& context, const std::string& response) {
+  if (!context.arguments.has("vlan")) return;
+  auto network = context.client.object(response);
+  if (!network) return;
+  const std::string vid = metadata_field("vlan")(*network);
+  if (vid.empty() || !metadata_field("site")(*network).empty() ||
+      network->at("metadata").as_object().contains("vlan_group"))
+    return;
+  while (network && !text_of(*network, "parent_id").empty()) {
+    const auto parent = context.client.get("/networks/" + text_of(*network, "parent_id"));
+    if (!parent) return;
+    network = context.client.object(*parent);
+    const std::string site = network ? printable(metadata_field("site")(*network)) : "";
+    if (site.empty()) continue;
+    context.io.err << fmt::format(
+        "Warning: VLAN {0} has no group, because the network has no site of its own. To use VLAN "
+        "{0} of the site {1}, also set the network's site with --site.\n",
+        printable(vid), site);
+    return;
+  }
+}
+
 CommandResult check_network_add(const Arguments& arguments) {
   return check_attributes(arguments, false);
 }
@@ -161,6 +185,7 @@ CommandResult network_add(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
   auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
+  warn_about_inherited_site(context, *answer);
   return print_network(context, *answer, "Network added successfully");
 }
 
@@ -209,6 +234,7 @@ CommandResult network_edit(Context& context) {
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
+  warn_about_inherited_site(context, *answer);
   return print_network(context, *answer, "Network updated successfully");
 }
 

@@ -1,3 +1,7 @@
+#include <fmt/format.h>
+
+#include <set>
+
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "ipam/model/model.hpp"
@@ -67,6 +71,30 @@ CommandResult check_token_create(const Arguments& arguments) {
   return base::Ok{};
 }
 
+// The token exists by now, so a failure to read the grants must not hide its secret.
+void warn_about_groups(Context& context, const boost::json::array& groups) {
+  if (groups.empty()) return;
+  if (const std::string role = *context.arguments.get("role"); role != "viewer" && role != "backup")
+    context.io.err << fmt::format(
+        "Warning: the token has the role {} in all networks{}, because groups only add "
+        "permissions. To limit it to the grants of its groups, revoke it and create it with --role "
+        "viewer.\n",
+        role, context.arguments.has("vrf") ? " of its VRFs" : "");
+  const auto response = context.client.get("/grants");
+  if (!response) return;
+  const auto grants = context.client.list(*response);
+  if (!grants) return;
+  std::set<std::string> granted;
+  for (const boost::json::value& grant : *grants)
+    granted.insert(text_of(grant.as_object(), "group"));
+  for (const boost::json::value& group : groups)
+    if (const std::string name(group.as_string()); granted.insert(name).second)
+      context.io.err << fmt::format(
+          "Warning: the group {} has no grants, so it adds no permissions yet. Check its spelling "
+          "and letter case with 'ipam grant list', or run 'ipam grant add'.\n",
+          printable(name));
+}
+
 CommandResult token_create(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body;
@@ -80,12 +108,13 @@ CommandResult token_create(Context& context) {
   boost::json::array groups;
   for (const std::string& names : arguments.all("group"))
     for (const std::string& name : split_list(names)) groups.emplace_back(name);
-  if (!groups.empty()) body["groups"] = std::move(groups);
+  if (!groups.empty()) body["groups"] = groups;
   if (const auto ttl = arguments.get("ttl"))
     body["ttl"] = *parse_number("--ttl", *ttl, 1, ipam::ttl_seconds_max);
   if (const auto time = arguments.get("expires")) body["expires_at"] = *time;
   auto answer = context.client.post("/tokens", body);
   if (!answer) return base::fail(answer.error());
+  warn_about_groups(context, groups);
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
     return base::Ok{};
