@@ -2,15 +2,29 @@
 """embed_page.py OUTPUT FILE... embeds the web UI's files in C++, both plain and gzipped.
 
 The output is reproducible. {version} in index.html is replaced with a hash of all the files.
+Comments and indentation are removed, but every line keeps its number.
 """
 import gzip
 import hashlib
 import os
+import re
 import sys
 
 TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
          '.js': 'text/javascript; charset=utf-8'}
 LITERAL_BYTES_MAX = 4000  # longer ones are not portable
+
+# A string or a regular expression could contain the start of a comment, so only these forms are
+# removed: a comment at the start of a line, and a type annotation within a line.
+COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|/\*\* @type \{.*?\} \*/ ?', re.MULTILINE)
+
+
+def stripped(name: str, data: bytes) -> bytes:
+    """Returns a script or a style sheet without its comments and its indentation."""
+    if name.endswith('.html'):
+        return data
+    lines = COMMENT.sub(lambda match: '\n' * match[0].count('\n'), data.decode()).split('\n')
+    return '\n'.join(line.lstrip(' ') for line in lines).encode()
 
 
 def literal(data: bytes) -> str:
@@ -28,7 +42,7 @@ def main() -> None:
     contents = {}
     for path in paths:
         with open(path, 'rb') as file:
-            contents[os.path.basename(path)] = file.read()
+            contents[os.path.basename(path)] = stripped(path, file.read())
     whole = b''.join(name.encode() + b'\0' + data for name, data in sorted(contents.items()))
     version = hashlib.sha256(whole).hexdigest()[:12]
     lines = ['#include "page/page.hpp"', 'namespace page {', 'namespace {', 'using namespace std;',

@@ -2,6 +2,7 @@
 import {formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, isPast, read, readNext, screenOf, undone, write} from './api.js';
 import {fill, localTime, make} from './elements.js';
+import {go} from './place.js';
 
 const {ask} = await screenOf('dialogs');
 
@@ -164,12 +165,10 @@ async function filterFor(text, vrf) {
 }
 
 /**
- * @param {Element} element
- * @param {{vrf: string, cidr: string, by: string, at: string}} place `cidr` names the object
- * @param {(change: {cidr: string, by: string}) => void} go
+ * @param {HTMLElement} element
+ * @param {import('./screens.js').Context} context
  */
-export async function showActivity(element, {vrf, cidr: about, by, at}, go) {
-  document.title = 'Activity · ipam';
+export async function show(element, {place: {vrf, cidr: about, by, at}}) {
   if (!element.querySelector('.activity')) {
     const field = (/** @type {string} */ label, /** @type {string} */ name,
         /** @type {string} */ placeholder) => make('label', {}, make('span', {}, label),

@@ -1,9 +1,13 @@
 // Sends API requests to the server that served the web UI, and loads screen modules on demand.
 
 /**
- * @typedef {{data: any, etag: string | null, next: string | null, total: number | null,
+ * @template [Data=any]
+ * @typedef {{data: Data, etag: string | null, next: string | null, total: number | null,
  *   revision: string | null, warning: string}} Answer
  *   `revision` is set only for a write that changed something and can be undone.
+ */
+
+/**
  * @typedef {{networks: string[], plan?: boolean, more?: boolean, grants?: boolean}} Touched
  *   what changed
  */
@@ -43,8 +47,8 @@ export function readAt(at) {
 export const isPast = () => moment !== '';
 
 /**
- * @typedef {'allocator' | 'editor' | 'catalog'} Need the role that an action requires. `catalog`
- *   stands for an editor without any limit, who may also change VRFs, VLANs and labels.
+ * @typedef {'allocator' | 'editor' | 'catalog' | 'admin'} Need the role that an action requires.
+ *   `catalog` stands for an editor without any limit, who may also change VRFs, VLANs and labels.
  */
 
 /** The roles `viewer` and `backup` have the lowest rank. */
@@ -74,8 +78,28 @@ export function missingRole(need, element) {
   return `This requires the role ${need}. Your role ${here ? 'in this network ' : ''}is ${role}.`;
 }
 
+let readOnly = '';
+/** Cancels the reads that are waiting for a leader. */
+let consistentReads = new AbortController();
+
+/** Returns why the cluster accepts no changes, or an empty string if it does. */
+export const readOnlyReason = () => readOnly;
+
+/** While there is a reason, buttons that write are disabled, and reads use the node's own data. */
+export function setReadOnly(/** @type {string} */ reason) {
+  if (reason === readOnly) return;
+  readOnly = reason;
+  if (reason) consistentReads.abort();
+  consistentReads = new AbortController();
+  watchButtons();
+  window.dispatchEvent(new Event('ipam-health'));
+}
+
 /** @param {Need} need @param {Element} [element] */
-export const canWrite = (need, element) => !isPast() && !missingRole(need, element);
+export const whyDisabled = (need, element) => missingRole(need, element) || readOnly;
+
+/** @param {Need} need @param {Element} [element] */
+export const canWrite = (need, element) => !isPast() && !whyDisabled(need, element);
 
 /** Returns the user's role in a network. It sends a request only if that role can vary. */
 export async function permissionIn(/** @type {{id: string} | null} */ network) {
@@ -90,14 +114,14 @@ export async function permissionIn(/** @type {{id: string} | null} */ network) {
   }
 }
 
-/** The original titles of the buttons that a missing role has disabled. */
+/** The original titles of the buttons that `updateButtons()` has disabled. */
 const lockedTitles = new WeakMap();
 
 function updateButtons() {
   for (const button of document.querySelectorAll('button[data-writes]')) {
     if (!(button instanceof HTMLButtonElement)) continue;
     const isLocked = lockedTitles.has(button);
-    const missing = missingRole(/** @type {Need} */ (button.dataset.writes), button);
+    const missing = whyDisabled(/** @type {Need} */ (button.dataset.writes), button);
     if (missing && (isLocked || !button.disabled)) {
       if (!isLocked) lockedTitles.set(button, button.title);
       Object.assign(button, {disabled: true, title: missing});
@@ -109,42 +133,54 @@ function updateButtons() {
 }
 const buttonObserver = new MutationObserver(updateButtons);
 
+/** New buttons are examined only while some of them may have to be disabled. */
+function watchButtons() {
+  if (whyDisabled('catalog') || whyDisabled('admin'))
+    buttonObserver.observe(document.body,
+        {childList: true, subtree: true, attributeFilter: ['data-permission']});
+  else buttonObserver.disconnect();
+  updateButtons();
+}
+
 /** Returns the current user, and keeps the buttons with `data-writes` in step with their roles. */
 export async function identify() {
   const {data} = await read('whoami');
   const highest = [data.token ?? data, ...data.grants ?? []].reduce(
       (best, {role}) => (rankOf(role) > rankOf(best) ? role : best), data.role);
   caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0};
-  if (missingRole('catalog'))
-    buttonObserver.observe(document.body,
-        {childList: true, subtree: true, attributeFilter: ['data-permission']});
-  else buttonObserver.disconnect();
-  updateButtons();
+  watchButtons();
   document.body.classList.toggle('viewer', missingRole('allocator') !== '');
-  return data;
+  return /** @type {Api.Caller} */ (data);
 }
 
-/** Reloads the data on the screen. @type {() => Promise<void>} */
-let reload = async () => {};
+/** @type {() => Promise<void>} */
+let reloadScreen = async () => {};
 
-/** @param {() => Promise<void>} changed is called after each undo */
-export function onUndone(changed) {
-  reload = changed;
+export function onReload(/** @type {() => Promise<void>} */ listener) {
+  reloadScreen = listener;
 }
-export const undone = () => reload();
+
+/** Reloads the data on the screen. */
+export const reload = () => reloadScreen();
+export const undone = reload;
+
+/** @type {() => Promise<unknown>} */
+let checkQuorum = async () => undefined;
+
+/** @param {() => Promise<unknown>} listener is called if no leader has confirmed a read */
+export function onReadTimeout(listener) {
+  checkQuorum = listener;
+}
 
 /** How many requests there have been: what follows others' changes keeps to so many a second. */
 export let requests = 0;
 // All changes up to this revision are known: those behind it are watched for.
 let revision = '';
 
-/** @type {(hasProvider: boolean) => Promise<void>} */
+/** @type {(refusal: Refusal) => Promise<void>} */
 let askForToken = async () => {};
 
-/**
- * @param {(hasProvider: boolean) => Promise<void>} ask is called after a 401 response.
- *   `hasProvider` is true if the server offers sign-in at an OpenID provider.
- */
+/** @param {(refusal: Refusal) => Promise<void>} ask is called after a 401 response */
 export function onTokenWanted(ask) {
   askForToken = ask;
 }
@@ -205,12 +241,13 @@ function refusalOf(response, text) {
  * @param {string} path below /api/v1/
  * @param {Record<string, string>} headers
  * @param {string | Blob | undefined} body
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Answer>}
  */
-async function send(method, path, headers, body) {
+async function send(method, path, headers, body, signal) {
   let response, text;
   try {
-    response = await ask(method, path, headers, body);
+    response = await ask(method, path, headers, body, signal);
     text = await response.text();
   } catch {
     throw noAnswer();
@@ -227,29 +264,43 @@ async function send(method, path, headers, body) {
     warning: /"([^"]*)"/.exec(header('Warning') ?? '')?.[1] ?? ''};
 }
 
-/** Whether the server takes the token. */
-export const tryToken = () => send('GET', 'vrfs', {}, undefined);
+/** Sends a GET request that is never repeated and never opens the sign-in page. */
+export const readOnce = (/** @type {string} */ path) => send('GET', path, {}, undefined);
 
-/** Sends a POST request that is never repeated and never opens the sign-in dialog. */
+/** Sends a POST request that is never repeated and never opens the sign-in page. */
 export const postOnce = (/** @type {string} */ path, /** @type {unknown} */ body = undefined) =>
   send('POST', path, body ? {'Content-Type': 'application/json'} : {}, JSON.stringify(body));
 
 /**
- * Asks who it is where that is wanted, and then once more.
- * @param {string} method
- * @param {string} path
- * @param {Record<string, string>} headers
- * @param {string | Blob} [body]
+ * Repeats a request after the user has signed in, if the server requires that.
+ * @param {() => Promise<Answer>} request
  */
-async function sendAsSomebody(method, path, headers, body) {
+async function signedIn(request) {
   try {
-    return await send(method, path, headers, body);
+    return await request();
   } catch (error) {
     if (!(error instanceof Refusal) || error.status !== 401) throw error;
-    await askForToken(error.problem.sign_in === true);
-    return send(method, path, headers, body);
+    await askForToken(error);
+    return request();
   }
 }
+
+/** Asks for the node's own data. The routes that report the node's state take no such option. */
+const stale = (/** @type {string} */ path) => (/^(health|services|cluster\/status)/.test(path) ?
+  path : `${path}${path.includes('?') ? '&' : '?'}consistency=stale`);
+
+/** A read is consistent if the cluster has a quorum, and stale otherwise. */
+const get = (/** @type {string} */ path) => signedIn(async () => {
+  if (readOnly) return readOnce(stale(path));
+  const {signal} = consistentReads;
+  try {
+    return await send('GET', path, {}, undefined, signal);
+  } catch (error) {
+    if (error instanceof Refusal && error.status === 503) await checkQuorum();
+    if (!readOnly && !signal.aborted) throw error;
+    return readOnce(stale(path));
+  }
+});
 
 /** @typedef {Record<string, string | number | string[] | undefined>} Query */
 
@@ -271,12 +322,12 @@ export function withQuery(path, query) {
  */
 export function read(path, query = {}) {
   if (moment && knownAt.test(path)) query = {...query, at: moment, ...unknownThen};
-  return sendAsSomebody('GET', withQuery(path, query), {});
+  return get(withQuery(path, query));
 }
 
 /** @param {string} next of an answer: the next page of its list */
 export const readNext = (next) =>
-  sendAsSomebody('GET', next.replace(/^.*\/api\/v1\//, ''), {});
+  get(next.replace(/^.*\/api\/v1\//, '').replace(/&consistency=stale|consistency=stale&/, ''));
 
 /**
  * A whole answer as a file of the user's: a link could not send the token.
@@ -285,7 +336,7 @@ export const readNext = (next) =>
  * @param {string} name
  */
 export async function download(method, path, name) {
-  const response = await ask(method, path, {}).catch(() => {
+  const response = await ask(method, readOnly ? stale(path) : path, {}).catch(() => {
     throw noAnswer();
   });
   if (!response.ok) throw refusalOf(response, await response.text());
@@ -310,21 +361,23 @@ export function saveFile(blob, name) {
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
- * @param {{key: string, etag?: string | null, again?: () => void,
+ * @param {{key: string, etag?: string | null, again?: () => void, message?: string,
  *   applied?: (answer: Answer) => void}} options Without a key, the request is sent once. `again`
- *   is called before each retry, and `applied` is called after success.
+ *   is called before each retry, and `applied` is called after success. The history keeps
+ *   `message`.
  */
-export async function write(method, path, body, {key, etag, again, applied}) {
+export async function write(method, path, body, {key, etag, again, applied, message}) {
   /** @type {Record<string, string>} */
   const headers = key ? {'Idempotency-Key': key} : {};
   if (etag) headers['If-Match'] = etag;
+  if (message) headers['X-Ipam-Message'] = encodeURIComponent(message);
   const isFile = body instanceof Blob;
   if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
   const content = isFile ? body : JSON.stringify(body);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
-      const answer = await sendAsSomebody(method, path, headers, content);
+      const answer = await signedIn(() => send(method, path, headers, content));
       applied?.(answer);
       return answer;
     } catch (error) {
@@ -392,52 +445,41 @@ async function readEvents(body, changed) {
   }
 }
 
-/**
- * @typedef {{'address-forms': typeof import('./address-forms.js'),
- *   bulk: typeof import('./bulk.js'), fields: typeof import('./fields.js'),
- *   labels: typeof import('./labels.js'), 'network-forms': typeof import('./network-forms.js'),
- *   overview: typeof import('./overview.js'), paste: typeof import('./paste.js'),
- *   preview: typeof import('./preview.js'), vlans: typeof import('./vlans.js'),
- *   filter: typeof import('./filter.js'), search: typeof import('./search.js'),
- *   'table-tools': typeof import('./table-tools.js'),
- *   dialogs: typeof import('./dialogs.js'), observations: typeof import('./observations.js'),
- *   activity: typeof import('./activity.js'), draft: typeof import('./draft.js'),
- *   import: typeof import('./import.js'), past: typeof import('./past.js'),
- *   planner: typeof import('./planner.js'), reservations: typeof import('./reservations.js'),
- *   'sign-in': typeof import('./sign-in.js'), tokens: typeof import('./tokens.js'),
- *   sheet: typeof import('./sheet.js'), system: typeof import('./system.js')}} Screens
- */
-
 /** How often the code of a screen did not come. @type {Map<string, number>} */
 const losses = new Map();
 /** @type {Map<string, any>} */
 const loaded = new Map();
-/** @type {Promise<unknown> | null} */
-let styled = null;
+const styleNames = ['screens.css', 'forms.css'];
+/** @type {Map<string, Promise<unknown>>} */
+const styles = new Map();
 
-/** Loads the style sheet of the screens. After a failure, the next screen tries again. */
-const loadStyle = () => (styled ??= new Promise((done) => {
-  const link = Object.assign(document.createElement('link'), {rel: 'stylesheet',
-    href: new URL('screens.css', import.meta.url), onload: done, onerror: () => {
-      link.remove();
-      done(styled = null);
-    }});
-  document.head.append(link);
-}));
+/** Loads a style sheet of the screens. After a failure, the next screen tries again. */
+function loadStyle(/** @type {string} */ name) {
+  if (!styles.has(name))
+    styles.set(name, new Promise((done) => {
+      const link = Object.assign(document.createElement('link'), {rel: 'stylesheet',
+        href: new URL(name, import.meta.url), onload: done, onerror: () => {
+          link.remove();
+          done(styles.delete(name));
+        }});
+      document.head.append(link);
+    }));
+  return styles.get(name);
+}
 
 /**
  * The code of a screen, or a part of it. A browser never asks again for a module that it did not
  * get, as when its node died: it is asked for under another URL then.
- * @template {keyof Screens} Name
+ * @template {keyof Modules} Name
  * @param {Name} name
- * @returns {Promise<Screens[Name]>}
+ * @returns {Promise<Modules[Name]>}
  */
 export async function screenOf(name) {
-  if (styled && loaded.has(name)) return loaded.get(name);
+  if (styles.size === styleNames.length && loaded.has(name)) return loaded.get(name);
   const lost = losses.get(name) ?? 0;
   try {
     const [code] = await Promise.all([import(`./${name}.js${lost ? `?${lost}` : ''}`),
-      loadStyle()]);
+      ...styleNames.map(loadStyle)]);
     loaded.set(name, code);
     return code;
   } catch (error) {

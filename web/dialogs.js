@@ -1,6 +1,6 @@
 // Dialogs and forms in general. Each form performs one API write exactly once, even after a double
 // click or a lost response. It shows errors inside the form, and offers Undo after a success.
-import {Refusal, newKey, setToken, tryToken, undone, write} from './api.js';
+import {Refusal, newKey, undone, write} from './api.js';
 import {fill, linked, make, say} from './elements.js';
 
 const narrowFieldsMax = 8; // A dialog with more fields has two columns.
@@ -241,13 +241,3 @@ export function ask(title, button, fields, act, {text, isWide, back, ...options}
     });
   });
 }
-
-export const signIn = () =>
-  ask('Sign in', 'Sign in', [
-    {name: 'token', label: 'Token', type: 'password', required: true},
-    {name: 'keep', label: 'Stay signed in on this browser', type: 'checkbox'},
-  ], async ({token, keep}) => {
-    setToken(token, keep === 'on');
-    await tryToken();
-    return true;
-  }, {text: 'Enter an access token. An administrator can create one with "ipam token create".'});

@@ -35,24 +35,61 @@ export function fill(element, ...children) {
       (child) => /** @type {Node | string} */ (child)));
 }
 
+const ring = 'M2 8a6 6 0 1 0 12 0A6 6 0 0 0 2 8';
 const paths = {
-  search: 'M11 7A4 4 0 1 1 3 7a4 4 0 0 1 8 0ZM10 10l4 4',
+  alert: `${ring}M8 5v3.5M8 11h.01`,
+  clock: `${ring}M8 4.75V8l2.25 1.5`,
   close: 'M4 4l8 8M12 4l-8 8',
+  columns: 'M2 3h12v10H2ZM6 3v10M10 3v10',
+  contrast: `${ring}M8 2v12M8 5h4.5M8 8h6M8 11h4.5`,
+  copy: 'M5.5 5.5h8v8h-8ZM10.5 3v-.5h-8v8H3',
+  differs: 'M3 6h10M3 10h10M10.5 3l-5 10',
+  down: 'M4 6l4 4 4-4',
+  filter: 'M2 4h12M4.5 8h7M7 12h2',
+  grid: 'M2.5 2.5h4v4h-4ZM9.5 2.5h4v4h-4ZM2.5 9.5h4v4h-4ZM9.5 9.5h4v4h-4Z',
+  key: 'M2 8a2.5 2.5 0 1 0 5 0 2.5 2.5 0 0 0-5 0M7 8h7v3M11 8v2',
+  keyboard: 'M1.5 4h13v8h-13ZM5 9.5h6M4.5 6.5h.01M8 6.5h.01M11.5 6.5h.01',
+  leave: 'M6.5 2.5H3v11h3.5M6.5 8H14M11 5l3 3-3 3',
+  left: 'M10 4 6 8l4 4',
+  load: 'M8 11V3M5 6l3-3 3 3M3 14h10',
+  lock: 'M3 7h10v7H3ZM5 7V5a3 3 0 0 1 6 0v2',
+  more: 'M3 7.6h.8v.8H3ZM7.6 7.6h.8v.8h-.8ZM12.2 7.6h.8v.8h-.8Z',
+  nodes: 'M2 2.5h12v4.5H2ZM2 9h12v4.5H2ZM4.5 4.75h.01M4.5 11.25h.01',
+  ok: `${ring}M5.5 8l2 2 3-3.75`,
   plus: 'M8 3v10M3 8h10',
-  contrast: 'M8 2.5v11a5.5 5.5 0 0 0 0-11ZM13.5 8a5.5 5.5 0 1 1-11 0 5.5 5.5 0 0 1 11 0Z',
+  pulse: 'M1 8h3.5L6 3l4 10 1.5-5H15',
+  right: 'M6 4l4 4-4 4',
+  rise: 'M2 12l4-4 3 2 5-6M10 4h4v4',
+  save: 'M8 2v8M5 7l3 3 3-3M3 14h10',
+  search: 'M11 7A4 4 0 1 1 3 7a4 4 0 0 1 8 0ZM10 10l4 4',
+  site: 'M2 14h12M3 14V2h7v12M10 7h3v7M6 5h1M6 8h1M6 11h1',
+  sync: 'M2 5h11l-2.5-2.5M14 11H3l2.5 2.5',
+  tick: 'M3 8.5 6.5 12 13 4.5',
+  tree: 'M2 2h6v3H2ZM9 7h5v2.5H9ZM9 11.5h5V14H9ZM5 5v7.75h4M5 8.25h4',
+  undo: 'M6 2.5l-3 3 3 3M3 5.5h6a4 4 0 0 1 0 8H6',
+  user: 'M5.5 5a2.5 2.5 0 1 0 5 0 2.5 2.5 0 0 0-5 0M3 14a5 4 0 0 1 10 0',
+  vlan: 'M2 2h6l6 6-6 6-6-6ZM5.25 5.25h.01',
+  warn: 'M8 2l6.5 11.5h-13ZM8 6.5v3M8 11.5h.01',
 };
 
-/** @param {keyof typeof paths} name */
-export function icon(name) {
+/** @typedef {keyof typeof paths} Icon */
+
+/** Returns a decorative picture of 16 by 16 units. @param {string} name @param {string[]} shapes */
+function picture(name, shapes) {
   const namespace = 'http://www.w3.org/2000/svg';
   const svg = document.createElementNS(namespace, 'svg');
   svg.setAttribute('viewBox', '0 0 16 16');
   svg.setAttribute('aria-hidden', 'true');
-  const path = document.createElementNS(namespace, 'path');
-  path.setAttribute('d', paths[name]);
-  svg.append(path);
+  if (name) svg.setAttribute('class', name);
+  for (const shape of shapes)
+    svg.appendChild(document.createElementNS(namespace, 'path')).setAttribute('d', shape);
   return svg;
 }
+
+export const icon = (/** @type {Icon} */ name, className = '') => picture(className, [paths[name]]);
+
+/** The product's mark: a square that is divided into a half and two quarters. */
+export const logo = () => picture('logo', ['M1 1h5v14H1Z', 'M10 1h5v5h-5Z', 'M10 10h5v5h-5Z']);
 
 /**
  * Returns a number with its noun, such as "1 network" or "1,200 networks".

@@ -3,7 +3,7 @@
 import {shortNumber} from './addresses.js';
 import {Refusal, isPast, read, screenOf} from './api.js';
 import {counted, fill, make} from './elements.js';
-import {go, isNetworkView, linkTo, place} from './place.js';
+import {go, linkTo} from './place.js';
 
 const fullestMax = 6;
 const changesMax = 6;
@@ -161,16 +161,17 @@ async function showFullest(element, {vrf}) {
 }
 
 /**
- * @param {Element} element
- * @param {Options} options
+ * @param {HTMLElement} element
+ * @param {import('./screens.js').Context} context
  */
-export async function showOverview(element, options) {
-  const {vrf, at} = options;
+export async function show(element, context) {
+  const {vrf, at} = context.place;
+  const options = {...context.actions, vrf, at};
   const [{data: vrfs}, {showChanges}] = await Promise.all([read('vrfs'), screenOf('activity')]);
   const stored = vrfs.find((/** @type {any} */ one) => one.name === vrf) ?? {};
   const isEmpty = stored.network_count === 0 && !at;
-  const now = place();
-  if (now.cidr || !isNetworkView(now.view) || now.vrf !== vrf || now.at !== at) return;
+  if (!context.isCurrent()) return;
+  if (isEmpty) return void await (await screenOf('first-run')).show(element, context);
   const layout = JSON.stringify([vrf, at, isEmpty, stored.description, vrfs.length]);
   let page = element.firstElementChild;
   if (!page || page.getAttribute('data-layout') !== layout) {
@@ -199,4 +200,10 @@ export async function showOverview(element, options) {
     !at && Date.now() - attentionReadAt > attentionMs && showAttention(attention, vrf),
     // Changes of VLANs and labels belong to no VRF.
     showChanges(recent, vrfs.length > 1 ? {vrf} : {}, {at, limit: changesMax})])]);
+}
+
+/** @param {HTMLElement} element @param {import('./screens.js').Context} context */
+export async function poll(element, {place}) {
+  const attention = element.querySelector('.attention');
+  if (attention) await showAttention(attention, place.vrf);
 }

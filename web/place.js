@@ -5,16 +5,23 @@ import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresse
 /**
  * @typedef {{vrf: string, view: string, cidr: string, sel: string, at: string, by: string,
  *   draft: string, zoom: string, q: string} & Record<string, string>} Place
- *   `view` is `net`, `addresses`, `reservations`, `plan` or `history` for the network `cidr`, or
- *   else `activity`, `system`, `tokens`, `vlans` or `search`. `sel` is the open address, `at` is a
- *   time in UTC, `by` is a user, `draft` belongs to the planner, `zoom` to the map, and `q` to the
- *   search. The other names, such as `addresses.sort`, hold the state of the tables.
+ *   `view` names a screen (see screens.js) or a tab of the network `cidr`. On other screens, `cidr`
+ *   names their object, such as a site. `sel` is the open address, `at` is a time in UTC, `by` is a
+ *   user, `draft` belongs to the planner, `zoom` to the map, and `q` to the search. The other
+ *   names, such as `addresses.sort`, hold the state of the tables.
  */
 
 const viewParts = {sel: '', by: '', draft: '', zoom: '', q: ''};
 
 export const isNetworkView = (/** @type {string} */ view) =>
-  !['activity', 'system', 'tokens', 'vlans', 'search'].includes(view);
+  ['net', 'subnets', 'addresses', 'reservations', 'plan', 'history', 'details'].includes(view);
+
+/** Links of earlier releases name screens that have moved. @param {Place} old */
+function renamed(old) {
+  if (old.view === 'vlans' && old.cidr === 'labels') return {...old, view: 'labels', cidr: ''};
+  const hasTree = old['networks.filter'] || old['networks.sort'];
+  return old.view === 'net' && !old.cidr && hasTree ? {...old, view: 'networks'} : old;
+}
 
 /** @param {string} text */
 function decoded(text) {
@@ -37,16 +44,17 @@ export function place() {
   const [, vrf = 'default', view = 'net', name = ''] =
     /^#\/vrf\/([^/]+)(?:\/([a-z]+)?(?:\/(.+))?)?$/.exec(path) ?? [];
   const more = Object.fromEntries(new URLSearchParams(query));
-  const prefix = parsePrefix(decoded(name));
+  const prefix = !['sites', 'tenants'].includes(view) && parsePrefix(decoded(name));
   const address = parseAddress(more.sel ?? '');
-  return {...viewParts, ...more, vrf: decoded(vrf), view, at: utcOf(more.at ?? ''),
+  return renamed({...viewParts, ...more, vrf: decoded(vrf), view, at: utcOf(more.at ?? ''),
     cidr: prefix ? formatPrefix(prefix) : decoded(name),
-    sel: address ? formatAddress(address) : ''};
+    sel: address ? formatAddress(address) : ''});
 }
 
 /**
  * Returns a link to the current place with some parts changed. A change of the view or the network
- * drops the parts that belong to it. The tree keeps its filter, and tables keep their columns.
+ * drops the parts that belong to it. Tables keep their columns, and the list of networks keeps its
+ * filter everywhere except on the overview.
  * @param {Partial<Place>} change
  */
 export function linkTo(change) {
@@ -60,9 +68,12 @@ export function linkTo(change) {
       if (name.endsWith('.filter') && name !== 'networks.filter') delete now[name];
   }
   const {vrf, view, cidr, ...rest} = /** @type {Place} */ ({...now, ...change});
+  const isOverview = view === 'net' && !cidr;
+  if (isOverview) for (const part of ['filter', 'sort']) rest[`networks.${part}`] = '';
   const more = new URLSearchParams(Object.entries(rest).filter(([, value]) => value)).toString()
       .replace(/%3A|%2C/g, decodeURIComponent);
-  const path = view === 'net' && !cidr ? '' : `/${view}${cidr && `/${cidr}`}`;
+  const name = encodeURIComponent(cidr).replace(/%3A|%2F/g, decodeURIComponent);
+  const path = isOverview ? '' : `/${view}${name && `/${name}`}`;
   return `#/vrf/${encodeURIComponent(vrf)}${path}${more && `?${more}`}`;
 }
 

@@ -213,11 +213,10 @@ let wanted = '';
 let finding;
 
 /**
- * @param {Element} element
- * @param {string} text
- * @param {Actions} actions
+ * @param {HTMLElement} element
+ * @param {import('./screens.js').Context} context
  */
-export async function showResults(element, text, actions) {
+export async function show(element, {place: {q: text}, actions}) {
   const column = (/** @type {string} */ key, /** @type {string} */ label, member = key) =>
     ({key, label, value: (/** @type {any} */ one) => one[member]});
   table ??= new Table({name: 'results', label: 'Search results', noun: 'result',
@@ -229,7 +228,6 @@ export async function showResults(element, text, actions) {
       {...column('description', 'Description'), isOptional: true}],
     objects: async () => (await finding).objects, open: (one) => open(one, actions),
     changed: actions.changed});
-  document.title = `${text} · ipam`;
   if (text !== wanted || !table.element.isConnected) {
     table.clear();
     fill(element, make('div', {class: 'title'}, make('h1', {}, `Results for ${text}`),

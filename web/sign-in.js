@@ -1,7 +1,7 @@
 // Sign-in at an OpenID provider. The tab keeps the state, the verifier and the current link while
 // the user is at the provider. The session is a cookie that scripts cannot read.
-import {Refusal, postOnce, screenOf, setToken} from './api.js';
-import {fill, make, say} from './elements.js';
+import {Refusal, postOnce, readOnce, setToken, token} from './api.js';
+import {fill, logo, make, say} from './elements.js';
 
 /**
  * @typedef {{state: string, verifier: string, link: string, isExtraTab: boolean}} Attempt
@@ -12,7 +12,7 @@ const attemptName = 'ipam-sign-in';
 /** Tells the other tabs that the browser has a session now. */
 const otherTabs = new BroadcastChannel(attemptName);
 
-/** The reason why the last attempt failed, which the next dialog shows. */
+/** The reason why the last attempt failed, which the sign-in page shows. */
 let failure = '';
 
 /** Sends a tab to the provider. @param {Window} tab this tab, or a blank one that it has opened */
@@ -42,7 +42,7 @@ async function startInNewTab() {
 
 /**
  * Exchanges the provider's response for a session, and restores the link. After a failure, the
- * first request opens the dialog, which shows the reason.
+ * first request opens the sign-in page, which shows the reason.
  * @param {URLSearchParams} query the provider's response
  */
 export async function finishSignIn(query) {
@@ -77,38 +77,86 @@ export async function finishSignIn(query) {
   }
 }
 
+/** @param {string} secret @param {boolean} isKept whether it outlasts the tab */
+async function tryToken(secret, isKept) {
+  const invalid = new Refusal(401, '', 'This token is not valid. Check that you copied all of it.');
+  if (!/^[!-~]+$/.test(secret)) throw invalid; // A header cannot contain other characters.
+  setToken(secret, isKept);
+  try {
+    await readOnce('whoami?consistency=stale');
+  } catch (error) {
+    setToken('', false);
+    if (!(error instanceof Refusal) || error.status !== 401) throw error;
+    throw hasExpired(error) ?
+      new Refusal(401, '', 'This token has expired. Ask an administrator for a new one.') : invalid;
+  }
+}
+
+const hasExpired = (/** @type {Refusal} */ {message}) => message.includes('token has expired');
+
 /**
- * Shows the Sign in button. Resolves with true after a sign-in in another tab or with a pasted
- * token, and with false if the user has closed the dialog.
- * @returns {Promise<boolean>}
+ * Returns a form that shows the error of its action.
+ * @param {HTMLButtonElement} submit
+ * @param {() => Promise<void>} act
+ * @param {string} text the error of an earlier attempt
+ * @param {HTMLElement[]} fields
  */
-export function signIn() {
-  const hasForm = document.querySelector('dialog[open], form.edit') !== null;
-  const problem = make('div', {class: 'problem', role: 'alert'}, failure);
-  const submit = make('button', {class: 'do first', autofocus: true},
-      failure ? 'Sign in again' : 'Sign in');
-  failure = '';
-  const onsubmit = async (/** @type {Event} */ event) => {
+function formFor(submit, act, text, ...fields) {
+  const problem = make('div', {class: 'problem', role: 'alert'}, text || null);
+  return make('form', {onsubmit: async (/** @type {Event} */ event) => {
     event.preventDefault();
     submit.disabled = true;
     fill(problem);
     try {
-      await (hasForm ? startInNewTab() : start(window));
+      await act();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       fill(problem, error.message);
     } finally {
       submit.disabled = false;
     }
-  };
-  const button = (/** @type {string} */ text, /** @type {string} */ choice, name = 'do') =>
-    make('button', {type: 'button', class: name, onclick: () => dialog.close(choice)}, text);
-  const dialog = make('dialog', {'aria-label': 'Sign in'}, make('h2', {}, 'Sign in'),
-      make('div', {class: 'text'}, hasForm ?
-        'You are signed out. Sign-in opens in a new tab, so your form keeps its contents.' :
-        'Sign in with your company account.'),
-      make('form', {onsubmit}, problem, make('div', {class: 'buttons'},
-          button('Use a token', 'token', 'do back'), button('Cancel', ''), submit)));
+  }}, ...fields, problem, submit);
+}
+
+/** @param {boolean} isFirst whether it is the only way to sign in @param {() => void} done */
+function tokenForm(isFirst, done) {
+  const secret = make('input', {type: 'password', required: true, autofocus: isFirst,
+    autocomplete: 'off', 'aria-describedby': 'token-help'});
+  const keep = make('input', {type: 'checkbox'});
+  return formFor(make('button', {class: isFirst ? 'do first' : 'do'},
+      isFirst ? 'Sign in' : 'Sign in with a token'),
+  () => tryToken(secret.value.trim(), keep.checked).then(done), '',
+  make('label', {class: 'secret'}, make('b', {}, 'Token'), secret),
+  make('p', {id: 'token-help', class: 'quiet small'}, 'An administrator can create one with ',
+      make('code', {}, 'ipam token create'), '.'),
+  make('label', {class: 'line'}, keep, 'Stay signed in on this browser'));
+}
+
+/**
+ * Shows the sign-in page. It is a dialog that covers the window, so an open form keeps its
+ * contents below it. Resolves with true after a sign-in in another tab or with a token, and with
+ * false if the user has closed it.
+ * @param {Refusal} refusal the response that requires the sign-in
+ * @returns {Promise<boolean>}
+ */
+export function signIn(refusal) {
+  const hasProvider = refusal.problem.sign_in === true;
+  const hasForm = document.querySelector('dialog[open], form.edit') !== null;
+  const hasContent = document.querySelector('.page:not(:empty)') !== null;
+  const cause = hasExpired(refusal) ? 'Your token has expired.' :
+    token() ? 'Your token is no longer valid.' : hasContent && 'You are signed out.';
+  const kept = hasForm && (hasProvider ?
+    'Sign-in opens in a new tab, so your form keeps its contents.' : 'Your form keeps its contents.');
+  const company = hasProvider && formFor(
+      make('button', {class: 'do first', autofocus: true}, 'Sign in with your company account'),
+      () => (hasForm ? startInNewTab() : start(window)), failure);
+  failure = '';
+  const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in'},
+      make('div', {class: 'card'}, logo(), make('h1', {}, 'Sign in to ipam'),
+          cause && make('p', {class: 'notice warn'}, [cause, kept].filter(Boolean).join(' ')),
+          company, company && make('p', {class: 'or quiet small'}, 'or use an access token'),
+          tokenForm(!hasProvider, () => dialog.close('token')),
+          hasContent && make('button', {class: 'plain', onclick: () => dialog.close('')}, 'Cancel')));
   otherTabs.onmessage = () => dialog.close('session');
   document.body.append(dialog);
   dialog.showModal();
@@ -116,10 +164,8 @@ export function signIn() {
     dialog.addEventListener('close', () => {
       otherTabs.onmessage = null;
       dialog.remove();
-      const choice = dialog.returnValue;
-      if (choice === 'session') setToken('', false);
-      done(choice === 'token' ? screenOf('dialogs').then((code) => code.signIn()).then(Boolean) :
-        choice === 'session');
+      if (dialog.returnValue === 'session') setToken('', false);
+      done(dialog.returnValue !== '');
     });
   });
 }

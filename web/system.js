@@ -1,6 +1,7 @@
 // The System screen: cluster nodes, services, access tokens, grants, exports and backups.
 import {Refusal, download, read, screenOf, write} from './api.js';
 import {copy, fill, localTime, make} from './elements.js';
+import {checkHealth} from './health.js';
 
 const {ask} = await screenOf('dialogs');
 
@@ -189,11 +190,9 @@ async function ownAccess({groups, grants, token}) {
 }
 
 /**
- * @param {Element} element
- * @param {() => Promise<any[]>} readServices
+ * @param {HTMLElement} element
  */
-export async function showSystem(element, readServices) {
-  document.title = 'System · ipam';
+export async function show(element) {
   const {data: caller} = await read('whoami');
   const {user, role} = caller;
   const save = (/** @type {string} */ text, /** @type {string} */ path, /** @type {string} */ name,
@@ -205,7 +204,7 @@ export async function showSystem(element, readServices) {
     fill(tokenPart, await part(() => tokens(showTokens, user === 'system')));
   const showGrants = async () => fill(grantPart, await part(() => allGrants(showGrants)));
   const showStatus = async () => fill(status,
-      ...await Promise.all([part(nodes), part(async () => services(await readServices()))]));
+      ...await Promise.all([part(nodes), part(async () => services((await checkHealth()).services))]));
   const [own] = await Promise.all([caller.groups?.length > 0 && part(() => ownAccess(caller)),
     showStatus(), showTokens(), role === 'admin' && showGrants()]);
   fill(element, make('div', {class: 'screen system'},

@@ -45,8 +45,7 @@ async function showList() {
 }
 
 /** @param {Element} element */
-export async function showTokens(element) {
-  document.title = 'Personal tokens · ipam';
+export async function show(element) {
   await showList();
   fill(element, make('div', {class: 'screen'},
       make('div', {class: 'title'}, make('h1', {}, 'Personal tokens')), list));

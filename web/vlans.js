@@ -170,15 +170,14 @@ class VlanScreen {
 let screen;
 
 /**
- * @param {Element} element
- * @param {Options} options
+ * @param {HTMLElement} element
+ * @param {import('./screens.js').Context} context
  */
-export async function showVlans(element, options) {
+export async function show(element, {actions: options}) {
   const {changed} = options;
   const {cidr: id} = place();
   const view = id === 'labels' ? 'labels' : 'vlans';
   const vlans = (screen ??= new VlanScreen(options));
-  document.title = 'VLANs · ipam';
   const key = `${view} ${isPast()}`;
   if (element.firstElementChild?.getAttribute('data-view') !== key) {
     const tab = (/** @type {string} */ cidr, /** @type {string} */ text) =>

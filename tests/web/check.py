@@ -4,8 +4,9 @@
 Pinned versions of the tools are installed from npm into a temporary folder, and Chromium comes from
 Debian. If a tool is unavailable, the first line of output is "skipped: " and the reason.
 
-`check.py keyboard,mouse` runs only those parts of flows.mjs. `--sign-in token` runs all parts with
-a token. `check.py picture` recreates docs/page.png from the sample data of `ipam demo`.
+`check.py keyboard,mouse` runs only those parts of parts.json, and `check.py lint` runs none.
+`--sign-in token` runs all parts with a token.
+`check.py picture` recreates docs/page.png from the sample data of `ipam demo`.
 """
 import argparse
 import concurrent.futures
@@ -18,6 +19,7 @@ import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
+import api_types  # noqa: E402
 import harness  # noqa: E402
 from api import sign_in  # noqa: E402
 from cli import demo, standalone  # noqa: E402
@@ -31,7 +33,7 @@ INSTALL_SECONDS_MAX = 90
 TYPES = {'compilerOptions': {
     'strict': True, 'checkJs': True, 'allowJs': True, 'noEmit': True, 'target': 'es2023',
     'module': 'es2022', 'moduleResolution': 'bundler', 'lib': ['es2023', 'dom', 'dom.iterable'],
-    'types': []}, 'include': ['web/*.js']}
+    'types': []}, 'include': ['web/*.js', 'web/generated.d.ts']}
 LINT = """import js from '@eslint/js';
 export default [js.configs.recommended, {languageOptions: {globals: Object.fromEntries(
   NAMES.split(' ').map((name) => [name, 'readonly']))}}];
@@ -41,7 +43,8 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
            'matchMedia FormData getComputedStyle devicePixelRatio console process AbortController '
            'performance MutationObserver Blob File DataTransfer Event TextDecoderStream Buffer '
            'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history HTMLButtonElement '
-           'BroadcastChannel')
+           'BroadcastChannel HTMLInputElement HTMLSelectElement HTMLTextAreaElement '
+           'HTMLAnchorElement TextEncoder CustomEvent requestAnimationFrame navigator Response')
 
 
 def install(env, packages=PACKAGES):
@@ -127,44 +130,73 @@ def start_guarded(env):
     return ways
 
 
+def choose_parts(arguments):
+    """Returns the parts to run, each with the name of its server."""
+    with open(os.path.join(ROOT, 'tests/web/parts.json'), encoding='ascii') as file:
+        ways = json.load(file)
+    names = [name for name in arguments.parts.split(',') if name != 'lint'] \
+        if arguments.parts else list(ways)
+    chosen = {name: ways.get(name, 'demo' if name == 'picture' else 'none') for name in names}
+    # The parts on standalone servers depend on the data there, so --sign-in does not move them.
+    return {name: arguments.sign_in if arguments.sign_in and way in ('none', 'token', 'proxy')
+            else way for name, way in chosen.items()}
+
+
+def start_lint(env, scripts):
+    """Starts the type check and the linter, and returns their processes."""
+    shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'))
+    _, client = standalone.start_server(env, '--db', env.path('types'))
+    files = {'web/generated.d.ts': api_types.declarations(f'http://127.0.0.1:{client.port}'),
+             'tsconfig.json': json.dumps(TYPES),
+             'eslint.config.mjs': LINT.replace('NAMES', json.dumps(GLOBALS))}
+    for name, text in files.items():
+        with open(env.path(name), 'w', encoding='utf-8') as file:
+            file.write(text)
+    return [subprocess.Popen(command, cwd=env.directory) for command in (
+        ['node_modules/.bin/tsc', '-p', '.'],
+        ['node_modules/.bin/eslint', 'web', *map(os.path.basename, scripts)])]
+
+
 def main():
-    parser = argparse.ArgumentParser(description='What people do on the page, in Chromium.')
-    parser.add_argument('parts', nargs='?', help='comma-separated parts of flows.mjs to run')
+    parser = argparse.ArgumentParser(description='Test the web UI in Chromium.')
+    parser.add_argument('parts', nargs='?', help='comma-separated parts of parts.json to run')
     parser.add_argument('--sign-in', choices=('none', 'token', 'proxy'),
                         help='authentication method for all parts (default: set by each part)')
+    parser.add_argument('--tools', metavar='DIR',
+                        help='use the node_modules in this folder instead of installing them')
+    parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
     arguments = parser.parse_args()
+    parts = choose_parts(arguments)
     env, guarded_env = [harness.Environment(name, os.path.join(ROOT, 'ipam'))
                         for name in ('web', 'web-guarded')]
+    starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
+                (start_standalone, env, {'alone', 'migration', 'demo'})]
     try:
         with concurrent.futures.ThreadPoolExecutor() as threads:
-            clusters = [threads.submit(start_open, env),  # while npm fetches
-                        threads.submit(start_guarded, guarded_env),
-                        threads.submit(start_standalone, env)]
-            missing = install(env)
+            clusters = [threads.submit(start, where) for start, where, ways in starters
+                        if ways & set(parts.values())]  # They start while npm downloads.
+            missing = '' if arguments.tools else install(env)
         if missing:
             print(f'skipped: {missing}')
             return
-        shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'))
+        if arguments.tools:
+            os.symlink(os.path.abspath(os.path.join(arguments.tools, 'node_modules')),
+                       env.path('node_modules'))
         write_workbook(env)
         scripts = glob.glob(os.path.join(ROOT, 'tests/web/*.mjs'))
         for path in scripts:
             shutil.copy(path, env.directory)
-        with open(env.path('tsconfig.json'), 'w', encoding='ascii') as file:
-            json.dump(TYPES, file)
-        with open(env.path('eslint.config.mjs'), 'w', encoding='ascii') as file:
-            file.write(LINT.replace('NAMES', json.dumps(GLOBALS)))
         with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
             json.dump({'ways': {name: one for ways in clusters for name, one
                                 in ways.result().items()},
-                       **vars(arguments), 'picture': os.path.join(ROOT, 'docs/page.png'),
+                       'parts': parts, 'picture': os.path.join(ROOT, 'docs/page.png'),
                        'chromium': shutil.which('chromium'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)
-        readers = [subprocess.Popen(command, cwd=env.directory) for command in (
-            ['node_modules/.bin/tsc', '-p', '.'],
-            ['node_modules/.bin/eslint', 'web', *map(os.path.basename, scripts)])]
-        flows = subprocess.run(['node', 'flows.mjs'], cwd=env.directory)
-        codes = [reader.wait() for reader in readers]
-        sys.exit(any(codes) or flows.returncode)
+        processes = [] if arguments.no_lint else start_lint(env, scripts)
+        if parts:
+            processes.append(subprocess.Popen(['node', 'flows.mjs'], cwd=env.directory))
+        codes = [process.wait() for process in processes]
+        sys.exit(any(codes))
     finally:
         for one in (env, guarded_env):
             one.end_processes()

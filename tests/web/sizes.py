@@ -46,7 +46,7 @@ def main():
             shutil.copy(os.path.join(check.ROOT, f'tests/web/{name}.mjs'), env.directory)
         with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
             url = f'http://127.0.0.1:{client.port}'
-            json.dump({'ways': {'none': {'url': url, 'api': url}}, 'parts': 'sizes',
+            json.dump({'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},
                        'chromium': shutil.which('chromium'),
                        'sizes': {'records': RECORDS // part, 'wide': WIDE, 'networks': wide}}, file)
         sys.exit(subprocess.run(['node', 'flows.mjs'], cwd=env.directory).returncode)

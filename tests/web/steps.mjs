@@ -6,6 +6,16 @@ export const press = (scope, name) => scope.getByRole('button', {name, exact: tr
 export const dialog = (page) => page.getByRole('dialog');
 export const pane = (page) => page.locator('#network');
 
+/** Opens a menu in a part of the page, and clicks one of its items. */
+export async function pick(scope, name, menu = 'More actions') {
+  await scope.getByRole('button', {name: menu, exact: true}).first().click();
+  await (scope.page?.() ?? scope).getByRole('menuitem', {name, exact: true}).click();
+}
+
+/** Opens one of the pages in the bar. */
+export const visit = (page, name) =>
+  page.getByRole('navigation', {name: 'Pages'}).getByRole('link', {name, exact: true}).click();
+
 /** Fills in fields by their exact labels. */
 export async function enter(scope, values) {
   for (const [label, value] of Object.entries(values))

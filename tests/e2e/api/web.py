@@ -30,7 +30,7 @@ def page_is_served_to_browsers(env):
     check("default-src 'none'" in headers['content-security-policy'], headers)
     page = gzip.decompress(body).decode()
     files = re.findall(r'(?:src|href)="(ui/[^"]+)"', page)
-    check_equal(len(files), 2, f'files of {page}')
+    check_equal(len(files), 3, f'files of {page}')
     check_equal(ask(client, '/', {**BROWSER, 'If-None-Match': headers['etag']})[::2], (304, b''),
                 'the same page again')
 
@@ -47,7 +47,7 @@ def page_is_served_to_browsers(env):
         check_equal(ask(client, f'/{path}', {})[2].decode(), text, f'{path} as it is')
         files += [f'{path.rpartition("/")[0]}/{name}'
                   for name in re.findall(r" from '\./([^']+)'", text)]
-    check(len(asked) < 12 and size < 60_000, f'{len(asked) + 1} files, {size} bytes')
+    check(len(asked) < 30 and size < 60_000, f'{len(asked) + 1} files, {size} bytes')
     env.notes.append(f'{len(asked) + 1} files, {size} bytes')
 
     # Programs get what they always got.

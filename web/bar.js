@@ -1,0 +1,149 @@
+// The bar at the top: the VRF menu, the links to the pages, the search, the health and the account.
+import {canWrite, identify, read, screenOf, setToken, token} from './api.js';
+import {fill, icon, localTime, logo, make} from './elements.js';
+import {healthBadge, outageBanner} from './health.js';
+import {showKeys} from './keyboard.js';
+import {actions} from './navigation.js';
+import {pane} from './network-page.js';
+import {go, linkTo, place} from './place.js';
+import {screenAt} from './screens.js';
+import {earlierTimeAction, iconButton, menuButton} from './widgets.js';
+
+const schemeName = 'ipam-scheme'; // "light" or "dark"; without it, the system's theme applies
+const newVrf = '/new'; // No VRF has a slash in its name.
+
+const bar = /** @type {HTMLElement} */ (document.getElementById('bar'));
+
+/** @type {[string, string, import('./elements.js').Icon][]} */
+const pages = [['net', 'Overview', 'grid'], ['networks', 'Networks', 'tree'],
+  ['sites', 'Sites', 'site'], ['vlans', 'VLANs', 'vlan'], ['activity', 'Activity', 'pulse'],
+  ['system', 'System', 'nodes']];
+const links = pages.map(([, text, name]) => make('a', {}, icon(name), text));
+const home = make('a', {class: 'brand', 'aria-label': 'ipam'}, logo(),
+    make('span', {class: 'desktop'}, 'ipam'));
+
+/** Stays on the same page, but leaves an object, which belongs to the previous VRF. */
+const openVrf = (/** @type {string} */ vrf) =>
+  go({vrf, view: screenAt(place()).page ?? 'net', cidr: ''});
+
+const vrfs = make('select', {'aria-label': 'VRF', onchange: async () => {
+  if (vrfs.value !== newVrf) return openVrf(vrfs.value);
+  vrfs.value = place().vrf;
+  const made = await (await screenOf('network-forms')).makeVrf();
+  return made && actions.choose('', made.name);
+}});
+
+/** Fills the VRF menu, and returns the names. */
+export async function readVrfs() {
+  /** @type {{data: Api.Vrf[]}} */
+  const {data} = await read('vrfs');
+  const names = data.map(({name}) => name);
+  const {vrf} = place();
+  fill(vrfs, ...[...new Set([...names, vrf])].map((name) =>
+    make('option', {value: name, selected: name === vrf}, name)),
+  canWrite('catalog') && make('option', {value: newVrf}, 'New VRF …'));
+  return names;
+}
+
+/** @type {import('./search.js').Search | undefined} */
+let search;
+/** The code of the search is loaded when the box is first used. */
+async function searching() {
+  const {Search} = await screenOf('search');
+  return (search ??= new Search(searchBox, suggestions, actions));
+}
+const suggestions = make('div', {id: 'found', class: 'found', role: 'listbox', hidden: true,
+  'aria-label': 'Suggestions'});
+const searchBox = make('input', {type: 'search', role: 'combobox', 'aria-expanded': 'false',
+  'aria-controls': 'found', 'aria-label': 'Search', autocomplete: 'off', spellcheck: 'false',
+  placeholder: 'Address, name, MAC or VLAN', onfocus: searching,
+  onblur: () => bar.classList.remove('searching'),
+  oninput: async () => (await searching()).wait(),
+  onkeydown: async (/** @type {KeyboardEvent} */ event) => {
+    if (!['ArrowDown', 'ArrowUp', 'Enter', 'Escape'].includes(event.key)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    await (await searching()).onKey(event.key);
+  }});
+
+/** On a phone, the box covers the bar while it has the focus. */
+export function focusSearch() {
+  bar.classList.add('searching');
+  searchBox.focus();
+}
+
+const isDark = () => (localStorage.getItem(schemeName) ??
+  (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : '')) === 'dark';
+
+function showScheme() {
+  document.documentElement.style.colorScheme = localStorage.getItem(schemeName) ?? '';
+  pane.map.draw();
+}
+
+/** @type {Api.Caller | null} */
+let caller = null;
+
+async function signOut() {
+  if (caller?.credential === 'session') await (await screenOf('sign-in')).endSession();
+  setToken('', false);
+  location.reload();
+}
+
+const who = make('span', {class: 'who cut desktop'});
+const account = menuButton(() => [
+  caller && caller.user !== 'system' && `Signed in as ${caller.user}`,
+  caller?.credential && {text: 'My tokens', icon: 'key', act: () => go({view: 'tokens', cidr: ''})},
+  earlierTimeAction,
+  {text: isDark() ? 'Use the light theme' : 'Use the dark theme', icon: 'contrast', act: () => {
+    localStorage.setItem(schemeName, isDark() ? 'light' : 'dark');
+    showScheme();
+  }},
+  {text: 'Keyboard shortcuts', icon: 'keyboard', key: '?', act: showKeys},
+  (caller?.credential === 'session' || token() !== '') &&
+    {text: 'Sign out', icon: 'leave', act: signOut}], 'Account');
+
+/** Reads the user's name and roles, which change with a new token or a new grant. */
+export async function readWho() {
+  caller = await identify();
+  fill(who, caller.user !== 'system' && caller.user);
+  who.title = caller.grants?.length > 0 ? 'The System screen lists your grants' :
+    `Your role is ${caller.role}`;
+}
+
+const past = make('div', {class: 'banner past-note', role: 'status'});
+
+/** Updates the links, which keep the VRF and the time, and the banner for an earlier time. */
+export function showPlace(/** @type {import('./place.js').Place} */ now) {
+  const {page} = screenAt(now);
+  for (const [i, [view]] of pages.entries()) {
+    links[i].href = linkTo({view, cidr: ''});
+    links[i].ariaCurrent = view === page ? 'page' : null;
+  }
+  home.href = links[0].href;
+  const {at} = now;
+  document.body.classList.toggle('past', at !== '');
+  if (!at) return fill(past);
+  const local = localTime(at).replace(/:00$/, '');
+  const utc = at.replace('T', ' ').replace(/(:00)?Z$/, '');
+  return fill(past, icon('clock'),
+      make('p', {}, make('b', {}, `You are viewing read-only data from ${local} `),
+          local === utc ? 'UTC.' : `in your time zone (${utc} UTC).`),
+      make('button', {class: 'link push', onclick: earlierTimeAction.act}, 'Change the time'),
+      make('a', {href: linkTo({at: ''})}, 'Return to current data'));
+}
+
+export function showBar() {
+  showScheme();
+  account.className = 'plain account';
+  fill(account, icon('user'), who);
+  const opener = iconButton('search', 'Open the search', focusSearch, 'plain phone');
+  fill(bar, home,
+      make('label', {class: 'vrf'}, make('span', {class: 'quiet'}, 'VRF'), vrfs, icon('down')),
+      make('nav', {class: 'pages', 'aria-label': 'Pages'}, ...links),
+      make('div', {class: 'box search'}, icon('search'), searchBox, make('kbd', {}, '/'),
+          suggestions), healthBadge, opener, account);
+  const top = /** @type {HTMLElement} */ (bar.parentElement);
+  top.append(outageBanner, past);
+  new ResizeObserver(() =>
+    document.documentElement.style.setProperty('--top', `${top.offsetHeight}px`)).observe(top);
+}

@@ -1,0 +1,112 @@
+// Live updates. The change stream names the networks that changed, and the visible screen is read
+// again, at a limited rate.
+import {Refusal, isPast, readOnlyReason, requests, watch} from './api.js';
+import {showStream} from './health.js';
+
+const requestsPerSecond = 4;
+const retryMs = 3000;
+const pollMs = 30_000; // between checks for changes that the stream does not report
+
+/**
+ * @typedef {import('./screens.js').Changes} Changes
+ * @typedef {object} Page
+ * @property {(changes: Changes) => Promise<void>} show
+ * @property {(ids: Set<string>) => boolean} shows
+ * @property {() => Promise<void>} readWho
+ * @property {() => Promise<string[] | void>} poll
+ */
+
+/** @type {Page} */
+let page;
+/** @type {Changes} */
+let unread = new Set();
+let isReading = false;
+let haveGrantsChanged = false;
+let hasMissedRead = false;
+
+/** After a failed read, everything is read again when the stream has reconnected. */
+export function noteMissedRead() {
+  hasMissedRead = true;
+}
+
+/** Changes that arrive during a read or a pause are combined into one further read. */
+async function follow(/** @type {import('./api.js').Touched} */ {networks, plan, more, grants}) {
+  if (grants) haveGrantsChanged = true;
+  if (plan || more || grants) unread = 'all';
+  else if (unread !== 'all') for (const id of networks) unread.add(id);
+  if (isReading) return;
+  isReading = true;
+  try {
+    while (unread === 'all' || unread.size > 0) {
+      const pauseMs = await readChanges();
+      await new Promise((done) => setTimeout(done, pauseMs));
+    }
+  } finally {
+    isReading = false;
+  }
+}
+
+/** Shows the unread changes, and returns the pause that must follow, in milliseconds. */
+async function readChanges() {
+  const [changes, isWhoStale] = [unread, haveGrantsChanged];
+  const [before, begin] = [requests, Date.now()];
+  [unread, haveGrantsChanged] = [new Set(), false];
+  try {
+    if (isWhoStale) await page.readWho();
+    if (changes === 'all' || page.shows(changes)) await page.show(changes);
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    unread = 'all'; // The stream will not repeat these changes.
+    haveGrantsChanged ||= isWhoStale;
+    return retryMs;
+  }
+  // A view that is slow to read, such as a large sorted table, gives the server a longer pause.
+  return Math.max(Math.min(2500, ((requests - before) * 1000) / requestsPerSecond),
+      Math.min(retryMs, Date.now() - begin));
+}
+
+const followAll = () => void follow({networks: [], more: true, grants: true});
+
+/** @param {string} problem is empty while the stream is open */
+function onStream(problem) {
+  showStream(problem);
+  if (problem || !hasMissedRead) return;
+  hasMissedRead = false;
+  followAll();
+}
+
+async function poll() {
+  if (document.visibilityState !== 'visible' || isPast()) return;
+  try {
+    await follow({networks: await page.poll() ?? []});
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error; // The next poll tries again.
+  }
+}
+
+/** @type {AbortController | null} */
+let watching = null;
+/** A hidden tab closes its stream, because all tabs share six connections to the server. */
+function watchWhileVisible() {
+  const isVisible = document.visibilityState === 'visible';
+  if (isVisible === (watching !== null)) return;
+  watching?.abort();
+  watching = isVisible ? new AbortController() : null;
+  if (watching)
+    void watch({changed: (event) => void follow(event), live: onStream}, watching.signal);
+}
+
+/** Starts the live updates. @param {Page} given */
+export function followChanges(given) {
+  page = given;
+  let wasReadOnly = readOnlyReason() !== '';
+  window.addEventListener('ipam-health', () => {
+    const isReadOnly = readOnlyReason() !== '';
+    if (wasReadOnly && !isReadOnly) followAll(); // The screen shows the results of stale reads.
+    wasReadOnly = isReadOnly;
+  });
+  document.addEventListener('visibilitychange', watchWhileVisible);
+  document.addEventListener('visibilitychange', poll);
+  setInterval(poll, pollMs);
+  watchWhileVisible();
+}

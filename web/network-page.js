@@ -1,0 +1,103 @@
+// The Networks page, and the pages of one network with the tree beside them.
+import {permissionIn, read, screenOf} from './api.js';
+import {fill, make} from './elements.js';
+import {actions} from './navigation.js';
+import {NetworkPane} from './network.js';
+import {go, linkTo, place} from './place.js';
+import {NetworkTable} from './tree.js';
+import {earlierTimeAction, importAction, pageHeader} from './widgets.js';
+
+/** @typedef {import('./screens.js').Context} Context */
+
+export const tree = new NetworkTable(true, actions);
+export const pane = new NetworkPane(make('div', {class: 'network'}), actions);
+
+/** The VRF and the time that the tree shows. It is empty if the tree must be read again. */
+let treeKey = '';
+/** Settles when the tree has been read. @type {Promise<unknown>} */
+let treeRead = Promise.resolve();
+
+/** @param {Context} context @param {Element} holder */
+function readTree({place: {vrf, at}, changes}, holder) {
+  const key = `${vrf} ${at}`;
+  const isMoved = tree.table.element.parentElement !== holder;
+  if (isMoved) holder.append(tree.table.element);
+  if (key === treeKey && changes !== 'all' && !isMoved) return treeRead;
+  treeKey = key;
+  const reading = tree.show(vrf, null);
+  treeRead = reading.catch(() => (treeKey = ''));
+  return reading;
+}
+
+/** @param {HTMLElement} element @param {Context} context */
+export async function show(element, context) {
+  if (!element.firstChild) treeKey = ''; // Changes were not followed on the previous screen.
+  if (context.place.cidr) return showNetwork(element, context);
+  if (!element.firstChild)
+    fill(element, pageHeader({title: 'Networks', others: [importAction(actions)],
+      primary: {text: 'Add a network', needs: 'editor', act: () => actions.makeNetwork('')},
+      menu: [earlierTimeAction]}));
+  await readTree(context, element);
+  void tree.reveal([]);
+  return context.changes instanceof Set ? tree.touch(context.changes) : undefined;
+}
+
+export const shows = (/** @type {Set<string>} */ ids) => pane.shows(ids) || tree.shows(ids);
+
+export const poll = async () => (await pane.hasNewObservations() ? [pane.network.id] : []);
+
+/** @param {HTMLElement} element @param {Context} context */
+async function showNetwork(element, context) {
+  const {place: {vrf, cidr, view}, changes, isCurrent} = context;
+  /** @type {[{data: Api.Network[]}, unknown]} */
+  const [{data}] = await Promise.all([read('networks', {vrf, contains: cidr, stats: 'true'}),
+    readTree(context, /** @type {Element} */ (document.getElementById('plan')))]);
+  if (!isCurrent()) return undefined;
+  const length = (/** @type {Api.Network} */ network) => Number(network.cidr.split('/')[1]);
+  data.sort((a, b) => length(a) - length(b));
+  const network = data.at(-1);
+  if (network?.cidr !== cidr)
+    return fill(element, make('div', {class: 'welcome'},
+        make('h1', {}, `Network ${cidr} does not exist`),
+        network && make('p', {}, 'Its addresses are part of ',
+            make('a', {href: linkTo({cidr: network.cidr})}, network.cidr), '.'),
+        make('button', {class: 'do first', 'data-writes': 'editor',
+          onclick: () => actions.makeNetwork(cidr)}, 'Create network')));
+  const permission = await permissionIn(network);
+  if (!isCurrent()) return undefined;
+  if (pane.element.parentElement !== element) {
+    fill(pane.element);
+    fill(element, pane.element);
+  }
+  const part = ['net', 'addresses'].includes(view) ? null :
+    async (/** @type {Element} */ inside) => {
+      // A live update must not replace what the user is typing.
+      const isTyping = inside.contains(document.activeElement) &&
+        document.activeElement?.matches('input[type=text], input:not([type])');
+      if (changes === null || !isTyping) await showPart(inside, network, view, data.at(-2)?.cidr);
+    };
+  return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
+    pane.show(network, permission, view, part)]);
+}
+
+/**
+ * @param {Element} part
+ * @param {Api.Network} network
+ * @param {string} view
+ * @param {string} [parent] the CIDR of the parent network
+ */
+async function showPart(part, network, view, parent) {
+  const {changed, choose} = actions;
+  if (view === 'plan')
+    return (await screenOf('planner')).showPlanner(part, network, {
+      parent,
+      draft: () => place().draft,
+      change: (draft) => go({draft}),
+      applied: async () => {
+        choose(network.cidr);
+        await changed();
+      }});
+  if (view === 'history') return (await screenOf('activity')).showHistory(part, network.id);
+  return (await screenOf('reservations')).showReservations(part, network, {changed,
+    reserve: () => pane.reserve('')});
+}

@@ -1,0 +1,67 @@
+// The table of screens. Each screen is a module that exports `show(element, context)`.
+import {isNetworkView} from './place.js';
+
+/**
+ * @typedef {import('./place.js').Place} Place
+ * @typedef {Set<string> | 'all'} Changes the IDs of networks whose addresses changed, or everything
+ *
+ * @typedef {object} Actions
+ * @property {() => Promise<void>} changed reloads the screen after a write
+ * @property {(cidr: string, vrf?: string) => void} choose opens a network
+ * @property {(ip: string, vrf?: string) => Promise<void>} openAddress
+ * @property {(cidr: string) => Promise<void>} makeNetwork
+ * @property {() => string} vrf
+ *
+ * @typedef {object} Context
+ * @property {Place} place
+ * @property {Changes | null} changes is null if only the place has changed
+ * @property {() => boolean} isCurrent returns false after the user has moved on
+ * @property {Actions} actions
+ *
+ * @typedef {object} Code
+ * @property {(element: HTMLElement, context: Context) => Promise<unknown>} show
+ * @property {(ids: Set<string>) => boolean} [shows] whether changes in these networks are visible
+ * @property {(element: HTMLElement, context: Context) => Promise<string[] | void>} [poll] checks
+ *   for changes that the stream does not report, and returns the IDs of the affected networks
+ *
+ * @typedef {object} Screen
+ * @property {keyof Modules} module
+ * @property {string} title
+ * @property {string} [page] the view of the link that the bar highlights
+ * @property {'plan' | 'addresses'} follows with `plan`, changes of addresses are ignored
+ * @property {'' | 'fills' | 'bare'} layout `fills` and `bare` have the height of the window
+ * @property {boolean} [hasTree]
+ */
+
+/** @type {Record<string, Screen>} */
+const screens = {
+  overview: {module: 'overview', title: 'Overview', page: 'net', follows: 'addresses', layout: ''},
+  networks: {module: 'network-page', title: 'Networks', page: 'networks', follows: 'addresses',
+    layout: 'bare'},
+  addresses: {module: 'network-page', title: 'Addresses', page: 'networks', follows: 'addresses',
+    layout: 'bare'},
+  network: {module: 'network-page', title: 'Network', page: 'networks', follows: 'addresses',
+    layout: 'bare', hasTree: true},
+  sites: {module: 'sites', title: 'Sites', page: 'sites', follows: 'plan', layout: ''},
+  tenants: {module: 'sites', title: 'Tenants', page: 'sites', follows: 'plan', layout: ''},
+  labels: {module: 'sites', title: 'Labels', page: 'sites', follows: 'plan', layout: ''},
+  vlans: {module: 'vlans', title: 'VLANs', page: 'vlans', follows: 'plan', layout: 'fills'},
+  activity: {module: 'activity', title: 'Activity', page: 'activity', follows: 'addresses',
+    layout: ''},
+  system: {module: 'system', title: 'System', page: 'system', follows: 'plan', layout: ''},
+  // A search can take many requests, so it is not repeated for every allocation elsewhere.
+  search: {module: 'search', title: 'Search', follows: 'plan', layout: 'fills'},
+  tokens: {module: 'tokens', title: 'Personal tokens', follows: 'plan', layout: ''},
+};
+
+/** Returns the screen that shows a place. An unknown view leads to the overview. */
+export function screenAt(/** @type {Place} */ {view, cidr}) {
+  if (cidr && isNetworkView(view)) return screens.network;
+  return Object.hasOwn(screens, view) && view !== 'network' ? screens[view] : screens.overview;
+}
+
+/** Returns the title of the browser's tab. */
+export function titleAt(/** @type {Place} */ place) {
+  const isNamed = isNetworkView(place.view) || ['sites', 'tenants'].includes(place.view);
+  return `${(isNamed && place.cidr) || place.q || screenAt(place).title} · ipam`;
+}
