@@ -47,6 +47,7 @@ void Decision::audit(std::string action, std::string resource, std::string detai
   entry.resource = std::move(resource);
   entry.details = std::move(details);
   entry.user = actor;
+  entry.message = message;
   entry.revision = revision;
   entry.previous_hash = counters.audit_hash;
   entry.hash = counters.audit_hash = chain_hash(entry);
@@ -137,7 +138,8 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     applied.outcome = std::move(*beyond_limits);
   } else if (!is_known) {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
-                      applied.changes, access.vrfs, command.boot_guard, access.grants()};
+                      applied.changes, access.vrfs, command.boot_guard, access.grants(),
+                      command.message};
     if (version >= command_version_with_vlans && !std::holds_alternative<SaveRecords>(command.body))
       decision.implied.renumber_provisional();
     const std::size_t forgotten = applied.changes.size();

@@ -9,6 +9,7 @@ state_sources = files(
   'tables/row_writer.cpp',
   'tables/rows.cpp',
   'tables/tags.cpp',
+  'history/audit_messages.cpp',
   'history/audit_places.cpp',
   'history/audit_query.cpp',
   'history/audit_tables.cpp',

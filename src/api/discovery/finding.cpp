@@ -38,7 +38,7 @@ Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
 FindingStatus status_of(const Finding& finding, ipam::Day newest) {
   if (!finding.observation) return FindingStatus::unseen;
   const ipam::Observation& seen = *finding.observation;
-  if (seen.other_mac != 0 && seen.other_mac_seen == seen.mac_seen) return FindingStatus::conflict;
+  if (ipam::is_conflict(seen)) return FindingStatus::conflict;
   if (!finding.allocation_id)
     return finding.is_reserved ? FindingStatus::reserved : FindingStatus::unknown;
   if (seen.mac != 0 && finding.planned_mac != 0 && seen.mac != finding.planned_mac)

@@ -8,7 +8,7 @@ base::Sha256 chain_hash(const AuditEntry& entry) {
   base::Bytes bytes;
   constexpr std::size_t rest_bytes = 80;  // what is not text
   bytes.reserve(rest_bytes + entry.action.size() + entry.resource.size() + entry.details.size() +
-                entry.user.size());
+                entry.user.size() + entry.message.size());
   base::Encoder writer(bytes);
   put(writer, entry.previous_hash);
   writer.u64(entry.id.value());
@@ -18,6 +18,7 @@ base::Sha256 chain_hash(const AuditEntry& entry) {
   writer.string(entry.resource);
   writer.string(entry.details);
   writer.string(entry.user);
+  if (!entry.message.empty()) writer.string(entry.message);
   return base::sha256(bytes);
 }
 

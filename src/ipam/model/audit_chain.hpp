@@ -8,7 +8,8 @@
 namespace ipam {
 
 // SHA-256 over previous_hash (32 bytes), then u64 id, i64 timestamp in ms, u64 revision (little
-// endian), then action, resource, details and user, each as a LEB128 length and its bytes.
+// endian), then action, resource, details and user, each as a LEB128 length and its bytes. The
+// message follows in the same form, but only if there is one.
 base::Sha256 chain_hash(const AuditEntry& entry);
 
 }  // namespace ipam

@@ -34,6 +34,7 @@ bool is_kind_of(std::uint8_t kind) {
 
 constexpr CommandVersion version_with_more_roles = 4;
 constexpr CommandVersion version_with_groups = 4;
+constexpr CommandVersion version_with_messages = 4;
 
 // Each version has added its kinds at the end.
 bool is_known_in(unsigned version, const CommandBody& body) {
@@ -251,8 +252,10 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   base::Bytes bytes;
   bytes.reserve(bytes_mostly);
   base::Encoder out(bytes, version);
-  const bool has_groups = !command.groups.empty();
+  const bool has_message = !command.message.empty();
+  const bool has_groups = !command.groups.empty() || has_message;
   if (has_groups && version < version_with_groups) return std::nullopt;
+  if (has_message && version < version_with_messages) return std::nullopt;
   out.u8(version);
   out.u8(kind_of(command.body) | (command.precondition ? has_precondition : std::uint8_t{0}) |
          (command.token || has_groups ? has_token : std::uint8_t{0}));
@@ -261,7 +264,9 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   if (command.precondition) put(out, *command.precondition);
   if (has_groups) put(out, TokenId());
   if (command.token || has_groups) put(out, command.token);
+  if (has_message) put(out, std::vector<std::string>());
   if (has_groups) put(out, command.groups);
+  if (has_message) put(out, command.message);
   put_alternative(out, command.body);
   if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) {
     if (version < command_version_with_boot_guard) return std::nullopt;
@@ -285,7 +290,12 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   if ((kind & has_token) && !command.token) {
     get(in, command.token);
     get(in, command.groups);
-    if (version < version_with_groups || command.groups.empty()) return std::nullopt;
+    if (version < version_with_groups) return std::nullopt;
+    if (command.groups.empty()) {
+      get(in, command.groups);
+      get(in, command.message);
+      if (version < version_with_messages || command.message.empty()) return std::nullopt;
+    }
   }
   get_alternative(in, (kind & ~(has_precondition | has_token)) - std::size_t{1}, command.body);
   if (version >= command_version_with_boot_guard && in.ok() && !in.at_end())

@@ -728,6 +728,7 @@ struct Command {
   // These are the groups of a person that some grant names, from version 4 on. If there are any,
   // the command is limited to their grants and its token, even if it has no token.
   std::vector<std::string> groups{};
+  std::string message{};  // It goes into the audit entries, from version 4 on.
 
   friend bool operator==(const Command&, const Command&) = default;
 };
@@ -763,6 +764,7 @@ struct VersionedCommand {
 // one, as varints behind their number; the token, if there is one; then the fields of the body.
 // From version 3 on, keys_max follows the retention, and a boot guard may follow the body.
 // From version 4 on, the token 0 announces the real token, which may be 0 too, and the groups.
+// An empty list in their place announces the real groups, which may be empty too, and the message.
 //
 // nullopt where that version cannot say all that the command holds. `boot_guard` is written if the
 // command has none of its own, which saves the server a copy of the command.

@@ -47,6 +47,13 @@ struct AuditQuery {
   // Only `limit`, `before`, `from` and `address_text` go with this. The answer may have entries of
   // other places, and fewer than the limit. Only an empty answer means that there are no more.
   std::optional<AuditPlacesQuery> places = std::nullopt;
+  // Searches the messages for this text, whose case is folded. Like `places`, it may return other
+  // entries too, and only `limit`, `before`, `from` and `address_text` go with it.
+  std::string message_text = {};
+  // If there are any, an entry has its message only if its complete write lies in these VRFs.
+  std::vector<VrfId> readable_vrfs = {};
+  // It cannot be combined with `resource`, `places` or `message_text`.
+  bool is_oldest_first = false;
 };
 // Is what this node has on its disk what was written there?
 struct VerifyQuery {};

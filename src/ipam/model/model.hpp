@@ -322,7 +322,9 @@ struct AuditEntry {
   Revision revision;
   base::Sha256 previous_hash{};  // of the entry before; zeros before the first
   base::Sha256 hash{};           // audit_chain.hpp
+  std::string message = {};      // All entries of a write have its message, if it has one.
 
+  // The hash stands in for the previous hash and the message.
   static void fields(auto& it, auto visit) {
     visit(it.id, it.timestamp, it.action, it.resource, it.details, it.user, it.revision, it.hash);
   }

@@ -44,6 +44,11 @@ struct Observation {
   friend bool operator==(const Observation&, const Observation&) = default;
 };
 
+// Returns true if two MAC addresses used the address on the latest day on which any did.
+constexpr bool is_conflict(const Observation& seen) {
+  return seen.other_mac != 0 && seen.other_mac_seen == seen.mac_seen;
+}
+
 // One report that a host used an address.
 struct Sighting {
   Address address = {};

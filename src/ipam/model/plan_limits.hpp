@@ -56,6 +56,7 @@ inline constexpr std::size_t resets_max = 1000;         // per imported row
 // The records that one transaction creates. A scattered allocation creates many.
 inline constexpr std::uint64_t transaction_records_max = 20'000;
 inline constexpr std::size_t actor_bytes_max = 253;
+inline constexpr std::size_t write_message_bytes_max = 500;
 inline constexpr std::size_t idempotency_key_bytes_max = 255;
 inline constexpr std::size_t precondition_revisions_max = 64;
 inline constexpr std::uint32_t idempotency_seconds_max = 30 * 86400;

@@ -34,6 +34,7 @@ struct Decision {
   std::optional<BootGuard> boot_guard = {};
   // It is nullptr unless the caller has groups or an allocator's token (rules/access/).
   const Permissions* permissions = nullptr;
+  std::string_view message = {};  // It goes into every audit entry of the command.
   bool took_withheld_address = false;  // An undo sets it if an allocator could not have done that.
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them

@@ -600,6 +600,8 @@ bool is_token_name(std::string_view name) {
 
 std::optional<Error> check_limits(const Command& command, CommandVersion version) {
   if (auto error = check_text("actor", command.actor, actor_bytes_max)) return error;
+  if (auto error = check_text("the message", command.message, write_message_bytes_max))
+    return error;
   if (command.groups.size() > grants_max)
     return invalid(fmt::format("a command can name at most {} groups", grants_max));
   for (const std::string& group : command.groups)

@@ -4,10 +4,14 @@
 #include <algorithm>
 #include <map>
 
+#include "ipam/model/records/audit_actions.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
 namespace {
+
+constexpr CommandVersion findings_are_audited = 4;
+constexpr std::size_t audited_addresses_max = 10;
 
 // Keeps the two MAC addresses with the latest days. On a tie, those that are already there stay.
 void merge_mac(Observation& record, MacNumber mac, Day day) {
@@ -74,6 +78,48 @@ std::vector<Address> find_outdated(const AddressPlan& plan, VrfId vrf, const Obs
   return outdated;
 }
 
+// The addresses of one network that one audit entry reports.
+struct AuditedAddresses {
+  std::size_t count = 0;
+  std::string first_ones;
+
+  void add(const Address& address) {
+    if (++count > audited_addresses_max) return;
+    first_ones += fmt::format("{}{}", count == 1 ? "" : ", ", to_string(address));
+  }
+};
+
+void audit_addresses(Decision& decision, std::string_view action, std::string_view noun,
+                     const std::map<NetworkId, AuditedAddresses>& by_network) {
+  for (const auto& [id, found] : by_network) {
+    std::string details =
+        fmt::format("Found {} {}{} in {}: {}", found.count, noun, found.count == 1 ? "" : "s",
+                    to_string(decision.plan.network(id)->network.prefix), found.first_ones);
+    if (found.count > audited_addresses_max)
+      details += fmt::format(" and {} more", found.count - audited_addresses_max);
+    decision.audit(std::string(action), to_string(id), std::move(details));
+  }
+}
+
+// Audits the unknown hosts and the conflicts that are new. A host is new if its address has no
+// recent record. REQUIRES: the records have not been stored yet.
+void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found) {
+  std::map<NetworkId, AuditedAddresses> unknown, conflicts;
+  for (const auto& [address, record] : found.records) {
+    const NetworkState& state = *decision.plan.network_of(vrf, address);
+    const PackedObservation stored = decision.plan.observations().find(vrf, address);
+    if (is_conflict(record) && !(stored && is_conflict(stored.unpacked(vrf))))
+      conflicts[state.network.id].add(address);
+    const bool is_planned = state.first_allocation_in(address.value, address.value) ||
+                            state.first_reservation_in(address.value, address.value) != nullptr ||
+                            state.network.gateway() == address;
+    const bool is_new = !stored || !is_recent(stored.last_seen(), record.last_seen);
+    if (is_new && !is_planned && !is_conflict(record)) unknown[state.network.id].add(address);
+  }
+  audit_addresses(decision, unknown_hosts_action, "unknown host", unknown);
+  audit_addresses(decision, conflict_action, "address conflict", conflicts);
+}
+
 }  // namespace
 
 std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting) {
@@ -107,6 +153,7 @@ Outcome Decision::decide(const Observe& command) {
                  fmt::format("{} new addresses were not recorded, because the limit is {} "
                              "observations; forget the observations that you no longer need",
                              found.new_records, observations_max)};
+  if (version >= findings_are_audited) audit_findings(*this, vrf, found);
   for (const Address& address : outdated) delete_observations(vrf, address, address);
   for (auto& [address, record] : found.records) {
     plan.put_observation(record);

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -41,6 +43,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"grants", check_by_reading<read_grant>},
     {"token_groups", check_by_reading<read_token_groups>},
     {"token_owners", check_by_reading<read_token_owner>},
+    {"audit_messages", check_by_reading<read_message>},
     {"idempotency", check_by_reading<read_outcome>},
     {"outcomes", check_key_row},
 });
@@ -82,11 +85,21 @@ std::string scan_sql(const Table& table, bool resumes) {
   return fmt::format("{} ORDER BY {}", sql, table.key);
 }
 
+void check_scanned_row(std::string_view table, const Row& row) {
+  if (const RowCheck check_values = value_check_of(table)) return check_values(row);
+  if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
+  table.remove_prefix(std::string_view("old_").size());
+  check_version(table, row);
+  check_row(table, row, row.columns() - 3);
+}
+
 }  // namespace
 
 bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
                    const ipam::AuditCut& cut) {
   cut_ = cut;
+  std::optional<MessageLookup> messages;
+  if (std::ranges::count(tables_, "audit_messages", &Table::name) > 0) messages.emplace(connection);
   for (std::size_t count = 0; table_ < tables_.size(); ++table_) {
     const Table& table = tables_.at(table_);
     const std::vector<KeyPart> after = std::exchange(last_key_, {});
@@ -96,7 +109,8 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
       rows.bind(++position, Row::Value{part.type, part.integer, part.bytes});
     while (rows.step()) {
       const Row row(rows);
-      check(table.name, row);
+      if (table.name == "audit") follow_chain(row, messages ? &*messages : nullptr);
+      else check_scanned_row(table.name, row);
       ++rows_;
       if (table.name != "audit" || row.number(0) > cut.id.value())
         reported_rows_ += reported_count(table.name, row);
@@ -109,17 +123,8 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
   return true;
 }
 
-void RowScan::check(std::string_view table, const Row& row) {
-  if (table == "audit") return follow_chain(row);
-  if (const RowCheck check_values = value_check_of(table)) return check_values(row);
-  if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
-  table.remove_prefix(std::string_view("old_").size());
-  check_version(table, row);
-  check_row(table, row, row.columns() - 3);
-}
-
-void RowScan::follow_chain(const Row& row) {
-  const ipam::AuditEntry entry = read_audit(row);
+void RowScan::follow_chain(const Row& row, MessageLookup* messages) {
+  ipam::AuditEntry entry = read_audit(row);
   if (entry.id < cut_.id) return;  // It is about to be deleted.
   if (entry.id == cut_.id) {
     if (entry.hash != cut_.hash)
@@ -132,6 +137,8 @@ void RowScan::follow_chain(const Row& row) {
   if (entry.id.value() != audit_entries_ + 1)
     throw Damage(fmt::format("audit-{} is missing from the audit log",
                              std::max(audit_entries_ + 1, cut_.id.value())));
+  if (const StoredMessage* const message = messages != nullptr ? messages->find(entry.id) : nullptr)
+    entry.message = message->text;
   if (entry.previous_hash != audit_head_ || entry.hash != ipam::chain_hash(entry))
     throw Damage(
         fmt::format("the hash of {} does not match its contents", ipam::to_string(entry.id)));

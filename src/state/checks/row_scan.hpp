@@ -14,6 +14,7 @@
 #include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/checks/schema.hpp"
+#include "state/history/audit_messages.hpp"
 #include "state/tables/row.hpp"
 
 namespace state {
@@ -40,8 +41,8 @@ class RowScan {
     std::int64_t integer = 0;
     std::string bytes;
   };
-  void check(std::string_view table, const Row& row);
-  void follow_chain(const Row& row);
+  // `messages` is nullptr if the format has none.
+  void follow_chain(const Row& row, MessageLookup* messages);
 
   std::vector<Table> tables_;
   std::size_t table_ = 0;

@@ -180,6 +180,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
+  if (format() >= format_with_messages && !messages_) messages_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -221,9 +222,7 @@ ipam::PieceAt<Object> Database::piece_at(const ipam::AtQuery<Object>& query) {
 
 ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
   flush();
-  if (const auto* audit = std::get_if<ipam::AuditQuery>(&query))
-    return audit->places ? query_places(*audit)
-                         : query_audit(connection_, *audit, counters_.audit_cut.id);
+  if (const auto* audit = std::get_if<ipam::AuditQuery>(&query)) return query_entries(*audit);
   if (std::holds_alternative<ipam::VerifyQuery>(query)) {
     ASSERT(!in_transaction_);
     return verify(connection_, schema(), counters_);
@@ -309,7 +308,10 @@ void Database::append(const ipam::Counters& counters, Position position,
   for (const ipam::Change& change : changes) write(change, position.index);
   if (audit_) {
     ObjectVersions versions = object_versions();
-    audit_->index(changes, counters_, versions, [this] { flush(); });
+    std::optional<StoredMessage> message = find_message(changes);
+    audit_->index(changes, counters_, versions, [this] { flush(); },
+                  message ? &message->vrfs : nullptr);
+    if (message) messages_.value().write(*message);
   }
   if (counters.audit_cut.id != counters_.audit_cut.id) {
     flush();

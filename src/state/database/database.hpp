@@ -18,6 +18,7 @@
 #include "sqlite/sqlite.hpp"
 #include "state/checks/schema.hpp"
 #include "state/database/loaded.hpp"
+#include "state/history/audit_messages.hpp"
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
 #include "state/history/versions.hpp"
@@ -99,6 +100,8 @@ class Database {
   std::optional<ipam::Allocation> allocation_of(ipam::AllocationId id);
   std::vector<ipam::Allocation> holders_of(const ipam::AddressQuery& query);
   ObjectVersions object_versions();
+  std::vector<ipam::AuditEntry> query_entries(const ipam::AuditQuery& query);
+  std::vector<ipam::AuditEntry> query_messages(const ipam::AuditQuery& query);
   std::vector<ipam::AuditEntry> query_places(const ipam::AuditQuery& query);
   bool find_places(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
   void find_address(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
@@ -123,6 +126,7 @@ class Database {
   std::optional<KeyRows> keys_;  // from format 11 on
   std::optional<AuditTables> audit_;  // from format 12 on
   std::optional<GrantRows> grants_;  // from format 13 on
+  std::optional<AuditMessages> messages_;  // from format 14 on
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

@@ -1,5 +1,5 @@
-// The part of Database that searches the audit log by place, and that deletes and indexes its old
-// entries in the background.
+// The part of Database that searches the audit log by place or by message, and that deletes and
+// indexes its old entries in the background.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -91,11 +91,30 @@ std::vector<ipam::AuditEntry> Database::query_places(const ipam::AuditQuery& que
   return read_entries(connection_, all, query);
 }
 
+std::vector<ipam::AuditEntry> Database::query_messages(const ipam::AuditQuery& query) {
+  const std::uint64_t begin = std::max(query.from, counters_.audit_cut.id + 1).value();
+  const std::uint64_t end = std::min(query.before.value_or(ipam::AuditId(ipam::number_max)).value(),
+                                     counters_.next_audit);
+  if (!messages_ || begin >= end) return {};
+  return read_entries(connection_, messages_->search(query, begin, end), query);
+}
+
+std::vector<ipam::AuditEntry> Database::query_entries(const ipam::AuditQuery& query) {
+  std::vector<ipam::AuditEntry> entries;
+  if (!query.message_text.empty()) entries = query_messages(query);
+  else if (query.places) entries = query_places(query);
+  else entries = query_audit(connection_, query, counters_.audit_cut.id);
+  if (messages_) messages_->attach(entries, query);
+  return entries;
+}
+
 bool Database::forget_audit(std::size_t rows_max) {
   if (!audit_ || !counters_.audit_cut.id) return false;
   flush();
   begin();
-  return audit_->delete_cut_entries(rows_max);
+  const bool has_more = audit_->delete_cut_entries(rows_max);
+  if (messages_) messages_->forget_deleted();
+  return has_more;
 }
 
 void Database::index_older_entries(std::size_t count) {

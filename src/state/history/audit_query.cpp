@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "ipam/gap.hpp"
 #include "state/tables/rows.hpp"
 
@@ -115,7 +116,8 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
   if (query.actor) sql += " AND user = ?4";
   if (query.action) sql += " AND action = ?5";
   if (!query.address_text.empty()) sql += fmt::format(" AND {}", has_address_text);
-  sql += " ORDER BY id DESC LIMIT ?7";
+  ASSERT(!query.is_oldest_first || !query.resource);
+  sql += query.is_oldest_first ? " ORDER BY id LIMIT ?7" : " ORDER BY id DESC LIMIT ?7";
   std::int64_t end = most;
   if (query.before)
     end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));

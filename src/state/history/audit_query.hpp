@@ -1,4 +1,4 @@
-// The audit log in state.db, filtered, newest first.
+// The audit log in state.db, filtered and without the messages of audit_messages.hpp.
 #pragma once
 
 #include <optional>

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "ipam/gap.hpp"
 #include "state/tables/rows.hpp"
 
 namespace state {
@@ -112,9 +113,14 @@ bool AuditTables::delete_cut_entries(std::size_t rows_max) {
 
 // ---- the index ----
 
+void AuditTables::add(ipam::AuditId entry, ipam::VrfId vrf) {
+  places_.add(entry, Place::of_vrf(vrf));
+  if (vrfs_of_write_) vrfs_of_write_->insert(vrf);
+}
+
 void AuditTables::add(ipam::AuditId entry, const ipam::Network& network) {
   places_.add(entry, Place::of_network(network.id, network.prefix));
-  places_.add(entry, Place::of_vrf(network.vrf));
+  add(entry, network.vrf);
   if (network.prefix.base == network.prefix.last())
     places_.add(entry, Place::of_cover(cover_key(network.prefix)));
 }
@@ -129,12 +135,11 @@ bool AuditTables::add(const ipam::AuditEntry& entry, const ipam::Allocation& all
     const auto network = versions.networks.find(network_id, ipam::revision_max - 1);
     if (!network) return false;
     if (networks_.size() == cached_networks_max) networks_.clear();
-    const NetworkPlaces places{Place::of_network(network->id, network->prefix),
-                               Place::of_vrf(network->vrf)};
+    const NetworkPlaces places{Place::of_network(network->id, network->prefix), network->vrf};
     cached = networks_.emplace(network_id, places).first;
   }
   places_.add(entry.id, cached->second.network);
-  places_.add(entry.id, cached->second.vrf);
+  add(entry.id, cached->second.vrf);
   if (entry.action != making_action)
     places_.add(entry.id, Place::of_cover(cover_key(cover_of(allocation.first, allocation.last))));
   return true;
@@ -149,7 +154,7 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
       const ipam::Prefix cover = cover_of(one.first, one.last);
       if (entry.action != making_action) places_.add(entry.id, Place::of_cover(cover_key(cover)));
       const auto network = versions.networks.find(one.network_id.value(), at);
-      if (network) places_.add(entry.id, Place::of_vrf(network->vrf));
+      if (network) add(entry.id, network->vrf);
       if (network) places_.add(entry.id, Place::of_network(network->id, network->prefix));
       // An allocation that has ended can outlive its network, or lie outside a smaller one.
       if (!network || !network->prefix.contains(cover))
@@ -161,6 +166,7 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
 
 // This reads the same versions as GET /history, which decides by them whether the entry matches.
 void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions) {
+  if (entry.action == ipam::gap_end_action) places_.add(entry.id, Place());  // All VRFs see it.
   const auto id = placed_object_of(entry);
   if (!id) return;
   for (const ipam::Revision at : {entry.revision - 1, entry.revision})
@@ -168,7 +174,10 @@ void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions&
 }
 
 void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
-                        ObjectVersions& versions, const std::function<void()>& flush_rows) {
+                        ObjectVersions& versions, const std::function<void()>& flush_rows,
+                        std::set<ipam::VrfId>* vrfs) {
+  vrfs_of_write_.reset();
+  if (vrfs != nullptr) vrfs_of_write_.emplace();
   // An allocation moves only in a write that changes a network. In any other write, the version
   // before an entry says where the allocation is, so nothing has to be read.
   const bool may_move = std::ranges::any_of(changes, changes_network);
@@ -198,17 +207,21 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
     if (const auto* const put = std::get_if<ipam::AllocationPut>(&change))
       latest = &put->allocation;
     const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
-    const auto id = appended != nullptr ? placed_object_of(appended->entry) : std::nullopt;
-    if (!id) continue;
+    if (appended == nullptr) continue;
+    const auto id = placed_object_of(appended->entry);
+    // The last entry of an undo only sums up the others.
+    if (!id && appended->entry.action != ipam::undone_action) vrfs_of_write_.reset();
     try {
-      if (add_from_changes(appended->entry, *id)) continue;
-      flush_rows();
+      if (id && add_from_changes(appended->entry, *id)) continue;
+      if (id) flush_rows();
       add_by_versions(appended->entry, versions);
     } catch (const Damage&) {  // A query that needs the damaged row reports it.
       connection_.reset_statements();
       places_.add(appended->entry.id, Place());
+      vrfs_of_write_.reset();
     }
   }
+  if (vrfs != nullptr && vrfs_of_write_) *vrfs = *std::exchange(vrfs_of_write_, std::nullopt);
 }
 
 void AuditTables::index_older_entries(ObjectVersions& versions, std::size_t count) {

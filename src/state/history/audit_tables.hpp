@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -40,8 +41,11 @@ class AuditTables {
   // ---- the index ----
   // Indexes the entries among the changes of one write, which the tables must already hold.
   // `before` are the counters before it, and `flush_rows` makes buffered rows readable.
+  // Unless `vrfs` is nullptr, it receives the VRFs of the write, or none if the write also concerns
+  // something outside of VRFs.
   void index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
-             ObjectVersions& versions, const std::function<void()>& flush_rows);
+             ObjectVersions& versions, const std::function<void()>& flush_rows,
+             std::set<ipam::VrfId>* vrfs = nullptr);
   // The entries from this one on are indexed.
   std::uint64_t indexed_from() const { return indexed_from_; }
   bool has_unindexed_entries() const { return indexed_from_ > cut_.id.value() + 1; }
@@ -51,10 +55,11 @@ class AuditTables {
  private:
   struct NetworkPlaces {
     Place network;
-    Place vrf;
+    ipam::VrfId vrf;
   };
   struct NewObjects;
 
+  void add(ipam::AuditId entry, ipam::VrfId vrf);
   void add(ipam::AuditId entry, const ipam::Network& network);
   bool add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,
            ObjectVersions& versions, const std::function<void()>& flush_rows);
@@ -70,6 +75,7 @@ class AuditTables {
   std::uint64_t indexed_from_ = 1;
   bool has_new_meta_ = false;
   std::unordered_map<std::uint64_t, NetworkPlaces> networks_;  // a cache, by id
+  std::optional<std::set<ipam::VrfId>> vrfs_of_write_;  // index() collects them only on request.
 };
 
 }  // namespace state

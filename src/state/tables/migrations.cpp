@@ -8,7 +8,7 @@ namespace {
 
 // Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
 // white space, because verification compares the schema of a file with the text of this SQL.
-constexpr std::array<Migration, 5> migration_table = {{
+constexpr std::array<Migration, 6> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -78,6 +78,10 @@ constexpr std::array<Migration, 5> migration_table = {{
                             is_read_only INTEGER NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE grant_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_grant INTEGER NOT NULL,
                           crc INTEGER NOT NULL);)"},
+    // Format 14 adds the table of audit_messages.hpp.
+    {4, R"(
+  CREATE TABLE audit_messages(last_entry INTEGER PRIMARY KEY, first_entry INTEGER NOT NULL,
+                              message TEXT NOT NULL, vrfs TEXT NOT NULL, crc INTEGER NOT NULL);)"},
 }};
 
 // The released binaries that know this command version open only format_first.

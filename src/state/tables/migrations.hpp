@@ -17,6 +17,7 @@ inline constexpr std::int32_t format_with_observations = 10;  // observation_row
 inline constexpr std::int32_t format_with_keys = 11;          // key_rows.hpp
 inline constexpr std::int32_t format_with_audit_tables = 12;  // audit_tables.hpp
 inline constexpr std::int32_t format_with_grants = 13;        // grant_rows.hpp
+inline constexpr std::int32_t format_with_messages = 14;      // audit_messages.hpp
 
 // Returns the first format with the tables of a CatalogRecord, which the type of the id selects.
 constexpr std::int32_t format_with_table(ipam::VlanId) { return format_with_catalog; }

@@ -283,7 +283,11 @@ class World {
              (query.since && entry.timestamp < *query.since) ||
              (query.until && entry.timestamp >= *query.until);
     });
+    if (query.is_oldest_first) std::reverse(newest.begin(), newest.end());
     newest.resize(std::min<std::size_t>(newest.size(), query.limit));
+    // Only state.db knows the VRFs of a write, so this model hides every message from such readers.
+    for (ipam::AuditEntry& entry : newest)
+      if (!query.readable_vrfs.empty()) entry.message.clear();
     return newest;
   }
   ipam::HistoryAnswer ask(const ipam::SupersededQuery& query) { return changes_.ask(query); }
