@@ -85,6 +85,7 @@ void write_parameters(JsonWriter& json, const Route& route) {
   for (const auto& [trait, name] : headers)
     if (route.has(trait)) write_parameter(json, route, "header", name, false);
   if (!route.header.empty()) write_parameter(json, route, "header", route.header, false);
+  if (route.has(Trait::keyed)) write_parameter(json, route, "header", "X-Ipam-Message", false);
   json.end_array();
 }
 

@@ -460,6 +460,23 @@ const FieldText parameters[] = {
      "The maximum number of values for each key", "20"},
     {"until", R"({"type":"string","format":"date-time"})", "Return only entries before this time",
      R"("2999-12-31T00:00:00Z")"},
+    {"/history order", R"({"type":"string","enum":["newest","oldest"],"default":"newest"})",
+     "With oldest, every response links to the next cursor, so a client can follow the changes",
+     R"("newest")"},
+    {"/history since", R"({"type":"string"})",
+     "Return only changes at or after this time. With order=oldest, the value now skips all "
+     "existing changes", R"("2024-01-15T10:30:00Z")"},
+    {"/history action", R"({"type":"string"})",
+     "Return only changes with one of these comma-separated actions", R"("ip_allocated")"},
+    {"/history q", R"({"type":"string"})",
+     "Return only changes whose message contains this text, ignoring case", R"("CHG-1234")"},
+    {"/history objects", R"({"type":"boolean","default":false})",
+     "Add the object before and after each change, and its network", "true"},
+    {"/history group", R"({"type":"string","enum":["entry","write"],"default":"entry"})",
+     "With write, return one item for each write, with the number of its entries", R"("write")"},
+    {"X-Ipam-Message", R"({"type":"string"})",
+     "A message for the history, such as a ticket number. It is percent-encoded UTF-8 of at most "
+     "500 bytes after decoding", R"("CHG-1234")"},
     {"X-Ipam-Min-Revision", R"({"type":"integer","minimum":0})",
      "Wait until the node has applied this revision before responding", ""},
 };

@@ -1,4 +1,5 @@
 netbox_sources = files(
+  'core/changelog_message.cpp',
   'core/filter_parameters.cpp',
   'core/form.cpp',
   'core/item.cpp',

@@ -23,7 +23,7 @@ std::optional<http::Response> answer_preflight(Origins origins, const http::Requ
         // Named one by one: no page may send those by which a proxy says who is signed in.
         {"Access-Control-Allow-Headers",
          "Authorization, Cache-Control, Content-Type, Idempotency-Key, If-Match, If-None-Match, "
-         "Last-Event-ID, X-Ipam-Min-Revision, X-Requested-With"},
+         "Last-Event-ID, X-Ipam-Message, X-Ipam-Min-Revision, X-Requested-With"},
         {"Access-Control-Max-Age", "600"}};
   return response;
 }

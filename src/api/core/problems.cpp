@@ -108,6 +108,9 @@ constexpr std::array table{
     ProblemRow{P::not_a_cluster, 404, "NOT_A_CLUSTER", "Not a cluster"},
 
     ProblemRow{P::revision_compacted, 410, "REVISION_COMPACTED", "Revision is no longer kept"},
+    ProblemRow{P::events_lost, 410, "EVENTS_LOST", "Events after the cursor were deleted"},
+    ProblemRow{P::cursor_mismatch, 410, "CURSOR_MISMATCH", "Cursor belongs to another database"},
+    ProblemRow{P::history_expired, 410, "HISTORY_EXPIRED", "A filter needs expired history"},
     ProblemRow{P::write_not_found, 404, "WRITE_NOT_FOUND", "No write has this revision"},
     ProblemRow{P::not_undoable, 409, "NOT_UNDOABLE", "This kind of change cannot be undone"},
 

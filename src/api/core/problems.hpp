@@ -84,6 +84,10 @@ enum class Problem : std::uint8_t {
   not_a_cluster,
   // What was is no longer known.
   revision_compacted,
+  // A reader of the oldest changes cannot go on from its cursor.
+  events_lost,
+  cursor_mismatch,
+  history_expired,
   // There is nothing to undo.
   write_not_found,
   not_undoable,

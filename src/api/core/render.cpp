@@ -259,6 +259,7 @@ void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry) {
   json.text("resource", entry.resource);
   json.text("details", entry.details);
   json.text("user", entry.user);
+  if (!entry.message.empty()) json.text("message", entry.message);
   json.count("revision", entry.revision.value());
   json.text("previous_hash", base::to_hex(entry.previous_hash));
   json.text("hash", base::to_hex(entry.hash));

@@ -153,6 +153,7 @@ Routes observation_write_routes() {
        .body_bytes_max = report_body_bytes_max,
        .group = "observations",
        .summary = "Report hosts that were seen on the network",
+       .header = "X-Ipam-Message",
        .returns = "ObservationReport",
        .problems = {invalid_field, unknown_field, body_too_large, vrf_not_found,
                     too_many_observations}},

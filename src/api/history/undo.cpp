@@ -28,7 +28,7 @@ namespace api {
 namespace {
 
 constexpr std::size_t conflicts_in_detail_max = 5;
-// A log entry holds 16 MiB, of which the actor and the idempotency key need less than 4 KiB.
+// A log entry holds 16 MiB, of which the actor, the key and the message need less than 4 KiB.
 constexpr std::size_t undo_bytes_max = (16U << 20) - 4096;
 
 bool differs_only_in_end(const ipam::PlanObject& now, ipam::PlanObject created) {

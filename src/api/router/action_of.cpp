@@ -1,5 +1,5 @@
 // The rules that apply to every route of both APIs: the required role, the query parameters, the
-// conditional headers and X-Ipam-Min-Revision.
+// conditional headers, X-Ipam-Min-Revision and X-Ipam-Message.
 #include <fmt/format.h>
 
 #include <functional>
@@ -83,12 +83,35 @@ base::Result<Query, http::Response> read_query(const Route& route, const http::R
   return Query::parse(request.query, known, route.filters, is_other_filter);
 }
 
+// Returns nullptr if the action has no command.
+ipam::Command* command_in_action(Body& body) {
+  if (auto* const write = std::get_if<Write>(&body)) return &write->command;
+  if (auto* const dry_run = std::get_if<DryRun>(&body)) return &dry_run->command;
+  if (auto* const issue = std::get_if<IssueToken>(&body)) return &issue->command;
+  return nullptr;
+}
+
+// Gives a command the message of its request. Reads ignore the header.
+void set_write_message(const http::Request& request, Body& body) {
+  const std::string* const header = request.header("X-Ipam-Message");
+  if (header == nullptr || header->empty()) return;
+  Complaint complaint;
+  // Raft changes the membership without a command, so the message would be lost.
+  if (std::holds_alternative<ChangeMembers>(body))
+    complaint = "a change of the cluster's members or leader cannot have a message. Remove the "
+                "header X-Ipam-Message";
+  if (ipam::Command* const command = command_in_action(body)) {
+    if (http::percent_decode(*header, command->message))
+      complaint = check_text("X-Ipam-Message", command->message, ipam::write_message_bytes_max);
+    else
+      complaint = "X-Ipam-Message must be percent-encoded UTF-8 without %00. Write % as %25";
+  }
+  if (complaint) body = Answer{problem(Problem::invalid_header, *complaint)};
+}
+
 // Gives a command the name that goes into the audit log, and the token that it depends on.
 void set_caller(const Caller& caller, Body& body) {
-  ipam::Command* command = nullptr;
-  if (auto* const write = std::get_if<Write>(&body)) command = &write->command;
-  if (auto* const dry_run = std::get_if<DryRun>(&body)) command = &dry_run->command;
-  if (auto* const issue = std::get_if<IssueToken>(&body)) command = &issue->command;
+  ipam::Command* const command = command_in_action(body);
   if (auto* const stream = std::get_if<Watch>(&body)) stream->caller = caller;
   if (command == nullptr) return;
   command->actor = caller.actor;
@@ -100,6 +123,7 @@ void set_caller(const Caller& caller, Body& body) {
 Body finish_action(const Route& route, const Conditions& conditions, const http::Request& request,
                    const Caller& caller, Body body) {
   set_caller(caller, body);
+  set_write_message(request, body);
   if (conditions.are_given())
     body = route.method == http::Method::get ? with_conditions(route, conditions, std::move(body))
                                              : with_precondition(conditions, std::move(body));

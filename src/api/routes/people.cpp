@@ -166,6 +166,7 @@ Routes people_routes() {
        .body = {required("name"), "read_only", "ttl", "ttl_hours"},
        .group = "sign-in",
        .summary = "Create a personal token and return its secret, which is shown only once",
+       .header = "X-Ipam-Message",
        .status = 201,
        .returns = "NewToken",
        .problems = {invalid_field, token_exists, too_many_tokens}},

@@ -186,6 +186,7 @@ Routes token_routes() {
                 "expires_at"},
        .group = "tokens",
        .summary = "Create a token and return its secret, which is shown only once",
+       .header = "X-Ipam-Message",
        .status = 201,
        .returns = "NewToken",
        .problems = {invalid_field, invalid_argument, vrf_not_found, token_exists, too_many_tokens}},

@@ -7,6 +7,7 @@
 
 #include "api/core/render.hpp"
 #include "base/text.hpp"
+#include "netbox/core/changelog_message.hpp"
 
 namespace netbox {
 namespace {
@@ -223,6 +224,7 @@ std::optional<FieldError> Form::error() {
   // What only the server says comes back with an object that was read.
   pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
              "_depth"});
+  pass_over({changelog_message_field});  // It belongs to the request.
   for (const auto& field : object_)
     if (!is_empty(field.value()))
       complain(field.key(), "this server has no such field, and its value would be lost: omit the "

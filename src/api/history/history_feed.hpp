@@ -1,0 +1,13 @@
+// GET /history?order=oldest, with which a client follows the audit log without missing an entry.
+// A request fails with 410 rather than skip an entry that the client might have wanted. Pure.
+#pragma once
+
+#include "api/core/handlers.hpp"
+#include "api/history/history_items.hpp"
+
+namespace api {
+
+// If the request has no cursor, `starts_now` skips all existing entries.
+Body follow_history(const Call& call, HistoryRequest wanted, bool starts_now);
+
+}  // namespace api

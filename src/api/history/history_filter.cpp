@@ -1,0 +1,145 @@
+#include "api/history/history_filter.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "api/core/field_parsers.hpp"
+#include "api/core/problems.hpp"
+#include "api/filter/filter_parameters.hpp"
+#include "api/filter/matching.hpp"
+#include "api/history/object_changes.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "ipam/gap.hpp"
+#include "ipam/model/records/audit_actions.hpp"
+
+namespace api {
+namespace {
+
+bool touches_prefix(const ipam::PlanObject& object, const ipam::Prefix& prefix) {
+  return std::visit(
+      [&](const auto& one) {
+        if constexpr (requires { one.prefix; })
+          return prefix.contains(one.prefix);
+        else if constexpr (requires { one.first; })
+          return one.first <= prefix.last() && prefix.base <= one.last;
+        else
+          return false;
+      },
+      object);
+}
+
+bool has_wanted_labels(const Filter& labels, const std::optional<ipam::PlanObject>& object,
+                       const std::optional<ipam::Network>& network) {
+  const auto admits = [&](const auto& one) {
+    return labels.admits(Subject{&one, network ? &*network : nullptr});
+  };
+  return object && std::visit(admits, *object);
+}
+
+std::optional<http::Response> read_history_place(const Query& query, HistoryFilter& filter) {
+  if (const std::string* vrf = query.find("vrf")) filter.vrf_reference = parse_vrf(*vrf);
+  if (const std::string* resource = query.find("resource")) {
+    filter.object = ipam::parse_object_id(*resource);
+    if (!filter.object || filter.object->number > ipam::number_max)
+      return invalid_parameter(fmt::format(
+          "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource)));
+  }
+  if (const std::string* within = query.find("within")) {
+    const auto prefix = parse_cidr_or_address(*within);
+    if (!prefix) return invalid_cidr(prefix.error());
+    filter.prefix = *prefix;
+  }
+  if (const std::string* ip = query.find("ip")) {
+    const auto address = ipam::parse_address(*ip);
+    if (!address)
+      return invalid_parameter(fmt::format("ip must be an IP address, not {}", quoted(*ip)));
+    if (filter.prefix) return invalid_parameter("give either ip or within, not both");
+    filter.prefix = ipam::Prefix{*address, ipam::bits_of(address->family)};
+  }
+  return std::nullopt;
+}
+
+std::optional<http::Response> read_history_actions(const Query& query, HistoryFilter& filter) {
+  for (const std::string& list : query.all("action"))
+    for (const std::string_view action : base::split(list, ",")) {
+      if (!ipam::is_audit_action(action))
+        return invalid_parameter(fmt::format("unknown action {}; known actions: {}", quoted(action),
+                                             fmt::join(ipam::audit_actions, ", ")));
+      if (std::ranges::count(filter.actions, action) == 0) filter.actions.emplace_back(action);
+    }
+  return std::nullopt;
+}
+
+}  // namespace
+
+base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& query,
+                                                                const Caller& caller) {
+  HistoryFilter filter;
+  filter.caller = caller;
+  filter.actor = query.text("actor");
+  filter.message_text = base::fold_case(query.text("q").value_or(""));
+  if (auto refusal = read_history_place(query, filter)) return base::fail(*std::move(refusal));
+  if (auto refusal = read_history_actions(query, filter)) return base::fail(*std::move(refusal));
+  const auto revision = query.whole_number("revision", ipam::number_max, 0);
+  if (!revision) return base::fail(revision.error());
+  if (*revision != 0) filter.revision = ipam::Revision(*revision);
+  Query::Pairs pairs = query.pairs();
+  std::erase_if(pairs, [](const auto& one) {
+    return one.first != ipam::site_key && one.first != ipam::tenant_key;
+  });
+  auto labels = read_filter(pairs);
+  if (!labels) return base::fail(labels.error());
+  filter.labels = std::move(labels).value();
+  return filter;
+}
+
+std::optional<http::Response> HistoryFilter::resolve(const ipam::StateMachine& state) {
+  labels.resolve(state);
+  if (!vrf_reference) return std::nullopt;
+  const ipam::Vrf* const found = state.vrf(*vrf_reference);
+  if (found == nullptr || !caller.may_see(found->id)) return vrf_not_found(*vrf_reference);
+  vrf = found->id;
+  return std::nullopt;
+}
+
+bool HistoryFilter::may_match(const HistoryEntry& entry) const {
+  const ipam::AuditEntry& audit = entry.audit;
+  return (!actor || *actor == audit.user) && among(actions, audit.action) &&
+         (!object || entry.id == object || is_of_network()) &&
+         (message_text.empty() ||
+          base::fold_case(audit.message).find(message_text) != std::string::npos);
+}
+
+bool HistoryFilter::needs_versions(const HistoryEntry& entry) const {
+  if (!entry.id) return false;
+  const ipam::ObjectKind kind = entry.id->kind;
+  const bool is_in_network =
+      kind == ipam::ObjectKind::allocation || kind == ipam::ObjectKind::reservation;
+  if (!is_in_network && kind != ipam::ObjectKind::network)
+    return !labels.is_empty() && !caller.is_limited();
+  return caller.is_limited() || vrf || prefix || !labels.is_empty() ||
+         (is_in_network && is_of_network());
+}
+
+bool HistoryFilter::matches(const HistoryEntry& entry) const {
+  ASSERT(entry.has_versions || !needs_versions(entry));
+  const ipam::ObjectChange& change = entry.change;
+  const auto either = [&](const auto& holds) {
+    return (change.before && holds(*change.before)) || (change.after && holds(*change.after));
+  };
+  const auto is_in_network = [&](const ipam::PlanObject& one) {
+    return ipam::container_of(one) == object;
+  };
+  const auto is_in_prefix = [&](const ipam::PlanObject& one) {
+    return prefix && touches_prefix(one, *prefix);
+  };
+  return (may_see_change(caller, change) || entry.audit.action == ipam::gap_end_action) &&
+         (!vrf || change.vrf_before == vrf || change.vrf_after == vrf) &&
+         (!object || entry.id == object || either(is_in_network)) &&
+         (!prefix || either(is_in_prefix)) &&
+         (labels.is_empty() || has_wanted_labels(labels, change.before, entry.network_before) ||
+          has_wanted_labels(labels, change.after, entry.network_after));
+}
+
+}  // namespace api

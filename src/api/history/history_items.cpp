@@ -1,0 +1,213 @@
+#include "api/history/history_items.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "api/catalog/catalog_json.hpp"
+#include "api/core/records/record_json.hpp"
+#include "api/core/render.hpp"
+#include "api/history/object_changes.hpp"
+#include "ipam/gap.hpp"
+#include "ipam/model/records/audit_actions.hpp"
+
+namespace api {
+namespace {
+
+// This is the network itself, or the network of an allocation or a reservation.
+std::optional<ipam::ObjectId> network_around(const std::optional<ipam::PlanObject>& object) {
+  if (!object) return std::nullopt;
+  if (std::holds_alternative<ipam::Network>(*object)) return ipam::object_id_of(*object);
+  return ipam::container_of(*object);
+}
+
+Reading<> read_history_networks(Steps& steps, const std::vector<HistoryEntry*>& entries) {
+  // The entries of one write usually share their network.
+  std::map<std::pair<ipam::ObjectId, ipam::Revision>, std::size_t> positions;
+  ipam::ChangesQuery query;
+  for (const HistoryEntry* const entry : entries)
+    for (const auto& id :
+         {network_around(entry->change.before), network_around(entry->change.after)})
+      if (id && positions.try_emplace({*id, entry->audit.revision}, positions.size()).second)
+        query.objects.emplace_back(*id, entry->audit.revision);
+  if (query.objects.empty()) co_return;
+  const auto answer = co_await steps.ask<ipam::ObjectChanges>(query);
+  for (HistoryEntry* const entry : entries) {
+    const auto take = [&](std::optional<ipam::PlanObject> ipam::ObjectChange::*side,
+                          std::optional<ipam::Network>& network) {
+      const auto id = network_around(entry->change.*side);
+      if (!id) return;
+      const auto& found = answer.changes.at(positions.at({*id, entry->audit.revision})).*side;
+      if (found) network = std::get<ipam::Network>(*found);
+    };
+    take(&ipam::ObjectChange::before, entry->network_before);
+    take(&ipam::ObjectChange::after, entry->network_after);
+    if (entry->audit.revision <= answer.oldest) entry->is_known = false;
+  }
+}
+
+// Reads the versions of those entries that do not have them yet.
+Reading<> read_history_versions(Steps& steps, const HistoryRequest& wanted,
+                                std::vector<HistoryEntry*> entries) {
+  ASSERT(entries.size() <= list_objects_max);
+  std::erase_if(entries, [](const HistoryEntry* entry) { return entry->has_versions; });
+  if (entries.empty()) co_return;
+  ipam::ChangesQuery query;
+  for (const HistoryEntry* const entry : entries)
+    if (entry->id) query.objects.emplace_back(*entry->id, entry->audit.revision);
+  auto answer = co_await steps.ask<ipam::ObjectChanges>(query);
+  auto next_change = answer.changes.begin();
+  for (HistoryEntry* const entry : entries) {
+    if (entry->id) entry->change = std::move(*next_change++);
+    add_default_vrf(entry->change);
+    entry->is_known = has_both_versions(entry->audit, entry->change, answer);
+    entry->has_versions = true;
+  }
+  if (wanted.with_objects || !wanted.filter.labels.is_empty())
+    co_await read_history_networks(steps, entries);
+}
+
+void write_history_object(JsonWriter& json, const ipam::PlanObject& object) {
+  const auto write = [&]<class Record>(const Record& record) {
+    if constexpr (std::is_same_v<Record, ipam::Network>) {
+      write_network_record(json, record);
+    } else if constexpr (std::is_same_v<Record, ipam::Allocation>) {
+      write_allocation(json, record);
+    } else if constexpr (std::is_same_v<Record, ipam::Reservation>) {
+      write_reservation(json, record);
+    } else if constexpr (std::is_same_v<Record, ipam::Vlan>) {
+      write_vlan(json, record);
+    } else if constexpr (std::is_same_v<Record, ipam::Vrf>) {
+      json.begin_object();
+      json.id("id", record.id);
+      write_table_fields(json, record);
+      json.moment("created_at", record.created_at);
+      json.moment("updated_at", record.updated_at);
+      json.count("revision", record.revision.value());
+      json.end_object();
+    } else {
+      write_record(json, record);
+    }
+  };
+  std::visit(write, object);
+}
+
+void write_history_objects(JsonWriter& json, const HistoryEntry& entry, const Caller& caller) {
+  for (const bool is_after : {false, true}) {
+    const auto& object = is_after ? entry.change.after : entry.change.before;
+    json.key(is_after ? "after" : "before");
+    if (entry.is_known && object)
+      write_history_object(json, *object);
+    else
+      json.null();
+  }
+  // The write that ended an allocation may also have moved its network to another VRF.
+  const bool shows_after = entry.network_after && caller.may_see(entry.network_after->vrf);
+  const auto& network = shows_after ? entry.network_after : entry.network_before;
+  json.key("network");
+  if (entry.is_known && network)
+    write_network_record(json, *network);
+  else
+    json.null();
+}
+
+// Returns whether undo reverses any of the entries.
+bool write_history_counts(JsonWriter& json, const std::map<std::string, std::uint64_t>& counts) {
+  std::uint64_t total = 0;
+  bool has_undoable = false;
+  json.key("actions");
+  json.begin_object();
+  for (const auto& [action, count] : counts) {
+    json.text_key(action);
+    json.raw(std::to_string(count));
+    total += count;
+    has_undoable = has_undoable || is_undoable_action(action);
+  }
+  json.end_object();
+  json.count("count", total);
+  return has_undoable;
+}
+
+void write_history_item(JsonWriter& json, const HistoryItem& item, const HistoryRequest& wanted) {
+  const HistoryEntry& entry = item.entry;
+  const ipam::AuditEntry& audit = entry.audit;
+  const bool is_discovery = ipam::is_discovery_action(audit.action);
+  json.begin_object();
+  json.text("event_id", event_id_of(audit));
+  if (!item.cursor.empty()) json.text("cursor", item.cursor);
+  json.count("revision", audit.revision.value());
+  json.moment("timestamp", audit.timestamp);
+  json.text("user", audit.user);
+  json.text("action", audit.action);
+  json.text("resource", audit.resource);
+  if (entry.id) json.text("kind", to_string(entry.id->kind));
+  if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
+    json.text("name", ipam::display_name(*object));
+  // The sentences of the other actions may name another VRF.
+  if (!wanted.filter.caller.is_limited() || is_discovery || audit.action == ipam::gap_end_action)
+    json.text("details", audit.details);
+  if (!audit.message.empty()) json.text("message", audit.message);
+  json.key("changes");
+  if (!entry.is_known)
+    json.null();
+  else if (is_threshold_action(audit.action) || audit.action == ipam::restored_action)
+    write_changed_fields(json, {});
+  else
+    write_changed_fields(json, entry.change);
+  const bool is_undoable = item.counts.empty() ? is_undoable_action(audit.action)
+                                               : write_history_counts(json, item.counts);
+  json.boolean("undoable", entry.is_known && is_undoable);
+  if (wanted.with_objects) write_history_objects(json, entry, wanted.filter.caller);
+  json.end_object();
+}
+
+}  // namespace
+
+std::string event_id_of(const ipam::AuditEntry& entry) {
+  // The first write that a restore has lost usually had both the revision and the id of gap_begin.
+  const bool is_reused = entry.action == ipam::gap_begin_action;
+  return fmt::format("rev-{}-audit-{}", is_reused ? 0 : entry.revision.value(), entry.id.value());
+}
+
+Reading<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since) {
+  const ipam::AuditId next(steps.state().counters().next_audit);
+  const ipam::AuditQuery query{.limit = 1, .since = since, .is_oldest_first = true};
+  const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+  co_return entries.empty() ? next : entries.front().id;
+}
+
+Reading<std::vector<HistoryEntry>> read_for_filter(Steps& steps, const HistoryRequest& wanted,
+                                                   std::vector<ipam::AuditEntry> entries) {
+  std::vector<HistoryEntry> read;
+  read.reserve(entries.size());  // The pointers must stay valid.
+  std::vector<HistoryEntry*> undecided;
+  for (ipam::AuditEntry& audit : entries) {
+    const auto id = ipam::parse_object_id(audit.resource);
+    HistoryEntry& entry = read.emplace_back(HistoryEntry{std::move(audit), id});
+    if (wanted.filter.may_match(entry) && wanted.filter.needs_versions(entry))
+      undecided.push_back(&entry);
+  }
+  auto reading = read_history_versions(steps, wanted, std::move(undecided));
+  co_await reading;
+  co_return read;
+}
+
+Reading<std::string> render_history(Steps& steps, const HistoryRequest& wanted,
+                                    std::vector<HistoryItem> items) {
+  std::string body;
+  JsonWriter json(body);
+  json.begin_array();
+  for (std::size_t begin = 0; begin < items.size(); begin += list_objects_max) {
+    const std::size_t end = std::min(items.size(), begin + list_objects_max);
+    if (begin > 0) co_await steps.yield();
+    std::vector<HistoryEntry*> entries;
+    for (std::size_t i = begin; i < end; ++i) entries.push_back(&items[i].entry);
+    auto reading = read_history_versions(steps, wanted, std::move(entries));
+    co_await reading;
+    for (std::size_t i = begin; i < end; ++i) write_history_item(json, items[i], wanted);
+  }
+  json.end_array();
+  co_return body;
+}
+
+}  // namespace api

@@ -1,0 +1,55 @@
+// What both orders of GET /history share: reading the versions of the entries' objects, and writing
+// the items. Audit entries and old versions never change, so a page is consistent while writes
+// continue. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/history/history_filter.hpp"
+#include "api/steps/reading.hpp"
+
+namespace api {
+
+// A page examines or counts about this many entries, if no index finds them.
+inline constexpr std::uint64_t history_examined_max = 10'000;
+
+struct HistoryRequest {
+  HistoryFilter filter;
+  std::uint64_t limit = 0;
+  std::optional<ipam::TimeMs> since = {};
+  bool with_objects = false;
+  http::Request request = {};
+
+  // Returns a query whose entries have those messages that the caller may see.
+  ipam::AuditQuery query(std::uint64_t entries_max) const {
+    return {.limit = entries_max, .readable_vrfs = filter.caller.vrfs};
+  }
+};
+
+struct HistoryItem {
+  HistoryEntry entry;
+  std::string cursor = {};  // Only order=oldest has it.
+  // With group=write, this has the number of the write's matching entries for each action.
+  std::map<std::string, std::uint64_t> counts = {};
+};
+
+// Returns a string such as "rev-71204-audit-812", which no other event of this database ever has.
+std::string event_id_of(const ipam::AuditEntry& entry);
+
+// Returns the id of the first entry that is not before `since`, or the next id if there is none.
+Reading<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since);
+
+// Returns the entries in the same order, with the versions that the filter needs to decide.
+// REQUIRES: there are at most list_objects_max.
+Reading<std::vector<HistoryEntry>> read_for_filter(Steps& steps, const HistoryRequest& wanted,
+                                                   std::vector<ipam::AuditEntry> entries);
+
+// Reads the versions that are still missing, and returns the items as a JSON array.
+Reading<std::string> render_history(Steps& steps, const HistoryRequest& wanted,
+                                    std::vector<HistoryItem> items);
+
+}  // namespace api
