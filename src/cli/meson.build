@@ -10,7 +10,7 @@ cli_sources = files(
   'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
   'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
   'common/output.cpp', 'completion.cpp', 'man_page.cpp',
-  'reference_commands.cpp', 'run.cpp', 'target.cpp',
+  'reference_commands.cpp', 'run.cpp', 'target.cpp', 'write_message.cpp',
   'commands/label_commands.cpp', 'support/place_options.cpp', 'support/records.cpp',
   'commands/vlan_commands.cpp', 'support/xls_cells.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',

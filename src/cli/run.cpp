@@ -13,6 +13,7 @@
 #include "cli/shared_options.hpp"
 #include "cli/support/service_reporter.hpp"
 #include "cli/target.hpp"
+#include "cli/write_message.hpp"
 
 namespace cli {
 
@@ -293,6 +294,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   Client client(*target->connection, target->name, std::move(*token));
   client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();
+  if (const auto used = use_message(*arguments, client); !used) return fail_with(io, used.error());
   Context context{*arguments, client, *format, io, hooks, environment};
   const auto done = command.perform(context);
   if (!done) return fail_with(io, with_stale_advice(done.error(), command, context));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/common/table.hpp"
+#include "cli/write_message.hpp"
 
 namespace cli {
 namespace {
@@ -22,6 +23,10 @@ constexpr std::string_view commands_with_network[] = {
     "network free",    "network merge",    "network release",  "network show",
     "network split",   "release",          "reservation add",  "reservation delete",
     "reservation edit", "reservation list", "stats"};
+
+// The commands with these first words add nothing to the history that could have a message.
+constexpr std::string_view groups_without_message[] = {"backup", "cluster", "demo",   "dhcp",
+                                                       "dns",    "notify",  "service"};
 
 constexpr std::string_view cidr_vrf_help = "VRF of the network, if it is given by its CIDR";
 
@@ -51,12 +56,16 @@ void add_shared_options(CommandSpec& spec) {
     add({"stale", 0, "",
          "read the node's local data without contacting the leader, for example during an outage; "
          "recent writes may be missing"});
+  const std::string group = spec.words.substr(0, spec.words.find(' '));
+  if (!is_read_command(spec) && std::ranges::count(groups_without_message, group) == 0)
+    add(message_option());
   if (!is_list_command(spec)) return;
   add({"sort", 0, "A,-B", "sort by these columns, fields or metadata keys; - reverses the order"});
   add({"columns", 0, "A,B", "show these columns, fields or metadata keys"});
 }
 
 CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arguments) {
+  if (auto checked = check_message(arguments); !checked) return checked;
   for (const char* option : {"sort", "columns"})
     if (arguments.has(option) && names_in(arguments, option).empty())
       return base::fail(usage(fmt::format("--{} needs at least one name", option)));

@@ -1,6 +1,6 @@
 // The options that whole groups of commands share: --sort and --columns for lists, --stale for
-// reads, and --vrf for commands that take a network's CIDR. A list needs no code for them if it
-// uses print_list().
+// reads, --message for writes, and --vrf for commands that take a network's CIDR. A list needs no
+// code for them if it uses print_list().
 #pragma once
 
 #include <vector>

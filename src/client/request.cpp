@@ -37,6 +37,10 @@ void add_token(http::Request& request, std::string_view token) {
   if (!token.empty()) request.headers.push_back({"Authorization", fmt::format("Bearer {}", token)});
 }
 
+void add_message(http::Request& request, std::string_view message) {
+  if (!message.empty()) request.headers.push_back({"X-Ipam-Message", percent_encode(message)});
+}
+
 std::string next_cursor(const http::Response& response) {
   constexpr std::string_view name = "cursor=";
   const std::string* const link = response.header("Link");

@@ -23,6 +23,8 @@ http::Request with_body(http::Request request, std::string_view content_type, st
 
 // An empty token adds nothing.
 void add_token(http::Request& request, std::string_view token);
+// Adds the message that the history records for a write. An empty message adds nothing.
+void add_message(http::Request& request, std::string_view message);
 
 // Returns the `cursor` parameter for the next page of a list, or an empty string on the last page.
 std::string next_cursor(const http::Response& response);

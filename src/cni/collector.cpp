@@ -215,7 +215,7 @@ class Collector {
     if (!token) return base::fail(token.error());
     const auto connection = connect(config, gc_timeout);
     if (!connection) return base::fail(connection.error());
-    PlanClient client(**connection, *std::move(token));
+    PlanClient client(**connection, *std::move(token), options_.message);
     const auto held = client.allocations_with_prefix(config.owner_prefix());
     if (!held) return base::fail(held.error());
     // The caches are read after the allocations, so that they have every ADD that has finished.

@@ -21,6 +21,7 @@ struct CollectOptions {
   bool caches_may_be_missing = false;
   json::object replaced_fields;      // They replace the fields of every `ipam` section.
   std::optional<std::string> token;  // It replaces the token files.
+  std::string message;               // The history records it with each write.
   std::int64_t min_age_ms = 0;
   bool is_only_for_files = false;  // Networks and nodes that only the caches name are skipped.
   bool is_dry_run = false;

@@ -67,6 +67,7 @@ CollectOptions options_of(const cli::Arguments& arguments, std::uint64_t min_age
   options.min_age_ms = static_cast<std::int64_t>(min_age_seconds) * 1000;
   options.is_only_for_files = !arguments.positionals().empty();
   options.is_dry_run = arguments.has("dry-run");
+  options.message = arguments.get("message").value_or("");
   options.is_forced = arguments.has("force");
   return options;
 }

@@ -126,6 +126,7 @@ bool has_ended(const Error& error) {
 
 Result<json::value> PlanClient::send(http::Request request) {
   client::add_token(request, token_);
+  client::add_message(request, message_);
   const auto response = connection_.perform(request);
   if (!response)
     return base::fail(Error{

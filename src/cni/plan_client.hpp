@@ -43,8 +43,8 @@ bool has_ended(const Error& error);
 class PlanClient {
  public:
   // `connection` outlives the client.
-  PlanClient(client::Connection& connection, std::string token)
-      : connection_(connection), token_(std::move(token)) {}
+  PlanClient(client::Connection& connection, std::string token, std::string message = {})
+      : connection_(connection), token_(std::move(token)), message_(std::move(message)) {}
 
   Result<Network> network(const NetworkConfig& config);
   // Any node may respond from its own data.
@@ -76,6 +76,7 @@ class PlanClient {
 
   client::Connection& connection_;
   const std::string token_;
+  const std::string message_;
   std::int64_t server_time_ms_ = 0;  // It is that of the latest response, or 0 if it had none.
 };
 

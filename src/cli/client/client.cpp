@@ -28,6 +28,7 @@ http::Request make_get(std::string_view path, const Query& query) {
 
 void Client::complete(http::Request& request) const {
   client::add_token(request, token_);
+  if (request.method != http::Method::get) client::add_message(request, message_);
   const api::Route* const route = is_stale_ ? api::find_route(request) : nullptr;
   if (route != nullptr && route->has(api::Trait::reads_data))
     request.query += request.query.empty() ? "consistency=stale" : "&consistency=stale";

@@ -77,6 +77,8 @@ class Client {
   void name_options_of(const Arguments& arguments) { arguments_ = &arguments; }
   // Adds consistency=stale to all later requests whose route accepts it.
   void read_stale() { is_stale_ = true; }
+  // Adds this message to all later writes.
+  void set_message(std::string message) { message_ = std::move(message); }
   // Returns true if the latest request failed because no leader confirmed a read.
   bool lacks_leader() const { return lacks_leader_; }
 
@@ -104,7 +106,7 @@ class Client {
   // Returns the name by which people know an allocation, or an empty string.
   std::string host_of(const std::string& allocation_id);
   std::string reworded(const client::Problem& problem) const;
-  // Adds the token and the consistency.
+  // Adds the token, the message and the consistency.
   void complete(http::Request& request) const;
   base::Result<std::string, CommandError> send(http::Request request);
   base::Result<base::Ok, CommandError> read_pages(const ListRequest& request, std::uint64_t limit,
@@ -117,6 +119,7 @@ class Client {
   const std::string server_;
   const std::string token_;
   const Arguments* arguments_ = nullptr;
+  std::string message_;
   bool is_stale_ = false;
   bool lacks_leader_ = false;
   std::vector<std::string> warnings_;

@@ -3,6 +3,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/write_message.hpp"
 #include "ipam/model/history.hpp"
 
 namespace cli {
@@ -44,8 +45,9 @@ CommandResult show_history(Context& context) {
     const bool is_address = subject.find_first_of(".:") != std::string::npos;
     query.emplace_back(is_cidr ? "within" : is_address ? "ip" : "resource", subject);
   }
-  for (const char* filter : {"vrf", "actor", "revision"})
+  for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
+  if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
   const auto limit = arguments.get("limit");
   const std::uint64_t count =
       limit ? *parse_number("--limit", *limit, 1, ipam::number_max) : history_limit_default;
@@ -56,7 +58,8 @@ CommandResult show_history(Context& context) {
                       {"Action", field("action")},
                       {"ID", field("resource")},
                       {"Object", field("name")},
-                      {"Changes", changes_text, Shown::always, true}},
+                      {"Changes", changes_text, Shown::always, true},
+                      message_column(context.format, Shown::always)},
                      "No changes found"});
 }
 
@@ -151,8 +154,14 @@ std::vector<Command> history_commands() {
         {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
          {"vrf", 0, "VRF", "show only changes in this VRF"},
          {"actor", 0, "USER", "show only changes made by this user"},
-         {"revision", 0, "N", "show only the changes of this revision"}},
-        {"ipam history", "ipam history 192.168.1.0/24", "ipam history 192.168.1.7 --limit 10"}},
+         {"revision", 0, "N", "show only the changes of this revision"},
+         {"action", 0, "A,B", "show only changes with one of these actions, such as ip_released"},
+         {"site", 0, "SITE", "show only changes of objects at this site"},
+         {"tenant", 0, "TENANT", "show only changes of objects of this tenant"},
+         {"since", 0, "TIME", "show only changes at or after this time (RFC 3339)"},
+         {"search", 0, "TEXT", "show only changes whose message contains this text"}},
+        {"ipam history", "ipam history 192.168.1.0/24", "ipam history 192.168.1.7 --limit 10",
+         "ipam history --search CHG-1234"}},
        check_limit,
        show_history},
       {{"undo",

@@ -4,6 +4,7 @@
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/write_message.hpp"
 
 namespace cli {
 
@@ -102,7 +103,8 @@ CommandResult audit(Context& context) {
                       {"Action", field("action")},
                       {"Resource", field("resource")},
                       {"Details", field("details"), Shown::always, true},
-                      {"User", field("user")}},
+                      {"User", field("user")},
+                      message_column(context.format, Shown::table_only)},
                      "No audit entries found"});
 }
 

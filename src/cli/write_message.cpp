@@ -1,0 +1,46 @@
+#include "cli/write_message.hpp"
+
+#include "api/core/text.hpp"
+#include "cli/client/client.hpp"
+#include "ipam/model/plan_limits.hpp"
+#include "transfer/text/formula_escaping.hpp"
+
+namespace cli {
+
+OptionSpec message_option() {
+  return {"message", 0, "TEXT",
+          "record this message in the history, such as a ticket number (at most 500 bytes)"};
+}
+
+CommandResult check_message(const Arguments& arguments) {
+  const auto complaint = api::check_text("--message", arguments.get("message").value_or(""),
+                                         ipam::write_message_bytes_max);
+  if (complaint) return base::fail(usage(*complaint));
+  return base::Ok{};
+}
+
+CommandResult use_message(const Arguments& arguments, Client& client) {
+  std::string message = arguments.get("message").value_or("");
+  if (message.empty()) return base::Ok{};
+  const auto probe =
+      client.get("/history", {{"order", "oldest"}, {"since", "now"}, {"consistency", "stale"}});
+  if (!probe && (probe.error().status == 400 || probe.error().status == 404))
+    return base::fail(
+        failed("the server's version cannot record a message, so nothing was changed. Upgrade the "
+               "server, or omit --message"));
+  // The write itself reports any other failure, but it should not wait for a dead server again.
+  if (!probe && probe.error().code == ExitCode::not_reachable) return base::fail(probe.error());
+  client.set_message(std::move(message));
+  return base::Ok{};
+}
+
+Column message_column(OutputFormat format, Shown shown) {
+  const auto text = [format](const boost::json::object& row) {
+    const std::string message = text_of(row, "message");
+    return format == OutputFormat::csv && transfer::needs_text_mark(message) ? "'" + message
+                                                                             : message;
+  };
+  return {"Message", text, shown, true, false, true};
+}
+
+}  // namespace cli

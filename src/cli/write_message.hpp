@@ -1,0 +1,18 @@
+// The message of a write: the option --message, and the column that shows messages.
+#pragma once
+
+#include "cli/commands.hpp"
+
+namespace cli {
+
+OptionSpec message_option();
+CommandResult check_message(const Arguments& arguments);
+
+// Makes the client send --message with its writes. An older server would ignore the header, so this
+// first sends a read that such a server refuses.
+CommandResult use_message(const Arguments& arguments, Client& client);
+
+// A table has this column only if a row has a message. In a CSV, a message is never a formula.
+Column message_column(OutputFormat format, Shown shown);
+
+}  // namespace cli
