@@ -130,3 +130,6 @@ export async function end() {
 
 export const heading = (page, name) => page.getByRole('heading', {name, exact: true}).waitFor();
 export const row = (page, name) => page.getByRole('treegrid').getByRole('row', {name}).first();
+
+/** Waits until the change stream is open. */
+export const live = (page) => page.locator('.health[data-live]').waitFor();

@@ -1,6 +1,6 @@
 // Observations in the map, the table, the address panel and the overview, and their adoption.
 import {api, check, flow, heading, until, way} from './browser.mjs';
-import {checkAccessible, checkEqual, pane, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, pane, press, submit, visit} from './steps.mjs';
 
 const vrf = 'discovery';
 const [office, quiet, large] = ['10.77.0.0/24', '10.78.0.0/24', '10.80.0.0/19'];
@@ -31,7 +31,7 @@ await flow('without observations, nothing about discovery is shown or loaded', a
   checkEqual(await page.locator('.mark, .findings:visible').count(), 0);
   checkEqual(await page.getByRole('columnheader', {name: 'Discovery'}).count(), 0);
   const summary = page.waitForResponse(/observations\/summary/);
-  await press(page, 'Overview');
+  await visit(page, 'Overview');
   await summary;
   await page.locator('.attention[data-summary]').waitFor({state: 'attached'});
   check(!await page.locator('.attention').isVisible(), 'the overview has an empty section');
@@ -167,7 +167,7 @@ await flow('new observations appear without a reload', async (page) => {
   });
   await observe({ip: '10.78.0.7', mac: mac(7)});
   await poll('the host is listed', line(page, '10.78.0.7'));
-  await press(page, 'Overview');
+  await visit(page, 'Overview');
   await page.getByRole('link', {name: `1 unknown in ${quiet}`}).waitFor();
   await observe({ip: '10.78.0.8', mac: mac(8)});
   await poll('the host is counted', page.getByRole('link', {name: `2 unknown in ${quiet}`}));

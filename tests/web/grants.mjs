@@ -1,6 +1,6 @@
 // Grants: the buttons follow the user's role in each network, and an admin manages the grants.
-import {api, flow, heading, row, servers, signInBy, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+import {api, flow, heading, live, row, servers, signInBy, until} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, press, submit, visit} from './steps.mjs';
 
 await signInBy('token');
 const markup = '<img src=x>';
@@ -13,7 +13,7 @@ await api('allocations', {network_id: (await api('networks', {cidr: foreign})).i
 const hashOf = (cidr) => `#/vrf/default/net/${cidr}`;
 const signedOut = {storageState: {cookies: [], origins: []}};
 const sheet = (page) => page.getByRole('complementary');
-const visit = (page, hash) => page.evaluate((wanted) => (location.hash = wanted), hash);
+const goTo = (page, hash) => page.evaluate((wanted) => (location.hash = wanted), hash);
 const enabled = (scope, name) =>
   scope.getByRole('button', {name, exact: true, disabled: false}).waitFor();
 const lacks = (scope, name, role) => scope.getByRole('button', {name, exact: true, disabled: true})
@@ -26,7 +26,7 @@ const cellsOf = async (page, table, name) => {
 
 async function signInWith(page, token) {
   await submit(page, 'Sign in', {Token: (await api('tokens', token)).secret});
-  await page.getByText('live', {exact: true}).waitFor();
+  await live(page);
 }
 
 await flow('an admin adds and deletes grants, and puts a token into groups', async (page) => {
@@ -68,13 +68,13 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   for (const name of ['Allocate 10.58.0.2', 'Paste hosts']) await lacks(page, name, 'allocator');
   await lacks(page, 'New network', 'editor');
   await page.keyboard.press('a');
-  await visit(page, `${hashOf(foreign)}?sel=10.58.0.1`);
+  await goTo(page, `${hashOf(foreign)}?sel=10.58.0.1`);
   await lacks(sheet(page), 'Release', 'allocator');
   await page.keyboard.press('Delete');
   await checkAccessible(page, '#network, aside');
   checkEqual(await dialog(page).count(), 0);
 
-  await visit(page, `${hashOf(covered)}?sel=10.57.1.254`);
+  await goTo(page, `${hashOf(covered)}?sel=10.57.1.254`);
   await sheet(page).getByText('This requires the role editor').waitFor();
   await press(sheet(page), 'Close');
   for (const name of ['Add subnet', 'Reserve', 'Edit', 'Delete']) await lacks(page, name, 'editor');
@@ -83,11 +83,11 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   await enabled(sheet(page), 'Release');
 
   // The panel follows the network of its address, which need not be the network behind it.
-  await visit(page, `${hashOf('10.57.0.0/16')}?sel=10.57.1.1`);
+  await goTo(page, `${hashOf('10.57.0.0/16')}?sel=10.57.1.1`);
   await lacks(page, 'Allocate address', 'allocator');
   await enabled(sheet(page), 'Release');
 
-  await press(page, 'System');
+  await visit(page, 'System');
   await page.getByText(`Your groups: ${markup}`).waitFor();
   checkEqual(await cellsOf(page, 'Your grants', markup),
       [markup, 'allocator', 'default', 'within 10.57.0.0/20']);
@@ -104,9 +104,9 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await row(page, foreign).click();
   await heading(page, foreign);
   await lacks(page, 'Reserve', 'editor');
-  await press(page, 'VLANs');
+  await visit(page, 'VLANs');
   await lacks(page, 'New VLAN', 'editor for all VRFs');
-  await visit(page, hashOf(covered));
+  await goTo(page, hashOf(covered));
   await enabled(page, 'Reserve');
   await api(`grants/${id}`, undefined, 'DELETE');
   for (const name of ['New network', 'Reserve']) await lacks(page, name, 'editor');
@@ -134,7 +134,7 @@ if (servers.ways.proxy) {
     await page.reload();
     await lacks(page, 'Reserve', 'editor');
     await enabled(page, 'Paste hosts');
-    await press(page, 'System');
+    await visit(page, 'System');
     await page.getByText(/^Your groups: .*sales/).waitFor();
     checkEqual(await cellsOf(page, 'Your grants', 'sales'),
         ['sales', 'allocator', 'default', `site ${site}`]);

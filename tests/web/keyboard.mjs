@@ -7,7 +7,7 @@ async function openDialog(page, key) {
 }
 
 await flow('an empty plan says how to begin, and begins with a network', async (page) => {
-  await heading(page, 'No networks yet');
+  await heading(page, 'Start your address plan');
   await openDialog(page, 'n');
   await page.keyboard.type('10.0.0.0/24');
   await page.keyboard.press('Enter');
@@ -47,7 +47,7 @@ await flow('find, edit in place, release', async (page) => {
   await page.keyboard.press('Enter');
   await sheet.getByText('free', {exact: true}).waitFor();
   check((await api('allocations')).length === 0, 'it was not released');
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('c 26 Enter carves the next free /26, and the map says it', async (page) => {
   await heading(page, '10.0.0.0/24');
@@ -78,7 +78,7 @@ await flow('the plan folds and unfolds with the arrows', async (page) => {
   await page.keyboard.press('ArrowLeft');
   await page.keyboard.press('ArrowLeft');
   await row(page, '10.0.0.0/26').waitFor({state: 'detached'});
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('y copies what is shown', async (page) => {
   await heading(page, '10.0.0.0/24');
@@ -102,7 +102,7 @@ await flow('single letters can be switched off; Ctrl K stays', async (page) => {
   check(await page.getByRole('combobox', {name: 'Search'}).evaluate((box) =>
       box === document.activeElement),
       'Ctrl K does not search');
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('a letter counts as soon as a dialog is closed', async (page) => {
   await page.getByRole('treegrid').waitFor();
@@ -115,7 +115,7 @@ await flow('a letter counts as soon as a dialog is closed', async (page) => {
     input.dispatchEvent(new KeyboardEvent('keydown', {key: '?', bubbles: true}));
   });
   await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('what is refused is said in the words of the API, and can be mended', async (page) => {
   await page.getByRole('treegrid').waitFor();
@@ -126,4 +126,4 @@ await flow('what is refused is said in the words of the API, and can be mended',
   await page.getByLabel('CIDR').fill('10.1.0.0/24');
   await page.keyboard.press('Enter');
   await heading(page, '10.1.0.0/24');
-});
+}, {hash: '#/vrf/default/networks'});

@@ -1,6 +1,7 @@
 // By mouse, with as few clicks as promised.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, row, until} from './browser.mjs';
+import {pick, visit} from './steps.mjs';
 
 await api('networks', {cidr: '10.2.0.0/16', description: 'Berlin', metadata: {site: 'BER-1'}});
 for (let i = 0; i < 5; ++i)
@@ -45,14 +46,14 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
 }, {hash: '#/vrf/default/addresses/10.2.0.0/16'});
 
 await flow('free space between networks becomes one', async (page) => {
-  await page.locator('#plan').getByText('Columns').click();
+  await page.getByText('Columns').click();
   await page.getByLabel('Show free space').check();
   await row(page, '10.3.0.0 – 10.255.255.255').getByText('Free').waitFor(); // without a parent
   await row(page, '10.2.0.0/16').locator('.fold').click();
   await row(page, '10.2.5.0 – 10.2.255.255').getByText('Free, 64.3 k addresses').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('reserve, and what is reserved', async (page) => {
   await page.getByRole('button', {name: 'Reserve', exact: true}).click();
@@ -70,7 +71,7 @@ await flow('reserve, and what is reserved', async (page) => {
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
 await flow('who changed what, of everything and of one network', async (page) => {
-  await page.getByRole('button', {name: 'Activity'}).click();
+  await visit(page, 'Activity');
   await page.getByRole('row', {name: 'Allocated 10.2.1.81'}).waitFor();
   await page.getByLabel('About').fill('10.2.2.0/24');
   await page.getByRole('button', {name: 'Show'}).click();
@@ -84,7 +85,7 @@ await flow('who changed what, of everything and of one network', async (page) =>
 await flow('the plan as it was, where nothing can be changed', async (page) => {
   const time = new Date(Date.parse(floor.created_at) + 60_000);
   const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString();
-  await page.getByRole('button', {name: 'as of now'}).click();
+  await pick(page, 'View an earlier time', 'Account');
   await page.getByLabel('As of').fill(local.slice(0, 16));
   await page.getByRole('button', {name: 'View', exact: true}).click();
   await page.getByText('You are viewing read-only data from').waitFor();
@@ -103,6 +104,8 @@ await flow('a pasted list is imported after it was said what it does', async (pa
   check((await api('networks?within=10.3.0.0/16')).length === 0,
       'it was imported before it was asked for');
   await page.getByRole('dialog').getByRole('button', {name: 'Import'}).click();
+  await page.getByRole('dialog').waitFor({state: 'detached'});
+  await visit(page, 'Networks');
   await row(page, '10.3.0.0/16').waitFor();
 });
 
@@ -119,10 +122,10 @@ await flow('a dropped file is imported', async (page) => {
   await page.getByRole('dialog').getByRole('button', {name: 'Import'}).click();
   await until('the address is there', async () =>
       (await allocated('10.3.1.9'))?.hostname === 'dropped');
-});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('nodes, tokens, copies', async (page) => {
-  await page.getByRole('button', {name: 'System'}).click();
+  await visit(page, 'System');
   await page.getByRole('row', {name: 'leader'}).waitFor();
   await page.getByRole('button', {name: 'New token'}).click();
   await page.getByLabel('Name').fill('ci');

@@ -1,11 +1,12 @@
 // Signs in at the real OpenID providers that openid_sign_in.py has started.
-import {api, check, end, flow, heading, row, servers, signInBy, until, url, way}
+import {api, check, end, flow, heading, live, row, servers, signInBy, until, url, way}
   from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pick, press, submit} from './steps.mjs';
 
 const {markup, otherOrigin} = servers;
 const [office, lab] = ['10.13.0.0/24', '10.14.0.0/24'];
 const linkTo = (cidr, query = '') => `#/vrf/default/net/${cidr}${query}`;
+const company = 'Sign in with your company account';
 const signInDialog = (page) => page.getByRole('dialog', {name: 'Sign in'});
 const checkAlert = (page, text) => page.getByRole('alert').getByText(text).waitFor();
 const checkUser = (page, name) => page.getByRole('banner').getByText(name, {exact: true}).waitFor();
@@ -15,7 +16,7 @@ const sessionsOf = async (user) =>
   (await api(`people/tokens?user=${user}`)).filter(({kind}) => kind === 'session');
 
 /** Runs a flow in a new browser profile, which starts at a deep link. */
-const visit = (name, act, hash = linkTo(office)) =>
+const browse = (name, act, hash = linkTo(office)) =>
   flow(name, act, {hash, ignoreHTTPSErrors: true, storageState: {cookies: [], origins: []}});
 
 /** Fills in the provider's form. */
@@ -31,7 +32,7 @@ async function logIn(page, user) {
 }
 
 async function signIn(page, user) {
-  await press(page, 'Sign in');
+  await press(page, company);
   await logIn(page, user);
 }
 
@@ -46,7 +47,7 @@ for (const provider of ['lemonldap', 'oidc-provider']) {
   for (const cidr of [office, lab]) await api('networks', {cidr});
   await api('grants', {group: 'netops', role: 'editor'});
 
-  await visit('two tabs sign in at once, and each returns to its link', async (first) => {
+  await browse('two tabs sign in at once, and each returns to its link', async (first) => {
     const second = await first.context().newPage();
     await second.goto(`${url}/${linkTo(lab, '?sel=10.14.0.7')}`);
     const tabs = [first, second];
@@ -55,7 +56,7 @@ for (const provider of ['lemonldap', 'oidc-provider']) {
     const starts = [];
     for (const tab of tabs) {
       starts.push(nodeOf(responseTo(tab, 'sign-in/start')));
-      await press(tab, 'Sign in');
+      await press(tab, company);
       await tab.waitForURL(`${way.issuer}/**`);
     }
     const ends = [];
@@ -72,21 +73,21 @@ for (const provider of ['lemonldap', 'oidc-provider']) {
     const [{name, httpOnly, secure, sameSite}] = await first.context().cookies(url);
     checkEqual([name, httpOnly, secure, sameSite], ['__Host-ipam-session', true, true, 'Lax']);
 
-    await first.getByText('live', {exact: true}).waitFor();
+    await live(first);
     await press(first, 'Allocate 10.13.0.1');
     await submit(first, 'Allocate');
     checkEqual((await api('audit?action=ip_allocated')).map(({user}) => user), ['alice']);
   });
 
-  await visit('a person without a grant sees the reason and can sign in again', async (page) => {
+  await browse('a person without a grant sees the reason and can sign in again', async (page) => {
     await signIn(page, 'bob');
     await checkAlert(page, /grant/);
-    await page.getByRole('button', {name: 'Sign in again'}).waitFor();
+    await page.getByRole('button', {name: company}).waitFor();
     checkEqual([page.url(), await page.context().cookies(url)], [`${url}/${linkTo(office)}`, []]);
   });
 }
 
-await visit('nothing starts without a click, and a foreign response is ignored', async (page) => {
+await browse('nothing starts without a click, and a foreign response is ignored', async (page) => {
   const posts = [];
   page.on('request', (request) => request.method() === 'POST' && posts.push(request.url()));
   await page.goto(`${url}/?code=stolen&state=guessed`);
@@ -94,33 +95,34 @@ await visit('nothing starts without a click, and a foreign response is ignored',
   checkEqual([page.url(), posts], [`${url}/`, []]);
   await checkAccessible(page, 'dialog');
 
-  await press(page, 'Sign in again');
+  await press(page, company);
   await page.getByLabel('Email').waitFor();
   await page.goto(`${url}/?code=stolen&state=guessed&error=Call+this+number`);
   await checkAlert(page, 'does not belong to a sign-in');
   checkEqual(posts, [`${url}/api/v1/sign-in/start`]);
 });
 
-await visit("the provider's error and a lost response allow another sign-in", async (page) => {
-  await press(page, 'Sign in');
+await browse("the provider's error and a lost response allow another sign-in", async (page) => {
+  await press(page, company);
   await press(page, 'Deny');
   await checkAlert(page, 'access_denied: <img src=x>');
   await checkNoMarkup(page);
   await page.route('**/api/v1/sign-in', (route) => route.abort(), {times: 1});
-  await press(page, 'Sign in again');
+  await press(page, company);
   await logIn(page, 'alice');
   await checkAlert(page, 'The server is not responding');
-  await press(page, 'Sign in again'); // The provider still knows alice.
+  await press(page, company); // The provider still knows alice.
   await heading(page, office);
   checkEqual(page.url(), `${url}/${linkTo(office)}`);
 });
 
-await visit('a pasted token works, signing in deletes it, and Sign out revokes', async (page) => {
+await browse('a pasted token works, signing in deletes it, and Sign out revokes', async (page) => {
   const {id, secret} = await api('tokens', {name: 'pasted', role: 'viewer'});
-  await press(page, 'Use a token');
   await page.getByLabel('Stay signed in').check();
-  await submit(page, 'Sign in', {Token: secret});
+  await submit(page, 'Sign in with a token', {Token: secret});
   await checkUser(page, 'pasted');
+  await press(page, 'Account');
+  await page.getByRole('menuitem', {name: 'Sign out'}).waitFor();
   checkEqual([await stored(page), await page.getByText('My tokens').isVisible()],
       [['ipam-token'], false]);
   await api(`tokens/${id}`, undefined, 'DELETE');
@@ -130,13 +132,13 @@ await visit('a pasted token works, signing in deletes it, and Sign out revokes',
   checkEqual(await stored(page), []);
 
   const before = await sessionsOf('alice');
-  await press(page, 'Sign out');
+  await pick(page, 'Sign out', 'Account');
   await signInDialog(page).waitFor();
   checkEqual(await page.context().cookies(url), []);
   checkEqual((await sessionsOf('alice')).length, before.length - 1);
 });
 
-await visit('a page of another origin cannot use the cookie', async (page) => {
+await browse('a page of another origin cannot use the cookie', async (page) => {
   const other = await page.context().newPage();
   await other.goto(otherOrigin);
   // Browsers send these requests without a preflight, so only the server can refuse them.
@@ -169,9 +171,9 @@ await visit('a page of another origin cannot use the cookie', async (page) => {
   checkEqual(await cidrs(), [office, lab]);
 });
 
-await visit('a person creates and revokes personal tokens', async (page) => {
+await browse('a person creates and revokes personal tokens', async (page) => {
   await signIn(page, 'alice');
-  await press(page, 'My tokens');
+  await pick(page, 'My tokens', 'Account');
   await page.getByText('You have no personal tokens.').waitFor();
   const create = async (values, isReadOnly) => {
     await press(page, 'New token');
@@ -208,7 +210,7 @@ await visit('a person creates and revokes personal tokens', async (page) => {
   await until('the token is refused', async () => await allocate(laptop) === 401);
   for (const width of [360, 920]) {
     await page.setViewportSize({width, height: 700});
-    const {x, width: size} = await page.getByLabel('Switch color theme').boundingBox();
+    const {x, width: size} = await page.getByLabel('Account').boundingBox();
     check(x + size <= width, `the top bar is wider than ${width} pixels`);
   }
 });
@@ -219,7 +221,7 @@ for (const [name, ip, isDialog, endSession] of [
     () => api('people/tokens?user=alice', undefined, 'DELETE')],
   ['the address panel outlives an expired cookie', '10.13.0.9', false,
     (page) => page.context().clearCookies({name: '__Host-ipam-session'})]])
-  await visit(`${name}, because sign-in opens in a new tab`, async (page) => {
+  await browse(`${name}, because sign-in opens in a new tab`, async (page) => {
     await signIn(page, 'alice');
     if (isDialog) await press(page, `Allocate ${ip}`);
     const form = page.locator('form.edit');
@@ -232,7 +234,7 @@ for (const [name, ip, isDialog, endSession] of [
     checkEqual(await form.getByLabel('Name', {exact: true}).inputValue(), hostname);
 
     const opened = page.context().waitForEvent('page');
-    await press(signInDialog(page), 'Sign in');
+    await press(signInDialog(page), company);
     const tab = await opened; // The provider still knows alice.
     await tab.getByText('Your form is still open in the other tab').waitFor();
     checkEqual(await tab.evaluate(() => window.opener), null);
@@ -241,29 +243,29 @@ for (const [name, ip, isDialog, endSession] of [
     checkEqual((await api(`addresses/${ip}`)).allocation.hostname, hostname);
   }, linkTo(office, isDialog ? '' : `?sel=${ip}`));
 
-await visit("a person's name stays text", async (page) => {
+await browse("a person's name stays text", async (page) => {
   await signIn(page, 'mallory');
   await checkUser(page, markup);
   await row(page, office).waitFor();
-  await press(page, 'My tokens');
+  await pick(page, 'My tokens', 'Account');
   await page.getByText(`act as ${markup}`).waitFor();
   await checkNoMarkup(page);
 });
 
-await visit('the groups in a refusal stay text', async (page) => {
+await browse('the groups in a refusal stay text', async (page) => {
   await signIn(page, 'eve');
   await checkAlert(page, '<img src=x');
   await checkNoMarkup(page);
 });
 
-await visit('a person whose last grant was deleted can still sign out', async (page) => {
+await browse('a person whose last grant was deleted can still sign out', async (page) => {
   await signIn(page, 'alice');
   await heading(page, office);
   const [{id}] = await api('grants');
   await api(`grants/${id}`, undefined, 'DELETE');
   await page.reload();
   await heading(page, 'Access denied');
-  await press(page, 'Sign out');
+  await pick(page, 'Sign out', 'Account');
   await signInDialog(page).waitFor();
   checkEqual(await page.context().cookies(url), []);
 });

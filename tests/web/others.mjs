@@ -1,9 +1,8 @@
 // What others do at the same time.
-import {api, check, flow, heading, newPage, row, until, url, watchTasks} from './browser.mjs';
+import {api, check, flow, heading, live, newPage, row, until, url, watchTasks} from './browser.mjs';
 
 const {id} = await api('networks', {cidr: '10.5.0.0/24', description: 'Shared'});
 const hash = '#/vrf/default/net/10.5.0.0/24';
-const live = (page) => page.getByText('live', {exact: true}).waitFor();
 
 await flow('two pages show each other what is done, within a second', async (page, noise) => {
   const other = await newPage({}, noise);

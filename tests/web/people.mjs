@@ -1,6 +1,6 @@
 // Who somebody is, on servers that want to know it.
-import {api, check, flow, heading, row, servers, signInBy, way} from './browser.mjs';
-import {checkEqual} from './steps.mjs';
+import {api, check, flow, heading, live, row, servers, signInBy, way} from './browser.mjs';
+import {checkEqual, pick, visit} from './steps.mjs';
 
 const hash = '#/vrf/default/net/10.13.0.0/24';
 await signInBy('token');
@@ -8,14 +8,15 @@ const {token, viewer} = way;
 await api('networks', {cidr: '10.13.0.0/24'});
 
 await flow('task: sign in as a viewer', async (page) => {
-  await heading(page, 'Sign in');
+  await heading(page, 'Sign in to ipam');
   await page.getByLabel('Token').fill('ipam_wrong');
   await page.keyboard.press('Enter');
-  await page.getByRole('alert').filter({hasText: /\w/}).waitFor();
+  await page.getByRole('alert').getByText('This token is not valid.').waitFor();
   await page.getByLabel('Token').fill(viewer);
   await page.keyboard.press('Enter');
+  await page.getByRole('button', {name: 'Add a network', disabled: true}).waitFor();
   await row(page, '10.13.0.0/24').click();
-  for (const name of [/^Allocate/, 'Edit', 'Delete', 'Reserve', 'New network'])
+  for (const name of [/^Allocate/, 'Edit', 'Delete', 'Reserve'])
     await page.getByRole('button', {name, disabled: true}).first().waitFor();
   await page.keyboard.press('a');
   await page.getByRole('link', {name: 'History'}).click();
@@ -23,14 +24,14 @@ await flow('task: sign in as a viewer', async (page) => {
   check(await page.getByRole('dialog').count() === 0, 'a shortcut has opened a form');
   checkEqual(await api('allocations?network_id=10.13.0.0/24'), []);
   await page.getByRole('banner').getByText('viewer', {exact: true}).waitFor();
-  await page.getByText('live', {exact: true}).waitFor(); // the stream has the token, too
-  await page.getByRole('button', {name: 'Sign out'}).click();
+  await live(page); // the stream has the token, too
+  await pick(page, 'Sign out', 'Account');
   await page.getByLabel('Token').fill(token);
   await page.keyboard.press('Enter');
   await row(page, '10.13.0.0/24').waitFor();
-  await page.getByRole('button', {name: 'System'}).click();
+  await visit(page, 'System');
   await page.getByRole('cell', {name: 'viewer'}).first().waitFor();
-}, {storageState: {cookies: [], origins: []}});
+}, {hash: '#/vrf/default/networks', storageState: {cookies: [], origins: []}});
 
 await flow('a token of one VRF begins there, and sees its changes as they come', async (page) => {
   await api('vrfs', {name: 'team'});
@@ -38,8 +39,10 @@ await flow('a token of one VRF begins there, and sees its changes as they come',
   const {secret} = await api('tokens', {name: 'team', role: 'viewer', vrfs: ['team']});
   await page.getByLabel('Token').fill(secret);
   await page.keyboard.press('Enter');
+  await page.waitForURL('**/vrf/team');
+  await visit(page, 'Networks');
   await row(page, '10.14.0.0/24').waitFor();
-  await page.getByText('live', {exact: true}).waitFor();
+  await live(page);
   await api('networks', {cidr: '10.14.1.0/24', vrf: 'team'});
   await row(page, '10.14.1.0/24').waitFor();
 }, {storageState: {cookies: [], origins: []}});
@@ -72,7 +75,7 @@ if (servers.ways.proxy) {
     await page.getByRole('button', {name: 'Cancel'}).click();
     const cookies = await page.context().cookies();
     await page.context().clearCookies();
-    await page.getByRole('button', {name: 'Activity'}).click();
+    await visit(page, 'Activity');
     await page.getByText('This screen could not be loaded. Reload the page').waitFor();
     await allocate.click();
     await page.getByRole('button', {name: 'Allocate', exact: true}).click();

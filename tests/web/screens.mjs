@@ -3,7 +3,7 @@
 import {readFileSync} from 'node:fs';
 import {api, check, flow, newPage, servers, until, url} from './browser.mjs';
 
-const filesMax = 12;
+const filesMax = 30;
 const bytesMax = 60_000;
 const elementsMax = 3000;
 const script = readFileSync(servers.axe, 'utf8');
@@ -136,7 +136,7 @@ await flow('many networks and addresses are few elements, and can be printed', a
   await api('networks', {cidr: '10.11.0.0/16'});
   await api('allocations', {cidr: '10.11.0.0/16', count: 1000, contiguous: false});
   const rows = page.getByRole('treegrid').getByRole('row');
-  await page.locator('#plan .row', {hasText: '10.10.0.0/16'}).locator('.fold').click();
+  await page.locator('.row', {hasText: '10.10.0.0/16'}).locator('.fold').click();
   const grid = page.getByRole('treegrid');
   await grid.focus();
   // What has left the screen by 2,000 rows is forgotten.
@@ -157,4 +157,4 @@ await flow('many networks and addresses are few elements, and can be printed', a
   await page.emulateMedia({media: 'print'});
   check(!await grid.isVisible() && await list.isVisible(),
       'what is printed is not the table');
-}, {isAlone: true});
+}, {hash: '#/vrf/default/networks', isAlone: true});

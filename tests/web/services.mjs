@@ -1,15 +1,15 @@
 // The status of services on the System screen, and the mark in the top bar.
 import {api, flow, heading, way} from './browser.mjs';
-import {checkAccessible, checkEqual, pane, press} from './steps.mjs';
+import {checkAccessible, checkEqual, pane, press, visit} from './steps.mjs';
 
 const report = (name, body) => api(`services/${name}`, {kind: 'dns', ...body}, 'PUT');
-const mark = (page) => page.getByRole('img', {name: 'A service is failing or silent'});
+const mark = (page) => page.getByRole('banner').getByRole('link', {name: /^Sync (failing|silent)$/});
 const cell = (page, service, name) => page.getByRole('table', {name: 'Services'})
     .getByRole('row', {name: service}).getByRole('cell', {name, exact: true}).waitFor();
 const markup = '<img src=x> <a href="/">10.0.0.1</a>';
 
 await flow('without services, the System screen has no table and no mark', async (page) => {
-  await press(page, 'System');
+  await visit(page, 'System');
   await heading(page, 'System');
   checkEqual(await page.getByRole('table', {name: 'Services'}).count(), 0);
   checkEqual(await mark(page).count(), 0);

@@ -1,5 +1,5 @@
 // The page on a plan as large as they get, which sizes.py has filled: what people wait for.
-import {api, check, flow, heading, row, servers, url, watchTasks} from './browser.mjs';
+import {api, check, flow, heading, live, row, servers, url, watchTasks} from './browser.mjs';
 
 const {records, wide, networks} = servers.sizes;
 const results = [];
@@ -123,7 +123,7 @@ await flow('5,000 screens', async (page) => {
 
 await flow('ten thousand allocations a second', async (page) => {
   await heading(page, '10.0.0.0/8');
-  await page.getByText('live', {exact: true}).waitFor();
+  await live(page);
   const {id} = await api('networks', {cidr: '172.16.0.0/12'});
   const operations = Array.from({length: 500}, () => ({op: 'allocation.create', network_id: id}));
   await page.evaluate(() => (location.hash = '#/vrf/default/net/172.16.0.0/12'));

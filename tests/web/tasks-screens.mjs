@@ -1,6 +1,6 @@
 // Everyday tasks with forms, undo, the history and VLANs. Each result is checked through the API.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, press, submit, visit} from './steps.mjs';
 
 const at = (cidr, more = '') => ({hash: `#/vrf/default/net/${cidr}${more}`});
 const users = '10.100.20.0/24';
@@ -10,8 +10,8 @@ const allocate = (page) => pane(page).getByRole('button', {name: /^Allocate/}).c
 const markup = '<img src=x onerror=document.title="evil">';
 
 await flow('task: first look at an empty server', async (page) => {
-  await heading(page, 'No networks yet');
-  await press(pane(page), 'New network');
+  await heading(page, 'Start your address plan');
+  await press(pane(page), 'Add a network');
   await submit(page, 'Create', {CIDR: '10.100.0.0/16', Site: 'Paris', Tenant: 'Initech'});
   checkEqual((await api('networks')).map(({cidr, metadata}) => [cidr, metadata]),
       [['10.100.0.0/16', {site: 'Paris', tenant: 'Initech'}]]);
@@ -195,7 +195,7 @@ await flow('a second network in a VLAN needs confirmation, and Ctrl+Z undoes it'
 await flow('task: create a VRF, and resize and move a network', async (page) => {
   await press(pane(page), 'New VRF');
   await submit(page, 'Create', {Name: 's-lab'});
-  await heading(page, 'No networks yet');
+  await heading(page, 'Start your address plan');
   await page.evaluate((hash) => (location.hash = hash), at('10.101.2.0/26').hash);
   await heading(page, '10.101.2.0/26');
   await press(pane(page), 'Edit');
@@ -212,7 +212,7 @@ await flow('task: create a VRF, and resize and move a network', async (page) => 
 await api('labels', {kind: 'site', name: 'Lyon', metadata: {vid_ranges: '100-199'}});
 await api('vlans', {vid: 100, name: markup, metadata: {site: 'Lyon'}});
 await flow('task: get the next free VLAN ID', async (page) => {
-  await press(page.getByRole('banner'), 'VLANs');
+  await visit(page, 'VLANs');
   await press(page, 'Add VLAN 101');
   await submit(page, 'Create', {Name: 'guests'});
   await heading(page, 'VLAN 101 in Lyon');

@@ -1,6 +1,7 @@
 // Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, newPage, row, until, way} from './browser.mjs';
+import {api, check, flow, heading, live, newPage, row, until, way} from './browser.mjs';
+import {pick} from './steps.mjs';
 
 const vrf = 't-main';
 const home = `#/vrf/${vrf}`;
@@ -68,7 +69,7 @@ await flow('task: find VLAN 120 in London', async (page) => {
     await listed(tree(page), expected);
   }
   await page.getByText('1 of 11 networks').waitFor();
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow("task: list one site's or customer's subnets", async (page) => {
   const filter = page.getByLabel('Filter networks');
@@ -83,7 +84,7 @@ await flow("task: list one site's or customer's subnets", async (page) => {
   await listed(tree(page), await cidrsOf('contains=10.20.120.7'));
   await filter.fill('rack=none');
   await row(page, 'No networks match the filter.').waitFor();
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow('task: show custom columns', async (page) => {
   // Only folded networks have a customer.
@@ -110,7 +111,7 @@ await flow('task: show custom columns', async (page) => {
   await page.mouse.move(before.x + before.width + 60, before.y + 10, {steps: 3});
   await page.mouse.up();
   check((await name.boundingBox()).width > before.width + 50, 'the column was not resized');
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow('task: sort by a column', async (page) => {
   const port = (one) => Number(one.metadata.port.split('/').at(-1));
@@ -237,7 +238,7 @@ await flow('task: share a link', async (page, noise) => {
   await tree(page).getByRole('button', {name: 'Site'}).click();
   await tableOf(page, 'networks').getByText('Columns').click();
   await tableOf(page, 'networks').getByLabel('Customer').check();
-  await page.getByRole('button', {name: 'as of now'}).click();
+  await pick(page, 'View an earlier time', 'Account');
   await page.getByLabel('As of').fill('2999-01-01T09:00');
   await page.getByRole('button', {name: 'View', exact: true}).click();
   await page.getByText('(2999-01-01 00:00 UTC)').waitFor();
@@ -263,7 +264,7 @@ await flow('task: list nearly full subnets', async (page) => {
   await listed(tree(page), full.map(({cidr}) => cidr));
   for (const {cidr, used_percent: used} of full)
     await row(page, cidr).getByTitle('Nearly full').getByText(`${Math.floor(used)}%`).waitFor();
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow('task: use a phone', async (page) => {
   await row(page, '10.10.20.0/24').getByText('Users').waitFor();
@@ -280,7 +281,7 @@ await flow('task: use dark mode', async (page) => {
     Number(/\d+/.exec(getComputedStyle(document.body).backgroundColor)[0]) < 64);
   await heading(page, '10.10.20.0/24');
   check(!await isDark(), 'it starts dark');
-  await page.getByRole('button', {name: 'Switch color theme'}).click();
+  await pick(page, 'Use the dark theme', 'Account');
   await page.reload();
   const {allocated_ips: count} = await api(`networks/${usersId}/stats`);
   await page.getByText(`${count} allocations`, {exact: true}).waitFor();
@@ -330,7 +331,7 @@ await flow('task: use Back', async (page) => {
 }, {hash: `${home}/net/10.30.0.0/16`});
 
 await flow("task: see a colleague's change live", async (page) => {
-  await page.getByText('live', {exact: true}).waitFor();
+  await live(page);
   await page.getByText('No allocations match the filter.').waitFor();
   const made = await api('allocations',
       {network_id: idOf('10.10.200.0/27'), hostname: 'fw-1', count: 15});
@@ -355,13 +356,13 @@ await flow('task: find an address in another VRF', async (page) => {
   await page.keyboard.press('Enter');
   await page.getByRole('complementary').getByText(allocation.hostname).waitFor();
   check(page.url().includes('#/vrf/t-other/net/10.10.10.0/24'), page.url());
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow('an address with a prefix length opens the address', async (page) => {
   await search(page, '10.10.20.5/24');
   await page.keyboard.press('Enter');
   await page.getByRole('complementary').getByText('desk-005').waitFor();
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 await flow('a search shows all its results in a table', async (page) => {
   await (await search(page, 'desk-0')).getByText('Show all results').click();
@@ -369,7 +370,7 @@ await flow('a search shows all its results in a table', async (page) => {
   await page.getByLabel('Filter results').fill('port=Gi1/0/3');
   await page.getByRole('row', {name: `desk-041 ${vrf} allocation hostname: desk-041`}).click();
   await heading(page, '10.10.20.41');
-}, {hash: home});
+}, {hash: `${home}/networks`});
 
 // ---- changes to existing hosts and networks ----
 await api('vrfs', {name: 't-moves'});

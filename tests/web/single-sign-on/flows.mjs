@@ -32,7 +32,7 @@ try {
   await flow('a user with 30 groups returns to a network and is named in the audit log',
     'alice@example.com', '/?from=mail&to=a%26b#/vrf/default/net/10.13.0.0/24', async (page) => {
       await page.getByRole('banner').getByText('alice@example.com').waitFor();
-      await page.getByText('live', {exact: true}).waitFor(); // The event stream passes nginx.
+      await page.locator('.health[data-live]').waitFor(); // The event stream passes nginx.
       await page.getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
       await page.getByRole('button', {name: 'Allocate', exact: true}).click();
       await page.getByRole('heading', {name: '10.13.0.1', exact: true}).waitFor();
