@@ -49,6 +49,7 @@ transfer_sources = files(
   'tables/infoblox_table.cpp',
   'tables/markdown_reader.cpp',
   'tables/sheet_reader.cpp',
+  'tables/site_table.cpp',
   'tables/stray_addresses.cpp',
   'tables/table_columns.cpp',
   'tables/table_dialects.cpp',

@@ -9,6 +9,7 @@
 
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/infoblox_table.hpp"
+#include "transfer/tables/site_table.hpp"
 #include "transfer/tables/table_stack.hpp"
 
 namespace transfer {
@@ -62,19 +63,19 @@ class SheetReader::Grid {
   }
 
   void add(CsvRecord record, Findings& findings) {
-    if (!std::exchange(is_checked_, true)) check_column_corrections(findings);
+    if (!std::exchange(is_checked_, true)) {
+      check_column_corrections(findings);
+      sites_ = SiteTable::with_header(record, findings.options());
+    }
     if (findings.is_over()) return;
-    if (infoblox_ || InfobloxTable::is_header(record)) return add_infoblox(record, findings);
-    // A workbook need not store its empty rows.
-    if (setting_.is_embedded && record.line > line_ + 1) waiting_.push_back({line_ + 1, {}, {}});
-    line_ = record.line;
-    has_content_ = has_content_ || !record.is_empty();
-    divide(record, findings);
-    waiting_.push_back(std::move(record));
-    while (waiting_.size() > undivided_rows_max) pass_on(findings);
+    if (!sites_) return add_address_row(std::move(record), findings);
+    if (has_table) return sites_->take(record, setting_.is_embedded, findings);
+    site_sample_.push_back(std::move(record));
+    if (site_sample_.size() > title_rows_max) judge_site_sample(findings);
   }
 
   void finish(Findings& findings) {
+    if (!site_sample_.empty()) judge_site_sample(findings);
     while (!waiting_.empty()) pass_on(findings);
     finish_stacks(findings);
     if (infoblox_) infoblox_->finish(findings);
@@ -89,6 +90,32 @@ class SheetReader::Grid {
   bool has_table = false;
 
  private:
+  // Decides whether the rows below a header such as "Site,Address" list sites or IP addresses.
+  void judge_site_sample(Findings& findings) {
+    std::vector<CsvRecord> rows = std::exchange(site_sample_, {});
+    CsvRecord header = std::move(rows.front());
+    rows.erase(rows.begin());
+    has_table = sites_->fits(rows);
+    if (has_table) {
+      sites_->report_columns(findings);
+    } else {
+      sites_.reset();
+      add(std::move(header), findings);
+    }
+    for (CsvRecord& row : rows) add(std::move(row), findings);
+  }
+
+  void add_address_row(CsvRecord record, Findings& findings) {
+    if (infoblox_ || InfobloxTable::is_header(record)) return add_infoblox(record, findings);
+    // A workbook need not store its empty rows.
+    if (setting_.is_embedded && record.line > line_ + 1) waiting_.push_back({line_ + 1, {}, {}});
+    line_ = record.line;
+    has_content_ = has_content_ || !record.is_empty();
+    divide(record, findings);
+    waiting_.push_back(std::move(record));
+    while (waiting_.size() > undivided_rows_max) pass_on(findings);
+  }
+
   void add_infoblox(const CsvRecord& record, Findings& findings) {
     if (!infoblox_) infoblox_.emplace();
     has_table = true;
@@ -142,6 +169,8 @@ class SheetReader::Grid {
   std::vector<std::size_t> starts_ = {0};  // the first column of each stack
   std::deque<TableStack> stacks_;
   std::optional<InfobloxTable> infoblox_;
+  std::optional<SiteTable> sites_;
+  std::vector<CsvRecord> site_sample_;  // It begins with the header.
   std::uint64_t line_ = 0;
   bool is_checked_ = false;
   bool has_content_ = false;

@@ -7,6 +7,7 @@
 #include "base/ascii.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/infoblox_table.hpp"
+#include "transfer/tables/site_table.hpp"
 #include "transfer/tables/table_stack.hpp"
 
 namespace transfer {
@@ -46,6 +47,8 @@ CsvLayout csv_layout_with(char separator, std::string_view text, const ReadOptio
     if (!records.next(text, record) && !records.finish(record)) break;
     const HeaderMatch header = match_header(record.cells, options);
     if (header.is_clear || header.has_name) layout.known = std::max(layout.known, header.known);
+    if (i == 0 && SiteTable::with_header(record, options))
+      layout.known = std::max<std::size_t>(layout.known, 1);
     if (record.is_empty() || record.cells.front().starts_with('#')) continue;
     if (InfobloxTable::is_header(record) && record.cells.size() > 1) layout.is_infoblox = true;
     ++layout.rows;

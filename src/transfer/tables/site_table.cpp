@@ -1,0 +1,94 @@
+#include "transfer/tables/site_table.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/fields.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_words.hpp"
+#include "transfer/text/formula_escaping.hpp"
+
+namespace transfer {
+namespace {
+
+// Returns the field of a label that the column fills, or nothing if a site cannot have the column.
+std::optional<std::string> site_field_of(const std::string& header, const ReadOptions& options) {
+  const std::string as_metadata = "metadata." + metadata_key(header);
+  for (const ColumnUse& use : options.columns) {
+    if (folded_word(use.header) != folded_word(header)) continue;
+    if (use.field == "metadata") return as_metadata;
+    if (use.field.starts_with("metadata.") || is_one_of(use.field, {"description", "ignore"}))
+      return use.field;
+    return std::nullopt;
+  }
+  const std::string word = squeezed(header);
+  if (word.empty()) return "ignore";
+  if (is_one_of(word, {"site", "sitename"})) return "name";
+  if (header.starts_with("metadata.")) return header;
+  // In a list of sites, this is a street address.
+  if (is_one_of(word, {"address", "adresse"})) return as_metadata;
+  const std::string_view field = table_field_of(header);
+  if (field == "description") return "description";
+  if (is_one_of(field, {"", "comments", "owner", "status"})) return as_metadata;
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<SiteTable> SiteTable::with_header(const CsvRecord& header,
+                                                const ReadOptions& options) {
+  if (header.cells.size() < 2 || !header.error.empty()) return std::nullopt;
+  SiteTable table;
+  std::set<std::string> fields;
+  for (const std::string& name : header.cells) {
+    auto field = site_field_of(name, options);
+    if (!field) return std::nullopt;
+    if (!fields.insert(*field).second && *field != "ignore")
+      field = "metadata." + metadata_key(name);
+    if (*field == "name") table.name_column_ = table.columns_.size();
+    table.columns_.push_back({name, *std::move(field)});
+  }
+  return fields.contains("name") ? std::optional(std::move(table)) : std::nullopt;
+}
+
+bool SiteTable::fits(const std::vector<CsvRecord>& sample) const {
+  const auto is_address = [](const std::string& cell) {
+    return is_address_kind(kind_of_cell(cell)) || kind_of_cell(cell) == CellKind::malformed;
+  };
+  std::set<std::string> names;
+  for (const CsvRecord& row : sample) {
+    if (row.is_empty()) continue;
+    if (name_column_ >= row.cells.size() || !names.insert(row.cells[name_column_]).second ||
+        std::ranges::any_of(row.cells, is_address))
+      return false;
+  }
+  return !names.empty();
+}
+
+void SiteTable::report_columns(Findings& findings) const {
+  for (const ColumnUse& column : columns_)
+    if (!column.header.empty()) findings.note_column(column);
+}
+
+void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) const {
+  if (!row.error.empty()) return findings.refuse(row.line, row.error);
+  if (row.is_empty()) return;
+  std::vector<Field> fields = {{"type", "label", {}}, {"", "site", "kind"}};
+  if (is_implied) fields.push_back({"implied", "true", {}});
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    if (row.cells[i].empty()) continue;
+    if (i >= columns_.size() || columns_[i].header.empty()) {
+      findings.ignore("value without a column name");
+    } else if (columns_[i].field != "ignore") {
+      findings.count_column_name(row.line, columns_[i].header.size());
+      fields.push_back(
+          {columns_[i].field, std::string(without_text_mark(row.cells[i])), columns_[i].header});
+    }
+  }
+  add_object(std::move(fields), row.line, findings);
+}
+
+}  // namespace transfer

@@ -1,0 +1,31 @@
+// Reads a sheet that lists sites instead of addresses, such as "Site,Address,Contact,Phone". Each
+// row becomes a site label, and its other cells become the label's metadata. Pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+#include "transfer/syntax/csv_records.hpp"
+
+namespace transfer {
+
+class SiteTable {
+ public:
+  // Returns a table if the row has a column for sites and none for networks, hosts or VLANs.
+  static std::optional<SiteTable> with_header(const CsvRecord& header, const ReadOptions& options);
+
+  // Returns true if the rows name different sites and contain no IP address.
+  bool fits(const std::vector<CsvRecord>& sample) const;
+  void report_columns(Findings& findings) const;
+  // With `is_implied`, an existing site is not a conflict, because the sheet accompanies others.
+  void take(const CsvRecord& row, bool is_implied, Findings& findings) const;
+
+ private:
+  std::vector<ColumnUse> columns_;
+  std::size_t name_column_ = 0;
+};
+
+}  // namespace transfer
