@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 // The rules in readable_name() would give these routes a misleading name.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 23> irregular_names{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregular_names{{
     {"DELETE /people/tokens", "revokeTokensOfPerson"},
     {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
     {"GET /people/tokens", "listTokensOfPerson"},
@@ -29,6 +29,12 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 23> irregula
     {"POST /sign-out", "signOut"},
     {"POST /whoami/tokens", "createPersonalToken"},
     {"GET ", "getIndex"},
+    {"GET /addresses", "listAddresses"},
+    {"GET /observations", "listAllObservations"},
+    {"GET /sample-plan", "getSamplePlan"},
+    {"GET /stats/totals", "listTotals"},
+    {"POST /export/xlsx", "convertToWorkbook"},
+    {"POST /labels/{id}/merge", "mergeLabel"},
     {"GET /addresses/{id}", "getAddress"},
     {"GET /audit/verify", "verifyAuditLog"},
     {"GET /export", "exportFile"},

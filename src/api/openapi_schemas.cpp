@@ -26,6 +26,33 @@ const std::string allocation_schema =
         ",\"", R"(":{"type":"string"})") +
     "}}";
 
+const std::string observation_schema =
+    R"({"type":"object","required":["ip","status","mac","other_mac","hostname",
+"first_seen","last_seen","allocation_id","planned_mac"],"properties":{"ip":{"type":"string"},
+"status":{"type":"string","enum":["unseen","reserved","conflict","unknown","mismatch","stale",
+"ok"]},"mac":{"type":["string","null"]},"other_mac":{"type":["string","null"]},
+"hostname":{"type":["string","null"]},"first_seen":{"type":["string","null"],"format":"date"},
+"last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
+"planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]}}})";
+
+// Returns the schema of an object with more properties, all of which are required.
+// REQUIRES: the schema begins with the keyword `required` and ends with its properties.
+std::string extended_schema(std::string schema, std::string_view names,
+                            std::string_view properties) {
+  schema.insert(schema.size() - 2, "," + std::string(properties));
+  return schema.insert(schema.find('[') + 1, std::string(names) + ",");
+}
+
+const std::string observed_address_schema =
+    extended_schema(observation_schema, R"("network_id","network","vrf")",
+                    R"("network_id":{"type":"string"},"network":{"type":"string"},
+"vrf":{"type":"string"})");
+
+const std::string allocated_address_schema =
+    extended_schema(allocation_schema, R"("network","vrf","observation")",
+                    R"("network":{"type":"string"},"vrf":{"type":"string"},
+"observation":{"oneOf":[{"$ref":"#/components/schemas/Observation"},{"type":"null"}]})");
+
 const std::string history_item_schema = R"({"type":"object",
 "required":["event_id","revision","timestamp","user","action","resource","changes","undoable"],
 "properties":{"event_id":{"type":"string"},
@@ -148,6 +175,7 @@ const SchemaText schemas[] = {
 "object":{"type":"string"},
 "outcome":{"type":"string","enum":["create","update","unchanged","skip","error"]},
 "fields":{"description":"The stored and new values of the fields that differ","type":"object"},
+"values":{"description":"The fields of a new object","type":"object"},
 "reason":{"type":"string"},"detail":{"type":"string"}}}},
 "changes":{"description":"In a dry run, the change that each valid row asks for",
 "type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
@@ -167,13 +195,9 @@ const SchemaText schemas[] = {
 "reservation":{"oneOf":[{"$ref":"#/components/schemas/Reservation"},{"type":"null"}]},
 "observation":{"oneOf":[{"$ref":"#/components/schemas/Observation"},{"type":"null"}]},
 "history":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}}})"},
-    {"Observation", R"({"type":"object","required":["ip","status","mac","other_mac","hostname",
-"first_seen","last_seen","allocation_id","planned_mac"],"properties":{"ip":{"type":"string"},
-"status":{"type":"string","enum":["unseen","reserved","conflict","unknown","mismatch","stale",
-"ok"]},"mac":{"type":["string","null"]},"other_mac":{"type":["string","null"]},
-"hostname":{"type":["string","null"]},"first_seen":{"type":["string","null"],"format":"date"},
-"last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
-"planned_mac":{"type":["string","null"]}}})"},
+    {"Observation", observation_schema},
+    {"ObservedAddress", observed_address_schema},
+    {"AllocatedAddress", allocated_address_schema},
     {"ObservationReport", R"({"type":"object",
 "required":["recorded","unchanged","outside","suspect"],"properties":{
 "recorded":{"type":"integer"},"unchanged":{"type":"integer"},"outside":{"type":"integer"},
@@ -194,6 +218,7 @@ const SchemaText schemas[] = {
     {"SearchResults", R"({"type":"object","required":["results","next_cursor"],"properties":{
 "results":{"type":"array","items":{"type":"object","required":["type"],"properties":{
 "type":{"type":"string","enum":["network","reservation","allocation","vlan"]},
+"mention":{"description":"The object only mentions the address in a text","type":"boolean"},
 "vlan":{"$ref":"#/components/schemas/Vlan"},
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "network":{"$ref":"#/components/schemas/Network"},
@@ -209,7 +234,24 @@ const SchemaText schemas[] = {
     {"BulkReport", R"({"type":"object","required":["count","revision"],"properties":{
 "count":{"type":"integer","minimum":0},"revision":{"type":["integer","null"]},
 "ids":{"description":"The matching objects, in a dry run","type":"array",
-"items":{"type":"string"}}}})"},
+"items":{"type":"string"}},
+"objects":{"description":"The matching objects, in a dry run and after a move","type":"array",
+"items":{"type":"object","required":["id","title","name"],"properties":{"id":{"type":"string"},
+"title":{"type":"string"},"name":{"type":"string"},"new_id":{"type":"string"},
+"new_ip":{"type":"string"}}}}}})"},
+    {"LabelMerge", R"({"type":"object",
+"required":["label","networks","allocations","reservations","vlans","warnings"],"properties":{
+"label":{"$ref":"#/components/schemas/Label"},"networks":{"type":"integer"},
+"allocations":{"type":"integer"},"reservations":{"type":"integer"},"vlans":{"type":"integer"},
+"warnings":{"type":"array","items":{"type":"string"}}}})"},
+    {"Totals", R"({"type":"object","required":["name","networks","vlans","ipv4_total",
+"ipv4_allocated","ipv4_available","ipv4_used_percent","ipv6_networks","ipv6_allocated"],
+"properties":{"name":{"type":"string"},"networks":{"type":"integer"},"vlans":{"type":"integer"},
+"ipv4_total":{"type":"integer"},"ipv4_allocated":{"type":"integer"},
+"ipv4_available":{"type":"integer"},"ipv4_used_percent":{"type":"number","minimum":0,"maximum":100},
+"ipv6_networks":{"type":"integer"},"ipv6_allocated":{"$ref":"#/components/schemas/Count"}}})"},
+    {"SamplePlan", R"({"type":"object","required":["operations"],"properties":{
+"operations":{"type":"array","items":{"type":"object"}}}})"},
     {"HistoryItem", history_item_schema},
     {"Notification", R"({"description":"The body of a webhook that ipam notify sends",
 "type":"object","required":["type","timestamp","data"],"properties":{

@@ -1,6 +1,7 @@
 // Turns the requests below /labels into commands and queries.
 #include "api/catalog/catalog_reads.hpp"
 #include "api/catalog/record_handlers.hpp"
+#include "api/catalog/similar_labels.hpp"
 #include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
 
@@ -13,14 +14,20 @@ void check_label_name(Fields& fields) {
     fields.refuse("name", "name must not contain a tab or a line break");
 }
 
+Body warning_of_similar_name(const Call& call, Body body) {
+  auto* const write = std::get_if<Write>(&body);
+  if (write == nullptr || !call.fields().has("name")) return body;
+  return warning_of_similar_label(std::move(*write));
+}
+
 Body create_label(const Call& call) {
   check_label_name(call.fields());
-  return create_record<ipam::Label>(call);
+  return warning_of_similar_name(call, create_record<ipam::Label>(call));
 }
 
 Body update_label(const Call& call) {
   check_label_name(call.fields());
-  return update_record<ipam::Label>(call);
+  return warning_of_similar_name(call, update_record<ipam::Label>(call));
 }
 
 }  // namespace
@@ -33,9 +40,9 @@ Routes label_routes() {
        .handler = list_records<ipam::Label>,
        .access = for_viewers,
        .traits = Trait::reads_data,
-       .parameters = {"kind", "name", "slug", "metadata.KEY", "implicit", "limit", "cursor",
+       .parameters = {"kind", "name", "like", "slug", "metadata.KEY", "implicit", "limit", "cursor",
                       "count", "at"},
-       .filters = {"kind", "name", "slug", "metadata.KEY"},
+       .filters = {"kind", "name", "like", "slug", "metadata.KEY"},
        .group = "labels",
        .summary = "List sites, tenants, roles, VLAN groups and tags, sorted by ID",
        .returns = "[]Label",

@@ -147,28 +147,20 @@ Write refusing_mac_on_block(Fields& fields, Write write) {
 
 Write warning_of_duplicate_mac(const Fields& fields, Write write) {
   if (!fields.has("mac")) return write;
-  const auto seen = std::make_shared<const ipam::StateMachine*>(nullptr);
-  if (!write.prepare) write.prepare = in_one_step([](auto&, auto, auto&) { return std::nullopt; });
-  write.prepare = [seen, prepare = std::move(write.prepare)](
-                      Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
-    *seen = &steps.state();
-    return prepare(steps, version, command);
-  };
-  write.render = [seen, render = std::move(write.render)](const ipam::Outcome& outcome) {
-    http::Response response = render(outcome);
+  const auto warn = [](const ipam::StateMachine& state, const ipam::Outcome& outcome,
+                       http::Response& response) {
     const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
     if (const auto* const scattered = std::get_if<std::vector<ipam::Allocation>>(&outcome))
       allocation = scattered->data();
-    if (allocation == nullptr || *seen == nullptr) return response;
-    if (const auto other = other_holder_of_mac(**seen, *allocation))
+    if (allocation == nullptr) return;
+    if (const auto other = other_holder_of_mac(state, *allocation))
       response.headers.push_back(
           {"Warning",  // RFC 7234 §5.5
            fmt::format("299 - \"the MAC address {} is also used by {} ({}) in this network\"",
                        ipam::mac_of(*other).value_or(""), ipam::to_string(other->first),
                        ipam::to_string(other->id))});
-    return response;
   };
-  return write;
+  return amending_response(std::move(write), warn);
 }
 
 }  // namespace api

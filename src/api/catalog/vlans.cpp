@@ -3,6 +3,7 @@
 
 #include "api/catalog/catalog_reads.hpp"
 #include "api/catalog/record_handlers.hpp"
+#include "api/catalog/similar_labels.hpp"
 #include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
 #include "ipam/rules/vid_ranges.hpp"
@@ -29,7 +30,11 @@ Body create_vlan(const Call& call) {
   command.ranges = read_vid_ranges(fields);
   const std::string* const site = ipam::find_value(command.metadata, ipam::site_key);
   if (site != nullptr && !fields.has("group")) command.group = *site;
-  return submit(std::move(command));
+  return warning_of_similar_metadata(fields, submit(std::move(command)));
+}
+
+Body edit_vlan(const Call& call) {
+  return warning_of_similar_metadata(call.fields(), update_record<ipam::Vlan>(call));
 }
 
 }  // namespace
@@ -74,7 +79,7 @@ Routes vlan_routes() {
        .problems = {vlan_not_found, invalid_parameter, revision_compacted}},
       {.method = http::Method::patch,
        .pattern = "/vlans/{id}",
-       .handler = update_record<ipam::Vlan>,
+       .handler = edit_vlan,
        .access = for_editors_of_all_vrfs,
        .traits = Trait::plan_write | Trait::if_match,
        .body = update_body<ipam::Vlan>("name"),

@@ -197,6 +197,11 @@ void write_networks(JsonWriter& json, const std::vector<ipam::NetworkView>& netw
 
 void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   json.begin_object();
+  write_allocation_fields(json, allocation);
+  json.end_object();
+}
+
+void write_allocation_fields(JsonWriter& json, const ipam::Allocation& allocation) {
   json.id("id", allocation.id);
   json.id("network_id", allocation.network_id);
   json.address("ip", allocation.first);
@@ -215,7 +220,6 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   json.count("revision", allocation.revision.value());
   if (const auto mac = ipam::mac_of(allocation)) json.text("mac", *mac);
   if (allocation.extras) write_extras(json, *allocation.extras);
-  json.end_object();
 }
 
 void write_allocations(JsonWriter& json, const std::vector<ipam::Allocation>& allocations) {

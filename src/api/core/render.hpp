@@ -34,6 +34,7 @@ void write_network(JsonWriter& json, const ipam::Network& network,
 void write_network(JsonWriter& json, const ipam::NetworkView& network);
 void write_networks(JsonWriter& json, const std::vector<ipam::NetworkView>& networks);
 void write_allocation(JsonWriter& json, const ipam::Allocation& allocation);
+void write_allocation_fields(JsonWriter& json, const ipam::Allocation& allocation);
 void write_allocations(JsonWriter& json, const std::vector<ipam::Allocation>& allocations);
 std::string allocation_json(const ipam::Allocation& allocation);
 // What the JSON of most objects fits into: reserved at once rather than in steps.

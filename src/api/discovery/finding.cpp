@@ -1,8 +1,13 @@
 #include "api/discovery/finding.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "api/core/problems.hpp"
+#include "api/core/text.hpp"
 #include "ipam/model/mac.hpp"
 
 namespace api {
@@ -17,6 +22,24 @@ void write_utc_day(JsonWriter& json, std::string_view name, ipam::Day day) {
 
 }  // namespace
 
+base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query) {
+  FindingStatuses wanted;
+  const std::string* const statuses = query.find("status");
+  if (statuses == nullptr) wanted.set();
+  for (std::size_t begin = 0; statuses != nullptr && begin <= statuses->size();) {
+    const std::size_t end = std::min(statuses->find(',', begin), statuses->size());
+    const std::string_view name = std::string_view(*statuses).substr(begin, end - begin);
+    const auto* const known = std::ranges::find(finding_status_names, name);
+    if (known == finding_status_names.end())
+      return base::fail(invalid_parameter(fmt::format(
+          "status must be one or more of {}, separated by commas, not {}",
+          fmt::join(finding_status_names, ", "), quoted(name))));
+    wanted.set(static_cast<std::size_t>(known - finding_status_names.begin()));
+    begin = end + 1;
+  }
+  return wanted;
+}
+
 ipam::MacNumber planned_mac_of(const ipam::Allocation& allocation) {
   const std::optional<std::string> mac = ipam::mac_of(allocation);
   return mac ? ipam::to_number(*mac) : 0;
@@ -28,6 +51,9 @@ Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
   if (const auto allocation = state.allocation_of(address, network.vrf)) {
     finding.allocation_id = allocation->id;
     finding.planned_mac = planned_mac_of(*allocation);
+    finding.planned_hostname = allocation->hostname;
+    if (finding.planned_hostname.empty() && allocation->extras)
+      finding.planned_hostname = allocation->extras->name;
   } else {
     finding.is_reserved =
         network.gateway() == address || state.reservation_of(address, network.vrf) != nullptr;
@@ -52,10 +78,15 @@ void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac) {
 }
 
 void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status) {
-  const std::optional<ipam::Observation>& seen = finding.observation;
   json.begin_object();
+  write_finding_fields(json, finding, status);
+  json.end_object();
+}
+
+void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status) {
+  const std::optional<ipam::Observation>& seen = finding.observation;
   json.address("ip", finding.address);
-  json.text("status", finding_status_names[static_cast<std::size_t>(status)]);
+  json.text("status", to_string(status));
   write_mac(json, "mac", seen ? seen->mac : 0);
   write_mac(json, "other_mac", seen ? seen->other_mac : 0);
   if (seen && !seen->hostname.empty()) json.text("hostname", seen->hostname);
@@ -70,26 +101,87 @@ void write_finding(JsonWriter& json, const Finding& finding, FindingStatus statu
   if (finding.allocation_id) json.id("allocation_id", *finding.allocation_id);
   else json.null("allocation_id");
   write_mac(json, "planned_mac", finding.planned_mac);
-  json.end_object();
+  if (!finding.planned_hostname.empty()) json.text("planned_hostname", finding.planned_hostname);
+  else json.null("planned_hostname");
+}
+
+std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,
+                                                   const ipam::Network& network,
+                                                   const ipam::AddressRange& range, bool has_unseen,
+                                                   std::size_t count_max) {
+  std::vector<ipam::Address> found;
+  std::size_t found_max = count_max;
+  const auto collect = [&](const ipam::Address& address) {
+    if (address <= range.last) found.push_back(address);
+    return address <= range.last && found.size() < found_max;
+  };
+  state.visit_observations(network.vrf, range.first,
+                           [&](const ipam::Observation& seen) { return collect(seen.address); });
+  if (!has_unseen) return found;
+  found_max += found.size();
+  state.visit_allocations_in(network.id, range.first, [&](const ipam::Allocation& allocation) {
+    return collect(allocation.first);
+  });
+  std::sort(found.begin(), found.end());
+  found.erase(std::unique(found.begin(), found.end()), found.end());
+  found.resize(std::min(found.size(), count_max));
+  return found;
 }
 
 bool NewestDay::advance(const ipam::StateMachine& state, const ipam::Network& network,
                         std::size_t visits_max) {
   if (std::exchange(is_known_, true)) return true;
   const ipam::Day today = ipam::day_of(state.counters().now);
-  const ipam::Address from{network.prefix.base.family, std::max(next_, network.prefix.base.value)};
-  state.visit_observations(network.vrf, from, [&](const ipam::Observation& seen) {
-    if (!network.prefix.contains(seen.address)) return false;
-    if (visits_max-- == 0) {
-      next_ = seen.address.value;
-      is_known_ = false;
+  next_ = std::max(next_, network.prefix.base.value);
+  // Each pass ends at the first observation of a subnet, and the next one begins after that subnet.
+  for (bool has_skipped = true; std::exchange(has_skipped, false);) {
+    const ipam::Address from{network.prefix.base.family, next_};
+    state.visit_observations(network.vrf, from, [&](const ipam::Observation& seen) {
+      if (!network.prefix.contains(seen.address)) return false;
+      if (visits_max-- == 0) {
+        next_ = seen.address.value;
+        is_known_ = false;
+        return false;
+      }
+      if (seen.last_seen <= day_) return true;
+      const ipam::Network* const owner = state.network_of(seen.address, network.vrf);
+      if (owner == &network) {
+        day_ = seen.last_seen;
+        return day_ < today;  // No observation is dated after today.
+      }
+      has_skipped = owner->prefix.last() < network.prefix.last();
+      next_ = owner->prefix.last().value + 1;
       return false;
-    }
-    if (seen.last_seen > day_ && state.network_of(seen.address, network.vrf) == &network)
-      day_ = seen.last_seen;
-    return day_ < today;  // No observation is dated after today.
-  });
+    });
+  }
   return is_known_;
+}
+
+std::optional<ipam::Day> NetworkScans::newest_day(const ipam::Network& network) {
+  const ipam::Network* const current = state_->network(network.id);
+  if (current == nullptr) return std::nullopt;
+  auto known = newest_days_.find(network.id);
+  if (known == newest_days_.end()) {
+    NewestDay newest;
+    newest.advance(*state_, *current, SIZE_MAX);
+    // An unscanned network without subnets takes one lookup, so it is not worth remembering.
+    if (newest.day() == 0 && state_->network_count_within(current->vrf, current->prefix) == 1)
+      return std::nullopt;
+    known = newest_days_.emplace(network.id, newest.day()).first;
+  }
+  return known->second != 0 ? std::optional(known->second) : std::nullopt;
+}
+
+std::optional<std::pair<Finding, FindingStatus>> NetworkScans::finding_of(
+    const ipam::Allocation& allocation) {
+  const ipam::Network* const network = state_->network(allocation.network_id);
+  const auto newest = network != nullptr ? newest_day(*network) : std::nullopt;
+  if (!newest) return std::nullopt;
+  Finding finding = find_at(*state_, *network, allocation.first,
+                            state_->observation(allocation.first, network->vrf));
+  if (finding.allocation_id != allocation.id) return std::nullopt;
+  const FindingStatus status = status_of(finding, *newest);
+  return std::pair(std::move(finding), status);
 }
 
 }  // namespace api

@@ -2,10 +2,15 @@
 #pragma once
 
 #include <array>
+#include <bitset>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "api/core/json_writer.hpp"
+#include "api/core/query.hpp"
 #include "ipam/model/observation.hpp"
 #include "ipam/state_machine.hpp"
 
@@ -24,6 +29,13 @@ enum class FindingStatus : std::uint8_t {
 };
 inline constexpr std::array<std::string_view, 7> finding_status_names = {
     "unseen", "reserved", "conflict", "unknown", "mismatch", "stale", "ok"};
+inline std::string_view to_string(FindingStatus status) {
+  return finding_status_names.at(static_cast<std::size_t>(status));
+}
+
+using FindingStatuses = std::bitset<finding_status_names.size()>;
+// Reads the parameter `status`, which selects all statuses by default. The error is the response.
+base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query);
 
 // What the observations and the address plan say about one address.
 struct Finding {
@@ -32,6 +44,7 @@ struct Finding {
   std::optional<ipam::AllocationId> allocation_id = {};
   ipam::MacNumber planned_mac = 0;  // 0 if the allocation has none
   bool is_reserved = false;         // It is the gateway or lies in a reservation.
+  std::string planned_hostname = {};  // It is the allocation's hostname or else its display name.
 };
 
 // Returns the MAC address of the allocation, or 0.
@@ -48,6 +61,15 @@ FindingStatus status_of(const Finding& finding, ipam::Day newest);
 // Writes one field of an open object, which is null if `mac` is 0.
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac);
 void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status);
+// Writes the same fields into an open object.
+void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status);
+
+// Returns the lowest `count_max` addresses of the range that were observed. With
+// `has_unseen`, the first addresses of the network's allocations count too.
+std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,
+                                                   const ipam::Network& network,
+                                                   const ipam::AddressRange& range, bool has_unseen,
+                                                   std::size_t count_max);
 
 // Finds the latest day on which an address of one network was seen, in bounded steps.
 class NewestDay {
@@ -61,6 +83,23 @@ class NewestDay {
   ipam::Day day_ = 0;
   ipam::U128 next_ = 0;
   bool is_known_ = false;
+};
+
+// Compares allocations of many networks with the current observations. A network without any
+// observation is not being scanned, so nothing is known about its hosts.
+class NetworkScans {
+ public:
+  // REQUIRES: the state machine outlives this object.
+  explicit NetworkScans(const ipam::StateMachine& state) : state_(&state) {}
+
+  // Returns the day of the network's newest observation, if it has one.
+  std::optional<ipam::Day> newest_day(const ipam::Network& network);
+  // Returns the finding at the first address of an active allocation in a scanned network.
+  std::optional<std::pair<Finding, FindingStatus>> finding_of(const ipam::Allocation& allocation);
+
+ private:
+  const ipam::StateMachine* state_;
+  std::map<ipam::NetworkId, ipam::Day> newest_days_;
 };
 
 }  // namespace api

@@ -1,10 +1,8 @@
 // GET /networks/{id}/observations and GET /observations/summary. Observations have no history, so
 // each step reads the current state.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <bitset>
 #include <memory>
 
 #include "api/core/field_parsers.hpp"
@@ -18,7 +16,7 @@ namespace api {
 namespace {
 
 struct FindingFilter {
-  std::bitset<finding_status_names.size()> statuses;
+  FindingStatuses statuses;
   std::optional<ipam::Address> from;
   std::optional<ipam::Address> to;
   std::optional<ipam::Address> after;  // the last address of the previous page
@@ -27,19 +25,9 @@ struct FindingFilter {
 base::Result<FindingFilter, http::Response> read_finding_filter(const Query& query,
                                                                 const PageRequest& page) {
   FindingFilter filter;
-  const std::string* const statuses = query.find("status");
-  if (statuses == nullptr) filter.statuses.set();
-  for (std::size_t begin = 0; statuses != nullptr && begin <= statuses->size();) {
-    const std::size_t end = std::min(statuses->find(',', begin), statuses->size());
-    const std::string_view name = std::string_view(*statuses).substr(begin, end - begin);
-    const auto* const known = std::ranges::find(finding_status_names, name);
-    if (known == finding_status_names.end())
-      return base::fail(invalid_parameter(fmt::format(
-          "status must be one or more of {}, separated by commas, not {}",
-          fmt::join(finding_status_names, ", "), quoted(name))));
-    filter.statuses.set(static_cast<std::size_t>(known - finding_status_names.begin()));
-    begin = end + 1;
-  }
+  const auto statuses = read_finding_statuses(query);
+  if (!statuses) return base::fail(statuses.error());
+  filter.statuses = *statuses;
   for (const auto& [name, bound] : {std::pair("from", &filter.from), std::pair("to", &filter.to)}) {
     const std::string* const text = query.find(name);
     if (text == nullptr) continue;
@@ -93,24 +81,9 @@ class FindingList final : public ListReader {
         std::max({base, filter_.from.value_or(base), filter_.after.value_or(base)});
     const ipam::Address last =
         std::min(network.prefix.last(), filter_.to.value_or(network.prefix.last()));
-    std::vector<ipam::Address> found;
-    std::size_t count_max = list_objects_max;
-    const auto collect = [&](const ipam::Address& address) {
-      if (address <= last) found.push_back(address);
-      return address <= last && found.size() < count_max;
-    };
-    state.visit_observations(network.vrf, first,
-                             [&](const ipam::Observation& seen) { return collect(seen.address); });
     // An allocation without an observation can only be `unseen`.
-    if (!filter_.statuses.test(static_cast<std::size_t>(FindingStatus::unseen))) return found;
-    count_max += found.size();
-    state.visit_allocations_in(network.id, first, [&](const ipam::Allocation& allocation) {
-      return collect(allocation.first);
-    });
-    std::sort(found.begin(), found.end());
-    found.erase(std::unique(found.begin(), found.end()), found.end());
-    found.resize(std::min(found.size(), list_objects_max));
-    return found;
+    const bool has_unseen = filter_.statuses.test(static_cast<std::size_t>(FindingStatus::unseen));
+    return addresses_with_findings(state, network, {first, last}, has_unseen, list_objects_max);
   }
 
   // Returns false if the page is full.

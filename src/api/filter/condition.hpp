@@ -19,6 +19,8 @@ class PinnedView;
 
 namespace api {
 
+class NetworkScans;
+
 // An object that is being matched. It only refers to the object, so it is cheap to create.
 struct Subject {
   template <class Record>
@@ -33,6 +35,8 @@ struct Subject {
   // A field whose value is not stored in the object computes it into one of these.
   mutable std::string text = {};
   mutable std::vector<std::string> texts = {};
+  // A filter sets this for the field `discovery`.
+  mutable NetworkScans* scans = nullptr;
 
   // Returns nullptr if the object is of another kind.
   template <class Object>

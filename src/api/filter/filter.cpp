@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/discovery/finding.hpp"
 #include "base/assert.hpp"
 #include "ipam/index/catalog.hpp"
 
@@ -30,6 +31,7 @@ void Filter::add(Condition condition) {
 
 Filter Filter::without(Field* field) const {
   Filter rest;
+  rest.scans_ = scans_;
   for (const Condition& condition : conditions_)
     if (condition.field != field) rest.add(condition);
   return rest;
@@ -50,7 +52,16 @@ void Filter::resolve_vrfs(const ipam::StateMachine& plan) {
   }
 }
 
+bool Filter::has(Field* field) const {
+  return std::ranges::find(conditions_, field, &Condition::field) != conditions_.end();
+}
+
+void Filter::use_observations_of(const ipam::StateMachine& state) {
+  if (!scans_ && has(object_fields::discovery)) scans_ = std::make_shared<NetworkScans>(state);
+}
+
 void Filter::resolve(const ipam::StateMachine& state) {
+  use_observations_of(state);
   resolve_vrfs(state);
   while (FilterValue* const value = first_unresolved<ipam::VlanId>()) {
     const ipam::Vlan* const vlan = state.catalog().vlan(std::get<ipam::VlanId>(*value));
@@ -64,6 +75,7 @@ std::optional<ipam::HistoryQuery> Filter::resolve_at(const ipam::StateMachine& p
                                                      const ListReader::View& view,
                                                      ipam::Revision at) {
   ASSERT(first_unresolved<LabelReference>() == nullptr);  // The NetBox API has no `at`.
+  use_observations_of(view.state);
   resolve_vrfs(plan);
   while (FilterValue* const value = first_unresolved<ipam::VlanId>()) {
     const ipam::VlanId id = std::get<ipam::VlanId>(*value);
@@ -101,6 +113,7 @@ bool Filter::admits_vrf(ipam::VrfId id) const {
 }
 
 bool Filter::admits(const Subject& subject) const {
+  subject.scans = scans_.get();
   return std::ranges::all_of(conditions_,
                              [&subject](const Condition& one) { return one.admits(subject); });
 }

@@ -5,6 +5,7 @@
 // index reads the conditions to narrow its walk, and it still calls admits() for every object.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <type_traits>
@@ -34,6 +35,7 @@ class Filter {
 
   bool is_empty() const { return conditions_.empty(); }
   std::span<const Condition> conditions() const { return conditions_; }
+  bool has(Field* field) const;
   // If this is false, admits() does not use the network of an allocation or a reservation.
   bool needs_network() const { return needs_network_; }
 
@@ -85,9 +87,11 @@ class Filter {
   template <class Reference>
   FilterValue* first_unresolved();
   void resolve_vrfs(const ipam::StateMachine& plan);
+  void use_observations_of(const ipam::StateMachine& state);
 
   std::vector<Condition> conditions_;
   bool needs_network_ = false;
+  std::shared_ptr<NetworkScans> scans_;  // Only a resolved filter with `discovery` has this.
 };
 
 }  // namespace api

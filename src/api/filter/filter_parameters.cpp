@@ -40,6 +40,12 @@ ParsedValue as_choice(const GivenValue& given, std::span<const std::string_view>
 
 ParsedValue as_text(const GivenValue& given) { return FilterValue(given.text); }
 
+ParsedValue as_folded(const GivenValue& given) { return FilterValue(base::fold_case(given.text)); }
+
+ParsedValue as_discovery(const GivenValue& given) {
+  return as_choice(given, object_fields::discovery_statuses);
+}
+
 ParsedValue as_hostname(const GivenValue& given) {
   return FilterValue(base::fold_case(without_root(given.text)));
 }
@@ -170,6 +176,7 @@ constexpr FilterParameter plan_filters[] = {
     {"vlan_id", object_fields::vlan, as_vlan_id},
     {metadata_filter, object_fields::metadata},
     {ipam::mac_key, object_fields::metadata, as_mac, Comparison::same_mac},
+    {"discovery", object_fields::discovery, as_discovery},
     {"q", nullptr, as_search},
 };
 
@@ -180,6 +187,7 @@ constexpr FilterParameter catalog_filters[] = {
     {"vid", object_fields::vid, as_vid},
     {"kind", object_fields::label_kind, as_label_kind},
     {"slug", object_fields::slug},
+    {"like", object_fields::name, as_folded, Comparison::equal_folded},
     {"implicit", object_fields::is_implicit, as_boolean},
 };
 
@@ -207,6 +215,14 @@ std::optional<http::Response> add_conditions(const FilterParameter& row, const Q
 bool is_filter_name(std::string_view name) {
   return metadata_key_of(name) ||
          std::ranges::find(plan_filters, name, &FilterParameter::name) != std::end(plan_filters);
+}
+
+std::string filter_name_of_term(std::string_view key, std::string_view value) {
+  // With a value that is no status, `discovery` remains a metadata key, as in earlier releases.
+  const bool is_metadata =
+      !is_filter_name(key) ||
+      (key == "discovery" && std::ranges::count(object_fields::discovery_statuses, value) == 0);
+  return fmt::format("{}{}", is_metadata ? "metadata." : "", key);
 }
 
 base::Result<Filter, http::Response> read_filter(const Query::Pairs& pairs,

@@ -58,12 +58,33 @@ bool is_part_of_mac(std::string_view wanted, std::string_view mac) {
   return digits.size() >= mac_part_digits_min && has_mac(mac, digits);
 }
 
+// Whether the address stands in the text, and is not merely a part of a longer address.
+bool has_address(std::string_view text, const ipam::Address& address) {
+  // A colon after an IPv4 address begins a port.
+  const std::string_view characters =
+      address.family == ipam::Family::ipv4 ? "0123456789." : "0123456789abcdefABCDEF:.";
+  for (std::size_t end = 0; end < text.size();) {
+    const std::size_t begin = text.find_first_of(characters, end);
+    if (begin == std::string_view::npos) break;
+    end = std::min(text.find_first_not_of(characters, begin), text.size());
+    std::string_view word = text.substr(begin, end - begin);
+    while (word.ends_with('.')) word.remove_suffix(1);
+    if (word.starts_with(':') && !word.starts_with("::")) word.remove_prefix(1);
+    if (word.ends_with(':') && !word.ends_with("::")) word.remove_suffix(1);
+    if (word.size() > 1 && ipam::parse_address(word) == address) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+TextMatch::TextMatch(const ipam::Address& address) : address_(address) {}
 
 TextMatch::TextMatch(std::string_view wanted)
     : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)) {}
 
 bool TextMatch::in(std::string_view text) const {
+  if (address_) return has_address(text, *address_);
   if (!mac_.empty()) return has_mac(text, mac_);
   const auto found = std::search(text.begin(), text.end(), wanted_.begin(), wanted_.end(),
                                  [](char a, char b) { return base::lower_case(a) == b; });

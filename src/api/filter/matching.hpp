@@ -2,6 +2,7 @@
 // text; a MAC address also where it is written otherwise (00:1c:c4:78:ec:46, 001c.c478.ec46). Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,8 @@ bool among(const std::vector<Value>& wanted, const Other& value) {
 class TextMatch {
  public:
   explicit TextMatch(std::string_view wanted);
+  // Matches only where exactly this address is written, in any notation.
+  explicit TextMatch(const ipam::Address& address);
 
   bool in(std::string_view text) const;
   // In its CIDR, description, comments, a tag, or a value of its metadata.
@@ -39,6 +42,7 @@ class TextMatch {
  private:
   std::string wanted_;  // in lower case
   std::string mac_;     // its 12 digits, where it is one
+  std::optional<ipam::Address> address_;
 };
 
 }  // namespace api

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "api/discovery/finding.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
 namespace api::object_fields {
@@ -174,6 +175,16 @@ FieldValue vid(const Subject& subject, const std::string& key) {
   const FieldValue value = vlan(subject, key);
   const auto* const link = std::get_if<VlanLink>(&value);
   return link != nullptr ? FieldValue(std::uint64_t{link->vid}) : value;
+}
+
+FieldValue discovery(const Subject& subject, const std::string&) {
+  const auto* const allocation = subject.as<ipam::Allocation>();
+  if (allocation == nullptr || subject.scans == nullptr) return Nothing();
+  const auto found = subject.scans->finding_of(*allocation);
+  if (!found) return Nothing();
+  const FindingStatus own = found->second;
+  const bool is_silent = own == FindingStatus::unseen || own == FindingStatus::stale;
+  return EitherText{to_string(own), is_silent ? "silent" : to_string(own)};
 }
 
 bool reads_network(Field* field) {

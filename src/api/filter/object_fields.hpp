@@ -39,6 +39,11 @@ Field vrf_id;      // It is the number in the id of that network's VRF.
 Field vlan;        // It is the place of the VLAN, or of the VLAN that the network is linked to.
 Field vid;         // It is the VID of that place.
 
+// This is the status of an allocation's finding. If it is unseen or stale, it is also `silent`.
+Field discovery;
+inline constexpr std::array<std::string_view, 6> discovery_statuses = {
+    "unseen", "stale", "silent", "mismatch", "conflict", "ok"};
+
 // Returns true if the field reads Subject::network of an allocation or a reservation.
 bool reads_network(Field* field);
 

@@ -8,6 +8,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/history/forecast.hpp"
+#include "api/history/host_network.hpp"
 #include "api/query/pinned_reader.hpp"
 
 namespace api {
@@ -31,8 +32,12 @@ struct FullNetwork {
 // Finds the fullest networks, and then responds with 204.
 class FullestRanking : public PinnedReader {
  public:
-  FullestRanking(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit)
-      : caller_(std::move(caller)), vrf_(std::move(vrf)), limit_(limit) {}
+  FullestRanking(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit,
+                 bool is_of_host_networks)
+      : caller_(std::move(caller)),
+        vrf_(std::move(vrf)),
+        limit_(limit),
+        is_of_host_networks_(is_of_host_networks) {}
 
   std::vector<FullNetwork> take_networks() { return std::move(fullest_); }
 
@@ -69,6 +74,7 @@ class FullestRanking : public PinnedReader {
   void consider(const ipam::PinnedView& plan, const ipam::Network& network) {
     const ipam::NetworkStats stats = stats_of(plan, network);
     if (stats.used() == 0) return;
+    if (is_of_host_networks_ && (!is_for_hosts(network, stats) || is_link(network.prefix))) return;
     const double share = static_cast<double>(stats.used()) / static_cast<double>(stats.total);
     if (fullest_.size() == limit_ && share <= fullest_.back().share) return;
     const auto place = std::ranges::partition_point(
@@ -80,6 +86,7 @@ class FullestRanking : public PinnedReader {
   const Caller caller_;
   const std::optional<ipam::VrfReference> vrf_;
   const std::size_t limit_;
+  const bool is_of_host_networks_;
   ipam::VrfId vrf_id_;
   ipam::NetworkId position_{1};
   std::size_t visits_ = 0;
@@ -123,8 +130,8 @@ void write_full_network(JsonWriter& json, const FullNetwork& one, ipam::TimeMs n
 class FullestList : public ListReader {
  public:
   FullestList(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit,
-              ipam::TimeMs now)
-      : ranking_(std::move(caller), std::move(vrf), limit), now_(now) {}
+              bool is_of_host_networks, ipam::TimeMs now)
+      : ranking_(std::move(caller), std::move(vrf), limit, is_of_host_networks), now_(now) {}
 
   Step next(const View& view) override {
     if (!is_ranked_) {
@@ -227,8 +234,11 @@ Body list_fullest(const Call& call) {
   if (!limit) return Answer{limit.error()};
   std::optional<ipam::VrfReference> vrf;
   if (const std::string* const name = call.query.find("vrf")) vrf = parse_vrf(*name);
+  const auto host_networks = call.query.boolean("host_networks");
+  if (!host_networks) return Answer{host_networks.error()};
   return ReadList{call.consistency,
-                  std::make_shared<FullestList>(call.caller, vrf, *limit, call.now.value_or(0))};
+                  std::make_shared<FullestList>(call.caller, vrf, *limit, *host_networks,
+                                                call.now.value_or(0))};
 }
 
 }  // namespace
@@ -241,7 +251,7 @@ Routes fullest_routes() {
        .handler = list_fullest,
        .access = for_viewers,
        .traits = Trait::reads_data,
-       .parameters = {"vrf", "limit"},
+       .parameters = {"vrf", "limit", "host_networks"},
        .group = "networks",
        .summary = "List the fullest networks with an estimated exhaustion date",
        .returns = "[]FullNetwork",

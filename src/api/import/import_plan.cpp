@@ -120,17 +120,18 @@ struct Describe {
   const ipam::RowTerms& terms;
   ImportChange& change;
 
-  // True: it is there, and its fields were compared.
+  // Each returns true if the object exists. Otherwise it compares the row with an empty object.
   bool operator()(const VrfRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
-    if (vrf != nullptr)
-      FieldDiffer(change.fields, terms).text("description", vrf->description, row.description);
+    FieldDiffer(change.fields, terms)
+        .text("description", vrf != nullptr ? vrf->description : "", row.description);
     return vrf != nullptr;
   }
   bool operator()(const NetworkRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
-    const ipam::Network* const network = vrf ? state.network(row.prefix, vrf->id) : nullptr;
-    if (network == nullptr) return false;
+    const ipam::Network* const stored = vrf ? state.network(row.prefix, vrf->id) : nullptr;
+    const ipam::Network empty{};
+    const ipam::Network* const network = stored != nullptr ? stored : &empty;
     const ipam::NetworkExtras extras = network->extras.value_or_default();
     FieldDiffer compare(change.fields, terms);
     compare.text("description", network->description, row.description);
@@ -148,12 +149,13 @@ struct Describe {
     compare.text("comments", extras.comments, row.comments);
     compare.flag("pool", extras.is_pool, row.is_pool);
     compare.metadata(extras.metadata, row.metadata);
-    return true;
+    return stored != nullptr;
   }
   bool operator()(const AllocationRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
-    const auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
-    if (!held) return false;
+    auto held = vrf ? state.allocation_of(row.first, vrf->id) : std::nullopt;
+    const bool exists = held.has_value();
+    if (!exists) held.emplace();
     const ipam::AllocationExtras extras = held->extras.value_or_default();
     FieldDiffer compare(change.fields, terms);
     compare.text("hostname", held->hostname, row.hostname);
@@ -164,23 +166,25 @@ struct Describe {
     const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
     compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
     compare.metadata(extras.metadata, row.metadata);
-    return true;
+    return exists;
   }
   bool operator()(const ReservationRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
-    const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
-    if (held == nullptr) return false;
+    const auto* const stored = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    const ipam::Reservation empty{};
+    const ipam::Reservation* const held = stored != nullptr ? stored : &empty;
     FieldDiffer compare(change.fields, terms);
     compare.text("reason", held->reason, row.reason);
     compare.tags(held->tags, row.tags);
     compare.metadata(held->metadata, row.metadata);
-    return true;
+    return stored != nullptr;
   }
   bool operator()(const VlanRow& row) const {
-    const ipam::Vlan* const vlan = explicit_record(state, row);
-    if (vlan == nullptr) return false;
+    const ipam::Vlan* const stored = explicit_record(state, row);
+    const ipam::Vlan empty{};
+    const ipam::Vlan* const vlan = stored != nullptr ? stored : &empty;
     FieldDiffer compare(change.fields, terms);
-    if (!row.is_name_inherited) compare.text("name", vlan->name, row.name);
+    if (!row.is_name_inherited || stored == nullptr) compare.text("name", vlan->name, row.name);
     const auto name_of = [](ipam::VlanStatus status) { return std::string(to_string(status)); };
     constexpr auto active = ipam::VlanStatus::active;
     compare.text("status", name_of(vlan->status), name_of(row.status.value_or(active)),
@@ -188,16 +192,17 @@ struct Describe {
     compare.text("description", vlan->description, row.description);
     compare.tags(vlan->tags, row.tags);
     compare.metadata(vlan->metadata, row.metadata);
-    return true;
+    return stored != nullptr;
   }
   bool operator()(const LabelRow& row) const {
-    const auto label = explicit_record(state, row);
-    if (!label) return false;
+    auto label = explicit_record(state, row);
+    const bool exists = label.has_value();
+    if (!exists) label.emplace();
     FieldDiffer compare(change.fields, terms);
     compare.text("slug", label->slug, row.slug);
     compare.text("description", label->description, row.description);
     compare.metadata(label->metadata, row.metadata);
-    return true;
+    return exists;
   }
 };
 

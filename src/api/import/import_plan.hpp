@@ -79,7 +79,7 @@ struct ImportChange {
     std::string before;
     std::string after;
   };
-  std::vector<Field> fields;  // in which the row differs from the existing object
+  std::vector<Field> fields;  // in which the row differs from the existing or an empty object
   std::string source = {};
 };
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,

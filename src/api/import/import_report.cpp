@@ -57,6 +57,16 @@ void write_changed_fields(JsonWriter& json, const std::vector<ImportChange::Fiel
   json.end_object();
 }
 
+void write_new_values(JsonWriter& json, const std::vector<ImportChange::Field>& fields) {
+  json.key("values");
+  json.begin_object();
+  for (const ImportChange::Field& field : fields) {
+    json.text_key(field.name);
+    json.text(field.after);
+  }
+  json.end_object();
+}
+
 void write_import_changes(JsonWriter& json, const std::vector<ImportChange>& changes) {
   const std::vector<ImportChange::Field> no_fields;
   json.key("changes");
@@ -105,7 +115,8 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
       json.text("object", row.change->object);
       const std::string_view action = row.change->action;
       json.text("outcome", action == "keep" ? kept : action);
-      if (!row.change->fields.empty()) write_changed_fields(json, row.change->fields);
+      if (action == "create") write_new_values(json, row.change->fields);
+      else if (!row.change->fields.empty()) write_changed_fields(json, row.change->fields);
     } else {
       json.text("object", row.refused->object);
       json.text("outcome", "error");

@@ -22,6 +22,8 @@ ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     observation_write_routes, openapi_routes, people_routes, reservation_routes, reshape_routes,
     search_routes, service_routes, subnet_routes, system_routes, token_routes, transaction_routes,
     undo_routes, vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
+ListRoutes address_list_routes, label_merge_routes, sample_plan_routes, table_workbook_routes,
+    totals_routes;
 
 namespace {
 
@@ -60,7 +62,9 @@ Routes all_native_routes() {
                                  vlan_routes,
                                  vlan_group_routes,
                                  label_routes,
+                                 label_merge_routes,
                                  fullest_routes,
+                                 totals_routes,
                                  allocation_list_routes,
                                  allocation_creation_routes,
                                  allocation_read_routes,
@@ -70,10 +74,13 @@ Routes all_native_routes() {
                                  address_routes,
                                  observation_write_routes,
                                  observation_read_routes,
+                                 address_list_routes,
                                  search_routes,
                                  field_routes,
                                  import_routes,
                                  export_routes,
+                                 table_workbook_routes,
+                                 sample_plan_routes,
                                  audit_routes,
                                  history_routes,
                                  undo_routes,

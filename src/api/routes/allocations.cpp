@@ -46,6 +46,9 @@ Body list_allocations(const Call& call) {
     has_ended = has_ended || status != "allocated";
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
+  if (*moment && filter->has(object_fields::discovery))
+    return Answer{invalid_parameter("discovery cannot be combined with at, because observations "
+                                    "have no history")};
   constexpr std::string_view sorts[] = {"id", "ip"};
   const auto page = PageRequest::read(call, sorts);
   if (!page) return Answer{page.error()};
@@ -113,7 +116,7 @@ Routes allocation_list_routes() {
            .summary = "List active allocations, optionally including ended ones",
            .returns = "[]Allocation",
            .problems = {network_not_found, invalid_cidr, invalid_parameter, revision_compacted}},
-          {"vrf", "name", "description", "owner_prefix"}),
+          {"vrf", "name", "description", "owner_prefix", "discovery"}),
   };
 }
 

@@ -11,21 +11,50 @@
 #include <boost/json/value.hpp>
 #include <set>
 
+#include "api/core/error_wording.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/where.hpp"
 #include "api/query/pinned_reader.hpp"
+#include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
 #include "api/steps/prepare.hpp"
 
 namespace api {
 namespace {
 
+constexpr std::string_view bulk_move_op = "allocation.move";
 constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operations_max ids
 // Every operation holds a copy of the new values. All copies must fit into one log entry.
 constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
+
+// How a report names an object.
+struct BulkObject {
+  std::string id;
+  std::string title;
+  std::string name;
+};
+
+std::string bulk_range_title(const auto& object) {
+  return ipam::to_string(object.first) +
+         (object.last == object.first ? "" : "-" + ipam::to_string(object.last));
+}
+BulkObject bulk_summary(const ipam::Network& network) {
+  return {ipam::to_string(network.id), ipam::to_string(network.prefix), network.description};
+}
+BulkObject bulk_summary(const ipam::Allocation& host) {
+  std::string name = host.hostname;
+  if (name.empty() && host.extras) name = host.extras->name;
+  return {ipam::to_string(host.id), bulk_range_title(host), name.empty() ? host.description : name};
+}
+BulkObject bulk_summary(const ipam::Reservation& reservation) {
+  return {ipam::to_string(reservation.id), bulk_range_title(reservation), reservation.reason};
+}
+BulkObject bulk_summary(const ipam::Vlan& vlan) {
+  return {ipam::to_string(vlan.id), ipam::to_string(vlan.place()), vlan.name};
+}
 
 // What a request selects and changes, and what has been found so far.
 struct BulkChange {
@@ -38,9 +67,11 @@ struct BulkChange {
   std::vector<std::string> added_tags;
   std::vector<std::string> removed_tags;
   std::optional<std::uint64_t> expected_count;
-  std::vector<std::string> matched;  // the ids in the transaction
+  std::optional<HostMove> move;     // Each object then takes two operations.
+  std::vector<BulkObject> matched;  // the objects in the transaction
 
   ipam::Revision revision;  // For a retry, it is that of the first request.
+  bool is_replay = false;   // `matched` may then differ from that of the first request.
 
   template <class Plan, class Object>
   bool selects(const Plan& plan, const Object& object) const {
@@ -126,7 +157,7 @@ std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::S
     const auto object = bulk_object(state, id);
     if (object && change.selects(state, *object)) {
       transaction.operations.push_back(bulk_operation(change, *object));
-      change.matched.push_back(ipam::to_string(id));
+      change.matched.push_back(bulk_summary(*object));
     } else if (change.has_ids) {
       return ipam::to_string(id);
     }
@@ -166,9 +197,12 @@ constexpr BulkType bulk_types[] = {
 
 const BulkType* read_bulk_type(Fields& fields, const std::string& op) {
   std::vector<std::string> known;
-  for (const BulkType& type : bulk_types)
+  for (const BulkType& type : bulk_types) {
     for (const std::string_view verb : {std::string_view("update"), type.ending})
       if (op == known.emplace_back(fmt::format("{}.{}", type.name, verb))) return &type;
+    if (type.table == ipam::Table::allocations && op == known.emplace_back(bulk_move_op))
+      return &type;
+  }
   fields.complain(Problem::invalid_field,
                   fmt::format("\"op\" must be one of: {}", fmt::join(known, ", ")));
   return nullptr;
@@ -222,9 +256,11 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
     fields.complain(Problem::invalid_field, op + " needs set, add_tags or remove_tags");
   if (!op.ends_with(".update") && changes_tags)
     fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
+  change.move = HostMove::read(fields, op == bulk_move_op);
+  if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
   if (fields.problem()) return fields.problem();
   change.operation_bytes = boost::json::serialize(object).size();
-  object["op"] = op;
+  object["op"] = change.move ? "allocation.release" : op;
   object["id"] = fmt::format("{}1", type.id_prefix);
   boost::json::value value(std::move(object));
   auto operation = read_operation(value);
@@ -233,7 +269,61 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   return std::nullopt;
 }
 
-http::Response bulk_report(const BulkChange& change, std::size_t count, bool dry_run) {
+// Puts the allocation of each host's new address before its release. The hosts are taken in address
+// order, so that they keep that order. The error is the response.
+std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
+                                             const ipam::StateMachine& state,
+                                             ipam::Transaction& transaction) {
+  if (move.ip && transaction.operations.size() > 1)
+    return problem(Problem::invalid_field,
+                   fmt::format("ip can be given only for one host, but {} match. Nothing was moved",
+                               transaction.operations.size()));
+  std::vector<ipam::Allocation> hosts;
+  hosts.reserve(transaction.operations.size());
+  for (const ipam::Operation& release : transaction.operations)
+    hosts.push_back(state.allocation(std::get<ipam::Release>(release.body).id).value());
+  std::ranges::sort(hosts, {}, [](const auto& host) { return std::pair(host.first, host.id); });
+  transaction.operations.clear();
+  change.matched.clear();
+  std::size_t bytes = 0;
+  for (const ipam::Allocation& host : hosts) {
+    auto allocate = move.allocation_for(state, change.caller, host);
+    if (!allocate) return allocate.error();
+    bytes += ipam::text_bytes(host);
+    if (bytes > bulk_copies_bytes_max)
+      return problem(Problem::too_much_to_move,
+                     "the hosts have more text than one transaction can copy. Nothing was moved. "
+                     "Move fewer hosts at a time");
+    transaction.operations.push_back({*std::move(allocate), {}});
+    transaction.operations.push_back(bulk_operation(change, host));
+    change.matched.push_back(bulk_summary(host));
+  }
+  return std::nullopt;
+}
+
+void write_bulk_objects(JsonWriter& json, const BulkChange& change,
+                        std::span<const ipam::Outcome> outcomes) {
+  json.key("objects");
+  json.begin_array();
+  for (std::size_t i = 0; i < change.matched.size(); ++i) {
+    json.begin_object();
+    json.text("id", change.matched[i].id);
+    json.text("title", change.matched[i].title);
+    json.text("name", change.matched[i].name);
+    if (change.move) {
+      ASSERT(2 * i < outcomes.size());
+      const auto& moved = std::get<ipam::Allocation>(outcomes[2 * i]);
+      json.id("new_id", moved.id);
+      json.address("new_ip", moved.first);
+    }
+    json.end_object();
+  }
+  json.end_array();
+}
+
+http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outcome> outcomes,
+                           bool dry_run) {
+  const std::size_t count = outcomes.size() / (change.move ? 2 : 1);
   std::string body;
   JsonWriter json(body);
   json.begin_object();
@@ -243,9 +333,10 @@ http::Response bulk_report(const BulkChange& change, std::size_t count, bool dry
   if (dry_run) {
     json.key("ids");
     json.begin_array();
-    for (const std::string& id : change.matched) json.text(id);
+    for (const BulkObject& object : change.matched) json.text(object.id);
     json.end_array();
   }
+  if (dry_run || (change.move && !change.is_replay)) write_bulk_objects(json, change, outcomes);
   json.end_object();
   return json_response(200, std::move(body));
 }
@@ -255,7 +346,8 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                            const ipam::StateMachine& state,
                                            ipam::Command& command) {
   const std::size_t count_max =
-      std::min(ipam::operations_max, bulk_copies_bytes_max / change.operation_bytes);
+      std::min(ipam::operations_max / (change.move ? 2 : 1),
+               bulk_copies_bytes_max / change.operation_bytes);
   if (change.ids.size() > count_max)
     return problem(Problem::too_much_to_move,
                    fmt::format("more than {} {}s match, which is more than one transaction can "
@@ -272,7 +364,9 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                     "was changed. Check the filter and try again",
                                     type.name, count, *change.expected_count),
                         "count", count);
-  if (count == 0) return bulk_report(change, 0, dry_run);
+  if (count == 0) return bulk_report(change, {}, dry_run);
+  if (change.move)
+    if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
   command.body = std::move(transaction);
   return std::nullopt;
 }
@@ -280,14 +374,17 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
 // A retry may match other objects than the first request, so this relies on the outcome.
 http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::Outcome& outcome) {
   if (const auto* const outcomes = std::get_if<ipam::Outcomes>(&outcome))
-    return bulk_report(change, outcomes->of_operations.size(), dry_run);
+    return bulk_report(change, outcomes->of_operations, dry_run);
   ipam::Error error = std::get<ipam::Error>(outcome);
   if (error.code == ipam::ErrorCode::precondition_failed)
     return problem(Problem::precondition_failed,
                    "another client changed one of the objects at the same time. Nothing was "
                    "changed. Try again");
-  error.operation.reset();
-  return problem(error);
+  const std::size_t host = std::exchange(error.operation, std::nullopt).value_or(UINT32_MAX) / 2;
+  if (!change.move || change.is_replay || host >= change.matched.size()) return problem(error);
+  return problem(problem_of(error.code),
+                 fmt::format("nothing was moved, because {} cannot move: {}",
+                             change.matched[host].title, detail_for_users(error)));
 }
 
 Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type, bool dry_run) {
@@ -300,8 +397,9 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
   };
   write.prepare = change->has_ids ? in_one_step(complete)
                                   : after_survey(type->survey(change, type->table), complete);
-  write.on_outcome = [change](const ipam::Outcome&, ipam::Revision revision, bool) {
+  write.on_outcome = [change](const ipam::Outcome&, ipam::Revision revision, bool is_replay) {
     change->revision = revision;
+    change->is_replay = is_replay;
     return nullptr;
   };
   return write;
@@ -340,11 +438,11 @@ Routes bulk_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write,
        .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
-                "remove_tags", "expected_count"},
+                "remove_tags", "expected_count", "network_id", "keep_offset", "ip", "force"},
        .body_bytes_max = bulk_body_bytes_max,
-       .networks = {.in_where = true},
+       .networks = {.in_field = "network_id", .in_where = true},
        .group = "bulk",
-       .summary = "Update, release or delete everything that matches a filter",
+       .summary = "Update, move, release or delete everything that matches a filter",
        .returns = "BulkReport",
        .problems = {invalid_field, unknown_field, invalid_parameter, invalid_argument,
                     network_not_found, allocation_not_found, reservation_not_found, vlan_not_found,

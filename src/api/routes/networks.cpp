@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "api/catalog/metadata_fields.hpp"
+#include "api/catalog/similar_labels.hpp"
 #include "api/core/conditions.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
@@ -185,7 +186,8 @@ Body create_network(const Call& call) {
   if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix = *prefix;
-  return Write{{.body = std::move(command)}, render_created_network};
+  return warning_of_similar_metadata(fields,
+                                     Write{{.body = std::move(command)}, render_created_network});
 }
 
 Body get_network(const Call& call) {
@@ -240,7 +242,8 @@ Body update_network(const Call& call) {
   if (fields.given("comments"))
     command.comments = fields.text("comments", ipam::comments_bytes_max);
   if (fields.problem()) return Answer{*fields.problem()};
-  return keeping_vlan_name(fields, {{.body = std::move(command)}, render_updated_network});
+  return warning_of_similar_metadata(
+      fields, keeping_vlan_name(fields, {{.body = std::move(command)}, render_updated_network}));
 }
 
 Body delete_network(const Call& call) {

@@ -33,6 +33,7 @@ struct WantedSearch {
   std::uint64_t limit = search_limit_default;
   Caller caller = {};
   Filter filter = {};
+  bool is_broad = false;
   // Where to go on: of an address at this VRF, else at this VLAN, network, reservation or
   // allocation, then at all of the kinds behind it.
   std::optional<ipam::VlanId> vlan;
@@ -56,7 +57,9 @@ struct WantedSearch {
 class Search : public PinnedReader {
  public:
   explicit Search(WantedSearch wanted)
-      : wanted_(std::move(wanted)), terms_(wanted_.text), left_(wanted_.limit) {
+      : wanted_(std::move(wanted)),
+        terms_(wanted_.text, wanted_.is_broad),
+        left_(wanted_.limit) {
     json_.begin_object();
     json_.key("results");
     json_.begin_array();
@@ -114,6 +117,8 @@ class Search : public PinnedReader {
     json_.end_object();
   }
 
+  // Marks the results from here on as objects that only mention the address.
+  void begin_mentions() { is_mention_ = true; }
   bool is_at_end() const { return cursor_.empty(); }
 
   http::Response response() {
@@ -133,6 +138,7 @@ class Search : public PinnedReader {
     if (left_ > 0) --left_;
     json_.begin_object();
     json_.text("type", type);
+    if (is_mention_) json_.boolean("mention", true);
     json_.key(type);
   }
 
@@ -144,7 +150,9 @@ class Search : public PinnedReader {
   // depends on other teams, so only those that pass the filter count if it is used.
   bool is_counted(const ipam::Vrf& vrf) const { return wanted_.caller.may_see(vrf.id); }
   bool is_counted(const ipam::Vlan& vlan) const {
-    return !vlan.is_implicit && terms_.matches(*plan_, vlan) && is_wanted(vlan);
+    // The name of an implicit VLAN may come from a VRF that a limited caller cannot read.
+    if (vlan.is_implicit && (!wanted_.is_broad || wanted_.caller.is_limited())) return false;
+    return terms_.matches(*plan_, vlan) && is_wanted(vlan);
   }
   bool is_counted(const auto& object) const {
     return candidates_.back().is_selective() ? is_wanted(object) : may_see(object);
@@ -173,6 +181,7 @@ class Search : public PinnedReader {
   const ipam::PinnedView* plan_ = nullptr;
   std::uint64_t step_visits_ = 0;
   bool is_full_ = false;
+  bool is_mention_ = false;
   std::string body_;
   JsonWriter json_{body_};
   std::uint64_t left_;
@@ -219,10 +228,25 @@ void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch
                                               visit);
 }
 
+// Finds the objects that have the address in a text, apart from those that contain the address.
+void search_mentions(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
+                     const ipam::Address& address) {
+  const TextMatch mention(address);
+  search.begin_mentions();
+  search_all<false>(search, plan, wanted, [&](const auto& object) {
+    if constexpr (requires { object.prefix; })
+      return !object.prefix.contains(address) && mention.in(object);
+    else
+      return (address < object.first || object.last < address) && mention.in(object);
+  });
+}
+
 void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted) {
   const ipam::StateMachine& state = plan.current();  // A search for an id takes only one step.
   if (const auto address = ipam::parse_address(wanted.text)) {
-    search_address(search, plan, wanted, *address);
+    const bool is_at_mentions = wanted.network || wanted.reservation || wanted.allocation;
+    if (!wanted.is_broad || !is_at_mentions) search_address(search, plan, wanted, *address);
+    if (wanted.is_broad && search.is_at_end()) search_mentions(search, plan, wanted, *address);
   } else if (const auto prefix = ipam::parse_prefix(wanted.text)) {
     const auto is_within = [&](const auto& object) {
       if constexpr (requires { object.prefix; })
@@ -276,6 +300,9 @@ Body search(const Call& call) {
   if (!limit) return Answer{limit.error()};
   wanted.limit = *limit;
   wanted.caller = call.caller;
+  const auto is_broad = call.query.boolean("broad");
+  if (!is_broad) return Answer{is_broad.error()};
+  wanted.is_broad = *is_broad;
   if (const std::string* cursor = call.query.find("cursor"); cursor && !wanted.go_on_at(*cursor))
     return invalid("cursor must be the next_cursor of an earlier response");
   return ReadList{call.consistency, std::make_shared<Search>(std::move(wanted))};
@@ -291,14 +318,14 @@ Routes search_routes() {
                 .handler = search,
                 .access = for_viewers,
                 .traits = Trait::reads_data,
-                .parameters = {"q", "limit", "cursor"},
+                .parameters = {"q", "broad", "limit", "cursor"},
                 .group = "search",
                 .summary = "Search VLANs, networks, reservations and active allocations by "
                            "address, ID, text or filter",
                 .returns = "SearchResults",
                 .problems = {invalid_parameter}},
                {"tag", "status", "hostname", "owner", "name", "description", "reason", "vrf",
-                "network_id", "within", "owner_prefix"}),
+                "network_id", "within", "owner_prefix", "discovery"}),
   };
 }
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "api/catalog/metadata_fields.hpp"
+#include "api/catalog/similar_labels.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -99,7 +100,8 @@ Body carve_networks(const Call& call) {
   command.gateway = read_gateway_position(fields);
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(*length);
-  return Write{{.body = std::move(command)}, render_created_networks};
+  return warning_of_similar_metadata(fields,
+                                     Write{{.body = std::move(command)}, render_created_networks});
 }
 
 }  // namespace

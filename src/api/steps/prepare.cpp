@@ -26,4 +26,21 @@ Prepare after_survey(std::shared_ptr<ListReader> survey, CompleteCommand complet
   };
 }
 
+Write amending_response(Write write, AmendResponse amend) {
+  const auto seen = std::make_shared<const ipam::StateMachine*>(nullptr);
+  if (!write.prepare) write.prepare = in_one_step([](auto&, auto, auto&) { return std::nullopt; });
+  write.prepare = [seen, prepare = std::move(write.prepare)](
+                      Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
+    *seen = &steps.state();
+    return prepare(steps, version, command);
+  };
+  write.render = [seen, change = std::move(amend),
+                  render = std::move(write.render)](const ipam::Outcome& outcome) {
+    http::Response response = render(outcome);
+    if (*seen != nullptr) change(**seen, outcome, response);
+    return response;
+  };
+  return write;
+}
+
 }  // namespace api

@@ -21,4 +21,10 @@ Prepare in_one_step(CompleteCommand complete);
 // step. Any other response of the survey is the response to the request.
 Prepare after_survey(std::shared_ptr<ListReader> survey, CompleteCommand complete);
 
+// Lets `amend` change the response, for example to add a warning. It gets the state as the command
+// left it. In a dry run, the state is unchanged.
+using AmendResponse =
+    std::function<void(const ipam::StateMachine&, const ipam::Outcome&, http::Response&)>;
+Write amending_response(Write write, AmendResponse amend);
+
 }  // namespace api

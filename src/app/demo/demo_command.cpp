@@ -11,7 +11,7 @@
 #include <string>
 #include <system_error>
 
-#include "app/demo/demo_plan.hpp"
+#include "api/routes/demo_plan.hpp"
 #include "app/embedded.hpp"
 #include "server/serve.hpp"
 
@@ -42,7 +42,7 @@ cli::CommandResult create_demo_plan(const std::string& directory) {
   auto database = open_embedded(directory, cli::DataUse::write, [](const std::string&) {});
   if (!database) return base::fail(cli::failed(database.error()));
   cli::Client client(**database, directory, "");
-  for (const DemoRequest& request : demo_requests()) {
+  for (const api::DemoRequest& request : api::demo_requests()) {
     if (const auto done = client.post(request.path, request.body); !done)
       return base::fail(cli::failed("cannot create the sample data: " + done.error().message));
   }
@@ -66,7 +66,7 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
                   "  ipam tree\n"
                   "  ipam allocate {1} --hostname my-laptop\n\n"
                   "Press Ctrl-C to stop the demo and delete its data.\n",
-                  url, demo_first_network)
+                  url, api::demo_first_network)
            << std::flush;
     mask_stop_signals(SIG_UNBLOCK);
   });

@@ -115,9 +115,8 @@ CommandResult add_where(const Arguments& arguments, Query& query) {
     if (equals == 0 || equals == std::string::npos)
       return base::fail(usage(
           fmt::format("--where must be KEY=VALUE, such as site=London, not '{}'", filter)));
-    const std::string name = filter.substr(0, equals);
-    query.emplace_back(api::is_filter_name(name) ? name : "metadata." + name,
-                       filter.substr(equals + 1));
+    const std::string value = filter.substr(equals + 1);
+    query.emplace_back(api::filter_name_of_term(filter.substr(0, equals), value), value);
   }
   return base::Ok{};
 }

@@ -71,11 +71,15 @@ void XlsxWriter::begin(std::string& out) {
 }
 
 void XlsxWriter::write(std::string& out, const Object& object) {
+  write(out, table_cells(object, has_catalog_columns_));
+}
+
+void XlsxWriter::write(std::string& out, const std::vector<std::string>& cells) {
   if (row_count_ >= sheet_rows_max_ || sheet_bytes_ >= sheet_bytes_max) {
     end_sheet(out);
     begin_sheet(out);
   }
-  write_row(out, table_cells(object, has_catalog_columns_));
+  write_row(out, cells);
 }
 
 void XlsxWriter::flush(std::string& out) {
@@ -112,7 +116,8 @@ void XlsxWriter::end(std::string& out) {
 
 // The columns have the text style too, so that values typed into them later are not converted.
 void XlsxWriter::begin_sheet(std::string& out) {
-  const std::vector<std::string> header = table_header(has_catalog_columns_);
+  const std::vector<std::string> header =
+      header_.empty() ? table_header(has_catalog_columns_) : header_;
   zip_.begin_entry(out, "xl/" + sheet_part_name(++sheet_count_));
   zip_.write(out, fmt::format(R"({}<worksheet xmlns="{}">{}<cols><col min="1" max="{}" width="18" )"
                               R"(style="{}" customWidth="1"/></cols><sheetData>)",

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "transfer/rows/row.hpp"
@@ -21,8 +22,11 @@ class XlsxWriter {
 
   // Adds the columns of VLAN and label rows. REQUIRES: nothing has been written yet.
   void add_catalog_columns() { has_catalog_columns_ = true; }
+  // Replaces the columns of the export. REQUIRES: nothing has been written yet.
+  void set_header(std::vector<std::string> header) { header_ = std::move(header); }
   void begin(std::string& out);
   void write(std::string& out, const Object& object);
+  void write(std::string& out, const std::vector<std::string>& cells);
   // Appends what the compressor still holds. REQUIRES: between begin() and end().
   void flush(std::string& out);
   void end(std::string& out);
@@ -38,6 +42,7 @@ class XlsxWriter {
   ZipWriter zip_;
   std::uint32_t sheet_rows_max_;
   bool has_catalog_columns_ = false;
+  std::vector<std::string> header_;  // It is empty for the columns of the export.
   std::uint32_t sheet_count_ = 0;
   std::uint32_t row_count_ = 0;  // in this sheet
   std::uint64_t sheet_bytes_ = 0;

@@ -1,11 +1,12 @@
-// Describes the address plan of an imaginary company as the API requests that create it. Pure.
+// Describes the address plan of an imaginary company as the API requests that create it.
+// `ipam demo` sends them, and GET /sample-plan joins the transactions among them into one. Pure.
 #pragma once
 
 #include <boost/json/object.hpp>
 #include <string>
 #include <vector>
 
-namespace server {
+namespace api {
 
 // A POST to an empty database, or to one that has received only the earlier requests.
 struct DemoRequest {
@@ -18,4 +19,4 @@ inline constexpr const char* demo_first_network = "10.10.20.0/24";
 
 std::vector<DemoRequest> demo_requests();
 
-}  // namespace server
+}  // namespace api

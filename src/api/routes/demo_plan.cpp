@@ -1,14 +1,17 @@
-#include "app/demo/demo_plan.hpp"
+#include "api/routes/demo_plan.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
+#include <boost/json/serialize.hpp>
 #include <string_view>
 #include <utility>
 
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
 #include "base/assert.hpp"
 
-namespace server {
+namespace api {
 namespace {
 
 namespace json = boost::json;
@@ -53,12 +56,12 @@ std::string demo_mac(int site, int vid, int host) {
   return fmt::format("02:00:00:{:02x}:{:02x}:{:02x}", site, vid, host);
 }
 
-DemoRequest transaction(json::array operations) {
+DemoRequest demo_transaction(json::array operations) {
   ASSERT(!operations.empty());
   return {"/transactions", {{"operations", std::move(operations)}}};
 }
 
-json::object container(std::string_view cidr, std::string_view description) {
+json::object demo_container(std::string_view cidr, std::string_view description) {
   return {{"op", "network.create"},
           {"cidr", cidr},
           {"description", description},
@@ -66,9 +69,9 @@ json::object container(std::string_view cidr, std::string_view description) {
 }
 
 DemoRequest company_networks() {
-  return transaction({
-      container("10.0.0.0/8", "Company"),
-      container("2001:db8::/32", "Company"),
+  return demo_transaction({
+      demo_container("10.0.0.0/8", "Company"),
+      demo_container("2001:db8::/32", "Company"),
       json::object{{"op", "network.create"},
                    {"cidr", "10.255.0.0/24"},
                    {"description", "WAN links"},
@@ -90,7 +93,7 @@ DemoRequest site_networks(const DemoSite& site) {
   json::array operations;
   for (const std::string& cidr :
        {fmt::format("10.{}.0.0/16", site.number), fmt::format("2001:db8:{}::/48", site.number)}) {
-    json::object block = container(cidr, site.name);
+    json::object block = demo_container(cidr, site.name);
     block["metadata"] = {{"site", site.name}};
     operations.push_back(std::move(block));
   }
@@ -119,7 +122,7 @@ DemoRequest site_networks(const DemoSite& site) {
                           {"reason", "DHCP pool"},
                           {"tags", json::array{"dhcp"}}});
   }
-  return transaction(std::move(operations));
+  return demo_transaction(std::move(operations));
 }
 
 // Creates the hosts of one VLAN. `seen` receives those that a scan finds.
@@ -147,7 +150,7 @@ DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& 
     allocation["ip"] = fmt::format("2001:db8:{}:{}::{}", site.number, vlan.vid, host);
     operations.push_back(std::move(allocation));
   }
-  return transaction(std::move(operations));
+  return demo_transaction(std::move(operations));
 }
 
 // Makes the changes of a working day in the office network, which then fill the history.
@@ -168,7 +171,44 @@ void add_daily_work(std::vector<DemoRequest>& requests) {
   change("kiosk-03.lon.example.com", "allocation.release", {});
 }
 
+// Adjusts references such as $2.id for an operation that gets `offset` more operations before it.
+void shift_references(json::object& operation, std::size_t offset) {
+  for (auto& field : operation) {
+    const json::string* const value = field.value().if_string();
+    if (value == nullptr || !value->starts_with('$')) continue;
+    const std::string text(value->data(), value->size());
+    const std::size_t dot = text.find('.');
+    const std::uint64_t index = parse_whole_number(text.substr(1, dot - 1)).value();
+    field.value() = fmt::format("${}{}", index + offset, text.substr(dot));
+  }
+}
+
+// Observations are left out, because an undo would not remove them.
+Body get_sample_plan(const Call&) {
+  json::array operations;
+  for (DemoRequest& request : demo_requests()) {
+    if (request.path != "/transactions") continue;
+    const std::size_t offset = operations.size();
+    for (json::value& operation : request.body.at("operations").as_array()) {
+      shift_references(operation.as_object(), offset);
+      operations.push_back(std::move(operation));
+    }
+  }
+  const DemoRequest all = demo_transaction(std::move(operations));
+  return Answer{json_response(200, json::serialize(all.body))};
+}
+
 }  // namespace
+
+Routes sample_plan_routes() {
+  return {{.method = http::Method::get,
+           .pattern = "/sample-plan",
+           .handler = get_sample_plan,
+           .access = for_viewers,
+           .group = "bulk",
+           .summary = "Get a transaction that creates a sample address plan",
+           .returns = "SamplePlan"}};
+}
 
 std::vector<DemoRequest> demo_requests() {
   std::vector<DemoRequest> requests{company_networks()};
@@ -186,4 +226,4 @@ std::vector<DemoRequest> demo_requests() {
   return requests;
 }
 
-}  // namespace server
+}  // namespace api

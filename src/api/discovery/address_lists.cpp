@@ -1,0 +1,197 @@
+// GET /addresses and GET /observations list the allocations and the findings of many networks.
+#include <set>
+#include <utility>
+
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
+#include "api/discovery/finding.hpp"
+#include "api/filter/candidates.hpp"
+#include "api/query/address_walk.hpp"
+
+namespace api {
+namespace {
+
+// If an index leaves more candidates than this, a walk through all networks soon fills a page.
+constexpr std::size_t indexed_addresses_max = 20'000;
+
+void write_network_place(JsonWriter& json, const ipam::PinnedView& plan,
+                         const ipam::Network& network) {
+  json.prefix("network", network.prefix);
+  json.text("vrf", plan.vrf(network.vrf)->name);
+}
+
+class AllocatedAddresses final : public AddressWalk {
+ public:
+  using AddressWalk::AddressWalk;
+
+ private:
+  // Collects the places of the matches if an index finds them, so that the walk can skip the rest.
+  bool prepare(const ipam::PinnedView& plan) override {
+    if (!scans_) {
+      scans_.emplace(plan.current());
+      candidates_ = Candidates(ipam::Table::allocations, filter());
+      is_collecting_ = candidates_.is_selective();
+      if (is_collecting_) matches_.emplace();
+    }
+    if (!is_collecting_) return true;
+    candidates_.gather(plan.current(), plan.current());
+    bool is_paused = false;
+    const auto collect = [&](const ipam::Allocation& allocation) {
+      next_id_ = allocation.id.value();
+      is_paused = !may_visit();
+      if (is_paused) return false;
+      ++collect_visits_;
+      const ipam::Network* const network = caller().network(plan, allocation.network_id);
+      if (network != nullptr && filter().admits(allocation, network))
+        matches_->insert({network->vrf, allocation.first});
+      return true;
+    };
+    candidates_.visit<ipam::Allocation>(plan.current(), plan, next_id_, collect);
+    if (is_paused && collect_visits_ > indexed_addresses_max) matches_.reset();
+    is_collecting_ = is_paused && matches_;
+    return !is_paused;
+  }
+
+  std::optional<AddressPlace> skip(const ipam::PinnedView&, const AddressPlace& from) override {
+    if (!matches_) return from;
+    const auto next = matches_->lower_bound(from);
+    return next != matches_->end() ? std::optional(*next) : std::nullopt;
+  }
+
+  std::optional<ipam::Address> walk(const ipam::PinnedView& plan, const ipam::Network& network,
+                                    const ipam::AddressRange& range) override {
+    if (filter().has(object_fields::discovery) && !scans_->newest_day(network)) return std::nullopt;
+    std::optional<ipam::Address> rest;
+    plan.visit_allocations_in(network.id, range.first.value, [&](const ipam::Allocation& one) {
+      if (range.last < one.first) return false;
+      const bool is_due = may_visit() && (!matches_ || one.first == range.first);
+      if (!is_due || (filter().admits(one, &network) &&
+                      !add({network.vrf, one.first}, text_of(plan, network, one))))
+        rest = one.first;
+      return !rest;
+    });
+    return rest;
+  }
+
+  std::string text_of(const ipam::PinnedView& plan, const ipam::Network& network,
+                      const ipam::Allocation& allocation) {
+    std::string text;
+    if (!wants_texts()) return text;
+    JsonWriter json(text);
+    json.begin_object();
+    write_allocation_fields(json, allocation);
+    write_network_place(json, plan, network);
+    json.key("observation");
+    if (const auto found = scans_->finding_of(allocation))
+      write_finding(json, found->first, found->second);
+    else
+      json.null();
+    json.end_object();
+    return text;
+  }
+
+  std::optional<NetworkScans> scans_;
+  Candidates candidates_;
+  bool is_collecting_ = false;
+  std::uint64_t next_id_ = 1;
+  std::size_t collect_visits_ = 0;
+  std::optional<std::set<AddressPlace>> matches_;  // It is empty if no index is used.
+};
+
+class ObservedAddresses final : public AddressWalk {
+ public:
+  ObservedAddresses(AddressWalkRequest request, FindingStatuses statuses)
+      : AddressWalk(std::move(request)), statuses_(statuses) {}
+
+ private:
+  bool has(FindingStatus status) const { return statuses_.test(static_cast<std::size_t>(status)); }
+
+  // Every status except `unseen` needs an observation at the address itself.
+  std::optional<AddressPlace> skip(const ipam::PinnedView& plan,
+                                   const AddressPlace& from) override {
+    if (has(FindingStatus::unseen)) return from;
+    AddressPlace next{from.vrf, {ipam::Family::ipv6, 0}};
+    if (from.address.family == ipam::Family::ipv6) next = {ipam::VrfId(from.vrf.value() + 1), {}};
+    plan.current().visit_observations(from.vrf, from.address, [&](const ipam::Observation& seen) {
+      next = {from.vrf, seen.address};
+      return false;
+    });
+    return next;
+  }
+
+  std::optional<ipam::Address> walk(const ipam::PinnedView& plan, const ipam::Network& network,
+                                    const ipam::AddressRange& range) override {
+    const ipam::StateMachine& state = plan.current();
+    const auto newest = (scans_ ? *scans_ : scans_.emplace(state)).newest_day(network);
+    if (!newest) return std::nullopt;
+    // The additional address tells where to continue.
+    const std::vector<ipam::Address> addresses = addresses_with_findings(
+        state, network, range, has(FindingStatus::unseen), list_objects_max + 1);
+    for (std::size_t i = 0; i < addresses.size(); ++i) {
+      const ipam::Address& address = addresses[i];
+      if (i == list_objects_max || !may_visit()) return address;
+      const Finding finding =
+          find_at(state, network, address, state.observation(address, network.vrf));
+      const FindingStatus status = status_of(finding, *newest);
+      if (!has(status)) continue;
+      std::string text;
+      JsonWriter json(text);
+      json.begin_object();
+      write_finding_fields(json, finding, status);
+      json.id("network_id", network.id);
+      write_network_place(json, plan, network);
+      json.end_object();
+      if (!add({network.vrf, address}, text)) return address;
+    }
+    return std::nullopt;
+  }
+
+  FindingStatuses statuses_;
+  std::optional<NetworkScans> scans_;
+};
+
+Body list_allocated_addresses(const Call& call) {
+  auto request = AddressWalkRequest::read(call);
+  if (!request) return Answer{request.error()};
+  return ReadList{call.consistency, make_paged<AllocatedAddresses>(*std::move(request))};
+}
+
+Body list_observed_addresses(const Call& call) {
+  const auto statuses = read_finding_statuses(call.query);
+  if (!statuses) return Answer{statuses.error()};
+  auto request = AddressWalkRequest::read(call, {"status"});
+  if (!request) return Answer{request.error()};
+  return ReadList{call.consistency, make_paged<ObservedAddresses>(*std::move(request), *statuses)};
+}
+
+}  // namespace
+
+Routes address_list_routes() {
+  using enum Problem;
+  return {
+      filtered({.method = http::Method::get,
+                .pattern = "/addresses",
+                .handler = list_allocated_addresses,
+                .access = for_viewers,
+                .traits = Trait::reads_data,
+                .parameters = {"from", "to", "limit", "cursor", "count"},
+                .group = "allocations",
+                .summary = "List the active allocations of all networks, sorted by VRF and address",
+                .returns = "[]AllocatedAddress",
+                .problems = {invalid_parameter, invalid_cidr}},
+               {"vrf", "within", "hostname", "owner", "owner_prefix", "name", "description", "tag",
+                "discovery", "q"}),
+      {.method = http::Method::get,
+       .pattern = "/observations",
+       .handler = list_observed_addresses,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"vrf", "within", "status", "from", "to", "limit", "cursor", "count"},
+       .group = "observations",
+       .summary = "Compare the observed hosts of all scanned networks with their allocations",
+       .returns = "[]ObservedAddress",
+       .problems = {invalid_parameter, invalid_cidr}},
+  };
+}
+
+}  // namespace api

@@ -1,0 +1,19 @@
+// Tells the networks that hold hosts from those that only hold other networks. Pure.
+#pragma once
+
+#include "ipam/model/model.hpp"
+
+namespace api {
+
+// Returns false for a container and for a network that has subnets. Such a network is meant to be
+// divided completely, and its remaining addresses are not capacity for hosts.
+inline bool is_for_hosts(const ipam::Network& network, const ipam::NetworkStats& stats) {
+  return network.status() != ipam::NetworkStatus::container && stats.delegated == 0;
+}
+
+// Returns true for a network of at most four addresses, such as a point-to-point link.
+inline bool is_link(const ipam::Prefix& prefix) {
+  return ipam::bits_of(prefix.base.family) - prefix.length <= 2;
+}
+
+}  // namespace api

@@ -1,0 +1,140 @@
+// GET /stats/totals adds up the networks of each site, tenant or role.
+#include <fmt/format.h>
+
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "api/core/render.hpp"
+#include "api/core/route_table.hpp"
+#include "api/filter/candidates.hpp"
+#include "api/filter/filter_parameters.hpp"
+#include "api/history/host_network.hpp"
+#include "api/query/pages.hpp"
+#include "api/query/pinned_reader.hpp"
+
+namespace api {
+namespace {
+
+struct GroupTotals {
+  std::uint64_t networks = 0;
+  std::set<ipam::VlanId> vlans;
+  ipam::U128 ipv4_total = 0;
+  ipam::U128 ipv4_allocated = 0;
+  ipam::U128 ipv4_available = 0;
+  std::uint64_t ipv6_networks = 0;
+  ipam::U128 ipv6_allocated = 0;
+
+  void add(const ipam::StateMachine& state, const ipam::Network& network) {
+    const ipam::NetworkStats stats = state.stats(network.id);
+    ++networks;
+    if (const ipam::Vlan* const vlan = state.catalog().vlan_of(network)) vlans.insert(vlan->id);
+    if (network.prefix.base.family == ipam::Family::ipv6) {
+      ++ipv6_networks;
+      ipv6_allocated += stats.allocated;
+      return;
+    }
+    const bool has_capacity = is_for_hosts(network, stats);
+    ipv4_total += has_capacity ? stats.total : stats.allocated;
+    ipv4_allocated += stats.allocated;
+    if (has_capacity) ipv4_available += stats.available;
+  }
+
+  std::string text(std::string_view name) const {
+    std::string item;
+    JsonWriter json(item);
+    json.begin_object();
+    json.text("name", name);
+    json.count("networks", networks);
+    json.count("vlans", vlans.size());
+    json.count("ipv4_total", ipv4_total);
+    json.count("ipv4_allocated", ipv4_allocated);
+    json.count("ipv4_available", ipv4_available);
+    json.key("ipv4_used_percent");
+    json.raw(ipv4_total == 0 ? "0" : utilization_percent(ipv4_total - ipv4_available, ipv4_total));
+    json.count("ipv6_networks", ipv6_networks);
+    json.count("ipv6_allocated", ipv6_allocated);
+    json.end_object();
+    return item;
+  }
+};
+
+// The networks are those of one revision. Their figures are current, as with `stats=true`.
+class TotalsList final : public PinnedReader {
+ public:
+  TotalsList(std::string key, Filter filter, Caller caller)
+      : key_(std::move(key)), filter_(std::move(filter)), caller_(std::move(caller)) {}
+
+ private:
+  Step step(const ipam::PinnedView& plan) override {
+    if (!std::exchange(has_begun_, true)) {
+      filter_.resolve(plan.current());
+      candidates_ = Candidates(ipam::Table::networks, filter_);
+      body_.begin(revision());
+    }
+    if (position_ && !count(plan)) return Yield{};
+    for (std::size_t shown = 0; shown < list_objects_max && !groups_.empty(); ++shown) {
+      const auto group = groups_.extract(groups_.begin());
+      body_.add({}, group.mapped().text(group.key().second));
+    }
+    return body_.step(groups_.empty());
+  }
+
+  // Returns true once all networks have been counted.
+  bool count(const ipam::PinnedView& plan) {
+    const ipam::StateMachine& state = plan.current();
+    const std::uint64_t from = std::exchange(position_, std::nullopt).value();
+    std::size_t visits = 0;
+    candidates_.visit<ipam::Network>(state, plan, from, [&](const ipam::Network& network) {
+      if (visits++ == list_visits_max) position_ = network.id.value();
+      if (position_) return false;
+      if (!caller_.may_see(network.vrf) || !filter_.admits(network)) return true;
+      const std::string* const value = ipam::find_value(ipam::metadata_of(network), key_);
+      const std::string name = value != nullptr ? *value : "";
+      if (state.network(network.id) != nullptr) groups_[{name.empty(), name}].add(state, network);
+      return true;
+    });
+    return !position_;
+  }
+
+  const std::string key_;
+  Filter filter_;
+  const Caller caller_;
+  Candidates candidates_;
+  bool has_begun_ = false;
+  std::optional<std::uint64_t> position_ = 1;  // It is empty once the counting has ended.
+  // The flag puts the networks without a value last.
+  std::map<std::pair<bool, std::string>, GroupTotals> groups_;
+  ListBody body_{PageRequest()};
+};
+
+Body list_totals(const Call& call) {
+  const std::string key = call.query.text("by").value_or(std::string(ipam::site_key));
+  if (key != ipam::site_key && key != ipam::tenant_key && key != ipam::role_key)
+    return Answer{invalid_parameter(
+        "by", fmt::format("by must be site, tenant or role, not {}", api::quoted(key)))};
+  auto filter = read_filter(call.query.pairs(), ipam::Table::networks);
+  if (!filter) return Answer{filter.error()};
+  return ReadList{call.consistency,
+                  std::make_shared<TotalsList>(key, *std::move(filter), call.caller)};
+}
+
+}  // namespace
+
+Routes totals_routes() {
+  using enum Problem;
+  return {filtered({.method = http::Method::get,
+                    .pattern = "/stats/totals",
+                    .handler = list_totals,
+                    .access = for_viewers,
+                    .traits = Trait::reads_data,
+                    .parameters = {"by"},
+                    .group = "networks",
+                    .summary = "Add up the networks and addresses of each site, tenant or role",
+                    .returns = "[]Totals",
+                    .problems = {invalid_parameter, invalid_cidr}},
+                   {"vrf", "within", "tag"})};
+}
+
+}  // namespace api
