@@ -1,5 +1,5 @@
-// Bytes to and from a server over TCP, with TLS over it where asked: blocking, with deadlines. One
-// per request; one thread.
+// Bytes to and from a server over TCP, with TLS over it where asked: blocking, with deadlines. It
+// is used from one thread.
 #pragma once
 
 #include <unistd.h>
@@ -63,6 +63,9 @@ class Channel {
   // At least one byte; 0 at the end, which TLS tells from a connection that was cut off.
   // After the error `wait_timed_out`, it may be called again.
   base::Result<std::size_t, std::string> receive(std::span<char> into, Timeout timeout);
+
+  // Replaces the limits, for the next request on a connection that stays open.
+  void limit_waits(WaitLimits limits) { limits_ = limits; }
 
   // The server has refused to speak TLS with us, so that nothing that was sent has been read.
   bool refused() const { return refused_; }

@@ -12,6 +12,7 @@ namespace client {
 namespace {
 
 constexpr std::size_t host_bytes_max = 253;  // RFC 1035 §2.3.4 as text
+constexpr std::size_t url_bytes_max = 2048;
 
 bool is_host_character(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
@@ -109,6 +110,23 @@ std::string authority_of(const ServerUrl& url) {
   std::string text = to_string(url.endpoint);
   if (url.endpoint.port == (url.tls ? 443 : 80)) text.erase(text.rfind(':'));
   return text;
+}
+
+base::Result<Url, std::string> parse_url(std::string_view text) {
+  if (!text.starts_with("https://") && !text.starts_with("http://"))
+    return base::fail(std::string("does not begin with https://"));
+  if (text.size() > url_bytes_max) return base::fail(std::string("is too long"));
+  if (std::ranges::any_of(text, [](char c) { return c <= ' ' || c > '~' || c == '\\'; }))
+    return base::fail(std::string("has a character that is not valid in a URL"));
+  if (text.find('#') != std::string_view::npos) return base::fail(std::string("has a fragment"));
+  std::string_view query = text;
+  const std::string_view location = base::take_until(query, '?');
+  const std::size_t path = std::min(location.find('/', location.find("//") + 2), location.size());
+  if (location.find('@') < path) return base::fail(std::string("has a user name"));
+  auto server = parse_server_url(location.substr(0, path));
+  if (!server) return base::fail(std::string("has an invalid host or port"));
+  server->prefix = path == location.size() ? "/" : location.substr(path);
+  return Url{std::string(text), std::move(*server), std::string(query)};
 }
 
 std::string local_url(const Endpoint& listen, bool tls) {

@@ -41,6 +41,17 @@ std::string to_string(const ServerUrl& url);
 // Returns the host and the port as in a Host header, which omits the scheme's default port.
 std::string authority_of(const ServerUrl& url);
 
+// The URL of a resource on any host.
+struct Url {
+  std::string text;  // The complete URL, as it was given.
+  ServerUrl server;  // Its prefix is the complete path, which is still percent-encoded.
+  std::string query;
+};
+
+// Accepts http:// and https:// URLs without a user and a fragment. The error is a predicate, such
+// as "has no host".
+base::Result<Url, std::string> parse_url(std::string_view text);
+
 // The URL under which this machine reaches a server that listens on `listen`: the wildcard
 // addresses 0.0.0.0 and [::] become loopback.
 std::string local_url(const Endpoint& listen, bool tls = false);

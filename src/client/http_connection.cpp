@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <memory>
 #include <optional>
 
+#include "base/assert.hpp"
 #include "http/response_parser.hpp"
 
 namespace client {
@@ -16,7 +18,14 @@ namespace {
 // A body that is handed over as it comes takes no memory.
 constexpr std::size_t streamed_bytes_max = std::numeric_limits<std::int64_t>::max();
 
-// One request and its response, on a connection of their own.
+// The deadline of a PersistentConnection's request ends each wait before this time does.
+constexpr std::chrono::hours wait_until_deadline{24};
+
+ConnectionError unreachable_host(const std::string& server, const std::string& reason) {
+  return {ConnectionError::Kind::not_reachable, fmt::format("cannot reach {}: {}", server, reason)};
+}
+
+// One request and its response. It owns the connection while they are in flight.
 class HttpExchange : public BodyReader {
  public:
   using Clock = WaitLimits::Clock;
@@ -27,17 +36,12 @@ class HttpExchange : public BodyReader {
       const http::Request& request, std::size_t body_bytes_max) {
     auto channel = Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect,
                                  wait_limits, names, dialing);
-    if (!channel) {
-      return base::fail(
-          ConnectionError{ConnectionError::Kind::not_reachable,
-                          fmt::format("cannot reach {}: {}", to_string(url), channel.error())});
-    }
+    if (!channel) return base::fail(unreachable_host(to_string(url), channel.error()));
     http::Limits limits;
     limits.body_bytes_max = body_bytes_max;
     auto exchange = std::make_unique<HttpExchange>(std::move(*channel), to_string(url), limits,
                                                    timeouts.silence);
-    exchange->parser_.expect(request.method);
-    exchange->unsent_ = exchange->channel_.send(serialize_request(request, url), timeouts.idle);
+    exchange->send(request.method, serialize_request(request, url), timeouts.idle);
     return exchange;
   }
 
@@ -45,6 +49,31 @@ class HttpExchange : public BodyReader {
                std::chrono::milliseconds silence)
       : channel_(std::move(channel)), server_(std::move(server)), parser_(limits),
         silence_(silence) {}
+
+  void send(http::Method method, std::string_view bytes, std::chrono::milliseconds timeout) {
+    parser_.expect(method);
+    unsent_ = channel_.send(bytes, timeout);
+  }
+
+  // Reads the headers and the start of the body, as PersistentConnection describes it.
+  base::Result<http::Response, ConnectionError> receive_start(WaitLimits limits) {
+    while (!is_complete_ && !parser_.has_head()) {
+      if (Clock::now() >= limits.deadline) return base::fail(failure(std::string(deadline_passed)));
+      if (const auto reason = receive(wait_until_deadline)) return base::fail(failure(*reason));
+    }
+    limits.deadline = Clock::now() + PersistentConnection::body_time_max;
+    channel_.limit_waits(limits);
+    while (!is_complete_ && parser_.head().body.size() < PersistentConnection::body_bytes_max &&
+           Clock::now() < limits.deadline)
+      if (receive(wait_until_deadline)) break;
+    return parser_.take_response();
+  }
+
+  // Returns the connection if it can carry another request.
+  std::optional<Channel> release_channel() {
+    if (!is_complete_ || unsent_ || !parser_.keep_alive()) return std::nullopt;
+    return std::move(channel_);
+  }
 
   // Receives and parses the next bytes, or returns why it cannot.
   std::optional<std::string> receive(std::chrono::milliseconds timeout) {
@@ -96,13 +125,15 @@ class HttpExchange : public BodyReader {
 
 }  // namespace
 
-std::string serialize_request(const http::Request& request, const ServerUrl& url) {
+std::string serialize_request(const http::Request& request, const ServerUrl& url,
+                              AfterResponse after) {
   // The characters that RFC 3986 §3.3 allows in a path segment, and the slash.
   std::string target = url.prefix + percent_encode(request.path, "/!$&'()*+,;=:@");
   if (!request.query.empty()) target += "?" + request.query;
   std::string bytes =
-      fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: ipam/{}\r\nConnection: close\r\n",
-                  http::to_string(request.method), target, authority_of(url), IPAM_VERSION);
+      fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: ipam/{}\r\nConnection: {}\r\n",
+                  http::to_string(request.method), target, authority_of(url), IPAM_VERSION,
+                  after == AfterResponse::close ? "close" : "keep-alive");
   for (const http::Header& header : request.headers)
     bytes += fmt::format("{}: {}\r\n", header.name, header.value);
   if (request.method != http::Method::get || !request.body.empty())
@@ -142,6 +173,41 @@ base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Req
     opened.body = std::move(*begun);
   }
   return opened;
+}
+
+// A host that has closed the connection, or has sent something unrequested, makes it readable.
+bool PersistentConnection::can_reuse_channel(WaitLimits limits) {
+  if (!channel_ || WaitLimits::Clock::now() >= idle_since_ + idle_time_max) return false;
+  channel_->limit_waits(limits);
+  std::array<char, 1> byte{};
+  const auto received = channel_->receive(byte, std::chrono::milliseconds(0));
+  return !received && received.error() == wait_timed_out;
+}
+
+base::Result<http::Response, ConnectionError> PersistentConnection::perform(
+    const http::Request& request, WaitLimits limits) {
+  ASSERT(request.path.empty() && limits.deadline != WaitLimits::Clock::time_point::max());
+  const std::string server = to_string(ServerUrl{url_.endpoint, "", url_.tls});
+  const std::string bytes = serialize_request(request, url_, AfterResponse::keep_open);
+  http::Limits sizes;
+  sizes.body_bytes_max = streamed_bytes_max;
+  for (bool is_reused = can_reuse_channel(limits);; is_reused = false) {
+    if (!is_reused) {
+      channel_.reset();
+      auto opened = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, Timeouts().connect,
+                                  limits, names_, dialing_);
+      if (!opened) return base::fail(unreachable_host(server, opened.error()));
+      channel_.emplace(*std::move(opened));
+    }
+    ASSERT(channel_.has_value());
+    HttpExchange exchange(*std::move(channel_), server, sizes, wait_until_deadline);
+    channel_.reset();
+    exchange.send(request.method, bytes, wait_until_deadline);
+    auto response = exchange.receive_start(limits);
+    if (auto channel = exchange.release_channel()) channel_.emplace(*std::move(channel));
+    idle_since_ = WaitLimits::Clock::now();
+    if (response || !is_reused || limits.are_reached()) return response;
+  }
 }
 
 }  // namespace client

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 
 #include "client/channel.hpp"
 #include "client/connection.hpp"
@@ -57,8 +58,43 @@ class HttpConnection : public Connection {
   std::size_t body_bytes_max_ = std::size_t{1} << 30;  // A list of ten million records fits.
 };
 
-// The bytes of a request, with Host, Content-Length and Connection: close. Pure.
+// Sends requests to one URL, such as a webhook, over a connection that stays open. It is for
+// requests that may be repeated, and for responses of which mainly the status matters. Its errors
+// name only the host, because the path may be a secret.
+class PersistentConnection {
+ public:
+  // The body of a response is truncated after this many bytes, or this long after its headers.
+  static constexpr std::size_t body_bytes_max = 64 * 1024;
+  static constexpr std::chrono::seconds body_time_max{1};
+  // An idle connection is not used after this time, because a firewall may have forgotten it.
+  static constexpr std::chrono::seconds idle_time_max{30};
+
+  // The URL's prefix is sent as the path, without any encoding. REQUIRES: `tls` if it is https.
+  PersistentConnection(ServerUrl url, net::TlsContext::Pointer tls, TlsSettingNames names,
+                       Dialing dialing)
+      : url_(std::move(url)), tls_(std::move(tls)), names_(names), dialing_(std::move(dialing)) {}
+
+  // If the host closes a reused connection without a response, the request is sent once more on a
+  // new connection. REQUIRES: `limits` has a deadline, and the request has no path.
+  base::Result<http::Response, ConnectionError> perform(const http::Request& request,
+                                                        WaitLimits limits);
+
+ private:
+  bool can_reuse_channel(WaitLimits limits);
+
+  const ServerUrl url_;
+  const net::TlsContext::Pointer tls_;
+  const TlsSettingNames names_;
+  const Dialing dialing_;
+  std::optional<Channel> channel_;
+  WaitLimits::Clock::time_point idle_since_;
+};
+
+enum class AfterResponse : unsigned char { close, keep_open };
+
+// Returns the bytes of a request, with Host, Content-Length and Connection. Pure.
 // REQUIRES: header values without control characters.
-std::string serialize_request(const http::Request& request, const ServerUrl& url);
+std::string serialize_request(const http::Request& request, const ServerUrl& url,
+                              AfterResponse after = AfterResponse::close);
 
 }  // namespace client

@@ -21,7 +21,13 @@ std::optional<std::string> WaitLimits::wait(int descriptor, short events,
     std::array<pollfd, 2> polled{{{descriptor, events, 0}, {interrupt, POLLIN, 0}}};
     const int ready = ::poll(polled.data(), polled.size(), static_cast<int>(left.count()));
     if (ready < 0 && errno != EINTR) return std::strerror(errno);
-    if (polled[1].revents != 0) return "interrupted by a signal";
+    if (polled[1].revents != 0) {
+      const WaitLimits uninterrupted{.deadline = deadline};
+      if (grace.count() > 0 && descriptor >= 0 &&
+          !uninterrupted.wait(descriptor, events, std::min(until, Clock::now() + grace)))
+        return std::nullopt;
+      return "interrupted by a signal";
+    }
     if (ready > 0) return std::nullopt;
     if (ready == 0 && Clock::now() >= until) return std::string(wait_timed_out);
   }

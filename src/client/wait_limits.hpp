@@ -18,6 +18,9 @@ struct WaitLimits {
   Clock::time_point deadline = Clock::time_point::max();
   // Every wait ends while this descriptor is readable. It is -1 if there is none.
   int interrupt = -1;
+  // After an interrupt, each wait for a descriptor may still take this long, so that a request in
+  // flight can finish.
+  std::chrono::milliseconds grace{0};
 
   // Waits until `descriptor` is ready for the poll(2) `events`, or returns why it is not. With the
   // descriptor -1, it only waits.
