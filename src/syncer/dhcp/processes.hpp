@@ -4,21 +4,19 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
-#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
+#include "syncer/follow/program.hpp"
 
 namespace syncer::dhcp {
 
-inline constexpr std::chrono::seconds command_time_max{60};
-
 // Runs a program, which is also sought in the sbin folders. The error continues a sentence about
 // the program, as in "exited with code 1", and the end of its output follows on further lines.
-base::Result<base::Ok, std::string> run_program(const std::vector<std::string>& words);
+base::Result<base::Ok, std::string> run_program(std::vector<std::string> words);
 
 struct KeaError {
   enum class Kind : std::uint8_t { not_running, unsupported, failed };

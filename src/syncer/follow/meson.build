@@ -1,3 +1,3 @@
 syncer_follow = declare_dependency(dependencies: cli,
-  link_with: static_library('syncer_follow', files('follower.cpp', 'stop_signals.cpp'),
-    dependencies: [usual, cli]))
+  link_with: static_library('syncer_follow',
+    files('follower.cpp', 'program.cpp', 'stop_signals.cpp'), dependencies: [usual, cli]))
