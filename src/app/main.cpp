@@ -32,6 +32,7 @@
 #include "server/serve.hpp"
 #include "syncer/dhcp/command.hpp"
 #include "syncer/dns/command.hpp"
+#include "syncer/notify/command.hpp"
 
 namespace {
 
@@ -132,7 +133,7 @@ int main(int argc, char** argv) {
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
   hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands,
-                            cni::commands, server::demo_commands};
+                            syncer::notify::commands, cni::commands, server::demo_commands};
   hooks.commit = server::source_commit();
   hooks.libraries = server::linked_libraries();
   hooks.check_backup = server::check_backup;

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,9 @@ struct Command {
   // Whether this call runs for a long time. It then requires a running server, because opening the
   // database directly would lock everyone else out. May be null.
   bool (*needs_server)(const Arguments&) = nullptr;
+  // It runs before a server is chosen, and if it has a result, `perform` does not run. May be null.
+  std::optional<CommandResult> (*perform_without_server)(const Arguments&, const Environment&,
+                                                         Io&) = nullptr;
 };
 
 // Each in a file of its own: vrf_commands, network_commands, allocation_commands, lease_commands,

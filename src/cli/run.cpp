@@ -285,6 +285,10 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
     const auto done = command.perform_alone(*arguments, *format, hooks, io);
     return done ? 0 : fail_with(io, done.error());
   }
+  if (command.perform_without_server != nullptr) {
+    if (const auto done = command.perform_without_server(*arguments, environment, io))
+      return *done ? 0 : fail_with(io, done->error());
+  }
   const bool needs_server = command.needs_server != nullptr && command.needs_server(*arguments);
   const DataUse use = only_reads(command.spec, *arguments) ? DataUse::read : DataUse::write;
   auto target =

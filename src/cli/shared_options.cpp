@@ -42,7 +42,8 @@ bool is_read_command(const CommandSpec& spec) {
 }
 
 bool only_reads(const CommandSpec& spec, const Arguments& arguments) {
-  return is_read_command(spec) || spec.words.ends_with(" sync") || arguments.has("dry-run");
+  return is_read_command(spec) || spec.words.ends_with(" sync") || spec.words == "notify" ||
+         arguments.has("dry-run");
 }
 
 void add_shared_options(CommandSpec& spec) {

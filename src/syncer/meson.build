@@ -1,5 +1,6 @@
-# Each folder is a library of its own, because the two commands share only the follower.
+# Each folder is a library of its own, because the commands share only `follow`.
 subdir('follow')
 subdir('dns')
 subdir('dhcp')
-syncer = declare_dependency(dependencies: [syncer_dns, syncer_dhcp])
+subdir('notify')
+syncer = declare_dependency(dependencies: [syncer_dns, syncer_dhcp, syncer_notify])

@@ -36,7 +36,7 @@ LAYERS = {
     'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
     'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
-                   'openssl'},
+                   'net', 'openssl'},
     'src/scan': {'cli', 'client', 'api', 'ipam', 'transfer', 'boost/json', 'ldns'},
     'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
@@ -58,7 +58,7 @@ SUBFOLDERS = {
     'netbox': ('core', 'addresses', 'catalog'),
     'cli': ('common', 'client', 'lists', 'support', 'commands'),
     'app': ('demo',),
-    'syncer': ('follow', 'dns', 'dhcp'),
+    'syncer': ('follow', 'dns', 'dhcp', 'notify'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
 FOLDER_FILES_MAX = 30
@@ -76,6 +76,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|reload_timing)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'
+                  r'src/syncer/notify/(?:batch|events|options|webhook)\.|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'
                   r'src/http/(?!session|server|spawn|handler))')
 

@@ -1,0 +1,59 @@
+// Collects the events of one delivery, and writes its body in one of the four formats. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "syncer/notify/events.hpp"
+
+namespace syncer::notify {
+
+enum class Format : std::uint8_t { json, text, slack, teams };
+
+constexpr bool is_chat(Format format) { return format == Format::slack || format == Format::teams; }
+
+inline constexpr std::size_t chat_lines_max = 20;
+// A message with 20 such lines stays below the 28 KB that Teams accepts.
+inline constexpr std::size_t chat_line_bytes_max = 1000;
+
+// Returns valid UTF-8 in which line breaks, control characters and the characters that change the
+// direction of text are replaced with spaces.
+std::string as_one_line(std::string_view text);
+
+// A chat message counts the events that it does not show, so its memory does not grow with them.
+class Batch {
+ public:
+  explicit Batch(Format format) : format_(format) {}
+
+  void add(const Event& event);
+
+  std::size_t count() const { return count_; }
+  // The remaining functions require at least one event.
+  const std::string& first_id() const { return first_id_; }
+  const std::string& last_id() const { return last_id_; }
+  ipam::TimeMs first_time() const { return first_time_; }
+  Position end() const { return {.cursor = last_cursor_}; }
+
+  // The formats json and text have one line for each event. A chat message is one line of JSON.
+  // The last line has no line break.
+  std::string body() const;
+  std::string_view content_type() const;
+
+ private:
+  std::vector<std::string> chat_lines() const;
+
+  Format format_;
+  std::size_t count_ = 0;
+  std::string first_id_;
+  std::string last_id_;
+  std::string last_cursor_;
+  ipam::TimeMs first_time_ = 0;
+  std::vector<std::string> lines_;
+  std::map<std::string, std::size_t> hidden_counts_;  // The keys are actions.
+};
+
+}  // namespace syncer::notify

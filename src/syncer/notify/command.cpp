@@ -1,0 +1,218 @@
+#include "syncer/notify/command.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "cli/support/service_reporter.hpp"
+#include "ipam/model/records/audit_actions.hpp"
+#include "syncer/follow/stop_signals.hpp"
+#include "syncer/notify/receiver.hpp"
+#include "syncer/notify/runner.hpp"
+#include "syncer/notify/webhook.hpp"
+
+namespace syncer::notify {
+namespace {
+
+// The order is that of the enumeration Format.
+constexpr std::array<std::string_view, 4> format_names = {"json", "text", "slack", "teams"};
+
+cli::CommandSpec notify_spec() {
+  return {
+      "notify",
+      "Deliver changes to a webhook, a chat channel, a program or standard output.",
+      {{.name = "PROGRAM",
+        .help = "program and arguments, after --; it reads the events from its standard input",
+        .is_optional = true,
+        .repeats = true}},
+      {{"state", 0, "FILE", "file that stores the position in the audit log (required)"},
+       {"url", 0, "URL", "URL to which the events are posted"},
+       {"url-file", 0, "FILE", "read the URL from this file; use it if the URL contains a secret"},
+       {"format", 0, "FORMAT", "format of the events: json, text, slack or teams",
+        std::vector<std::string>(format_names.begin(), format_names.end()), "json"},
+       {"secret-file", 0, "FILE",
+        "sign requests with the one or two secrets in this file; each is a line with whsec_ and 24 "
+        "to 64 bytes in Base64"},
+       {"header-file", 0, "FILE", "add the headers in this file, one 'Name: value' on each line"},
+       {"receiver-ca-file", 0, "FILE",
+        "verify the receiver's certificate with the CA certificates in this file instead of the "
+        "system's CAs"},
+       {"action", 0, "A,B", "deliver only events with one of these audit actions"},
+       {"vrf", 0, "VRF", "deliver only changes in this VRF"},
+       {"within", 0, "CIDR", "deliver only changes inside this network"},
+       {"site", 0, "NAME", "deliver only changes of this site"},
+       {"tenant", 0, "NAME", "deliver only changes of this tenant"},
+       {"since",
+        0,
+        "START",
+        "where a new state file begins: start, now, a time (RFC 3339), or after an event ID",
+        {},
+        "now"},
+       {.name = "reset",
+        .help = "apply --since to an existing state file (requires --once)",
+        .needs = "once"},
+       {"once", 0, "", "deliver the events that are waiting and exit"},
+       {"test", 0, "", "send one event of type test, print the response, and change no state"},
+       {"metrics-file", 0, "FILE", "write Prometheus metrics to this file"}},
+      {"ipam notify --state chat.state --url-file slack.url --format slack --action "
+       "threshold_reached",
+       "ipam notify --state cmdb.state --url https://cmdb.example.com/ipam --secret-file "
+       "cmdb.secret",
+       "ipam notify --state mail.state --format text -- mail -s ipam noc@example.com"}};
+}
+
+std::string shell_word(const std::string& text) {
+  if (client::percent_encode(text, "/:,@=+") == text) return text;
+  std::string word = "'";
+  for (const char c : as_one_line(text)) word += c == '\'' ? "'\\''" : std::string(1, c);
+  return word + "'";
+}
+
+// A command that lacked the receiver would print the waiting events instead of delivering them. One
+// with a placeholder fails until the operator has completed it.
+std::string repeated_options(const cli::Arguments& arguments) {
+  constexpr std::array<std::string_view, 3> replaced = {"since", "reset", "once"};
+  std::vector<std::string> words;
+  for (const cli::OptionSpec& option : cli::all_options(notify_spec())) {
+    const auto value = arguments.get(option.name);
+    if (!value || std::ranges::count(replaced, option.name) > 0) continue;
+    words.push_back("--" + option.name);
+    const bool is_secret = option.name == "url" || option.name == "token";
+    if (!option.value_name.empty())
+      words.push_back(is_secret ? option.value_name : shell_word(*value));
+  }
+  if (!arguments.positionals().empty()) words.emplace_back("-- PROGRAM...");
+  return fmt::to_string(fmt::join(words, " "));
+}
+
+base::Result<ReceiverOptions, std::string> read_receiver_options(const cli::Arguments& arguments) {
+  const std::string format = arguments.get("format").value_or("json");
+  const auto known = std::ranges::find(format_names, format);
+  if (known == format_names.end())
+    return base::fail(fmt::format("--format must be json, text, slack or teams, not '{}'", format));
+  const auto value = [&arguments](const char* name) { return arguments.get(name).value_or(""); };
+  ReceiverOptions options{static_cast<Format>(known - format_names.begin()),
+                          value("url"),
+                          value("url-file"),
+                          value("secret-file"),
+                          value("header-file"),
+                          value("receiver-ca-file"),
+                          arguments.positionals()};
+  if ((arguments.has("url") && arguments.has("url-file")) ||
+      (options.has_url() && !options.program.empty()))
+    return base::fail(
+        "one process serves one receiver, so give only one of --url, --url-file and "
+        "a program");
+  for (const char* option : {"secret-file", "header-file", "receiver-ca-file"})
+    if (arguments.has(option) && !options.has_url())
+      return base::fail(fmt::format("--{} requires --url or --url-file", option));
+  if (const auto url = parse_receiver_url(options.url); !url && arguments.has("url"))
+    return base::fail("--url " + url.error());
+  return options;
+}
+
+base::Result<client::Query, std::string> read_filters(const cli::Arguments& arguments) {
+  client::Query filters;
+  for (const char* name : {"vrf", "within", "site", "tenant"})
+    if (const auto value = arguments.get(name)) filters.emplace_back(name, *value);
+  if (!arguments.has("action")) return filters;
+  const std::vector<std::string> actions = cli::split_list(arguments.get("action").value_or(""));
+  if (actions.empty()) return base::fail("--action needs at least one action");
+  const std::vector<std::string> known(ipam::audit_actions.begin(), ipam::audit_actions.end());
+  for (const std::string& action : actions) {
+    if (ipam::is_audit_action(action)) continue;
+    const std::string near = cli::nearest(action, known);
+    return base::fail(fmt::format("--action has the unknown action '{}'; {}", action,
+                                  near.empty()
+                                      ? fmt::format("the actions are {}", fmt::join(known, ", "))
+                                      : fmt::format("did you mean '{}'?", near)));
+  }
+  filters.emplace_back("action", fmt::to_string(fmt::join(actions, ",")));
+  return filters;
+}
+
+base::Result<Options, std::string> read_notify_options(const cli::Arguments& arguments) {
+  // An unset variable in a script must not remove a filter or redirect the events.
+  for (const cli::OptionSpec& option : notify_spec().options)
+    if (!option.value_name.empty() && arguments.get(option.name) == "")
+      return base::fail(fmt::format("--{} must not be empty", option.name));
+  if (arguments.has("test") && arguments.has("reset"))
+    return base::fail("--test changes no state, so it cannot be combined with --reset");
+  if (!arguments.has("state") && !arguments.has("test"))
+    return base::fail("--state is required; name a file in which the position can be stored");
+  auto receiver = read_receiver_options(arguments);
+  if (!receiver) return base::fail(receiver.error());
+  auto filters = read_filters(arguments);
+  if (!filters) return base::fail(filters.error());
+  if (receiver->format == Format::json) filters->emplace_back("objects", "true");
+  const std::string since = arguments.get("since").value_or("now");
+  auto start = parse_start(since);
+  if (!start)
+    return base::fail(fmt::format(
+        "--since must be start, now, a time such as 2026-01-15T10:30:00Z or an event ID such as "
+        "rev-71204-audit-812, not '{}'",
+        since));
+  if (ipam::parse_rfc3339(start->since) > wall_time_ms())
+    return base::fail(fmt::format("--since must not be in the future, but it is {}", start->since));
+  return Options{*std::move(receiver),
+                 *std::move(filters),
+                 arguments.get("state").value_or(""),
+                 arguments.get("metrics-file").value_or(""),
+                 *std::move(start),
+                 arguments.has("reset"),
+                 arguments.has("once"),
+                 repeated_options(arguments)};
+}
+
+cli::CommandResult check_notify(const cli::Arguments& arguments) {
+  const auto options = read_notify_options(arguments);
+  if (!options) return base::fail(cli::usage(options.error()));
+  return base::Ok{};
+}
+
+cli::CommandResult send_test_event(const cli::Arguments& arguments,
+                                   const cli::Environment& environment, cli::Io& io) {
+  const ReceiverOptions options = *read_receiver_options(arguments);
+  const auto receiver = Receiver::open(options, environment);
+  if (!receiver) return base::fail(receiver.error());
+  Batch batch(options.format);
+  batch.add(test_event(wall_time_ms()));
+  const StopSignals signals;
+  const Attempt attempt = (*receiver)->deliver(batch, {.interrupt = signals.descriptor()});
+  const std::string outcome =
+      fmt::format("the test event to {}: {}", (*receiver)->name(), attempt.text);
+  if (!attempt.is_delivered) return base::fail(cli::failed("cannot deliver " + outcome));
+  if (!attempt.text.empty()) io.out << "Delivered " << outcome << '\n';
+  return base::Ok{};
+}
+
+std::optional<cli::CommandResult> perform_test(const cli::Arguments& arguments,
+                                               const cli::Environment& environment, cli::Io& io) {
+  if (!arguments.has("test")) return std::nullopt;
+  return send_test_event(arguments, environment, io);
+}
+
+cli::CommandResult perform_notify(cli::Context& context) {
+  return run(context, *read_notify_options(context.arguments));
+}
+
+// A single run opens a data directory only if it is named. Otherwise a run during an outage of the
+// server would find an empty database, and report that its position belongs to another one.
+bool needs_running_server(const cli::Arguments& arguments) {
+  return !arguments.has("once") || !arguments.has("db");
+}
+
+}  // namespace
+
+std::vector<cli::Command> commands() {
+  return {{.spec = cli::with_service_options(notify_spec()),
+           .check = check_notify,
+           .perform = perform_notify,
+           .needs_server = needs_running_server,
+           .perform_without_server = perform_test}};
+}
+
+}  // namespace syncer::notify

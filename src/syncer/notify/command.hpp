@@ -1,0 +1,12 @@
+// Defines `ipam notify`.
+#pragma once
+
+#include <vector>
+
+#include "cli/commands.hpp"
+
+namespace syncer::notify {
+
+std::vector<cli::Command> commands();
+
+}  // namespace syncer::notify

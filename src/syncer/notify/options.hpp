@@ -1,0 +1,39 @@
+// The checked options of `ipam notify`. They are plain data.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "client/request.hpp"
+#include "syncer/notify/batch.hpp"
+#include "syncer/notify/events.hpp"
+
+namespace syncer::notify {
+
+// An option that was not given is empty. Without a URL or a program, events go to standard output.
+struct ReceiverOptions {
+  Format format = Format::json;
+  std::string url = {};
+  std::string url_file = {};
+  std::string secret_file = {};
+  std::string header_file = {};
+  std::string ca_file = {};
+  std::vector<std::string> program = {};
+
+  bool has_url() const { return !url.empty() || !url_file.empty(); }
+};
+
+struct Options {
+  ReceiverOptions receiver = {};
+  client::Query filters = {};
+  std::string state_file = {};
+  std::string metrics_file = {};
+  Position start = {};  // It applies if there is no state file, or with --reset.
+  bool resets = false;
+  bool is_single_run = false;
+  // This is the command line without --since, --reset and --once, and with placeholders for
+  // everything that may be secret. It has neither the word "ipam" nor "notify".
+  std::string repeated_options = {};
+};
+
+}  // namespace syncer::notify

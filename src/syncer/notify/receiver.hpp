@@ -1,0 +1,45 @@
+// Makes one attempt to deliver a batch to a URL, a program or standard output. It blocks, and it
+// runs on the command's main thread.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <string>
+
+#include "base/result.hpp"
+#include "cli/common/command_error.hpp"
+#include "client/wait_limits.hpp"
+#include "syncer/notify/options.hpp"
+
+namespace syncer::notify {
+
+inline constexpr std::chrono::seconds delivery_time_max{30};
+
+ipam::TimeMs wall_time_ms();
+
+// No string of an attempt contains the URL's path, a header or a secret.
+struct Attempt {
+  bool is_delivered = false;
+  std::string text = {};     // It describes the response or the failure in one line.
+  bool is_rejected = false;  // The receiver was reached, so the events may be the cause.
+  std::chrono::seconds retry_after{0};
+  // If this is not `ok`, another attempt cannot succeed, and the process ends with this code.
+  cli::ExitCode exit_code = cli::ExitCode::ok;
+};
+
+class Receiver {
+ public:
+  // Checks the files and the program. Every error is one that a restart cannot fix.
+  static base::Result<std::unique_ptr<Receiver>, cli::CommandError> open(
+      const ReceiverOptions& options, const cli::Environment& environment);
+
+  virtual ~Receiver() = default;
+  // Returns the host, the program or "standard output".
+  virtual std::string name() const = 0;
+  // Returns how many events one delivery may have, unless it is a chat message.
+  virtual std::size_t events_max() const { return 1; }
+  virtual Attempt deliver(const Batch& batch, client::WaitLimits limits) = 0;
+};
+
+}  // namespace syncer::notify

@@ -1,0 +1,281 @@
+#include "syncer/notify/runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <random>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "cli/support/service_reporter.hpp"
+#include "client/json.hpp"
+#include "syncer/follow/stop_signals.hpp"
+#include "syncer/notify/receiver.hpp"
+#include "syncer/notify/recorder.hpp"
+#include "syncer/notify/webhook.hpp"
+
+namespace syncer::notify {
+namespace {
+
+using Steady = client::WaitLimits::Clock;
+
+constexpr std::chrono::seconds poll_interval{1};
+constexpr std::chrono::seconds chat_interval{1};  // Slack accepts one message per second.
+// A chat message is sent after this many pages even if more events are waiting.
+constexpr std::size_t chat_pages_max = 100;
+// After a signal, the delivery in flight gets this long, so that a restart repeats no event.
+constexpr std::chrono::seconds stop_grace{2};
+
+std::string events_text(const Batch& batch) {
+  if (batch.count() == 1) return "the event " + batch.first_id();
+  return fmt::format("the {} events from {} to {}", batch.count(), batch.first_id(),
+                     batch.last_id());
+}
+
+std::string reset_command(const Options& options, std::string_view start) {
+  return fmt::format("ipam notify --reset --once --since {} {}", start, options.repeated_options);
+}
+
+// Returns the error for a response that is not a page. Its code is `usage` if it is permanent.
+cli::CommandError history_error(const cli::Client& client, const http::Response& response,
+                                const Options& options) {
+  const client::Problem problem = client::read_problem(response);
+  const std::string detail = as_one_line(problem.detail);
+  const bool is_older =
+      problem.reason == "NOT_FOUND" || (response.status == 200 && response.body.starts_with('[')) ||
+      (response.status == 400 && problem.detail.starts_with("unknown query parameter"));
+  if (is_older)
+    return cli::usage(
+        "the server is too old for ipam notify, because its history cannot be read in order. "
+        "Upgrade every node of the server");
+  if (problem.reason == "EVENTS_LOST")
+    return cli::usage(fmt::format(
+        "events were lost, because --audit-retention deleted them before they were delivered. To "
+        "continue with the oldest remaining event, run: {}",
+        reset_command(options, "start")));
+  if (response.status == 410 && problem.reason == "HISTORY_EXPIRED")
+    return cli::usage(fmt::format("{}. To continue after an event, run: {}", detail,
+                                  reset_command(options, "EVENT_ID")));
+  if (response.status == 410 || (response.status == 400 && problem.detail.starts_with("cursor")))
+    return cli::usage(fmt::format(
+        "the position in {} or in --since does not belong to this database ({}). Check --server. "
+        "To begin with the changes from now on, run: {}",
+        options.state_file, detail, reset_command(options, "now")));
+  cli::CommandError error = response.status == 200 ? client.not_ipam() : client.refused(response);
+  const bool is_permanent =
+      response.status / 100 == 4 && response.status != 408 && response.status != 429;
+  error.code = is_permanent ? cli::ExitCode::usage : cli::ExitCode::not_reachable;
+  return error;
+}
+
+// A status report must name a VRF that the token can read, which the default VRF may not be.
+std::string vrf_of_report(cli::Context& context) {
+  if (auto vrf = context.arguments.get("vrf")) return *std::move(vrf);
+  const auto body = context.client.get_first("/vrfs", {}, 1);
+  const boost::json::value vrfs = client::parse_or_null(body ? *body : "");
+  const boost::json::array& first = client::elements_of(vrfs);
+  const std::string name = first.empty() ? "" : client::string_of(client::member(first[0], "name"));
+  return name == "default" ? "" : name;
+}
+
+// Each step returns false if the process must end. `result_` then holds its error, if there is one.
+class Notifier {
+ public:
+  Notifier(cli::Context& context, const Options& options, Receiver& receiver, StateFile state,
+           Position position)
+      : context_(context),
+        options_(options),
+        receiver_(receiver),
+        recorder_(std::move(state),
+                  {options.metrics_file, context.arguments.get("name").value_or("")},
+                  context.io.err),
+        read_position_(std::move(position)),
+        batch_(options.receiver.format) {}
+
+  cli::CommandResult run() {
+    context_.client.connection().limit_waits(limits_);
+    while (wait_until(next_read_) && read_and_deliver()) {
+    }
+    context_.client.connection().limit_waits({});
+    if (const auto error = recorder_.save(); error && !result_)
+      end_with(cli::failed(*error + ". The latest events will be delivered again"));
+    if (result_) return base::fail(*result_);
+    return base::Ok{};
+  }
+
+ private:
+  bool read_and_deliver() {
+    const auto page = read();
+    if (!page) return deliver() && retry_read(page.error());
+    if (!std::exchange(has_start_, true) && !save_start(*page)) return false;
+    read_position_ = page->next;
+    const bool combines = is_chat(options_.receiver.format);
+    for (const Event& event : page->events) {
+      batch_.add(event);
+      if (!combines && batch_.count() == receiver_.events_max() && !deliver()) return false;
+    }
+    if (combines && page->has_more && ++combined_pages_ < chat_pages_max) return true;
+    if (!deliver()) return false;
+    recorder_.advance(read_position_);
+    if (page->has_more) return true;
+    recorder_.note_waiting(std::nullopt);
+    if (!save()) return false;
+    note_success(/*reports_now=*/true);
+    if (page->events.empty()) next_read_ = Steady::now() + poll_interval;
+    return !options_.is_single_run;
+  }
+
+  base::Result<Page, cli::CommandError> read() {
+    const auto response = context_.client.perform(page_request(read_position_, options_.filters));
+    if (!response)
+      return base::fail(cli::CommandError{cli::ExitCode::not_reachable, response.error().message});
+    if (!reporter_ && (response->status == 200 || response->status == 410)) start_reports();
+    auto page = response->status == 200 ? read_page(*response, read_position_) : std::nullopt;
+    if (!page) return base::fail(history_error(context_.client, *response, options_));
+    return *std::move(page);
+  }
+
+  bool retry_read(const cli::CommandError& error) {
+    if (limits_.are_reached()) return false;
+    if (options_.is_single_run || error.code == cli::ExitCode::usage) return end_with(error);
+    note_failure(error.message, ". The request is repeated every second");
+    next_read_ = Steady::now() + poll_interval;
+    return true;
+  }
+
+  // The start is saved once the server has accepted it, so a wrong --reset changes nothing.
+  bool save_start(const Page& page) {
+    recorder_.advance(page.events.empty() ? page.next : read_position_);
+    return save();
+  }
+
+  // Delivers the batch, if it has events, and repeats that until it succeeds.
+  bool deliver() {
+    combined_pages_ = 0;
+    if (batch_.count() == 0) return true;
+    recorder_.note_waiting(batch_.first_time());
+    for (std::size_t failure_count = 1;; ++failure_count) {
+      if (limits_.are_reached() || (recorder_.is_failing() && !save())) return false;
+      const Attempt attempt =
+          receiver_.deliver(batch_, {.interrupt = limits_.interrupt, .grace = stop_grace});
+      if (attempt.is_delivered) break;
+      if (!retry_delivery(attempt, failure_count)) return false;
+    }
+    recorder_.advance(batch_.end());
+    delivered_count_ += batch_.count();
+    batch_ = Batch(options_.receiver.format);
+    if (is_chat(options_.receiver.format)) next_read_ = Steady::now() + chat_interval;
+    note_success(/*reports_now=*/false);
+    return true;
+  }
+
+  bool retry_delivery(const Attempt& attempt, std::size_t failure_count) {
+    if (limits_.are_reached()) return false;
+    const std::string problem = fmt::format("cannot deliver {} to {}: {}", events_text(batch_),
+                                            receiver_.name(), attempt.text);
+    if (attempt.exit_code != cli::ExitCode::ok)
+      return end_with({attempt.exit_code,
+                       problem + ". The receiver accepts no more events, and nothing was skipped"});
+    std::string advice;
+    if (attempt.is_rejected)
+      advice = fmt::format(". To skip {}, {}run: {}", batch_.count() == 1 ? "it" : "them",
+                           options_.is_single_run ? "" : "stop this process and ",
+                           reset_command(options_, batch_.last_id()));
+    if (options_.is_single_run) return end_with(cli::failed(problem + advice));
+    const auto delay = std::max<std::chrono::milliseconds>(retry_delay(failure_count, random_),
+                                                           attempt.retry_after);
+    logged_problem_.clear();  // Every attempt is logged, because the delay limits their number.
+    note_failure(problem,
+                 fmt::format(". The next attempt is in {} s{}",
+                             std::chrono::round<std::chrono::seconds>(delay).count(), advice));
+    return wait_until(Steady::now() + delay);
+  }
+
+  // Returns when the state file is current.
+  bool save() {
+    while (const auto error = recorder_.save()) {
+      if (options_.is_single_run) return end_with(cli::failed(*error));
+      note_failure(*error, ". Delivery is paused until the file can be saved");
+      if (!wait_until(Steady::now() + poll_interval)) return false;
+    }
+    return true;
+  }
+
+  bool wait_until(Steady::time_point time) const { return limits_.sleep_until(time); }
+
+  bool end_with(cli::CommandError error) {
+    report(cli::ServiceState::failing, error.message);
+    result_ = std::move(error);
+    return false;
+  }
+
+  void note_failure(const std::string& problem, const std::string& consequence) {
+    if (std::exchange(logged_problem_, problem) != problem)
+      context_.io.err << fmt::format("Error: {}{}\n", problem, consequence) << std::flush;
+    report(cli::ServiceState::failing, problem);
+  }
+
+  void note_success(bool reports_now) {
+    recorder_.note_success();
+    const bool has_recovered = !std::exchange(logged_problem_, {}).empty();
+    if (has_recovered)
+      context_.io.err << fmt::format("Delivery to {} has resumed.\n", receiver_.name())
+                      << std::flush;
+    // Each update wakes the reporter's thread, which would slow a backlog down.
+    if (reports_now || has_recovered || Steady::now() >= reported_at_ + poll_interval)
+      report(cli::ServiceState::ok, "");
+  }
+
+  void start_reports() {
+    const std::string target = fmt::format("{} ({})", receiver_.name(), recorder_.state_path());
+    reporter_.emplace(context_, cli::ServiceDescription{"notify", vrf_of_report(context_), target,
+                                                        options_.is_single_run});
+  }
+
+  void report(cli::ServiceState state, const std::string& message) {
+    reported_at_ = Steady::now();
+    if (reporter_) reporter_->update({state, {{"delivered", delivered_count_}}, {message}});
+  }
+
+  cli::Context& context_;
+  const Options& options_;
+  Receiver& receiver_;
+  const StopSignals signals_;
+  const client::WaitLimits limits_{.interrupt = signals_.descriptor()};
+  Recorder recorder_;
+  std::optional<cli::ServiceReporter> reporter_;  // It exists once the server has responded.
+  base::Random random_{std::random_device()()};
+
+  // The recorder's position is never ahead of an event in the batch, but this one may be.
+  Position read_position_;
+  bool has_start_ = false;
+  Batch batch_;
+  std::size_t combined_pages_ = 0;
+  Steady::time_point next_read_;
+
+  std::uint64_t delivered_count_ = 0;
+  Steady::time_point reported_at_;
+  std::string logged_problem_;  // It is empty after a success.
+  std::optional<cli::CommandError> result_;
+};
+
+}  // namespace
+
+cli::CommandResult run(cli::Context& context, const Options& options) {
+  ASSERT(!options.state_file.empty());
+  const auto receiver = Receiver::open(options.receiver, context.environment);
+  if (!receiver) return base::fail(receiver.error());
+  auto state = StateFile::lock(options.state_file);
+  if (!state) return base::fail(cli::usage(state.error()));
+  Position position = options.start;
+  if (!options.resets) {
+    const auto saved = state->read();
+    if (!saved) return base::fail(cli::usage(saved.error()));
+    position = saved->value_or(options.start);
+  }
+  return Notifier(context, options, **receiver, *std::move(state), std::move(position)).run();
+}
+
+}  // namespace syncer::notify

@@ -1,0 +1,12 @@
+// The loop of `ipam notify`, which reads a page of the history, delivers it and reads again.
+#pragma once
+
+#include "cli/commands.hpp"
+#include "syncer/notify/options.hpp"
+
+namespace syncer::notify {
+
+// Returns after SIGTERM or SIGINT, after a single run, or with an error that a retry cannot fix.
+cli::CommandResult run(cli::Context& context, const Options& options);
+
+}  // namespace syncer::notify
