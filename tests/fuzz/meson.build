@@ -17,6 +17,7 @@ fuzzers = [
   ['event_stream', [client]],
   ['oidc_response', [oidc]],
   ['dns_sync', [syncer_dns]],
+  ['notify', [syncer_notify]],
   ['scan_reply', [scan_core]],
   ['cni', [cni]],
   ['tls', [net]],
