@@ -126,8 +126,9 @@ Description: IP address manager, standalone or as a Raft cluster
  node N of a cluster. ipam-dns-sync.service and ipam-dhcp-sync.service keep DNS
  zones and DHCP reservations equal to the address plan. ipam-scan.timer scans
  networks for hosts that are missing from the address plan, and
- ipam-backup.timer makes a backup every night. The CNI plugin ipam-cni gives
- addresses to containers.
+ ipam-backup.timer makes a backup every night. ipam-notify@NAME.service delivers
+ changes to a webhook or a chat channel. The CNI plugin ipam-cni gives addresses
+ to containers.
 TEXT
 echo /etc/ipam/ipam.env >"$tree/DEBIAN/conffiles"
 
@@ -146,7 +147,7 @@ set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' \
     ipam-dns-sync.service ipam-dhcp-sync.service ipam-scan.timer ipam-scan.service \
-    ipam-backup.timer ipam-backup.service >/dev/null || true
+    ipam-backup.timer ipam-backup.service 'ipam-notify@*.service' >/dev/null || true
 fi
 TEXT
 cat >"$tree/DEBIAN/postrm" <<'TEXT'
@@ -157,6 +158,7 @@ if [ "$1" = purge ]; then
   rm -f /etc/systemd/system/*.wants/ipam.service /etc/systemd/system/*.wants/ipam-cluster@*.service \
     /etc/systemd/system/*.wants/ipam-dns-sync.service \
     /etc/systemd/system/*.wants/ipam-dhcp-sync.service \
+    /etc/systemd/system/*.wants/ipam-notify@*.service \
     /etc/systemd/system/*.wants/ipam-scan.timer /etc/systemd/system/*.wants/ipam-backup.timer
 fi
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then

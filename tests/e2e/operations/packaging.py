@@ -14,7 +14,7 @@ EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
 ROOT_EXPOSURE_MAX = '22'  # The DHCP synchronization must run as root to reload the DHCP server.
 SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
 UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS, 'ipam-scan.service',
-         'ipam-backup.service')
+         'ipam-backup.service', 'ipam-notify@.service')
 
 
 def made(env, name):
@@ -73,6 +73,7 @@ def debian_package(env):
                'usr/share/doc/ipam/README.md',
                'usr/share/doc/ipam/examples/haproxy/haproxy.cfg',
                'usr/share/doc/ipam/examples/discovery/scan.env',
+               'usr/share/doc/ipam/examples/notifications/notify.env',
                'lib/systemd/system/ipam-scan.timer', 'lib/systemd/system/ipam-backup.timer',
                'usr/share/doc/ipam/examples/backup/backup.env',
                'usr/share/bash-completion/completions/ipam',
