@@ -51,7 +51,7 @@ if [ "$profile" = test ]; then
   packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
     libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
     libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
-    libcookie-baker-perl libio-string-perl libconvert-base32-perl)
+    libcookie-baker-perl libio-string-perl libconvert-base32-perl libio-socket-ssl-perl)
   command -v npm >/dev/null || packages+=(nodejs npm)
 fi
 

@@ -48,7 +48,6 @@ async function startInNewTab() {
 export async function finishSignIn(query) {
   /** @type {Attempt | null} */
   const attempt = JSON.parse(sessionStorage.getItem(attemptName) ?? 'null');
-  sessionStorage.removeItem(attemptName);
   if (attempt) history.replaceState(null, '', location.pathname + attempt.link);
   // Anybody can write such a link, so neither its code nor its error text is trusted.
   if (!attempt || attempt.state !== query.get('state')) {
@@ -56,6 +55,7 @@ export async function finishSignIn(query) {
       'started in this tab, so it was ignored.';
     return;
   }
+  sessionStorage.removeItem(attemptName);
   const code = query.get('code');
   if (!code) {
     const reason = [query.get('error'), query.get('error_description')].filter(Boolean).join(': ');

@@ -280,7 +280,7 @@ const FieldText parameters[] = {
      "Return the total number of results in X-Total-Count. The server reads the entire list to "
      "count them", "true"},
     {"action", R"({"type":"string"})", "Return only entries with this action", R"("ip_allocated")"},
-    {"user", R"({"type":"string"})", "The name of the person, as the audit log shows it",
+    {"user", R"({"type":"string"})", "The name or the subject of the person, as in the audit log",
      R"("alice")"},
     {"actor", R"({"type":"string"})", "Return only changes made by this user", R"("system")"},
     {"dry_run", R"({"type":"boolean","default":false})",

@@ -189,6 +189,8 @@ std::optional<std::string> Channel::send_output(Timeout timeout) {
 }
 
 std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
+  // A server can send TLS records without data forever, so that no wait would notice the limits.
+  if (auto reason = limits_.wait(-1, 0, {}); reason != wait_timed_out) return reason;
   std::array<char, receive_bytes> bytes;
   const auto received = receive_some(socket_, bytes, {timeout, limits_});
   if (!received) return received.error();

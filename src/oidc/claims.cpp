@@ -15,6 +15,7 @@ namespace {
 
 constexpr int clock_skew_seconds_max = 60;
 constexpr std::size_t identifier_bytes_max = 255;  // Core §2 sets this limit for `sub`.
+constexpr std::size_t name_bytes_max = 253;        // The audit log has this limit.
 
 std::string_view string_claim(const Claims& claims, std::string_view name) {
   return client::view_of(client::member(claims, name));
@@ -34,6 +35,10 @@ bool is_usable_identifier(std::string_view text) {
     if (c < 0x20 || (c >= 0x7f && c <= 0x9f)) return false;
   }
   return true;
+}
+
+bool is_usable_name(std::string_view text) {
+  return text.size() <= name_bytes_max && is_usable_identifier(text);
 }
 
 std::vector<std::string> name_claims_of(const Settings& settings) {
@@ -81,6 +86,7 @@ Outcome<base::Ok> check_validity_period(const Claims& claims, double now) {
   constexpr std::string_view advice = "check the clocks of this node and of the provider";
   const auto expiry = time_claim(claims, "exp");
   if (!expiry) return refused("the ID token has no expiry time (exp)");
+  if (!time_claim(claims, "iat")) return refused("the ID token has no time of issue (iat)");
   if (now - *expiry > clock_skew_seconds_max)
     return refused(
         fmt::format("the ID token expired {:.6g} seconds ago (exp); {}", now - *expiry, advice));
@@ -93,7 +99,7 @@ std::string_view choose_name(const Claims& id_claims, const Claims& user_info,
                              const Settings& settings) {
   for (const std::string& claim : name_claims_of(settings))
     for (const Claims* source : {&id_claims, &user_info})
-      if (const auto name = string_claim(*source, claim); is_usable_identifier(name)) return name;
+      if (const auto name = string_claim(*source, claim); is_usable_name(name)) return name;
   return string_claim(id_claims, "sub");
 }
 
@@ -118,7 +124,7 @@ Outcome<base::Ok> check_id_claims(const Claims& claims, const Settings& settings
 }
 
 bool needs_user_info(const Claims& id_claims, const Settings& settings) {
-  if (!is_usable_identifier(string_claim(id_claims, name_claims_of(settings).front()))) return true;
+  if (!is_usable_name(string_claim(id_claims, name_claims_of(settings).front()))) return true;
   return std::ranges::any_of(groups_claims_of(settings), [&id_claims](const std::string& claim) {
     return find_groups_claim(id_claims, claim) == nullptr;
   });

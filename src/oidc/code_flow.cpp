@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/ascii.hpp"
 #include "base/sha256.hpp"
 #include "client/json.hpp"
 #include "client/request.hpp"
@@ -84,6 +85,9 @@ Outcome<Tokens> read_tokens(const boost::json::object& response, const Url& sour
   secrets.add(tokens.id_token);
   secrets.add(tokens.access_token);
   secrets.add(client::view_of(client::member(response, "refresh_token")));
+  // RFC 6749 §7.1 forbids the use of an access token whose type the client does not know.
+  const std::string_view type = client::view_of(client::member(response, "token_type"));
+  if (!type.empty() && !base::equal_ignoring_case(type, "Bearer")) tokens.access_token.clear();
   if (tokens.id_token.empty())
     return provider_failed(fmt::format(
         "{} returned no ID token; check that the client may use the scope openid", source.text));
@@ -94,7 +98,7 @@ Outcome<http::Request> user_info_request(const Discovery& discovery, const Token
   const auto is_visible = [](char c) { return c > ' ' && c <= '~'; };
   if (tokens.access_token.empty() || !std::ranges::all_of(tokens.access_token, is_visible))
     return provider_failed(
-        fmt::format("{} returned no valid access token for UserInfo", discovery.token.text));
+        fmt::format("{} returned no valid Bearer access token for UserInfo", discovery.token.text));
   http::Request request;
   client::add_token(request, tokens.access_token);
   return request;

@@ -21,7 +21,9 @@ namespace {
 constexpr std::chrono::minutes document_lifetime{60};
 constexpr std::size_t client_secret_bytes_max = 4096;
 constexpr std::size_t code_bytes_max = 8192;
-constexpr std::size_t verifier_bytes_max = 128;  // RFC 7636 §4.1 sets this limit.
+// RFC 7636 §4.1 sets these limits.
+constexpr std::size_t verifier_bytes_min = 43;
+constexpr std::size_t verifier_bytes_max = 128;
 
 // Returns 256 random bits as 43 characters.
 std::string random_url_text() {
@@ -68,8 +70,9 @@ class Provider::Flow {
   Outcome<Person> finish(const std::string& code, const std::string& verifier, Deadline deadline) {
     if (code.empty() || code.size() > code_bytes_max)
       return refused(fmt::format("the code must have 1 to {} bytes", code_bytes_max));
-    if (verifier.empty() || verifier.size() > verifier_bytes_max)
-      return refused(fmt::format("the verifier must have 1 to {} bytes", verifier_bytes_max));
+    if (verifier.size() < verifier_bytes_min || verifier.size() > verifier_bytes_max)
+      return refused(fmt::format("the verifier must have {} to {} bytes", verifier_bytes_min,
+                                 verifier_bytes_max));
     const auto found = discover(deadline);
     if (!found) return base::fail(found.error());
     const Discovery& discovery = **found;
@@ -138,7 +141,8 @@ class Provider::Flow {
     auto keys = keys_.get(now, deadline, discovery.keys.text, fetch_keys);
     if (!keys) return base::fail(keys.error());
     Verdict verdict = verify_signature(*token, **keys);
-    if (verdict == Verdict::unknown_key || verdict == Verdict::weak_key) {
+    // A provider may replace a key and keep its ID, so any failure can mean outdated keys.
+    if (verdict != Verdict::valid) {
       keys = keys_.renew(now, deadline, discovery.keys.text, fetch_keys);
       if (!keys) return base::fail(keys.error());
       verdict = verify_signature(*token, **keys);

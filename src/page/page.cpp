@@ -40,7 +40,8 @@ http::Response first_file(const http::Request& request) {
   else
     response = response_of(request, *find("index.html"));
   response.headers.push_back({"ETag", tag});
-  response.headers.push_back({"Cache-Control", "no-cache"});
+  // After a sign-in, the query holds the provider's code, which no cache should keep.
+  response.headers.push_back({"Cache-Control", request.query.empty() ? "no-cache" : "no-store"});
   response.headers.push_back({"Vary", "Accept, Accept-Encoding"});
   response.headers.push_back({"Content-Security-Policy", security_policy});
   return response;

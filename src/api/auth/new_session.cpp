@@ -42,6 +42,22 @@ std::string why_no_session(const VerifiedPerson& person) {
       first_quoted_names(person.groups, groups_in_sign_in_refusal_max), advice);
 }
 
+std::optional<std::string> check_verified_person(const VerifiedPerson& person,
+                                                 std::size_t granted_groups,
+                                                 const ipam::StateMachine& state) {
+  if (auto complaint = check_person_name("the user name from the provider", person.name))
+    return complaint;
+  if (state.token(ipam::TokenReference(person.name)) != nullptr)
+    return fmt::format(
+        "{} cannot sign in, because a program's token has this name in the audit log. An admin can "
+        "replace that token, or choose another claim with --oidc-name-claim",
+        quoted(person.name));
+  if (granted_groups > ipam::person_groups_max)
+    return fmt::format("{} cannot sign in, because more than {} of their groups have a grant",
+                       quoted(person.name), ipam::person_groups_max);
+  return std::nullopt;
+}
+
 http::Response render_session(const SessionRules& rules, const ipam::Token& session,
                               const std::string& secret) {
   ASSERT(session.is_session());
@@ -61,24 +77,27 @@ http::Response render_session(const SessionRules& rules, const ipam::Token& sess
 
 Body new_session(const SessionRules& rules, const VerifiedPerson& person,
                  const ipam::StateMachine& state) {
-  auto complaint = check_person_name("the user name from the provider", person.name);
-  if (!complaint)
-    complaint =
-        check_text("the subject from the provider", person.subject, ipam::subject_bytes_max);
-  if (complaint) return Answer{problem(Problem::forbidden, *complaint)};
+  if (const auto complaint =
+          check_text("the subject from the provider", person.subject, ipam::subject_bytes_max))
+    return Answer{problem(Problem::forbidden, *complaint)};
+  std::vector<std::string> groups = groups_with_grants(person.groups, state.grants());
+  const auto complaint = check_verified_person(person, groups.size(), state);
+  // The command is sent even after a complaint, so that the person's tokens lose removed groups.
+  if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);
   ipam::SignIn command{.issuer = person.issuer,
                        .subject = person.subject,
-                       .name = person.name,
-                       .groups = groups_with_grants(person.groups, state.grants()),
+                       .name = complaint ? "" : person.name,
+                       .groups = std::move(groups),
                        .ttl_seconds = rules.session_seconds};
-  auto render = [rules, refusal = why_no_session(person)](const ipam::Outcome& outcome,
-                                                          const std::string& secret) {
+  auto render = [rules, refusal = complaint.value_or(why_no_session(person))](
+                    const ipam::Outcome& outcome, const std::string& secret) {
     if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
     const auto* const session = std::get_if<ipam::Token>(&outcome);
     return session != nullptr ? render_session(rules, *session, secret)
                               : problem(Problem::forbidden, refusal);
   };
-  return IssueToken{{.actor = person.name, .body = std::move(command)}, std::move(render)};
+  return IssueToken{{.actor = complaint ? "system" : person.name, .body = std::move(command)},
+                    std::move(render)};
 }
 
 }  // namespace api

@@ -179,7 +179,8 @@ http::Sender Authentication::sender(const Identity& identity) const {
   if (is_open_) return {"check of " + source(), true};
   const auto* const caller = std::get_if<Caller>(&identity);
   if (caller == nullptr) return {"stranger at " + source(), true};
-  return {rules_.is_required ? client_name(caller->actor) : source()};
+  if (!rules_.is_required) return {source()};
+  return {client_name(caller->identity.empty() ? caller->actor : caller->identity)};
 }
 
 std::string client_name(std::string_view actor) { return std::string("@").append(actor); }

@@ -95,7 +95,7 @@ base::Result<std::string, http::Response> read_user_parameter(const Call& call) 
   const std::string* const user = call.query.find("user");
   if (user == nullptr || user->empty())
     return base::fail(invalid_parameter("the user parameter is required, and must name a person"));
-  if (const auto complaint = check_text("user", *user, ipam::actor_bytes_max))
+  if (const auto complaint = check_text("user", *user, ipam::subject_bytes_max))
     return base::fail(invalid_parameter(*complaint));
   return *user;
 }
@@ -108,7 +108,7 @@ Body list_tokens_of_person(const Call& call) {
                 JsonWriter json(body);
                 json.begin_array();
                 state.for_each_token([&](const ipam::Token& token) {
-                  if (token.owner && token.owner->name == name) write_token(json, token);
+                  if (token.owner && token.owner->is_known_as(name)) write_token(json, token);
                 });
                 json.end_array();
                 return json_response(200, std::move(body));

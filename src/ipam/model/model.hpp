@@ -86,6 +86,9 @@ struct TokenOwner {
   bool is_session = false;
   bool is_read_only = false;
 
+  // People can change their names at some providers, so an admin can also give the subject.
+  bool is_known_as(std::string_view user) const { return name == user || subject == user; }
+
   static void fields(auto& it, auto visit) {
     visit(it.identity, it.subject, it.name, it.is_session, it.is_read_only);
   }

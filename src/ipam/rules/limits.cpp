@@ -277,8 +277,7 @@ struct BodyCheck {
   }
   std::optional<Error> operator()(const DeleteGrant&) { return std::nullopt; }
   std::optional<Error> operator()(const SignIn& command) {
-    if (command.subject.empty() || command.name.empty() || command.name == "system" ||
-        command.name == "cli")
+    if (command.subject.empty() || command.name == "system" || command.name == "cli")
       return invalid("a person needs a subject and a name other than system and cli");
     if (auto error = check_text("issuer", command.issuer, issuer_bytes_max)) return error;
     if (auto error = check_text("subject", command.subject, subject_bytes_max)) return error;
@@ -297,7 +296,7 @@ struct BodyCheck {
     return (*this)(RevokeToken{command.token});
   }
   std::optional<Error> operator()(const RevokePerson& command) {
-    return check_text("the name", command.name, actor_bytes_max);
+    return check_text("the name", command.name, subject_bytes_max);
   }
   std::optional<Error> operator()(const RevokeToken& command) {
     const auto* name = std::get_if<std::string>(&command.token);

@@ -5,6 +5,7 @@
 
 #include "base/text.hpp"
 #include "cli/common/output.hpp"
+#include "ipam/model/plan_limits.hpp"
 #include "net/loopback.hpp"
 #include "oidc/url.hpp"
 #include "server/config/options.hpp"
@@ -41,6 +42,9 @@ Step read_oidc_issuer(std::string_view name, const std::string& text, ServerOpti
   const auto url = read_url_setting(name, text, "https://login.example.com");
   if (!url) return base::fail(url.error());
   if (!url->server.tls) return base::fail(cli::usage(fmt::format("{} must use HTTPS", name)));
+  if (text.size() > ipam::issuer_bytes_max)
+    return base::fail(
+        cli::usage(fmt::format("{} can have at most {} bytes", name, ipam::issuer_bytes_max)));
   if (const std::size_t at = text.find("/.well-known/openid-configuration"); at != text.npos)
     return base::fail(
         cli::usage(fmt::format("{} must be the issuer, such as {}, and not its discovery document",

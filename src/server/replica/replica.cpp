@@ -347,8 +347,11 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                                    : logged->version);
   changes = std::move(applied.changes);
   const bool is_authenticated = logged->command.token || !logged->command.groups.empty();
-  if (is_authenticated && entry.id.origin != origin_ && events_.on_write_elsewhere)
-    events_.on_write_elsewhere(logged->command.actor);
+  if (is_authenticated && entry.id.origin != origin_ && events_.on_write_elsewhere) {
+    const ipam::Token* const token = state_machine_.token(logged->command.token);
+    events_.on_write_elsewhere(token != nullptr && token->owner ? token->owner->identity
+                                                                : logged->command.actor);
+  }
   if (entry.id.origin != origin_) return logged->version;
   Decided decided{std::move(applied.outcome), applied.replayed,
                   ipam::Revision(entry.position.index.value()), applied.first_revision};

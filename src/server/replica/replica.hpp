@@ -60,7 +60,8 @@ struct ReplicaEvents {
   std::function<void(ipam::Revision, const ipam::SharedChanges&)> on_changed;
   std::function<void()> on_batch;
   std::function<void(ipam::Revision, ipam::Revision last_audited)> on_replaced;
-  // Somebody with a token has written, by way of another node. May be empty.
+  // Somebody with a token has written, by way of another node. May be empty. A person with a
+  // session or a personal token is named by their identity, because names are not unique.
   std::function<void(const std::string& actor)> on_write_elsewhere;
 };
 

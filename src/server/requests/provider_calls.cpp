@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <asio/post.hpp>
+#include <iterator>
+#include <map>
+#include <string_view>
 #include <utility>
 
 namespace server {
@@ -15,15 +18,22 @@ ProviderCalls::~ProviderCalls() {
   for (std::thread& thread : threads_) thread.join();
 }
 
-bool ProviderCalls::submit(Call call) {
+std::optional<std::uint64_t> ProviderCalls::submit(Call call) {
   const std::scoped_lock lock(mutex_);
-  const std::size_t unfinished = waiting_.size() + running_;
-  if (unfinished >= provider_threads_max + provider_calls_waiting_max) return false;
-  if (threads_.size() < std::min(unfinished + 1, provider_threads_max))
-    threads_.emplace_back([this] { work(); });
   waiting_.push_back(std::move(call));
+  const std::size_t unfinished = waiting_.size() + running_.size();
+  if (threads_.size() < std::min(unfinished, provider_threads_max))
+    threads_.emplace_back([this] { work(); });
   wake_.notify_one();
-  return true;
+  if (unfinished <= provider_threads_max + provider_calls_waiting_max) return std::nullopt;
+
+  std::map<std::string_view, std::size_t> counts;
+  for (const Call& one : waiting_) ++counts[one.source];
+  const auto surplus = std::ranges::max_element(
+      waiting_.rbegin(), waiting_.rend(), {}, [&](const Call& one) { return counts[one.source]; });
+  const std::uint64_t id = surplus->id;
+  waiting_.erase(std::prev(surplus.base()));
+  return id;
 }
 
 void ProviderCalls::work() {
@@ -31,13 +41,15 @@ void ProviderCalls::work() {
   while (true) {
     wake_.wait(lock, [this] { return is_ending_ || !waiting_.empty(); });
     if (is_ending_) return;
-    const Call call = std::move(waiting_.front());
-    waiting_.pop_front();
-    ++running_;
+    const auto chosen = std::ranges::min_element(
+        waiting_, {}, [this](const Call& one) { return running_.count(one.source); });
+    const Call call = std::move(*chosen);
+    waiting_.erase(chosen);
+    const auto place = running_.insert(call.source);
     lock.unlock();
-    std::function<void()> next = call();
+    std::function<void()> next = call.run();
     lock.lock();
-    --running_;
+    running_.erase(place);
     asio::post(io_, std::move(next));
   }
 }

@@ -1,13 +1,20 @@
 // Runs the blocking calls to the identity provider on a few threads of their own. The io thread
 // owns this object and calls all of its methods.
+//
+// Anybody can cause such a call, so the threads and the queue are shared fairly among the sources
+// of the requests. One source can use all of them, but only while no other source wants them.
 #pragma once
 
 #include <asio/io_context.hpp>
 #include <condition_variable>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <mutex>
+#include <optional>
+#include <set>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -18,8 +25,13 @@ inline constexpr std::size_t provider_calls_waiting_max = 64;
 
 class ProviderCalls {
  public:
-  // A call runs on one of the threads and must not throw. It returns what the io thread does next.
-  using Call = std::function<std::function<void()>()>;
+  // It runs on one of the threads and must not throw. It returns what the io thread does next.
+  using Work = std::function<std::function<void()>()>;
+  struct Call {
+    std::uint64_t id = 0;
+    std::string source;
+    Work run;
+  };
 
   explicit ProviderCalls(asio::io_context& io) : io_(io) {}
   // Drops the waiting calls, and waits for the running ones.
@@ -27,8 +39,9 @@ class ProviderCalls {
   ProviderCalls(const ProviderCalls&) = delete;
   ProviderCalls& operator=(const ProviderCalls&) = delete;
 
-  // Returns false if too many calls are waiting.
-  bool submit(Call call);
+  // If too many calls are waiting, this drops the newest call of the source that has the most,
+  // and returns its id. That can be the given call.
+  std::optional<std::uint64_t> submit(Call call);
 
  private:
   void work();
@@ -38,7 +51,7 @@ class ProviderCalls {
   std::mutex mutex_;                  // It guards the following members.
   std::condition_variable wake_;
   std::deque<Call> waiting_;
-  std::size_t running_ = 0;
+  std::multiset<std::string> running_;  // It holds the source of each running call.
   bool is_ending_ = false;
 };
 

@@ -72,10 +72,11 @@ void SignInPerformer::perform(api::Action action, const http::Request& request,
   attempts_.emplace(id, Attempt{action.route, std::move(counted)});
   if (auto refusal = refuse(request, source, now_ms))
     return conclude(id, api::Answer{*std::move(refusal)});
-  if (!calls_.submit(call_for(id, std::move(ask))))
-    conclude(id, api::Answer{api::problem(api::Problem::overloaded,
-                                          "nobody was signed in, because too many sign-ins are "
-                                          "waiting for the identity provider; try again")});
+  if (const auto dropped = calls_.submit({id, source, call_for(id, std::move(ask))}))
+    conclude(*dropped,
+             api::Answer{api::problem(api::Problem::overloaded,
+                                      "nobody was signed in, because too many sign-ins are "
+                                      "waiting for the identity provider; try again")});
 }
 
 std::optional<http::Response> SignInPerformer::refuse(const http::Request& request,
@@ -92,7 +93,7 @@ std::optional<http::Response> SignInPerformer::refuse(const http::Request& reque
 }
 
 // The call runs on another thread, where it touches only the provider.
-ProviderCalls::Call SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {
+ProviderCalls::Work SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {
   const auto deadline = std::chrono::steady_clock::now() + provider_timeout;
   return [this, id, deadline, ask = std::move(ask)]() -> std::function<void()> {
     const auto respond = [this, id](const api::Answer& answer) {

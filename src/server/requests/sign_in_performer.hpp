@@ -44,7 +44,7 @@ class SignInPerformer {
 
   std::optional<http::Response> refuse(const http::Request& request, const std::string& source,
                                        std::int64_t now_ms);
-  ProviderCalls::Call call_for(AttemptId id, api::AskProvider ask);
+  ProviderCalls::Work call_for(AttemptId id, api::AskProvider ask);
   void create_session(AttemptId id, oidc::Person person);
   // Performs the last action of the attempt, unless stop() has already responded to it.
   void conclude(AttemptId id, api::Body body);

@@ -62,6 +62,7 @@ def provider_with_a_wrong_id_token_creates_no_session(env):
              ({'claim_changes': {'nonce': None}}, 'nonce'),
              ({'claim_changes': {'exp': now - 70}}, 'exp'),
              ({'claim_changes': {'exp': None}}, 'exp'),
+             ({'claim_changes': {'iat': None}}, 'iat'),
              ({'claim_changes': {'sub': None}}, 'sub'),
              ({'only_in_userinfo': True, 'userinfo_changes': {'sub': 'another'}}, 'UserInfo')]
     for changes, cause in wrong:
@@ -158,6 +159,10 @@ def provider_rotates_its_key_without_a_restart(env):
         check(provider.requests['/keys'] - fetched <= 1 + (time.monotonic() - began) // 10,
               f'the keys were fetched too often: {provider.requests}')
     check_equal(provider.requests[DISCOVERY], 3, 'the discoveries of three servers')
+    site.start().sign_in()
+    old_id, provider.key = provider.key.id, Key(provider.directory)
+    provider.key.id = old_id
+    site.sign_in().get('/networks')
 
 
 @test()

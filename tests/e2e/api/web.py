@@ -33,6 +33,8 @@ def page_is_served_to_browsers(env):
     check_equal(len(files), 3, f'files of {page}')
     check_equal(ask(client, '/', {**BROWSER, 'If-None-Match': headers['etag']})[::2], (304, b''),
                 'the same page again')
+    check_equal(ask(client, '/?code=c&state=s', BROWSER)[1]['cache-control'], 'no-store',
+                'the page after a sign-in')
 
     asked, size = set(), len(body)
     while files:

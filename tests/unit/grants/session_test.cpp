@@ -177,6 +177,59 @@ TEST_CASE_FIXTURE(PeopleWorld, "names that the audit log gives to others cannot 
   CHECK(count_tokens() == 1);
 }
 
+TEST_CASE_FIXTURE(PeopleWorld, "a sign-in that is refused for its name still replaces the groups") {
+  token("ci", "viewer");
+  for (const char* name : {"system", "ci", "two\nlines"}) {
+    const Credentials desk = session_of("alice", "netops");
+    api::VerifiedPerson person = verified_person("alice", {"lab"});
+    person.name = name;
+    CHECK(finish_sign_in(*this, person).status == 403);
+    CHECK(text_at(through_gate(desk, get("whoami")), "role") == "editor");
+    CHECK(user_of(desk) == "alice");
+  }
+  CHECK(parsed(perform(get("audit?action=person_updated"))).as_array().size() == 5);
+}
+
+TEST_CASE_FIXTURE(PeopleWorld, "a person who has changed their name is revoked by their subject") {
+  const Credentials alice = session_of("alice");
+  api::VerifiedPerson person = verified_person("alice", {"lab"});
+  person.name = "somebody";
+  session(person);
+  const std::string audit = perform(get("audit?action=person_updated")).body;
+  CHECK(audit.find("alice (subject subject-of-alice) now have the name somebody") != audit.npos);
+  CHECK(parsed(perform(get("people/tokens?user=subject-of-alice"))).as_array().size() == 2);
+  succeed(*this, del("people/tokens?user=subject-of-alice"));
+  CHECK_FALSE(is_accepted(alice));
+}
+
+TEST_CASE_FIXTURE(PeopleWorld, "two people with one name have separate quotas") {
+  api::VerifiedPerson namesake = verified_person("bob", {"lab"});
+  namesake.name = "alice";
+  const http::Request request = get("networks");
+  const api::Authentication authentication(sign_in, request);
+  const auto quota_of = [&](const Credentials& who) {
+    return authentication.sender(identify(who)).name;
+  };
+  const std::string of_alice = quota_of(session_of("alice"));
+  CHECK(quota_of(session_of("alice")) == of_alice);
+  CHECK(quota_of(session(namesake)) != of_alice);
+}
+
+TEST_CASE_FIXTURE(PeopleWorld, "at the limit of all people, only those with a token can sign in") {
+  for (std::size_t number = 0; number < ipam::people_tokens_max; ++number) {
+    const std::string name = fmt::format("person-{}", number);
+    const ipam::SignIn command{"issuer", name, name, {"lab"}, base::sha256(name), 60};
+    outcome_of({.body = command});
+  }
+  CHECK(text_at(finish_sign_in(*this, verified_person("alice", {"lab"})), "reason") ==
+        "TOO_MANY_TOKENS");
+  const ipam::SignIn again{"issuer", "person-1", "person-1", {"lab"}, base::sha256("again"), 60};
+  CHECK(std::holds_alternative<ipam::Token>(outcome_of({.body = again})));
+  CHECK(count_tokens() == ipam::people_tokens_max);
+  now += 60'000;
+  CHECK(is_accepted(session_of("alice")));
+}
+
 TEST_CASE_FIXTURE(PeopleWorld, "the steps of a sign-in need no token and never quote a secret") {
   const auto asks_provider = [](const http::Request& sent) {
     return std::holds_alternative<api::AskProvider>(api::route(sent).body);

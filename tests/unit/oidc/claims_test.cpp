@@ -8,8 +8,8 @@ using Strings = std::vector<std::string>;
 
 // Checks valid claims at the time 1000, after replacing some of them.
 oidc::Outcome<base::Ok> check_changed(std::string_view changes) {
-  auto claims =
-      json_object(R"({"iss":"https://login.test","aud":"ipam","sub":"7","nonce":"n","exp":1000})");
+  auto claims = json_object(
+      R"({"iss":"https://login.test","aud":"ipam","sub":"7","nonce":"n","iat":700,"exp":1000})");
   for (const auto& change : json_object(changes)) claims[change.key()] = change.value();
   return oidc::check_id_claims(claims, sample_settings(), "n", 1000, {});
 }
@@ -34,6 +34,7 @@ TEST_CASE("each claim of an ID token is checked") {
            {R"({"nonce":null})", "nonce"},
            {R"({"exp":939})", "expired"},
            {R"({"exp":"2000"})", "(exp)"},
+           {R"({"iat":null})", "(iat)"},
            {R"({"nbf":1061})", "(nbf)"}})
     check_failure(check_changed(changes), kind_refused, cause);
 }
@@ -62,6 +63,7 @@ TEST_CASE("a missing or unusable name falls back to the address and then to the 
   };
   CHECK(name(R"({"sub":"7","preferred_username":"a\u001b","email":"a@test"})") == "a@test");
   CHECK(name(R"({"sub":"7"})") == "7");
+  CHECK(name(R"({"sub":"7","preferred_username":")" + std::string(254, 'a') + "\"}") == "7");
 }
 
 TEST_CASE("an address is a group only if the same source says that it is verified") {

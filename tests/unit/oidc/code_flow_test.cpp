@@ -59,6 +59,12 @@ TEST_CASE("the client secret is sent in the body or as form-encoded Basic creden
   CHECK(post.header("Authorization") == nullptr);
   CHECK(post.body.ends_with("&client_id=ipam&client_secret=a%2B%2F%25"));
   check_failure(oidc::user_info_request(*discovery, {"i", "a\r\nX: y"}), kind_failed, "access");
+  const auto request_with = [&](const char* type) {
+    const boost::json::object body{{"id_token", "i"}, {"access_token", "a"}, {"token_type", type}};
+    return oidc::user_info_request(*discovery, *oidc::read_tokens(body, sample_url(), secrets));
+  };
+  CHECK(request_with("bearer").ok());
+  check_failure(request_with("DPoP"), kind_failed, "Bearer");
 }
 
 TEST_CASE("a refusal differs from a failure of the provider") {

@@ -51,5 +51,6 @@ TEST_CASE("stop ends running and later calls") {
   provider.stop();
   CHECK(running.wait_for(3s) == std::future_status::ready);
   check_failure(running.get(), kind_failed, "stopping");
-  check_failure(provider.finish("code", "verifier", deadline), kind_failed, "stopping");
+  check_failure(provider.finish("code", std::string(43, 'v'), deadline), kind_failed, "stopping");
+  check_failure(provider.finish("code", std::string(42, 'v'), deadline), kind_refused, "43 to 128");
 }

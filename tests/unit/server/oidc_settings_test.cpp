@@ -31,6 +31,12 @@ TEST_CASE("the settings of sign-in keep URLs as they were given") {
   CHECK_FALSE(parse_sign_in({{"IPAM_PUBLIC_URL", "http://localhost:8080"}})->is_public_url_https);
 }
 
+TEST_CASE("an issuer that no session could store is refused") {
+  const std::string longest = "https://login.test/" + std::string(1005, 'a');
+  CHECK(parse_sign_in({{"IPAM_OIDC_ISSUER", longest}}).ok());
+  CHECK_FALSE(parse_sign_in({{"IPAM_OIDC_ISSUER", longest + "a"}}).ok());
+}
+
 TEST_CASE("incomplete or insecure settings of sign-in are refused") {
   struct Wrong {
     const char* variable;

@@ -15,7 +15,9 @@ namespace ipam {
 using TokenReference = std::variant<TokenId, std::string>;
 
 // A node has verified this person at the identity provider. The command gives the person's tokens
-// the name and the groups. Its outcome is the new session, or std::monostate if no grant applies.
+// the name and the groups. Its outcome is the new session, or std::monostate if no grant applies,
+// if the name is that of a program's token, or if the name is empty. A node sends an empty name
+// for a person whom it refuses, because the groups must be replaced even then.
 struct SignIn {
   std::string issuer = {};
   std::string subject = {};
@@ -51,7 +53,7 @@ struct RevokeOwnToken {
   friend bool operator==(const RevokeOwnToken&, const RevokeOwnToken&) = default;
 };
 
-// Revokes all sessions and personal tokens of everybody who has this name.
+// Revokes all sessions and personal tokens of everybody who has this name or subject.
 struct RevokePerson {
   std::string name = {};
 

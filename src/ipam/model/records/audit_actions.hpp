@@ -23,11 +23,11 @@ inline constexpr auto audit_actions = std::to_array<std::string_view>({
     "network_deleted",     "network_merged",      "network_moved",       "network_resized",
     "network_split",       "network_updated",     "node_added",          "node_demoted",
     "node_moved",          "node_promoted",       "node_removed",        "observations_forgotten",
-    "reservation_created", "reservation_deleted", "reservation_updated", "restored",
-    "signed_in",           "signed_out",          "threshold_cleared",   "threshold_reached",
-    "token_created",       "token_revoked",       "unknown_hosts_found", "vlan_created",
-    "vlan_deleted",        "vlan_updated",        "vrf_created",         "vrf_deleted",
-    "vrf_updated",         "write_undone",
+    "person_updated",      "reservation_created", "reservation_deleted", "reservation_updated",
+    "restored",            "signed_in",           "signed_out",          "threshold_cleared",
+    "threshold_reached",   "token_created",       "token_revoked",       "unknown_hosts_found",
+    "vlan_created",        "vlan_deleted",        "vlan_updated",        "vrf_created",
+    "vrf_deleted",         "vrf_updated",         "write_undone",
 });
 static_assert(std::ranges::is_sorted(audit_actions));
 

@@ -69,6 +69,28 @@ Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seco
   return token;
 }
 
+// Gives all tokens of the person the groups, and also the name unless it is empty.
+void update_person(Decision& decision, const std::string& identity, const std::string& name,
+                   const std::vector<std::string>& groups) {
+  const std::vector<const Token*> tokens = decision.plan.tokens().of_person(identity);
+  if (tokens.empty()) return;
+  // Every sign-in updates all tokens of the person, so they agree in the name and the groups.
+  const Token before = *tokens.front();
+  const std::string new_name = name.empty() ? before.owner->name : name;
+  if (before.groups == groups && before.owner->name == new_name) return;
+  for (const Token* const there : tokens) {
+    Token updated = *there;
+    updated.groups = groups;
+    updated.owner->name = new_name;
+    store_person_token(decision, std::move(updated));
+  }
+  decision.audit("person_updated", to_string(before.id),
+                 fmt::format("The tokens of {} (subject {}) now have the name {} and {} of the "
+                             "groups with grants, instead of {}",
+                             before.owner->name, before.owner->subject, new_name, groups.size(),
+                             before.groups.size()));
+}
+
 // Returns nullptr unless the command came with a session or a personal token.
 const Token* token_of_sender(const Decision& decision) {
   const Token* const token =
@@ -81,12 +103,8 @@ const Token* token_of_sender(const Decision& decision) {
 Outcome Decision::decide(const SignIn& command) {
   const TokenTable& tokens = plan.tokens();
   const std::string identity = person_identity(command);
-  if (tokens.find(std::string_view(command.name)) != nullptr)
-    return Error{ErrorCode::forbidden,
-                 fmt::format("{} cannot sign in, because a program's token has this name in the "
-                             "audit log. An admin can replace that token, or choose another claim "
-                             "with --oidc-name-claim",
-                             command.name)};
+  const bool has_usable_name =
+      !command.name.empty() && tokens.find(std::string_view(command.name)) == nullptr;
   if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
   // A person who has tokens is never refused here, because their groups must be replaced.
   if (!has_room_for_people(*this) && tokens.of_person(identity).empty())
@@ -102,16 +120,12 @@ Outcome Decision::decide(const SignIn& command) {
                        session.groups.end());
   session.owner = TokenOwner{identity, command.subject, command.name, true, false};
 
-  std::vector<TokenId> sessions;
-  for (const Token* const there : tokens.of_person(identity)) {
-    if (there->is_session()) sessions.push_back(there->id);
-    Token updated = *there;
-    updated.groups = session.groups;
-    updated.owner->name = command.name;
-    if (updated != *there) store_person_token(*this, std::move(updated));
-  }
-  if (!Permissions(plan, &session, {}).can_read()) return std::monostate();
+  update_person(*this, identity, has_usable_name ? command.name : "", session.groups);
+  if (!has_usable_name || !Permissions(plan, &session, {}).can_read()) return std::monostate();
 
+  std::vector<TokenId> sessions;
+  for (const Token* const there : tokens.of_person(identity))
+    if (there->is_session()) sessions.push_back(there->id);
   if (sessions.size() >= sessions_per_person_max ||
       (!sessions.empty() && !has_room_for_people(*this)))
     drop_person_token(*this, sessions.front());
@@ -180,11 +194,11 @@ Outcome Decision::decide(const RevokeOwnToken& command) {
 Outcome Decision::decide(const RevokePerson& command) {
   std::vector<TokenId> found;
   for (const auto& [id, token] : plan.tokens().all())
-    if (token.owner && token.owner->name == command.name) found.push_back(id);
+    if (token.owner && token.owner->is_known_as(command.name)) found.push_back(id);
   if (found.empty())
     return Error{ErrorCode::token_not_found,
-                 fmt::format("nobody with the name {} has a session or a personal token. Names "
-                             "are compared exactly, as the audit log shows them",
+                 fmt::format("nobody with the name or the subject {} has a session or a personal "
+                             "token. Both are compared exactly, as the audit log shows them",
                              command.name)};
   for (const TokenId id : found) decide(RevokeToken{id});
   return std::monostate();
