@@ -105,7 +105,9 @@ const account = menuButton(() => [
 /** Reads the user's name and roles, which change with a new token or a new grant. */
 export async function readWho() {
   caller = await identify();
-  fill(who, caller.user !== 'system' && caller.user);
+  const name = caller.user === 'system' ? '' : caller.user;
+  fill(who, name || null);
+  account.ariaLabel = `Account ${name}`.trim();
   who.title = caller.grants?.length > 0 ? 'The System screen lists your grants' :
     `Your role is ${caller.role}`;
 }

@@ -121,7 +121,7 @@ await browse('a pasted token works, signing in deletes it, and Sign out revokes'
   await page.getByLabel('Stay signed in').check();
   await submit(page, 'Sign in with a token', {Token: secret});
   await checkUser(page, 'pasted');
-  await press(page, 'Account');
+  await page.getByLabel('Account').click();
   await page.getByRole('menuitem', {name: 'Sign out'}).waitFor();
   checkEqual([await stored(page), await page.getByText('My tokens').isVisible()],
       [['ipam-token'], false]);

@@ -8,7 +8,7 @@ export const pane = (page) => page.locator('#network');
 
 /** Opens a menu in a part of the page, and clicks one of its items. */
 export async function pick(scope, name, menu = 'More actions') {
-  await scope.getByRole('button', {name: menu, exact: true}).first().click();
+  await scope.getByRole('button', {name: menu}).first().click();
   await (scope.page?.() ?? scope).getByRole('menuitem', {name, exact: true}).click();
 }
 
