@@ -57,6 +57,7 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
 
 std::optional<std::string> check_person_name(std::string_view source, const std::string& name) {
   if (auto complaint = check_text(source, name, ipam::actor_bytes_max)) return complaint;
+  if (name.find('\n') != std::string::npos) return fmt::format("{} has several lines", source);
   if (name != "system" && name != "cli") return std::nullopt;
   return fmt::format("the user name {} is reserved for the audit log; use another name", name);
 }

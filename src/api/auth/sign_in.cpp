@@ -133,7 +133,7 @@ Identity Authentication::identify(const ipam::StateMachine& state,
 
 Identity Authentication::identify_owner(const ipam::Token& token,
                                         const ipam::StateMachine& state) const {
-  const ipam::TokenOwner& owner = token.owner.value();
+  const ipam::TokenOwner& owner = *token.owner;
   Caller caller{.actor = owner.name,
                 .token = token.id,
                 .is_person = true,

@@ -86,7 +86,7 @@ void TokenTable::forget_keys(const Token& token) {
 }
 
 std::string describe_person_token(const Token& token) {
-  const TokenOwner& owner = token.owner.value();
+  const TokenOwner& owner = *token.owner;
   if (owner.is_session) return "a session of " + owner.name;
   return std::string(owner.is_read_only ? "the read-only" : "the") + " personal token " +
          token.name + " of " + owner.name;

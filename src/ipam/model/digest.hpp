@@ -54,7 +54,7 @@ class Digest {
     for (const T& value : values) add(value);
   }
 
-  void add(const std::optional<TokenOwner>& owner) {
+  void add(const base::Boxed<TokenOwner>& owner) {
     add(std::uint64_t{owner.has_value()});
     if (owner) add(*owner);
   }

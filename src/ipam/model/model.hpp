@@ -108,8 +108,9 @@ struct Token {
   std::optional<TimeMs> last_used_at = {};  // to the minute
   Revision revision = {};                   // at which it was made
   std::vector<std::string> groups = {};  // The token also has the grants of these groups.
-  // With an owner, `role` and `vrfs` mean nothing, and the token always has an expiry.
-  std::optional<TokenOwner> owner = {};
+  // With an owner, `role` and `vrfs` mean nothing, and the token always has an expiry. The box
+  // keeps a token smaller than an allocation, because every Change has room for the largest record.
+  base::Boxed<TokenOwner> owner = {};
 
   bool is_expired(TimeMs now) const { return expires_at && *expires_at <= now; }
   bool is_session() const { return owner && owner->is_session; }

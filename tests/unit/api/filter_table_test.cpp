@@ -284,7 +284,7 @@ const std::vector<TestedList>& netbox_lists() {
 constexpr std::string_view other_lists =
     "/networks/{id}/children /networks/{id}/free /networks/{id}/observations /stats /stats/fullest "
     "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
-    "/extras/custom-fields "
+    "/whoami/tokens /people/tokens /extras/custom-fields "
     "/ipam/prefixes/{id}/available-ips /ipam/prefixes/{id}/available-prefixes "
     "/ipam/ip-ranges/{id}/available-ips /ipam/vlan-groups/{id}/available-vlans";
 

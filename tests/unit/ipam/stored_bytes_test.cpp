@@ -352,8 +352,8 @@ TEST_CASE("the commands about people are these bytes") {
                "0429000001690173016e020167026868" + of_hash + "ac02");
   check_fourth({"", CreatePersonalToken{"n", true, hash, 300}},
                "042a0000016e01" + of_hash + "ac02");
-  check_fourth({"", RevokeOwnToken{TokenId(300)}}, "042b000000ac02");
-  check_fourth({"", RevokeOwnToken{"n"}}, "042b000001016e");
+  check_fourth({"", RevokeOwnToken{TokenId(300)}}, "042b000001ac02");
+  check_fourth({"", RevokeOwnToken{"n"}}, "042b000000016e");
   check_fourth({"", RevokePerson{"n"}}, "042c0000016e");
 }
 
@@ -381,7 +381,7 @@ TEST_CASE("grants and groups are these bytes") {
   check_outcome(grant, "13ac0201670201ad020104180000000aae02af027b68e5cf8b010000b002");
   check_outcome(member,
                 "840dac02016e0302ad02ae022bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97b"
-                "f527a25b7b68e5cf8b010000017c68e5cf8b010000017d68e5cf8b010000af02020167026868");
+                "f527a25b7b68e5cf8b010000017c68e5cf8b010000017d68e5cf8b010000af0202016702686800");
   check_digest(GrantPut{grant}, 0x870bf1ee47bffa9a);
   check_digest(GrantDeleted{GrantId(1)}, 0xa0add09bc19638d2);
   check_digest(TokenPut{member}, 0x845a3cbddd4d72f5);

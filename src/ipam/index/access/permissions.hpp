@@ -22,7 +22,7 @@ Position position_of(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
 
 // Returns true if the token's role and VRFs are not enough to say what it may change.
 inline bool needs_permissions(const Token& token) {
-  return !token.groups.empty() || token.role == Role::allocator || token.owner.has_value();
+  return !token.groups.empty() || token.role == Role::allocator || token.owner;
 }
 
 class Permissions {

@@ -79,9 +79,11 @@ void update_person(Decision& decision, const std::string& identity, const std::s
   const std::string new_name = name.empty() ? before.owner->name : name;
   if (before.groups == groups && before.owner->name == new_name) return;
   for (const Token* const there : tokens) {
+    TokenOwner owner = *there->owner;
+    owner.name = new_name;
     Token updated = *there;
     updated.groups = groups;
-    updated.owner->name = new_name;
+    updated.owner = std::move(owner);
     store_person_token(decision, std::move(updated));
   }
   decision.audit("person_updated", to_string(before.id),
@@ -163,9 +165,10 @@ Outcome Decision::decide(const CreatePersonalToken& command) {
     return no_room_for_people();
 
   Token token{.name = command.name, .hash = command.hash, .groups = session->groups};
-  token.owner = session->owner;
-  token.owner->is_session = false;
-  token.owner->is_read_only = command.is_read_only;
+  TokenOwner owner = *session->owner;
+  owner.is_session = false;
+  owner.is_read_only = command.is_read_only;
+  token.owner = std::move(owner);
   for (const TokenId id : expired) drop_person_token(*this, id);
   const Token issued = issue_person_token(*this, std::move(token), command.ttl_seconds);
   audit("token_created", to_string(issued.id), "Created " + describe_person_token(issued));
