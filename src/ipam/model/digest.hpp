@@ -54,11 +54,6 @@ class Digest {
     for (const T& value : values) add(value);
   }
 
-  void add(const base::Boxed<TokenOwner>& owner) {
-    add(std::uint64_t{owner.has_value()});
-    if (owner) add(*owner);
-  }
-
   void add(const std::optional<TimeMs>& time) {
     add(std::uint64_t{time.has_value()});
     add(static_cast<std::uint64_t>(time.value_or(0)));

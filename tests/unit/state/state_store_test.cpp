@@ -43,13 +43,13 @@ TEST_CASE("the tokens of a person are loaded with their owner and their latest g
   std::vector<ipam::Token> tokens = reloaded_tokens();
   REQUIRE(tokens.size() == 2);
   CHECK(tokens[0].is_session());
-  CHECK(tokens[1].owner.value().is_read_only);
+  CHECK(tokens[1].owner->is_read_only);
   CHECK(tokens[1].groups == std::vector<std::string>{"ops"});
 
   node.apply(*store, ipam::SignIn{"issuer", "17", "alicia", {}, base::sha256("3"), 600});
   tokens = reloaded_tokens();
   REQUIRE(tokens.size() == 2);
-  CHECK(tokens[1].owner.value().name == "alicia");
+  CHECK(tokens[1].owner->name == "alicia");
   CHECK(tokens[1].groups.empty());
 
   node.apply(*store, ipam::RevokePerson{"alicia"});
