@@ -4,8 +4,8 @@
 
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/discovery/finding.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/finding.hpp"
 #include "api/query/address_walk.hpp"
 
 namespace api {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 
 namespace api {
 

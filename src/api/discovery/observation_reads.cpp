@@ -9,7 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/discovery/census.hpp"
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 #include "api/query/pages.hpp"
 
 namespace api {

@@ -6,7 +6,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/render.hpp"
 #include "api/discovery/false_answers.hpp"
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace api {

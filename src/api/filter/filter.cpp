@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 #include "base/assert.hpp"
 #include "ipam/index/catalog.hpp"
 

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
 namespace api::object_fields {

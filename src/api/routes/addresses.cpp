@@ -10,7 +10,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 

@@ -1,4 +1,4 @@
-#include "api/discovery/finding.hpp"
+#include "api/filter/finding.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
