@@ -12,7 +12,7 @@ cli_sources = files(
   'common/output.cpp', 'completion.cpp', 'man_page.cpp',
   'reference_commands.cpp', 'run.cpp', 'target.cpp', 'write_message.cpp',
   'commands/label_commands.cpp', 'support/place_options.cpp', 'support/records.cpp',
-  'commands/vlan_commands.cpp', 'support/xls_cells.cpp',
+  'commands/site_commands.cpp', 'commands/vlan_commands.cpp', 'support/xls_cells.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp', 'support/dry_run.cpp',
   'commands/history_commands.cpp', 'support/import_includes.cpp', 'support/import_output.cpp',

@@ -121,7 +121,7 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
   CommandTable table;
   for (auto commands :
        {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
-        vlan_commands(), label_commands(), allocation_commands(),
+        vlan_commands(), label_commands(), site_commands(), allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
         history_commands(), observation_commands(), adopt_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),

@@ -11,7 +11,8 @@ namespace cli {
 namespace {
 
 constexpr std::string_view other_lists[] = {
-    "audit", "history", "network children", "network free", "network fullest", "search", "stats"};
+    "audit",        "dhcp status",     "dns status", "history", "network children",
+    "network free", "network fullest", "search",     "stats",   "totals"};
 
 constexpr std::string_view other_reads[] = {"audit verify", "backup", "cluster status",
                                             "export",       "map",    "tree",

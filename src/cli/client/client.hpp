@@ -88,7 +88,9 @@ class Client {
   void remember_network(std::string id, std::string cidr) {
     networks_.emplace_back(std::move(id), std::move(cidr));
   }
-  // The texts of the Warning headers of all successful responses so far.
+  // Adds a warning that is printed only if the command succeeds.
+  void warn(std::string text) { warnings_.push_back(std::move(text)); }
+  // These warnings and the texts of the Warning headers of all successful responses so far.
   const std::vector<std::string>& warnings() const { return warnings_; }
 
   // The revisions of the successful writes to the address plan, oldest first.

@@ -43,12 +43,13 @@ boost::json::object member_object(const boost::json::object& parent, std::string
 }
 
 boost::json::object adoption_of(const boost::json::object& seen, const std::string& network_id,
-                                const Arguments& arguments) {
+                                Context& context) {
+  const Arguments& arguments = context.arguments;
   boost::json::object body;
   body["network_id"] = network_id;
   for (const char* key : {"ip", "mac", "hostname"})
     if (const std::string text = text_of(seen, key); !text.empty()) body[key] = text;
-  if (const auto host = arguments.get("hostname")) put_host(*host, body);
+  if (const auto host = arguments.get("hostname")) put_host(context.client, *host, body);
   if (const auto text = arguments.get("description")) body["description"] = *text;
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
   if (const auto pairs = arguments.get("metadata"))
@@ -171,7 +172,7 @@ CommandResult adopt_one(Context& context) {
     return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
                                          "network first, or use `ipam allocate {1} --ip {0}`",
                                          ip, printable(network_id))));
-  boost::json::object body = adoption_of(seen, network_id, arguments);
+  boost::json::object body = adoption_of(seen, network_id, context);
   if (is_in_dhcp_pool(*address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
   const auto leases = read_pool_leases(context, network_id);
@@ -261,7 +262,7 @@ CommandResult adopt_all(Context& context) {
   for (const boost::json::value& row : *rows) {
     const boost::json::object& seen = row.as_object();
     if (text_of(seen, "status") == "unknown") {
-      boost::json::object operation = adoption_of(seen, *id, context.arguments);
+      boost::json::object operation = adoption_of(seen, *id, context);
       operation["op"] = "allocation.create";
       operations.emplace_back(std::move(operation));
     } else if (text_of(seen, "allocation_id").empty()) {

@@ -54,7 +54,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
     if (!id) return base::fail(id.error());
     body["network_id"] = *id;
   }
-  if (const auto host = arguments.get("hostname")) put_host(*host, body);
+  if (const auto host = arguments.get("hostname")) put_host(context.client, *host, body);
   for (const char* option : {"description", "ip", "strategy"}) {
     if (const auto text = arguments.get(option)) body[option] = *text;
   }
@@ -125,24 +125,51 @@ CommandResult check_list(const Arguments& arguments) {
   if (arguments.has("network-id") && arguments.has("cidr"))
     return base::fail(usage("--network-id and --cidr cannot be combined"));
   if (arguments.get("cidr") == "") return base::fail(usage("--cidr must not be empty"));
+  for (const char* const option : {"all", "status", "at", "within"})
+    if (arguments.has("subnets") && arguments.has(option))
+      return base::fail(usage(fmt::format("--subnets cannot be combined with --{}", option)));
   return check_limit(arguments);
+}
+
+// The items of GET /addresses also name their network and VRF, and say when they were last seen.
+std::vector<Column> address_list_columns() {
+  const auto observed = [](const char* key) {
+    return [key](const boost::json::object& allocation) {
+      return client::string_of(client::member(client::member(allocation, "observation"), key));
+    };
+  };
+  std::vector<Column> columns = allocation_columns();
+  for (Column& column : columns)
+    if (column.title == "Network") column.text = field("network");
+  columns.push_back({"VRF", field("vrf")});
+  columns.push_back({.title = "Discovery", .text = observed("status"), .hidden_if_empty = true});
+  columns.push_back({.title = "Last seen", .text = observed("last_seen"), .hidden_if_empty = true});
+  return columns;
 }
 
 CommandResult list_allocations(Context& context) {
   Query query;
+  const bool has_subnets = context.arguments.has("subnets");
+  std::string network_id;
   if (const auto name =
           context.arguments.get(context.arguments.has("cidr") ? "cidr" : "network-id")) {
     auto id = find_network(context, *name);
     if (!id) return base::fail(id.error());
-    query.emplace_back("network_id", *id);
+    network_id = *id;
+    if (!has_subnets) query.emplace_back("network_id", *id);
+    else if (auto added = add_block_of_network(context, *id, query); !added) return added;
   }
   if (context.arguments.has("all")) query.emplace_back("all", "true");
   for (const char* option : {"hostname", "owner", "tag", "status", "within"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
   if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  return print_list(context, limited_list(context.arguments, "/allocations", std::move(query)),
-                    {allocation_columns(), "No allocations found"});
+  const ListRequest request =
+      limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
+  ListLayout layout{allocation_columns(), "No allocations found"};
+  if (has_subnets) layout.columns = address_list_columns();
+  if (has_subnets || network_id.empty()) return print_list(context, request, layout);
+  return print_own_list(context, network_id, request, std::move(layout));
 }
 
 }  // namespace
@@ -193,6 +220,7 @@ std::vector<Command> allocation_commands() {
         {network_argument()},
         {{"network-id", 'n', "ID", "list only allocations in this network"},
          {"cidr", 'c', "CIDR", "list only allocations in the network with this CIDR"},
+         subnets_option("allocations"),
          {"all", 'a', "", "include released and expired allocations"},
          {"hostname", 'H', "NAME", "list only allocations with this hostname"},
          {"owner", 0, "NAME", "list only allocations with this owner"},
@@ -207,6 +235,7 @@ std::vector<Command> allocation_commands() {
          at_option()},
         {"ipam list 192.168.1.0/24 --sort hostname --columns ip,hostname,rack",
          "ipam list -n net-1", "ipam list --within 10.0.0.0/8 --owner team-web",
+         "ipam list 10.20.0.0/16 --subnets", "ipam list --subnets --where discovery=silent",
          "ipam list --all --output json", "ipam list --at 2026-01-15T10:30:00Z"}},
        check_list,
        list_allocations},

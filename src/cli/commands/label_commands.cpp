@@ -1,4 +1,4 @@
-// ipam label add, list, show, edit, rename and delete.
+// ipam label add, list, show, edit, rename, merge and delete.
 #include <fmt/format.h>
 
 #include "cli/lists/list.hpp"
@@ -43,18 +43,25 @@ CommandResult check_label_name(const Arguments& arguments) {
                           "id, such as label-7"));
 }
 
+base::Result<std::string, CommandError> find_label_id(Client& client, const std::string& kind,
+                                                      const std::string& name) {
+  for (const char* key : {"name", "slug"}) {
+    auto answer = client.get("/labels", {{"kind", kind}, {key, name}});
+    if (!answer) return base::fail(answer.error());
+    auto labels = client.list(*answer);
+    if (!labels) return base::fail(labels.error());
+    if (!labels->empty()) return text_of(labels->front().as_object(), "id");
+  }
+  return base::fail(failed(fmt::format("{} not found: {}", kind, name)));
+}
+
 // Returns the path of the label that the user named by its id, or by its kind and name or slug.
 base::Result<std::string, CommandError> label_path(Context& context) {
   const std::vector<std::string>& words = context.arguments.positionals();
   if (words.size() == 1) return "/labels/" + words[0];
-  for (const char* key : {"name", "slug"}) {
-    auto answer = context.client.get("/labels", {{"kind", words[0]}, {key, words[1]}});
-    if (!answer) return base::fail(answer.error());
-    auto labels = context.client.list(*answer);
-    if (!labels) return base::fail(labels.error());
-    if (!labels->empty()) return "/labels/" + text_of(labels->front().as_object(), "id");
-  }
-  return base::fail(failed(fmt::format("{} not found: {}", words[0], words[1])));
+  const auto id = find_label_id(context.client, words[0], words[1]);
+  if (!id) return id;
+  return "/labels/" + *id;
 }
 
 base::Result<boost::json::object, CommandError> label_body(const Arguments& arguments, bool edits) {
@@ -105,7 +112,36 @@ CommandResult check_label_edit(const Arguments& arguments) {
 CommandResult label_edit(Context& context) {
   boost::json::object body = *label_body(context.arguments, true);
   if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);
-  return edit_record(context, label_layout(), label_path(context), body);
+  auto edited = edit_record(context, label_layout(), label_path(context), body);
+  if (edited || edited.error().message.find("already exists as label-") == std::string::npos)
+    return edited;
+  CommandError error = edited.error();
+  error.message += "; to combine the two, use `ipam label merge`";
+  return base::fail(std::move(error));
+}
+
+CommandResult label_merge(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const auto path = label_path(context);
+  if (!path) return base::fail(path.error());
+  const auto into = find_label_id(context.client, arguments.positional(0), arguments.positional(2));
+  if (!into) return base::fail(into.error());
+  const auto answer =
+      context.client.post(*path + "/merge", with_dry_run(arguments, {{"into", *into}}));
+  const boost::json::value report = client::parse_or_null(answer ? *answer : "");
+  for (const boost::json::value& warning : client::elements_of(client::member(report, "warnings")))
+    context.client.warn(client::string_of(warning));
+  const auto name = [](const boost::json::object& merge) {
+    return client::string_of(client::member(client::member(merge, "label"), "name"));
+  };
+  return print_record(context, answer,
+                      {"label",
+                       {{"Merged into", name},
+                        {"Networks", field("networks")},
+                        {"Allocations", field("allocations")},
+                        {"Reservations", field("reservations")},
+                        {"VLANs", field("vlans")}}},
+                      "Labels merged successfully");
 }
 
 CommandResult label_delete(Context& context) {
@@ -161,6 +197,15 @@ std::vector<Command> label_commands() {
         {"ipam label rename site London \"London East\""}},
        check_label_kind,
        label_edit},
+      {{"label merge",
+        "Move everything that uses a label to another label, and delete the first one.",
+        {kind,
+         {"NAME", "name or slug of the label that goes away"},
+         {"INTO", "name or slug of the label that remains"}},
+        with_dry_run_option({}),
+        {"ipam label merge site london London"}},
+       check_label_kind,
+       label_merge},
       {{"label delete",
         "Delete a label that nothing uses.",
         label,

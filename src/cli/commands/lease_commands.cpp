@@ -1,5 +1,7 @@
-// What becomes of an allocation after it was made: show, edit, renew, release.
+// What becomes of an allocation after it was made: show, edit, move, renew, release.
 #include <fmt/format.h>
+
+#include <algorithm>
 
 #include "cli/commands.hpp"
 #include "cli/shared_options.hpp"
@@ -151,7 +153,7 @@ CommandResult check_allocation_edit(const Arguments& arguments) {
 CommandResult edit(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body = fence_body(arguments);
-  if (const auto host = arguments.get("hostname")) put_host(*host, body);
+  if (const auto host = arguments.get("hostname")) put_host(context.client, *host, body);
   if (const auto text = arguments.get("description")) body["description"] = *text;
   put_attributes(arguments, body);
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
@@ -170,6 +172,100 @@ CommandResult edit(Context& context) {
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, "Allocation changed successfully") << '\n';
   return print_allocation(context, *answer);
+}
+
+bool names_network(const std::string& word) {
+  return word.find('/') != std::string::npos || word.starts_with("net-");
+}
+
+CommandResult check_move(const Arguments& arguments) {
+  if (arguments.get("to").value_or("").empty())
+    return base::fail(usage("'ipam move' needs --to with a network or an address"));
+  const std::vector<std::string>& hosts = arguments.positionals();
+  if (hosts.size() > 1 && std::ranges::any_of(hosts, names_network))
+    return base::fail(usage("give either one network or the addresses of hosts, not both"));
+  const bool has_address = !names_network(*arguments.get("to"));
+  if (has_address && arguments.has("keep-offset"))
+    return base::fail(usage("--keep-offset requires a network in --to, not an address"));
+  if (arguments.has("force") && !has_address && !arguments.has("keep-offset"))
+    return base::fail(usage("--force requires --keep-offset or an address in --to"));
+  return base::Ok{};
+}
+
+// Returns the response of GET /addresses/{ip} in the VRF that this option names.
+base::Result<boost::json::object, CommandError> look_up_address(Context& context,
+                                                                const std::string& ip,
+                                                                const std::string& vrf_option) {
+  Query query;
+  if (const auto vrf = context.arguments.get(vrf_option)) query.emplace_back("vrf", *vrf);
+  const auto body = context.client.get("/addresses/" + ip, query);
+  if (!body) return base::fail(body.error());
+  return context.client.object(*body);
+}
+
+CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("where")) return put_where(arguments, body);
+  if (names_network(arguments.positional(0))) {
+    const auto id = find_network(context, arguments.positional(0));
+    if (!id) return base::fail(id.error());
+    body["where"].emplace_object()["network_id"] = *id;
+    return base::Ok{};
+  }
+  boost::json::array& ids = body["ids"].emplace_array();
+  for (const std::string& host : arguments.positionals()) {
+    if (host.starts_with("alloc-")) {
+      ids.emplace_back(host);
+      continue;
+    }
+    const auto address = look_up_address(context, host, "vrf");
+    if (!address) return base::fail(address.error());
+    const boost::json::value& id = client::member(client::member(*address, "allocation"), "id");
+    if (!id.is_string())
+      return base::fail(failed(fmt::format(
+          "nothing was moved, because {} is not allocated in the VRF {}; check it and --vrf",
+          printable(host), printable(arguments.get("vrf").value_or("default")))));
+    ids.push_back(id);
+  }
+  return base::Ok{};
+}
+
+CommandResult move_hosts(Context& context) {
+  const Arguments& arguments = context.arguments;
+  boost::json::object body{{"op", "allocation.move"}};
+  if (auto put = put_moved_hosts(context, body); !put) return put;
+  const std::string destination = *arguments.get("to");
+  const std::string vrf_option = arguments.has("to-vrf") ? "to-vrf" : "vrf";
+  if (names_network(destination)) {
+    const auto id = find_network(context, destination, vrf_option);
+    if (!id) return base::fail(id.error());
+    body["network_id"] = *id;
+  } else {
+    const auto address = look_up_address(context, destination, vrf_option);
+    if (!address) return base::fail(address.error());
+    body["network_id"] = client::member(client::member(*address, "network"), "id");
+    if (!body["network_id"].is_string())
+      return base::fail(failed("nothing was moved, because no network contains " + destination));
+    body["ip"] = destination;
+  }
+  if (arguments.has("keep-offset")) body["keep_offset"] = true;
+  if (arguments.has("force")) body["force"] = true;
+  return send_bulk_change(context, std::move(body));
+}
+
+std::vector<OptionSpec> move_options() {
+  OptionSpec where = where_option("instead of HOST: move all allocations");
+  where.replaces_positionals = true;
+  return with_dry_run_option(
+      {{"to", 0, "NETWORK",
+        "network whose next free addresses the hosts get, or the new address of a single host"},
+       {"keep-offset", 0, "",
+        "keep each host's distance from the start of its network, so that .77 stays .77"},
+       {"force", 0, "", "use the new addresses even if they are reserved or quarantined"},
+       {"vrf", 0, "VRF", "VRF of the hosts"},
+       {"to-vrf", 0, "VRF", "VRF of --to, if it differs from that of the hosts"},
+       where,
+       {"yes", 'y', "", "with a network or --where: do not ask for confirmation"}});
 }
 
 CommandResult check_renew(const Arguments& arguments) {
@@ -236,6 +332,15 @@ std::vector<Command> lease_commands() {
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,
        edit},
+      {{"move",
+        "Move hosts to new addresses in one write, keeping their names and other details.",
+        {{"HOST", "an address or allocation id, or a network to move all of its hosts", false,
+          true}},
+        move_options(),
+        {"ipam move 10.0.1.0/24 --to 10.0.2.0/24 --keep-offset --dry-run",
+         "ipam move 10.0.1.5 10.0.1.6 --to 10.0.2.0/24", "ipam move 10.0.1.5 --to 10.0.2.50"}},
+       check_move,
+       move_hosts},
       {{"lease renew",
         "Renew a lease so that it expires after --ttl, counted from now.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},

@@ -258,8 +258,11 @@ CommandResult network_free(Context& context) {
   if (const auto length = context.arguments.get("prefix-length"))
     query.emplace_back("prefix_length", *length);
   if (const auto limit = context.arguments.get("limit")) query.emplace_back("limit", *limit);
-  return print_list(context, {"/networks/" + *id + "/free", query},
-                    {{Column{"CIDR", field("cidr")}}, "No free blocks found"});
+  ListLayout layout{{Column{"CIDR", field("cidr")}}, "No free blocks found"};
+  const auto subnets = [](const auto& block) { return subnets_64_in(text_of(block, "cidr")); };
+  if (counts_subnets_64(context))
+    layout.columns.push_back({"/64s", subnets, Shown::always, false, true, true});
+  return print_list(context, {"/networks/" + *id + "/free", query}, layout);
 }
 
 CommandResult check_carve(const Arguments& arguments) {
@@ -464,7 +467,8 @@ std::vector<Command> network_commands() {
         {{"ID", "the network's id (net-1) or CIDR"}},
         {{"prefix-length", 'p', "N",
           "list free blocks of this prefix length (default: the largest free blocks)"},
-         {"limit", 0, "N", "maximum number of blocks to list (default 100)"}},
+         {"limit", 0, "N", "maximum number of blocks to list (default 100)"},
+         subnets_64_option()},
         {"ipam network free 10.0.0.0/8 -p 24 --limit 5"}},
        check_blocks,
        network_free},

@@ -7,6 +7,7 @@
 
 #include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/support/allocation_options.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/sighting_reader.hpp"
@@ -75,7 +76,8 @@ CommandResult observation_import(Context& context) {
 }
 
 CommandResult check_observation_list(const Arguments& arguments) {
-  if (arguments.positional(0).empty()) return base::fail(usage("NETWORK must not be empty"));
+  if (!arguments.positionals().empty() && arguments.positional(0).empty())
+    return base::fail(usage("NETWORK must not be empty"));
   for (const std::string& status : split_list(arguments.get("status").value_or("")))
     if (std::ranges::count(observation_statuses, status) == 0)
       return base::fail(usage(fmt::format("--status must be one of {}, not '{}'",
@@ -85,9 +87,16 @@ CommandResult check_observation_list(const Arguments& arguments) {
 
 CommandResult observation_list(Context& context) {
   const Arguments& arguments = context.arguments;
-  const auto id = find_observed_network(context, arguments.positional(0));
-  if (!id) return base::fail(id.error());
   Query query;
+  std::string own_id;  // It stays empty if the list spans several networks.
+  if (!arguments.positionals().empty()) {
+    const auto id = find_observed_network(context, arguments.positional(0));
+    if (!id) return base::fail(id.error());
+    if (!arguments.has("subnets")) own_id = *id;
+    else if (auto added = add_block_of_network(context, *id, query); !added) return added;
+  } else if (const auto vrf = arguments.get("vrf")) {
+    query.emplace_back("vrf", *vrf);
+  }
   if (const auto wanted = split_list(arguments.get("status").value_or("")); !wanted.empty())
     query.emplace_back("status", fmt::format("{}", fmt::join(wanted, ",")));
   // With --sort, the limit applies after the complete list has been sorted.
@@ -96,19 +105,26 @@ CommandResult observation_list(Context& context) {
     return Column{
         .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
   };
-  return print_list(context,
-                    {"/networks/" + *id + "/observations", query,
-                     limit && !arguments.has("sort") ? *limit : UINT64_MAX},
-                    {{{"IP", field("ip")},
-                      {"Status", field("status")},
-                      {"MAC", field("mac")},
-                      optional_column("Other MAC", "other_mac"),
-                      optional_column("Planned MAC", "planned_mac"),
-                      {"Hostname", field("hostname"), Shown::always, true},
-                      {"First seen", field("first_seen")},
-                      {"Last seen", field("last_seen")},
-                      optional_column("Allocation", "allocation_id")},
-                     "No observations found"});
+  const auto host = [](const boost::json::object& finding) {
+    return text_of(finding, text_of(finding, "hostname").empty() ? "planned_hostname" : "hostname");
+  };
+  ListLayout layout{{{"IP", field("ip")},
+                     {"Status", field("status")},
+                     {"MAC", field("mac")},
+                     optional_column("Other MAC", "other_mac"),
+                     optional_column("Planned MAC", "planned_mac"),
+                     {"Hostname", host, Shown::table_only, true},
+                     {"Hostname", field("hostname"), Shown::csv_only, true},
+                     {"First seen", field("first_seen")},
+                     {"Last seen", field("last_seen")},
+                     optional_column("Allocation", "allocation_id")},
+                    "No observations found"};
+  const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
+                            limit && !arguments.has("sort") ? *limit : UINT64_MAX};
+  if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));
+  layout.columns.push_back({"Network", field("network")});
+  layout.columns.push_back({"VRF", field("vrf")});
+  return print_list(context, request, layout);
 }
 
 CommandResult observation_forget(Context& context) {
@@ -170,14 +186,18 @@ std::vector<Command> observation_commands() {
        observation_import},
       {{"observation list",
         "Compare the hosts that were seen in a network with its allocations.",
-        {{"NETWORK", "the network's id (net-1) or CIDR"}},
+        {{"NETWORK", "the network's id (net-1) or CIDR (default: all scanned networks)", true}},
         {{"status", 0, "A,B",
           fmt::format("list only addresses with one of these statuses: {}",
                       fmt::join(observation_statuses, ", "))},
-         {"vrf", 0, "VRF", "VRF of a network that is given by its CIDR", {}, "default"},
+         subnets_option("hosts"),
+         {"vrf", 0, "VRF",
+          "VRF of a network that is given by its CIDR (default: the VRF named 'default'). Without "
+          "NETWORK, list only this VRF"},
          {"limit", 0, "N", "maximum number of addresses to list"}},
         {"ipam observation list 192.168.1.0/24",
-         "ipam observation list 192.168.1.0/24 --status unknown,conflict"}},
+         "ipam observation list 192.168.1.0/24 --status unknown,conflict",
+         "ipam observation list --status unseen,stale"}},
        check_observation_list,
        observation_list},
       {{"observation forget",

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/commands/utilization.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
@@ -16,14 +17,32 @@ std::string utilization(const boost::json::object& stats) {
   return fmt::format("{:.1f}%", value->to_number<double>());
 }
 
+// Shows a count of addresses in /64 subnets, rounded down, if the network has more than one.
+std::function<std::string(const boost::json::object&)> address_count(const Context& context,
+                                                                     const std::string& key) {
+  if (!counts_subnets_64(context)) return field(key);
+  return [key](const boost::json::object& stats) {
+    const std::string all = subnets_64_in(text_of(stats, "cidr"));
+    if (all.empty() || all == "1") return text_of(stats, key);
+    if (key == "total_ips") return all + " /64s";
+    ipam::U128 count = 0;
+    for (const char digit : text_of(stats, key))
+      count = (count * 10) + static_cast<unsigned>(digit - '0');
+    // The first address of a network is not usable, but its /64 is.
+    const unsigned first = static_cast<std::uint64_t>(count) == UINT64_MAX ? 1 : 0;
+    return ipam::to_string((count >> 64U) + first) + " /64s";
+  };
+}
+
 // The contract's columns, in its order. Output to a pipe keeps the allocated share.
-std::vector<Column> stats_columns(bool for_terminal) {
+std::vector<Column> stats_columns(const Context& context) {
+  const bool for_terminal = is_for_terminal(context);
   return {
       {"Network", field("cidr")},
-      {"Total IPs", field("total_ips"), Shown::always, false, true},
+      {"Total IPs", address_count(context, "total_ips"), Shown::always, false, true},
       {"Allocated", field("allocated_ips"), Shown::always, false, true},
-      {"Available", field("available_ips"), Shown::always, false, true},
-      {"Reserved", field("reserved_ips"), Shown::always, false, true},
+      {"Available", address_count(context, "available_ips"), Shown::always, false, true},
+      {"Reserved", address_count(context, "reserved_ips"), Shown::always, false, true},
       {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
       {"Network ID", field("network_id"), Shown::csv_only},
   };
@@ -52,7 +71,7 @@ void print_used_share(Context& context, const boost::json::object& row) {
 CommandResult stats_of_all_networks(Context& context) {
   std::size_t count = 0;
   boost::json::object first;
-  ListLayout layout{stats_columns(is_for_terminal(context)), "No networks found"};
+  ListLayout layout{stats_columns(context), "No networks found"};
   layout.prepare = [&](const boost::json::object& row) {
     if (++count == 1) first = row;
   };
@@ -73,7 +92,7 @@ CommandResult stats(Context& context) {
   if (!row) return base::fail(row.error());
   boost::json::array rows;
   rows.emplace_back(*row);
-  print_rows(context, stats_columns(is_for_terminal(context)), rows);
+  print_rows(context, stats_columns(context), rows);
   print_used_share(context, *row);
   return base::Ok{};
 }
@@ -136,7 +155,7 @@ std::vector<Command> report_commands() {
       {{"stats",
         "Show the utilization of each network.",
         {network_argument()},
-        {{"network-id", 'n', "ID", "show only this network"}},
+        {{"network-id", 'n', "ID", "show only this network"}, subnets_64_option()},
         {"ipam stats", "ipam stats 192.168.1.0/24", "ipam stats --sort -utilization"}},
        check_stats,
        stats},

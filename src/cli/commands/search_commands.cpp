@@ -1,6 +1,8 @@
 // What finds: an address, and a search over everything.
 #include <fmt/format.h>
 
+#include <set>
+
 #include "cli/commands.hpp"
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
@@ -40,6 +42,28 @@ void print_address_with_periods(Context& context, boost::json::object address,
              holders);
 }
 
+// Prints the allocations that have the same hostname or MAC address as the holder of the address.
+// This only adds to the output, so a failed search is not an error.
+void print_other_addresses(Context& context, const boost::json::object& address) {
+  if (context.arguments.has("at")) return;
+  const boost::json::value& holder = client::member(address, "allocation");
+  std::set<std::string> seen = {client::string_of(client::member(holder, "id"))};
+  std::string others;
+  for (const char* const key : {"hostname", "mac"}) {
+    const std::string value = client::string_of(client::member(holder, key));
+    if (value.empty()) continue;
+    const auto body = context.client.get("/search", {{key, value}});
+    const boost::json::value found = client::parse_or_null(body ? *body : "");
+    for (const boost::json::value& result : client::elements_of(client::member(found, "results"))) {
+      const boost::json::object* const other = client::member(result, "allocation").if_object();
+      if (other != nullptr && seen.insert(text_of(*other, "id")).second)
+        others += fmt::format("{}{} ({})", others.empty() ? "" : ", ", address_text(*other),
+                              text_of(*other, "id"));
+    }
+  }
+  print_field(context.io, "Other addresses of this host", others);
+}
+
 CommandResult address_show(Context& context) {
   Query query;
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
@@ -64,6 +88,7 @@ CommandResult address_show(Context& context) {
   }
   if (is_for_terminal(context)) {
     print_address_with_periods(context, *address, holders);
+    print_other_addresses(context, *address);
     return base::Ok{};
   }
   print_field(context.io, "IP", text_of(*address, "ip"));
@@ -79,6 +104,7 @@ CommandResult address_show(Context& context) {
                             reserved_text(reserved->as_object()),
                             text_of(reserved->as_object(), "reason")));
   if (!holders.empty()) print_rows(context, allocation_columns(), holders);
+  print_other_addresses(context, *address);
   return base::Ok{};
 }
 
@@ -88,6 +114,8 @@ CommandResult check_search(const Arguments& arguments) {
   if (arguments.positionals().empty() && !arguments.has("where"))
     return base::fail(
         usage("give an address, a name or --where to search for (see 'ipam search --help')"));
+  if (arguments.has("broad") && arguments.has("exact"))
+    return base::fail(usage("--broad and --exact cannot be combined"));
   const auto limit =
       parse_number("--limit", arguments.get("limit").value_or("100"), 1, search_limit_max);
   if (!limit) return base::fail(usage(limit.error()));
@@ -112,6 +140,7 @@ boost::json::object row_of(const boost::json::object& result) {
   }
   row["description"] = text_of(object, object.contains("reason") ? "reason" : "description");
   row["tags"] = text_of(object, "tags");
+  if (result.contains("mention")) row["match"] = "mentions it";
   return row;
 }
 
@@ -130,12 +159,25 @@ std::string search_text(const std::vector<std::string>& words) {
   return text;
 }
 
+// A table is for people, so it shows what the web UI finds. Other formats need --broad for that.
+base::Result<std::string, CommandError> send_search(Context& context, const Query& query) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("exact") || (context.format != OutputFormat::table && !arguments.has("broad")))
+    return context.client.get("/search", query);
+  Query broad = query;
+  broad.emplace_back("broad", "true");
+  auto answer = context.client.get("/search", broad);
+  // A server of an earlier release refuses the parameter.
+  if (answer || arguments.has("broad") || answer.error().status != 400) return answer;
+  return context.client.get("/search", query);
+}
+
 CommandResult search(Context& context) {
   Query query = {{"q", search_text(context.arguments.positionals())},
                  {"limit", context.arguments.get("limit").value_or("100")}};
   if (const auto cursor = context.arguments.get("cursor")) query.emplace_back("cursor", *cursor);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  auto answer = context.client.get("/search", query);
+  auto answer = send_search(context, query);
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) return print_json_object(context, *answer);
   auto found = context.client.object(*answer);
@@ -155,7 +197,8 @@ CommandResult search(Context& context) {
               {"Address", field("address")},
               {"Hostname", field("name"), Shown::always, true},
               {"Description", field("description"), Shown::always, true, false, true},
-              {"Tags", field("tags"), Shown::always, true, false, true}},
+              {"Tags", field("tags"), Shown::always, true, false, true},
+              {"Match", field("match"), Shown::table_only, false, false, true}},
              rows);
   if (!cursor.empty() && context.format == OutputFormat::table)
     context.io.out << fmt::format("For any further results, add --cursor {}\n", cursor);
@@ -172,10 +215,14 @@ std::vector<Command> search_commands() {
           "what to find: 10.0.0.5, 10.0.0.0/8, alloc-7, or words and KEY=VALUE terms that must "
           "all match", true, true}},
         {where_option("find only objects"),
+         {"broad", 0, "",
+          "also find implicit VLANs and objects that mention the address, ignore case in terms, "
+          "and accept KEY!=VALUE. This is the default for table output"},
+         {"exact", 0, "", "do not search as broadly as --broad does"},
          {"limit", 0, "N", "maximum number of results (default 100)"},
          {"cursor", 0, "CURSOR", "continue an earlier search from the cursor that it printed"}},
         {"ipam search web-01", "ipam search 10.0.0.5 --output json",
-         "ipam search printer --where site=London"}},
+         "ipam search VLAN 120", "ipam search printer --where site=London"}},
        check_search,
        search},
       {{"address show",

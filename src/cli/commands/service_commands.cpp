@@ -1,6 +1,9 @@
-// `ipam service list` and `ipam service forget`.
+// `ipam service list` and `ipam service forget`, and `ipam dns status` and `ipam dhcp status`.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
 
 #include "cli/commands.hpp"
 #include "cli/lists/list_printer.hpp"
@@ -45,11 +48,19 @@ CommandResult print_services(Context& context, const std::string& body,
   return printer.finish();
 }
 
-CommandResult service_list(Context& context) {
-  const auto body = context.client.get("/services");
+// Lists the services of one kind, or all of them if `kind` is empty.
+CommandResult list_services(Context& context, std::string_view kind) {
+  auto body = context.client.get("/services");
   if (!body) return base::fail(body.error());
-  const auto services = context.client.list(*body);
+  auto services = context.client.list(*body);
   if (!services) return base::fail(services.error());
+  if (!kind.empty()) {
+    const auto is_other = [kind](const boost::json::value& service) {
+      return text_of(service.as_object(), "kind") != kind;
+    };
+    services->erase(std::remove_if(services->begin(), services->end(), is_other), services->end());
+    *body = boost::json::serialize(*services);
+  }
   auto printed = print_services(context, *body, *services);
   if (!printed || !context.arguments.has("check")) return printed;
   std::vector<std::string> faults;
@@ -102,12 +113,25 @@ CommandResult service_forget(Context& context) {
 }  // namespace
 
 std::vector<Command> service_commands() {
+  const OptionSpec check{"check", 0, "", "exit with status 1 if a service is failing or silent"};
   return {{.spec = {"service list",
                     "List the status of DNS and DHCP synchronizers, scans and other services.",
                     {},
-                    {{"check", 0, "", "exit with status 1 if a service is failing or silent"}},
+                    {check},
                     {"ipam service list", "ipam service list --check"}},
-           .perform = service_list},
+           .perform = [](Context& context) { return list_services(context, ""); }},
+          {.spec = {"dns status",
+                    "Show whether each DNS synchronizer is up to date, and its last error.",
+                    {},
+                    {check},
+                    {"ipam dns status"}},
+           .perform = [](Context& context) { return list_services(context, "dns"); }},
+          {.spec = {"dhcp status",
+                    "Show whether each DHCP synchronizer is up to date, and its last error.",
+                    {},
+                    {check},
+                    {"ipam dhcp status --check"}},
+           .perform = [](Context& context) { return list_services(context, "dhcp"); }},
           {.spec = {"service forget",
                     "Remove a service that no longer runs from the list.",
                     {{"SERVICE", "name or ID of the service"}},

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <memory>
 
+#include "cli/commands/utilization.hpp"
 #include "cli/common/packed.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/drawing.hpp"
@@ -222,6 +223,12 @@ class TreePrinter {
   }
 
  private:
+  std::string free_text(const ipam::Prefix& block) const {
+    const std::string count = subnets_64_in(ipam::to_string(block));
+    if (count.empty() || count == "1" || !counts_subnets_64(context_)) return "free";
+    return "free (" + count + " /64s)";
+  }
+
   CommandResult add_network(std::size_t depth) {
     const PlanNetwork network = plan_.take();
     std::string_view packed = network.output;
@@ -235,7 +242,7 @@ class TreePrinter {
     auto block = free->shown.begin();
     const auto add_free = [&](auto is_before) {
       for (; block != free->shown.end() && is_before(*block); ++block)
-        add_row({depth + 1, ipam::to_string(*block), std::nullopt, "free"});
+        add_row({depth + 1, ipam::to_string(*block), std::nullopt, free_text(*block)});
     };
     while (has_next_in(network)) {
       add_free([this](const ipam::Prefix& it) { return it < plan_.peek()->prefix; });

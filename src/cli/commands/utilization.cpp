@@ -18,6 +18,7 @@ CommandResult network_fullest(Context& context) {
   Query query;
   for (const char* option : {"vrf", "limit"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
+  if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
   return print_list(
       context, {"/stats/fullest", query},
       {{{"ID", field("network_id")},
@@ -38,6 +39,21 @@ void add_stats_parameter(const Context& context, Query& query) {
   if (context.arguments.has("at")) return;  // Statistics have no history.
   if (is_for_terminal(context) || is_arranged(context.arguments))
     query.emplace_back("stats", "true");
+}
+
+OptionSpec subnets_64_option() {
+  return {"in-64s", 0, "",
+          "count IPv6 blocks that are larger than a /64 in /64 subnets, as in a terminal"};
+}
+
+bool counts_subnets_64(const Context& context) {
+  return context.arguments.has("in-64s") || is_for_terminal(context);
+}
+
+std::string subnets_64_in(const std::string& cidr) {
+  const auto prefix = ipam::parse_prefix(cidr);
+  if (!prefix || prefix->base.family != ipam::Family::ipv6 || prefix->length > 64) return "";
+  return ipam::to_string(ipam::U128{1} << (64 - prefix->length));
 }
 
 ListLayout network_overview() {
@@ -66,8 +82,11 @@ std::vector<Command> utilization_commands() {
             "List the fullest networks, and estimate when they will run out of addresses.",
             {},
             {{"vrf", 0, "VRF", "list only networks in this VRF"},
+             {"host-networks", 0, "",
+              "leave out containers, networks that have subnets, and links such as a /30"},
              {"limit", 0, "N", "maximum number of networks to list (default 20)"}},
-            {"ipam network fullest", "ipam network fullest --limit 5 --output json"}},
+            {"ipam network fullest --host-networks",
+             "ipam network fullest --limit 5 --output json"}},
            check_limit,
            network_fullest}};
 }

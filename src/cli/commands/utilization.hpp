@@ -13,6 +13,13 @@ void add_stats_parameter(const Context& context, Query& query);
 // Shows networks sorted by address, with their VRF, VLAN, site and utilization.
 ListLayout network_overview();
 
+// IPv6 networks are planned in /64 subnets. A terminal shows these counts, and --in-64s adds them
+// to other output.
+OptionSpec subnets_64_option();
+bool counts_subnets_64(const Context& context);
+// Returns the number of /64 subnets in an IPv6 block of at least that size, or an empty string.
+std::string subnets_64_in(const std::string& cidr);
+
 std::vector<Command> utilization_commands();
 
 }  // namespace cli

@@ -2,12 +2,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <set>
+
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
+#include "cli/support/where_option.hpp"
 #include "ipam/model/vlan.hpp"
+#include "ipam/rules/vid_ranges.hpp"
 
 namespace cli {
 namespace {
@@ -20,6 +25,15 @@ std::string joined_objects(const boost::json::object& record, std::string_view k
     for (const boost::json::value& one : list->as_array())
       if (one.is_object()) texts.push_back(text(one.as_object()));
   return fmt::format("{}", fmt::join(texts, ","));
+}
+
+// Returns a text such as "100-199,300".
+std::string vid_ranges_text(const boost::json::object& group, std::string_view key) {
+  return joined_objects(group, key, [](const boost::json::object& range) {
+    const std::string first = text_of(range, "first");
+    const std::string last = text_of(range, "last");
+    return first == last ? first : first + "-" + last;
+  });
 }
 
 std::vector<Column> vlan_columns() {
@@ -82,22 +96,87 @@ base::Result<std::string, CommandError> vlan_path(Context& context) {
                                        vlans->size() > named_max ? ", ..." : "")));
 }
 
+bool is_vid_list(const std::string& word) { return word.find_first_of("-,", 1) != word.npos; }
+
 CommandResult check_vlan_add(const Arguments& arguments) {
   if (auto body = record_body<ipam::Vlan>(arguments, false); !body) return base::fail(body.error());
   if (arguments.positionals().empty()) return base::Ok{};
-  if (arguments.has("range"))
-    return base::fail(usage("--range chooses a free VID, so it cannot be combined with a VID"));
+  for (const char* const option : {"range", "skip-vlan-1"})
+    if (arguments.has(option))
+      return base::fail(usage(
+          fmt::format("--{} chooses a free VID, so it cannot be combined with a VID", option)));
+  if (is_vid_list(arguments.positional(0))) {
+    if (ipam::parse_vid_ranges(arguments.positional(0))) return base::Ok{};
+    return base::fail(usage(fmt::format("VID must be ranges of VIDs from 1 to 4094, such as "
+                                        "3100-3110,3200, not '{}'", arguments.positional(0))));
+  }
   const auto vid = parse_number("VID", arguments.positional(0), ipam::vid_min, ipam::vid_max);
   if (!vid) return base::fail(usage(vid.error()));
   return base::Ok{};
 }
 
+// Creates all VLANs of the ranges in one transaction.
+CommandResult add_vlan_ranges(Context& context, const boost::json::object& fields) {
+  const auto ranges = ipam::parse_vid_ranges(context.arguments.positional(0));
+  std::set<std::uint32_t> vids;
+  for (const ipam::VidRange& range : ranges.value())
+    for (std::uint32_t vid = range.first; vid <= range.last; ++vid) vids.insert(vid);
+  constexpr std::string_view placeholder = "{vid}";
+  boost::json::array operations;
+  for (const std::uint32_t vid : vids) {
+    boost::json::object operation = fields;
+    operation["op"] = "vlan.create";
+    operation["vid"] = vid;
+    std::string name = text_of(fields, "name");
+    if (const std::size_t at = name.find(placeholder); at != std::string::npos)
+      operation["name"] = name.replace(at, placeholder.size(), std::to_string(vid));
+    operations.push_back(std::move(operation));
+  }
+  boost::json::object body;
+  body["operations"] = std::move(operations);
+  const auto answer = context.client.post("/transactions", with_dry_run(context.arguments, body));
+  if (!answer) return base::fail(answer.error());
+  if (context.format == OutputFormat::table)
+    context.io.out << result_heading(context.arguments, "VLANs added successfully") << '\n';
+  return print_returned_list(context, *answer, {vlan_columns()});
+}
+
+// Returns the ranges of --range, or else those of the group, without VLAN 1.
+base::Result<std::string, CommandError> ranges_above_vlan_1(Context& context) {
+  const Arguments& arguments = context.arguments;
+  std::string text = arguments.get("range").value_or("");
+  if (!arguments.has("range")) {
+    const std::string group = arguments.get("group").value_or(arguments.get("site").value_or(""));
+    const auto body = context.client.get("/vlan-groups", {{"group", group}});
+    if (!body) return base::fail(body.error());
+    const auto groups = context.client.list(*body);
+    if (!groups) return base::fail(groups.error());
+    text = groups->empty() ? "1-4094" : vid_ranges_text(groups->front().as_object(), "ranges");
+  }
+  std::vector<std::string> kept;
+  for (const ipam::VidRange& range :
+       ipam::parse_vid_ranges(text).value_or(std::vector<ipam::VidRange>()))
+    if (range.last > 1) kept.push_back(fmt::format("{}-{}", std::max(range.first, 2U), range.last));
+  if (kept.empty())
+    return base::fail(failed(fmt::format("the ranges '{}' contain no VID from 2 to 4094; give "
+                                         "others with --range", printable(text))));
+  return fmt::to_string(fmt::join(kept, ","));
+}
+
 CommandResult vlan_add(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body = *record_body<ipam::Vlan>(arguments, false);
-  if (!arguments.positionals().empty()) body["vid"] = std::stoul(arguments.positional(0));
-  if (const auto ranges = arguments.get("range")) body["vid_ranges"] = *ranges;
   put_place_options(arguments, false, body);
+  if (!arguments.positionals().empty()) {
+    if (is_vid_list(arguments.positional(0))) return add_vlan_ranges(context, body);
+    body["vid"] = std::stoul(arguments.positional(0));
+  }
+  if (const auto ranges = arguments.get("range")) body["vid_ranges"] = *ranges;
+  if (arguments.has("skip-vlan-1")) {
+    const auto ranges = ranges_above_vlan_1(context);
+    if (!ranges) return base::fail(ranges.error());
+    body["vid_ranges"] = *ranges;
+  }
   return add_record(context, vlan_layout(), std::string("/vlans"), body);
 }
 
@@ -133,11 +212,17 @@ base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& ar
 
 CommandResult check_vlan_edit(const Arguments& arguments) {
   if (auto checked = check_vlan_name(arguments); !checked) return checked;
-  return check_changes<ipam::Vlan>(vlan_changes(arguments), "--name");
+  const auto changes = vlan_changes(arguments);
+  if (changes && changes->empty() && changes_tags(arguments)) return base::Ok{};
+  return check_changes<ipam::Vlan>(changes, "--name");
 }
 
 CommandResult vlan_edit(Context& context) {
-  return edit_record(context, vlan_layout(), vlan_path(context), *vlan_changes(context.arguments));
+  const RecordPath path = vlan_path(context);
+  const boost::json::object changes = *vlan_changes(context.arguments);
+  if (path && changes_tags(context.arguments))
+    return change_tags(context, "vlan.update", path->substr(path->rfind('/') + 1), changes);
+  return edit_record(context, vlan_layout(), path, changes);
 }
 
 CommandResult vlan_delete(Context& context) {
@@ -146,13 +231,7 @@ CommandResult vlan_delete(Context& context) {
 
 CommandResult vlan_free(Context& context) {
   const auto ranges = [](const char* key) {
-    return [key](const boost::json::object& group) {
-      return joined_objects(group, key, [](const boost::json::object& range) {
-        const std::string first = text_of(range, "first");
-        const std::string last = text_of(range, "last");
-        return first == last ? first : first + "-" + last;
-      });
-    };
+    return [key](const boost::json::object& group) { return vid_ranges_text(group, key); };
   };
   Query query;
   if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
@@ -185,14 +264,19 @@ std::vector<Command> vlan_commands() {
   const OptionSpec site{"site", 0, "NAME", "site of the VLAN, if several VLANs have the VID"};
   return {
       {{"vlan add",
-        "Add a VLAN with a given VID or with the next free one.",
-        {{"VID", "the VLAN ID, from 1 to 4094 (default: the lowest free VID in the group)", true}},
+        "Add a VLAN with a given VID or with the next free one, or add a range of VLANs.",
+        {{"VID",
+          "the VLAN ID from 1 to 4094, or ranges such as 3100-3110, for which {vid} in --name "
+          "becomes each VID (default: the lowest free VID in the group)",
+          true}},
         with_vlan_fields(
             {{"range", 0, "A-B,C-D", "ranges from which to take the next free VID"},
+             {"skip-vlan-1", 0, "", "do not choose VLAN 1, the default VLAN of most switches"},
              {"group", 0, "NAME", "group in which the VID is unique (default: the site)"},
              {"site", 0, "NAME", "site of the VLAN"}}),
         {"ipam vlan add 120 --site London --name servers",
-         "ipam vlan add --site London --range 200-299 --name guests"}},
+         "ipam vlan add --site London --range 200-299 --name guests",
+         "ipam vlan add 3100-3110 --site London --name 'customer-{vid}'"}},
        check_vlan_add,
        vlan_add},
       {{"vlan list",
@@ -221,11 +305,12 @@ std::vector<Command> vlan_commands() {
       {{"vlan edit",
         "Edit a VLAN. Its networks follow a change of its VID or group.",
         {vlan},
-        with_vlan_fields({group,
-                          site,
-                          {"vid", 0, "VID", "change the VID to this one"},
-                          {"new-group", 0, "NAME", "move the VLAN to this group"},
-                          {"new-site", 0, "NAME", "change the site of the VLAN to this one"}}),
+        with_tag_options(with_vlan_fields(
+            {group,
+             site,
+             {"vid", 0, "VID", "change the VID to this one"},
+             {"new-group", 0, "NAME", "move the VLAN to this group"},
+             {"new-site", 0, "NAME", "change the site of the VLAN to this one"}})),
         {"ipam vlan edit 120 --site London --name databases"}},
        check_vlan_edit,
        vlan_edit},

@@ -42,10 +42,43 @@ std::string host_text(const boost::json::object& allocation) {
   return hostname.empty() ? text_of(allocation, "name") : hostname;
 }
 
-void put_host(const std::string& text, boost::json::object& body) {
+void put_host(Client& client, const std::string& text, boost::json::object& body) {
   const bool is_hostname = !api::check_hostname("hostname", text);
   body["hostname"] = is_hostname ? text : "";
-  if (!is_hostname) body["name"] = text;
+  if (is_hostname) return;
+  body["name"] = text;
+  client.warn(fmt::format("'{}' is not a valid hostname, so it is stored as the display name and "
+                          "gets no DNS record. A hostname has no spaces, as in reception-phone",
+                          text));
+}
+
+OptionSpec subnets_option(std::string_view things) {
+  return {"subnets", 0, "", fmt::format("include the {} of all subnets, in address order", things)};
+}
+
+CommandResult add_block_of_network(Context& context, const std::string& id, Query& query) {
+  const auto body = context.client.get("/networks/" + id);
+  if (!body) return base::fail(body.error());
+  const auto network = context.client.object(*body);
+  if (!network) return base::fail(network.error());
+  query.emplace_back("within", text_of(*network, "cidr"));
+  query.emplace_back("vrf", text_of(*network, "vrf"));
+  return base::Ok{};
+}
+
+CommandResult print_own_list(Context& context, const std::string& id, const ListRequest& request,
+                             ListLayout layout) {
+  if (context.format != OutputFormat::table || context.arguments.has("at"))
+    return print_list(context, request, layout);
+  bool is_empty = true;
+  layout.prepare = [&is_empty](const boost::json::object&) { is_empty = false; };
+  auto printed = print_list(context, request, layout);
+  if (!printed || !is_empty) return printed;
+  const auto body = context.client.get("/networks/" + id);
+  const boost::json::value network = client::parse_or_null(body ? *body : "");
+  if (client::whole_number_of(client::member(network, "children_count")).value_or(0) > 0)
+    context.io.err << "Note: this network has subnets. Add --subnets to include them.\n";
+  return printed;
 }
 
 std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,

@@ -1,4 +1,4 @@
-// What the commands for allocations share: how they read options and show records. Pure.
+// What the commands for allocations share: how they read options and show records.
 #pragma once
 
 #include <initializer_list>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/commands.hpp"
+#include "cli/lists/list.hpp"
 
 namespace cli {
 
@@ -17,8 +18,8 @@ std::string address_text(const boost::json::object& allocation);
 // The host as DNS calls it, or else as people do.
 std::string host_text(const boost::json::object& allocation);
 std::vector<Column> allocation_columns();
-// -H: what is no name for DNS, such as "Printer 2nd floor", goes to `name`.
-void put_host(const std::string& text, boost::json::object& body);
+// -H: what is no name for DNS, such as "Printer 2nd floor", goes to `name` with a warning.
+void put_host(Client& client, const std::string& text, boost::json::object& body);
 // Appends an option for each attribute and for `mac`, whose help text starts with `prefix`.
 std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix = "");
@@ -26,6 +27,14 @@ std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
 bool put_attributes(const Arguments& arguments, boost::json::object& body);
 // Prints one allocation in the format that was asked for, as a table field by field.
 CommandResult print_allocation(Context& context, const std::string& answer);
+
+// Adds --subnets, with which a list includes what lies in the subnets of its network.
+OptionSpec subnets_option(std::string_view things);
+// Adds `within` and `vrf` for the network with this id.
+CommandResult add_block_of_network(Context& context, const std::string& id, Query& query);
+// Prints a list of one network. If that is empty and the network has subnets, it advises --subnets.
+CommandResult print_own_list(Context& context, const std::string& id, const ListRequest& request,
+                             ListLayout layout);
 
 // That --network-id is not empty where it is given.
 CommandResult check_network_option(const Arguments& arguments);

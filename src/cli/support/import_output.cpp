@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <map>
 
 namespace cli {
 namespace {
@@ -32,6 +33,30 @@ std::string changed_fields_text(const boost::json::object& change) {
                         text_of(values, "new"));
   }
   return text;
+}
+
+// Returns the changes with a text that has the changed fields, or the values of a new object.
+boost::json::array described_changes(const ImportTotals& totals) {
+  const auto key_of = [](const boost::json::object& row) {
+    return fmt::format("{} {} {}", text_of(row, "position"), text_of(row, "object"),
+                       text_of(row, "source"));
+  };
+  std::map<std::string, std::string> new_values;
+  for (const boost::json::value& row : totals.outcomes) {
+    const boost::json::object* const values = client::member(row, "values").if_object();
+    if (values == nullptr) continue;
+    std::string& text = new_values[key_of(row.as_object())];
+    for (const auto& value : *values)
+      text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", std::string_view(value.key()),
+                          client::view_of(value.value()));
+  }
+  boost::json::array changes = totals.changes;
+  for (boost::json::value& value : changes) {
+    boost::json::object& change = value.as_object();
+    const auto found = new_values.find(key_of(change));
+    change["text"] = found != new_values.end() ? found->second : changed_fields_text(change);
+  }
+  return changes;
 }
 
 boost::json::object import_report_json(const ImportTotals& totals, const transfer::Reader& reader,
@@ -109,8 +134,8 @@ void print_import_report(Context& context, const ImportTotals& totals,
                 {"At", field("position")},
                 {"Action", field("action")},
                 {"Object", field("object")},
-                {.title = "Changes", .text = changed_fields_text, .hidden_if_empty = true}},
-               totals.changes);
+                {.title = "Changes", .text = field("text"), .hidden_if_empty = true}},
+               described_changes(totals));
   const bool updates = context.arguments.get("on-conflict").value_or("fail") == "update";
   context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
                                 dry_run ? "would be created" : "created",

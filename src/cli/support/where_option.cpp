@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include "api/filter/filter_names.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/dry_run.hpp"
 
 namespace cli {
 namespace {
+
+constexpr std::size_t confirmed_objects_shown_max = 20;
 
 boost::json::object where_object(const Query& filters) {
   boost::json::object where;
@@ -43,6 +46,26 @@ struct BulkWords {
   std::string_view verb;
 };
 
+// Returns a table of the first objects of a report. It is empty if an older server lists none.
+std::string bulk_objects_table(const Context& context, const BulkWords& words,
+                               const boost::json::object& report, std::size_t count_max) {
+  const boost::json::array& all = client::elements_of(client::member(report, "objects"));
+  boost::json::array shown;
+  for (const boost::json::value& object : all)
+    if (object.is_object() && shown.size() < count_max) shown.push_back(object);
+  if (shown.empty()) return "";
+  const char* const title = words.noun == "network" ? "CIDR" : words.noun == "vlan" ? "VLAN" : "IP";
+  const std::string table =
+      render_table({{"ID", field("id")},
+                    {title, field("title")},
+                    {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
+                    {"Name", field("name"), Shown::always, true, false, true}},
+                   shown, context.io.width);
+  if (shown.size() == all.size()) return table;
+  return fmt::format("{}and {} more; --dry-run lists all of them\n", table,
+                     all.size() - shown.size());
+}
+
 CommandResult print_bulk_report(Context& context, const BulkWords& words,
                                 const std::string& answer) {
   if (context.format == OutputFormat::json) {
@@ -60,10 +83,13 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
   } else if (revision.empty()) {
     context.io.out << fmt::format("Nothing was changed; {} would be {}d\n", words.objects(count),
                                   words.verb);
-    print_field(context.io, "IDs", text_of(*report, "ids"));
+    if (!is_for_terminal(context) || !report->contains("objects"))
+      print_field(context.io, "IDs", text_of(*report, "ids"));
   } else {
     context.io.out << fmt::format("{} {}d successfully\n", words.objects(count), words.verb);
   }
+  if (context.format == OutputFormat::table)
+    context.io.out << bulk_objects_table(context, words, *report, SIZE_MAX);
   return base::Ok{};
 }
 
@@ -87,7 +113,8 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
     return base::fail(usage(
         fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
                     words.verb, words.objects(count))));
-  context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
+  context.io.err << bulk_objects_table(context, words, *report, confirmed_objects_shown_max)
+                 << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
                                 words.objects(count))
                  << std::flush;
   std::string reply;
@@ -144,12 +171,16 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
 
 std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
                                                std::string_view purpose) {
+  return with_bulk_options(with_tag_options(std::move(options)), purpose);
+}
+
+std::vector<OptionSpec> with_tag_options(std::vector<OptionSpec> options) {
   for (const std::string verb : {"add", "remove"})
     options.push_back({.name = verb + "-tag",
                        .value_name = "TAG",
                        .help = verb + " this tag and keep the others; can be repeated",
                        .repeats = true});
-  return with_bulk_options(std::move(options), purpose);
+  return options;
 }
 
 bool changes_tags(const Arguments& arguments) {
@@ -166,8 +197,14 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
     if (!body["where"].as_object().emplace("network_id", *id).second)
       return base::fail(usage("--network-id and --where network_id cannot be combined"));
   }
-  if (arguments.has("dry-run") || arguments.has("yes"))
-    return send_bulk(context, BulkWords(op), with_dry_run(context.arguments, body));
+  return send_bulk_change(context, std::move(body));
+}
+
+CommandResult send_bulk_change(Context& context, boost::json::object body) {
+  const Arguments& arguments = context.arguments;
+  const std::string op = text_of(body, "op");
+  if (body.contains("ids") || arguments.has("dry-run") || arguments.has("yes"))
+    return send_bulk(context, BulkWords(op), with_dry_run(arguments, body));
   return confirm_and_send(context, BulkWords(op), std::move(body));
 }
 
@@ -179,7 +216,7 @@ CommandResult change_tags(Context& context, std::string_view op, const std::stri
           usage(fmt::format("--{} cannot be combined with --add-tag or --remove-tag", option)));
   boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
   body["ids"].emplace_array().emplace_back(id);
-  return send_bulk(context, BulkWords(op), with_dry_run(context.arguments, body));
+  return send_bulk_change(context, std::move(body));
 }
 
 }  // namespace cli

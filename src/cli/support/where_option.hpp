@@ -23,11 +23,15 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
 // The same for an edit command, which also gets --add-tag and --remove-tag.
 std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
                                                std::string_view purpose);
+// Appends only --add-tag and --remove-tag.
+std::vector<OptionSpec> with_tag_options(std::vector<OptionSpec> options);
 bool changes_tags(const Arguments& arguments);
 
 // Applies an operation such as "network.update" to everything that matches --where. It shows the
-// number of objects and asks first, unless --yes is given.
+// objects and asks first, unless --yes is given.
 CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields);
+// Sends the body of POST /bulk and prints the result. If it has no `ids`, it asks in the same way.
+CommandResult send_bulk_change(Context& context, boost::json::object body);
 // Updates one object with the fields, --add-tag and --remove-tag.
 CommandResult change_tags(Context& context, std::string_view op, const std::string& id,
                           boost::json::object fields);

@@ -1,0 +1,149 @@
+// `ipam site show` and `ipam totals`.
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+
+#include "cli/commands/utilization.hpp"
+#include "cli/lists/list.hpp"
+#include "cli/support/where_option.hpp"
+
+namespace cli {
+namespace {
+
+std::string ipv4_used_text(const boost::json::object& totals) {
+  const boost::json::value& percent = client::member(totals, "ipv4_used_percent");
+  if (!percent.is_number() || text_of(totals, "ipv4_total") == "0") return "";
+  return fmt::format("{:.1f}%", percent.to_number<double>());
+}
+
+std::vector<Column> totals_columns(const std::string& title) {
+  const auto name = [](const boost::json::object& totals) {
+    return text_of(totals, "name").empty() ? "(none)" : text_of(totals, "name");
+  };
+  const auto number = [](std::string heading, std::string key) {
+    return Column{
+        .title = std::move(heading), .text = field(std::move(key)), .right_aligned = true};
+  };
+  return {{title, name, Shown::table_only, true},
+          {title, field("name"), Shown::csv_only},
+          number("Networks", "networks"),
+          number("VLANs", "vlans"),
+          number("IPv4 total", "ipv4_total"),
+          number("IPv4 allocated", "ipv4_allocated"),
+          number("IPv4 available", "ipv4_available"),
+          {.title = "IPv4 used", .text = ipv4_used_text, .right_aligned = true},
+          number("IPv6 networks", "ipv6_networks"),
+          number("IPv6 allocated", "ipv6_allocated")};
+}
+
+CommandResult check_totals(const Arguments& arguments) {
+  const std::string key = arguments.get("by").value_or("site");
+  if (key == "site" || key == "tenant" || key == "role") return base::Ok{};
+  return base::fail(usage(fmt::format("--by must be site, tenant or role, not '{}'", key)));
+}
+
+CommandResult list_totals(Context& context) {
+  std::string key = context.arguments.get("by").value_or("site");
+  Query query = {{"by", key}};
+  if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  if (auto added = add_where(context.arguments, query); !added) return added;
+  key.front() = static_cast<char>(key.front() - 'a' + 'A');
+  return print_list(context, {"/stats/totals", query}, {totals_columns(key), "No networks found"});
+}
+
+base::Result<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
+                                                             const Query& query) {
+  const auto body = client.get(path, query);
+  if (!body) return base::fail(body.error());
+  return client.list(*body);
+}
+
+// Returns the label, the totals, the networks and the VLANs of a site.
+base::Result<boost::json::object, CommandError> read_site(Client& client, const std::string& name) {
+  boost::json::object site;
+  for (const char* const key : {"name", "like", "slug"}) {
+    const auto labels = get_site_list(client, "/labels", {{"kind", "site"}, {key, name}});
+    if (!labels) return base::fail(labels.error());
+    if (labels->empty()) continue;
+    site = labels->front().as_object();
+    break;
+  }
+  if (site.empty())
+    return base::fail(
+        failed(fmt::format("site not found: {}; see `ipam label list site`", printable(name))));
+  const Query of_site = {{"site", text_of(site, "name")}};
+  const auto totals = get_site_list(client, "/stats/totals", of_site);
+  if (!totals) return base::fail(totals.error());
+  site["totals"] = totals->empty() ? boost::json::value() : totals->front();
+  auto networks = get_site_list(client, "/networks", {of_site.front(), {"stats", "true"}});
+  if (!networks) return base::fail(networks.error());
+  site["networks"] = *std::move(networks);
+  auto vlans = get_site_list(client, "/vlans", of_site);
+  if (!vlans) return base::fail(vlans.error());
+  site["vlans"] = *std::move(vlans);
+  return site;
+}
+
+CommandResult print_site_networks(Context& context, const boost::json::object& site) {
+  ListLayout layout = network_overview();
+  std::erase_if(layout.columns, [](const Column& column) { return column.title == "Site"; });
+  return print_returned_list(context, boost::json::serialize(site.at("networks")), layout);
+}
+
+CommandResult show_site(Context& context) {
+  const auto site = read_site(context.client, context.arguments.positional(0));
+  if (!site) return base::fail(site.error());
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, boost::json::serialize(*site));
+    return base::Ok{};
+  }
+  if (context.format == OutputFormat::csv) return print_site_networks(context, *site);
+  print_field(context.io, "Site", text_of(*site, "name"));
+  print_field(context.io, "Description", text_of(*site, "description"));
+  if (const auto* const metadata = client::member(*site, "metadata").if_object())
+    for (const auto& entry : *metadata)
+      print_field(context.io, printable(std::string(entry.key())),
+                  client::string_of(entry.value()));
+  if (const auto* const totals = site->at("totals").if_object()) {
+    context.io.out << '\n';
+    print_rows(context, totals_columns("Site"), boost::json::array(1, *totals));
+    context.io.out << '\n';
+    if (auto printed = print_site_networks(context, *site); !printed) return printed;
+  }
+  if (site->at("vlans").as_array().empty()) return base::Ok{};
+  context.io.out << '\n';
+  print_rows(context,
+             {{"VID", field("vid"), Shown::always, false, true},
+              {"Name", field("name"), Shown::always, true},
+              {"Status", field("status")},
+              {"Networks", field("network_count"), Shown::always, false, true}},
+             site->at("vlans").as_array());
+  return base::Ok{};
+}
+
+}  // namespace
+
+std::vector<Command> site_commands() {
+  return {{.spec = {"site show",
+                    "Show a site with its details, totals, networks and VLANs.",
+                    {{"NAME", "the site's name or slug"}},
+                    {},
+                    {"ipam site show London"}},
+           .perform = show_site},
+          {.spec = {"totals",
+                    "Add up the networks and addresses of each site, tenant or role.",
+                    {},
+                    {{"by",
+                      0,
+                      "KEY",
+                      "what to group by: site, tenant or role",
+                      {"site", "tenant", "role"},
+                      "site"},
+                     {"vrf", 0, "VRF", "count only networks in this VRF"},
+                     where_option("count only networks")},
+                    {"ipam totals", "ipam totals --by tenant --where site=London --output csv"}},
+           .check = check_totals,
+           .perform = list_totals}};
+}
+
+}  // namespace cli
