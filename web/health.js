@@ -80,7 +80,7 @@ function showOutage() {
   setReadOnly(isQuorumLost ? `Changes need ${inWords(quorum)} of the ${inWords(voters)} nodes.` :
     `Changes are paused because ${cause}.`);
   const text = [`Changes are paused: ${cause}. `,
-    ageText(/** @type {any} */ (state.cluster)?.data_age_seconds)];
+    ageText(state.cluster?.data_age_seconds)];
   // A screen reader announces every change of the banner.
   if (outageBanner.querySelector('p')?.textContent === text.join('')) return undefined;
   return fill(outageBanner, icon('warn', 'warn'), make('p', {}, make('b', {}, text[0]), text[1]),

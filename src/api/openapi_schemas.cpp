@@ -359,6 +359,8 @@ const SchemaText schemas[] = {
 "command_version":{"type":"integer"},
 "members":{"type":"array","items":{"$ref":"#/components/schemas/Member"}},
 "warnings":{"type":"array","items":{"type":"string"}},
+"data_age_seconds":{"type":"integer","minimum":0,
+"description":"If the node is not ready, the time since it was last known to be up to date."},
 "not_ready_reason":{"type":"string",
 "description":"Why this node cannot serve requests, and what to do. Absent if it can."}}})"},
     {"LogCut", R"({"type":"object","required":["durable_index","snapshot_index"],"properties":{

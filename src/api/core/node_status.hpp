@@ -43,6 +43,8 @@ struct NodeStatus {
   // Why the node cannot serve requests, such as "no leader". It is empty if the node is ready.
   std::string not_ready_reason;
   std::int64_t uptime_seconds = 0;
+  // If the node is not ready, the time since it was last known to be up to date.
+  std::optional<std::uint64_t> data_age_seconds = {};
 };
 
 enum class MemberChangeResult : std::uint8_t {

@@ -318,6 +318,7 @@ void write_cluster_status(JsonWriter& json, const NodeStatus& status) {
   for (const std::string& warning : status.warnings) json.text(warning);
   json.end_array();
   if (!status.not_ready_reason.empty()) json.text("not_ready_reason", status.not_ready_reason);
+  if (status.data_age_seconds) json.count("data_age_seconds", *status.data_age_seconds);
   json.end_object();
 }
 

@@ -27,6 +27,11 @@ bool Readiness::answers() const {
          (!waits_since_ || now - *waits_since_ < prompt);
 }
 
+std::optional<std::chrono::seconds> Readiness::data_age() const {
+  if (answered_ == Clock::time_point()) return std::nullopt;
+  return std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - answered_);
+}
+
 void Readiness::ask() {
   if (stopped_) return;
   waits_since_ = Clock::now();

@@ -23,6 +23,9 @@ class Readiness {
   bool answers() const;
   // The last read succeeded, however long it took.
   bool has_succeeded() const { return has_succeeded_; }
+  // The time since a leader last confirmed promptly that this node is up to date. It is empty if
+  // that has not happened since the start.
+  std::optional<std::chrono::seconds> data_age() const;
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -193,6 +193,8 @@ api::NodeStatus StatusReporter::status_with(const std::vector<Problem>& problems
   status.uptime_seconds = std::chrono::duration_cast<std::chrono::seconds>(
                               std::chrono::steady_clock::now() - started_)
                               .count();
+  if (const auto age = readiness_.data_age(); age && !status.not_ready_reason.empty())
+    status.data_age_seconds = static_cast<std::uint64_t>(age->count());
   fill_members(status);
   return status;
 }
