@@ -1,50 +1,89 @@
-// The table of a network's addresses. Without a filter, it also shows what lies between the
-// allocations: the gateway, reservations and free ranges. Observed hosts without an allocation are
-// objects without an `id`.
-import {formatAddress, formatRange, lastOf, parseAddress, parsePrefix,
-  shortNumber} from './addresses.js';
-import {read, readNext, screenOf} from './api.js';
-import {hostName, localTime, timeLeft} from './elements.js';
+// The table of the addresses of a network and its subnets, or of a whole VRF. Without a filter, it
+// also shows what lies between the allocations: the gateway, reservations and free ranges. Observed
+// hosts without an allocation are objects without an `id`.
+import {formatAddress, formatRange, lastOf, parseAddress, shortNumber} from './addresses.js';
+import {isPast, read, readNext, screenOf} from './api.js';
+import {hostName, localTime, make, timeLeft} from './elements.js';
 import {countStates, nameOfState} from './map.js';
+import {prefixOfNetwork} from './network-columns.js';
 import {go} from './place.js';
+import {widthOf} from './table-layout.js';
 import {Table, metadataColumn, tagsColumn} from './table.js';
+import {networkLink} from './widgets.js';
 
 const pageSize = 256; // A /24 is loaded completely, so that it can be printed.
 const allocationsMax = 2048; // beyond this number, the first ones are forgotten
 const countedMax = 10_000; // allocated addresses of a network whose allocations are counted
 const unfoldedMax = 64; // addresses of a range that are listed at a time
 
-/** @typedef {import('./table.js').Row} Row */
+/**
+ * @typedef {import('./table.js').Row} Row
+ * @typedef {Api.Allocation & {network?: string, observation?: Api.Observation | null}} Listed
+ * @typedef {{vrf: string, network: Api.Network | null}} Scope a VRF, or one of its networks
+ */
 
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 
-/** @type {import('./table.js').Column[]} */
-const columns = [
-  {key: 'ip', label: 'Address', isMono: true, order: (one) => valueOf(one.ip),
-    value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
-  {key: 'name', label: 'Name', value: hostName, grows: true, phone: 'end'},
-  {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
-    phone: 'below'},
-  {...metadataColumn('mac'), isMono: true},
-  {key: 'owner', label: 'Owner', value: (one) => one.owner},
-  {key: 'lease', label: 'Lease', value: (one) => one.expires_at, width: 84,
-    cell: (one) => timeLeft(one.expires_at)},
-  tagsColumn,
-  {key: 'allocated_at', label: 'Allocated', value: (one) => one.allocated_at, width: 140,
-    cell: (one) => localTime(one.allocated_at), isOptional: true},
-  {key: 'comments', label: 'Comments', value: (one) => one.comments, isOptional: true},
-];
+/** The position of an address in a list of both families. @param {string} ip */
+export const orderOf = (ip) => valueOf(ip) + (ip.includes(':') ? 1n << 128n : 0n);
+
+/** Whether a list covers several networks. @param {Scope} scope */
+export const isWide = ({network}) => !network || Boolean(network.children_count);
+
+/** The domain is gray, so that the hosts are easy to tell apart. @param {Listed} one */
+function nameCell({hostname, name, description}) {
+  const dot = hostname?.indexOf('.') ?? -1;
+  if (!hostname) return name || make('span', {class: 'quiet phone'}, description);
+  return dot < 0 ? hostname : make('span', {}, hostname.slice(0, dot),
+      make('span', {class: 'quiet'}, hostname.slice(dot)));
+}
+
+/** @param {Scope} scope @returns {import('./table.js').Column[]} */
+function columnsOf(scope) {
+  const {network, vrf} = scope;
+  const widest = !network ? '2001:db8:0000:0000::0000' : network.cidr.includes(':') ?
+    `${network.cidr.split('/')[0]}0000${isWide(scope) ? '00000' : ''}` :
+    `${formatAddress(lastOf(prefixOfNetwork(network)))}00`;
+  return [
+    {key: 'ip', label: 'Address', isMono: true, order: (one) => orderOf(one.ip),
+      widthMin: widthOf(widest, true), value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
+    {key: 'name', label: 'Hostname', value: hostName, cell: nameCell, widthMin: 150, widthMax: 340,
+      isStandard: true, phone: 'end'},
+    {...metadataColumn('mac'), label: 'MAC address', isMono: true, isStandard: true,
+      width: widthOf('00:00:00:00:00:00', true),
+      cell: (one) => make('span', {class: 'quiet'}, one.metadata?.mac)},
+    {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
+      isStandard: true, widthMin: 110},
+    ...(isWide(scope) ? [{key: 'network', label: 'Network', isMono: true, isStandard: true,
+      widthMin: 110, value: (/** @type {Listed} */ one) => one.network,
+      cell: (/** @type {Listed} */ {network: cidr}) => cidr && networkLink({cidr, vrf})}] : []),
+    {key: 'owner', label: 'Owner', value: (one) => one.owner},
+    {key: 'lease', label: 'Lease', value: (one) => one.expires_at, width: 84,
+      cell: (one) => timeLeft(one.expires_at)},
+    tagsColumn,
+    {key: 'allocated_at', label: 'Allocated', value: (one) => one.allocated_at, width: 140,
+      cell: (one) => one.allocated_at && localTime(one.allocated_at), isOptional: true},
+    {key: 'comments', label: 'Comments', value: (one) => one.comments, isOptional: true},
+  ];
+}
 
 /** @typedef {{first: bigint, last: bigint, text: string}} Reserved */
 
-/** Returns the gateway and the reservations. @param {any} network @returns {Promise<Reserved[]>} */
-async function readReserved({id, stats, gateway}) {
+/**
+ * Returns the gateway and the reservations, which the statistics can rule out.
+ * @param {Api.Network | null} network
+ * @returns {Promise<Reserved[]>}
+ */
+export async function readReserved(network) {
+  if (!network) return [];
+  const {id, stats, gateway} = network;
   const hasReservations = stats && BigInt(stats.reserved_ips) >
     BigInt(stats.delegated_ips) + BigInt(stats.quarantined_ips);
-  return [...(gateway ? [{start: gateway, end: gateway}] : []),
-    ...(hasReservations ? (await read(`networks/${id}/reservations`)).data : [])].map((one) => ({
-    first: valueOf(one.start), last: valueOf(one.end),
-    text: one.id ? `Reserved${one.reason && `: ${one.reason}`}` : 'Gateway'}))
+  /** @type {Api.Reservation[]} */
+  const reservations = hasReservations ? (await read(`networks/${id}/reservations`)).data : [];
+  return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway'}] : []),
+    ...reservations.map((one) => ({...one, text: `Reserved${one.reason && `: ${one.reason}`}`}))]
+      .map(({start, end, text}) => ({first: valueOf(start), last: valueOf(end), text}))
       .sort((a, b) => Number(a.first - b.first));
 }
 
@@ -57,15 +96,22 @@ function reasonOf(reserved, ip) {
 export class AddressList {
   /**
    * @param {import('./map.js').AddressMap} map supplies the state of unallocated addresses
-   * @param {{openAddress: (ip: string) => void, changed: () => Promise<void>}} actions
+   * @param {{openAddress: (ip: string) => void, allocate: (ip: string) => unknown,
+   *   changed: () => Promise<void>}} actions
    */
   constructor(map, actions) {
     this.map = map;
     this.actions = actions;
-    /** @type {any} */
-    this.network = null;
+    /** @type {Scope} */
+    this.scope = {vrf: '', network: null};
+    /** The first page of the list, which decides the columns. @type {Listed[] | null} */
+    this.sample = null;
+    /** @type {import('./table.js').Column[]} */
+    this.columns = [];
+    /** @type {Promise<Reserved[]>} */
+    this.reserving = Promise.resolve([]);
     this.from = '';
-    /** @type {any[]} */
+    /** @type {Listed[]} */
     this.allocations = [];
     /** @type {string | null} */
     this.next = null;
@@ -75,66 +121,105 @@ export class AddressList {
     this.unfolded = new Map();
     /** @type {import('./observations.js').Observations | null} */
     this.observations = null;
-    /** The rows' observations, which end before `rest`. @type {{data: any[], rest: string}} */
+    /** The rows' observations, which end before `rest`. */
+    /** @type {{data: Api.Observation[], rest: string}} */
     this.seen = {data: [], rest: ''};
     this.isReading = false;
+    this.isCountSlow = false;
     /** @type {number | undefined} */
     this.total = undefined;
     /** @type {Promise<unknown>} */
     this.mapped = Promise.resolve();
     /** @type {Table} */
-    this.table = new Table({name: 'addresses', label: 'Addresses', noun: 'allocation', columns,
-      type: 'allocation', showsFree: true, example: 'name, MAC or key=value',
+    this.table = new Table({name: 'addresses', label: 'Addresses', noun: 'allocation',
+      columns: columnsOf(this.scope), type: 'allocation', showsFree: true, example: 'owner=ops',
       keyOf: (one) => one.ip, open: (one) => go({sel: one.ip}), changed: actions.changed,
-      list: () => this.list(), otherNoun: 'unallocated host', place: () => this.network,
-      adopt: async (hosts) => (await screenOf('observations')).adopt(this.network,
+      list: () => this.list(), otherNoun: 'unallocated host',
+      place: () => ({vrf: this.scope.vrf, cidr: this.scope.network?.cidr ?? ''}),
+      adopt: async (hosts) => (await screenOf('observations')).adopt(this.scope.network,
           hosts.map((one) => one.observation)),
+      sample: async () => this.sample ?? this.readSample(),
       total: () => this.total, browse: {load: () => this.load(), rows: () => this.rows()}});
+  }
+
+  /** The request that lists the allocations. GET /addresses has no point-in-time reads. */
+  get source() {
+    const {vrf, network} = this.scope;
+    if (network && !isWide(this.scope))
+      return {path: 'allocations', query: {network_id: network.id}};
+    return {path: isPast() ? 'allocations' : 'addresses', query: {vrf, within: network?.cidr}};
+  }
+
+  async readSample() {
+    const {scope, source: {path, query}} = this;
+    /** @type {Listed[]} */
+    const sample = (await read(path, {...query, limit: pageSize})).data;
+    if (scope === this.scope) this.sample = sample;
+    return sample;
   }
 
   /** @returns {import('./table.js').List} */
   list() {
-    const {network, observations} = this;
-    const list = {path: 'allocations', query: {network_id: network.id}};
+    const {scope: {network}, observations, source} = this;
+    const whole = network && prefixOfNetwork(network);
+    const [first, last] = whole ? [whole, lastOf(whole)].map((one) => orderOf(formatAddress(one))) :
+      [];
+    const list = !whole || !isWide(this.scope) ? source : {...source,
+      keep: (/** @type {Listed} */ {ip}) => orderOf(ip) >= first && orderOf(ip) <= last};
     // The server's text search does not cover observations, so it is used only for a long list.
-    return !observations ? list : {...list,
-      skipsSearch: Number(network.stats.allocated_ips) <= countedMax,
+    return !observations ? list : {...list, takesDiscovery: source.path === 'addresses',
+      skipsSearch: (this.total ?? Number(network?.stats?.allocated_ips)) <= countedMax,
       join: async (allocations, limits) => {
-        const reserved = await readReserved(network);
+        const reserved = await this.reserving;
         return observations.joinAll(allocations, limits, (ip) => reasonOf(reserved, ip));
       }};
   }
 
-  /** A long list is not counted. Its size is estimated as one allocation for each address. */
+  /**
+   * A long list is not counted. For one network, its size is estimated as one allocation for each
+   * address. For several, only the loaded rows are counted.
+   */
   async count() {
-    const {network} = this;
-    const addresses = network.stats && Number(network.stats.allocated_ips);
+    const {scope, source: {path, query}} = this;
     if (!this.table.found && !this.from && !this.next) return;
-    const total = addresses > countedMax ? addresses :
-      (await read('allocations', {network_id: network.id, count: 'true', limit: 1})).total;
-    if (network !== this.network || total === this.total) return;
+    const addresses = Number(scope.network?.stats?.allocated_ips);
+    const isLong = addresses > countedMax;
+    if (isWide(scope) && (isLong || this.isCountSlow)) return;
+    const begin = Date.now();
+    const total = isLong ? addresses :
+      (await read(path, {...query, count: 'true', limit: 1})).total ?? undefined;
+    if (scope !== this.scope) return;
+    this.isCountSlow = Date.now() - begin > 500;
+    if (total === this.total) return;
     this.total = total;
     this.table.update();
   }
 
   /**
-   * @param {any} network
+   * @param {Scope} scope
    * @param {string | undefined} from the first address; undefined keeps the current position
-   * @param {Promise<unknown>} mapped resolves when the map has been read
-   * @param {Promise<import('./observations.js').Observations | null>} observed
+   * @param {{mapped: Promise<unknown>, reserved: Promise<Reserved[]>,
+   *   observed: Promise<import('./observations.js').Observations | null>}} reading
+   *   `mapped` resolves when the map has been read
    */
-  async show(network, from, mapped, observed) {
-    if (network.id !== this.network?.id || from !== undefined) {
-      [this.from, this.allocations] = [from ?? '', []];
-      this.total = undefined;
+  async show(scope, from, {mapped, reserved, observed}) {
+    const before = this.scope;
+    const isOther = scope.vrf !== before.vrf || scope.network?.id !== before.network?.id ||
+      isWide(scope) !== isWide(before);
+    [this.scope, this.reserving] = [scope, reserved];
+    if (isOther || from !== undefined) {
+      [this.from, this.allocations, this.next] = [from ?? '', [], null];
+      [this.total, this.sample, this.columns] = [undefined, null, columnsOf(scope)];
       this.unfolded.clear();
       this.table.clear();
     }
-    this.network = network;
     this.mapped = Promise.all([mapped, observed.then((observations) => {
-      if (network !== this.network) return;
+      if (scope !== this.scope) return;
       this.observations = observations;
-      this.table.options.columns = observations?.columnsWith(columns) ?? columns;
+      this.table.options.columns = observations?.columnsWith(this.columns) ?? this.columns;
+      this.table.options.presets = observations && isWide(scope) ?
+        {'Silent hosts': {filter: 'discovery=silent'},
+          'Unknown hosts': {filter: 'discovery=unknown'}} : {};
     })]);
     const {filter, sort} = this.table.readState();
     if (filter || sort) await this.mapped; // They can name the columns of the observations.
@@ -143,23 +228,22 @@ export class AddressList {
   }
 
   async load() {
-    const {network, from} = this;
-    const {id, stats} = network;
+    const {scope, from, source: {path, query}} = this;
+    const limit = Math.max(pageSize, this.allocations.length);
+    /** @type {[import('./api.js').Answer<Listed[]>, Reserved[], unknown]} */
     const [{data, next}, reserved] = await Promise.all([
-      read('allocations',
-        {network_id: id, from, limit: Math.max(pageSize, this.allocations.length)}),
-      readReserved(network), this.mapped]);
+      read(path, {...query, from: path === 'addresses' || !isWide(scope) ? from : '', limit}),
+      this.reserving, this.mapped]);
     const seen = await this.observations?.pageFrom(from) ?? {data: [], rest: ''};
-    if (id !== this.network.id || from !== this.from) return;
+    if (scope.network?.id !== this.scope.network?.id || scope.vrf !== this.scope.vrf ||
+        from !== this.from) return;
     // A point-in-time read returns the allocations in the order of their IDs.
-    if (!stats)
-      data.sort((/** @type {any} */ a, /** @type {any} */ b) =>
-        (valueOf(a.ip) < valueOf(b.ip) ? -1 : 1));
+    if (isPast()) data.sort((a, b) => (orderOf(a.ip) < orderOf(b.ip) ? -1 : 1));
     [this.allocations, this.next] = [data, next];
+    if (!from) this.sample = data.slice(0, pageSize);
     if (!from && !next) this.total = data.length;
     [this.reserved, this.seen] = [reserved, seen];
-    this.map.names = new Map(data.map((/** @type {any} */ one) =>
-      [one.ip, hostName(one) || one.description]));
+    this.map.names = new Map(data.map((one) => [one.ip, hostName(one) || one.description]));
   }
 
   async more() {
@@ -183,49 +267,67 @@ export class AddressList {
 
   /** Highlights an address, and loads its page if necessary. @param {string} ip empty for none */
   async choose(ip) {
-    const isOutside = ip && ip !== this.table.chosen && !this.table.found && this.network.stats &&
-      ((this.next && valueOf(ip) > valueOf(this.allocations.at(-1).ip)) ||
-        (this.seen.rest && valueOf(ip) >= valueOf(this.seen.rest)) ||
-        (this.from && valueOf(ip) < valueOf(this.from)));
+    const [at, last] = [orderOf(ip), this.allocations.at(-1)];
+    const isOutside = ip && ip !== this.table.chosen && !this.table.found && !isPast() &&
+      ((this.next && last && at > orderOf(last.ip)) ||
+        (this.seen.rest && at >= orderOf(this.seen.rest)) || (this.from && at < orderOf(this.from)));
     if (isOutside) await this.moveTo(ip);
     this.table.choose(ip);
   }
 
-  /** @returns {Row[]} */
-  rows() {
-    const {stats, cidr, pool} = this.network;
-    const whole = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(cidr));
-    const hasEnds = !pool && lastOf(whole).value - whole.value > 1n;
+  /**
+   * The usable addresses of the network, if the rows show what lies between the allocations. A list
+   * of several networks does so only for the range that its map shows address by address.
+   */
+  get filled() {
+    const {network} = this.scope;
+    if (!network?.stats) return null;
+    const whole = prefixOfNetwork(network);
+    const hasEnds = !network.pool && lastOf(whole).value - whole.value > 1n;
     const start = whole.value + (hasEnds ? 1n : 0n);
     const end = lastOf(whole).value - (hasEnds && whole.family === 4 ? 1n : 0n);
-    let free = this.from && valueOf(this.from) > start ? valueOf(this.from) : start;
+    if (!isWide(this.scope)) return {start, end};
+    const shown = this.map.shown?.data;
+    if (!shown?.states) return null;
+    const [first, last] = [valueOf(shown.first), valueOf(shown.last)];
+    return {start: first > start ? first : start, end: last < end ? last : end};
+  }
+
+  /** @returns {Row[]} */
+  rows() {
+    const {filled, from, scope: {network}} = this;
+    const isFirst = !from || (network && valueOf(from) <= prefixOfNetwork(network).value + 1n);
     /** @type {Row[]} */
-    const rows = free === start ? [] : [{key: 'earlier', kind: 'link',
-      text: 'Show previous addresses', open: () => this.moveTo('')}];
+    const rows = isFirst ? [] : [{key: 'earlier', kind: 'link', text: 'Show previous addresses',
+      open: () => this.moveTo('')}];
+    let free = from ? valueOf(from) : 0n;
+    const addGaps = (/** @type {bigint} */ last) => filled && this.addGaps(rows,
+        free > filled.start ? free : filled.start, last < filled.end ? last : filled.end);
     const {data: seen, rest} = this.seen;
     const objects = this.observations?.join(this.allocations, seen,
         (ip) => reasonOf(this.reserved, ip)) ?? this.allocations;
     // The rows end with the page of allocations or with that of observations, whichever ends first.
-    const loaded = this.next && this.allocations.length > 0 ?
-      valueOf(this.allocations.at(-1).ip) : lastOf(whole).value;
-    const isCut = rest !== '' && valueOf(rest) <= loaded;
-    const last = isCut ? valueOf(rest) - 1n : loaded;
+    const lastLoaded = this.next ? this.allocations.at(-1)?.ip : '';
+    const isCut = rest !== '' && (!lastLoaded || orderOf(rest) <= orderOf(lastLoaded));
+    const last = isCut ? orderOf(rest) - 1n : lastLoaded ? orderOf(lastLoaded) : null;
+    const first = from ? orderOf(from) : 0n;
     for (const object of objects) {
-      const first = valueOf(object.ip);
-      if (first > last) break;
-      if (!object.id && first < free) continue;
-      if (stats && first > free) this.addGaps(rows, free, first - 1n);
+      const order = orderOf(object.ip);
+      if (last !== null && order > last) break;
+      if (!object.id && order < first) continue;
+      const value = BigInt.asUintN(128, order);
+      addGaps(value - 1n);
       rows.push({key: object.ip, object});
-      free = (object.end_ip ? valueOf(object.end_ip) : first) + 1n;
+      free = (object.end_ip ? valueOf(object.end_ip) : value) + 1n;
     }
     if (isCut) {
-      this.addGaps(rows, free, last);
+      addGaps(valueOf(rest) - 1n);
       rows.push({key: 'later', kind: 'link', text: 'Show next addresses',
         open: () => this.moveTo(rest)});
     } else if (this.next)
       rows.push({key: `more ${this.next}`, text: 'Loading more addresses …',
         load: () => this.more()});
-    else if (stats) this.addGaps(rows, free, end);
+    else if (filled) addGaps(filled.end);
     return rows;
   }
 
@@ -255,12 +357,17 @@ export class AddressList {
    * @param {string} reserved why the range is not free, or empty
    */
   addRange(rows, first, last, reserved) {
-    const family = this.network.cidr.includes(':') ? 6 : 4;
+    const {cidr = '', stats} = this.scope.network ?? {};
+    const family = cidr.includes(':') ? 6 : 4;
     const kind = reserved ? 'kept' : 'gap';
+    const offer = (/** @type {string} */ ip) => () => make('button', {class: 'link', tabindex: -1,
+      'data-writes': 'allocator', 'aria-label': `Allocate from ${ip}`,
+      onclick: () => this.actions.allocate(ip)}, 'Allocate');
     const single = (/** @type {string} */ state) => {
       const ip = formatAddress({family, value: first});
       const name = nameOfState(this.map.statesOf(first, first) || state) || 'not allocated';
       rows.push({key: ip, kind, head: ip, text: reserved || name[0].toUpperCase() + name.slice(1),
+        action: !reserved && name === 'free' ? offer(ip) : undefined,
         open: () => this.actions.openAddress(ip)});
       ++first;
     };
@@ -269,11 +376,13 @@ export class AddressList {
     if (first === last) single('');
     if (first > last) return;
     const known = this.map.statesOf(first, last);
-    const {delegated_ips: delegated, quarantined_ips: quarantined} = this.network.stats;
-    const isMixed = Number(delegated) + Number(quarantined) > 0;
+    const isMixed = Number(stats?.delegated_ips) + Number(stats?.quarantined_ips) > 0;
+    const offset = reserved ? -1 : known ? known.indexOf('.') : isMixed ? -1 : 0;
     const start = first;
     rows.push({key: formatAddress({family, value: first}), kind,
       head: formatRange({family, value: first}, last), open: () => this.unfold(family, start, last),
+      action: offset < 0 ? undefined :
+        offer(formatAddress({family, value: first + BigInt(offset)})),
       text: reserved || (known ? countStates(known) :
         `${shortNumber(last - first + 1n)} ${isMixed ? 'not allocated' : 'free'}`)});
   }
@@ -281,7 +390,8 @@ export class AddressList {
   /** @param {4 | 6} family @param {bigint} first @param {bigint} last */
   async unfold(family, first, last) {
     const end = last - first < unfoldedMax ? last : first + BigInt(unfoldedMax) - 1n;
-    const states = this.map.statesOf(first, end) || (await read(`networks/${this.network.id}/map`, {
+    const path = `networks/${this.scope.network?.id}/map`;
+    const states = this.map.statesOf(first, end) || (await read(path, {
       first: formatAddress({family, value: first}), last: formatAddress({family, value: end}),
       cells: unfoldedMax})).data.states;
     this.unfolded.set(first, states);

@@ -2,17 +2,20 @@
 // browser applies the exact rules, which docs/web-ui.md describes.
 import {parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read, readNext} from './api.js';
-import {metadataColumn, textOf} from './table.js';
+import {metadataColumn, textOf} from './table-layout.js';
 
 export const objectsMax = 10_000; // that the browser examines; POST /bulk has the same limit
 const pageSize = 2500; // small enough to be parsed without a noticeable pause
 const valuesMax = 200; // of each key, that are recognized regardless of case
+// An address has these values of its network, which only the server can compare.
+const inherited = ['site', 'tenant', 'role', 'vlan'];
 const fieldsMs = 10_000; // how long the keys and values in use are cached
 
 /**
  * @typedef {import('./table.js').Column} Column
- * @typedef {{objects: any[], total?: number, meaning: string, warning: string}} Found
- *   `meaning` shows how words were interpreted, and `warning` says why the result is incomplete.
+ * @typedef {{objects: any[], all: any[], total?: number, meaning: string, warning: string}} Found
+ *   `all` has the objects that were examined. `meaning` shows how words were interpreted, and
+ *   `warning` says why the result is incomplete.
  * @typedef {{column: Column, operator: string, value: string}} Term
  * @typedef {Map<string, string[]>} Fields the most frequent values of each metadata key
  */
@@ -50,15 +53,16 @@ export const isInMac = (/** @type {string} */ text, /** @type {string} */ mac) =
  * tenant becomes a term for it, unless the name is in quotes.
  * @param {string} text
  * @param {Column[]} columns
- * @param {Fields} fields
+ * @param {Fields & {tags?: string[]}} fields
  */
 function parse(text, columns, fields) {
-  const aliases = new Map([['tag', 'tags'], ['vlan', 'vid'], ['hostname', 'name']]);
+  const aliases = new Map([['tag', 'tags'], ['vlan', 'vid'], ['hostname', 'name'],
+    ['usage', 'used']]);
   const columnOf = (/** @type {string} */ name) => columns.find(({key}) => key === name) ??
     columns.find(({key, label}) => isSame(key, name) || isSame(label, name)) ??
     columns.find(({key}) => key === aliases.get(lower(name)));
   const isValue = (/** @type {string} */ key, /** @type {string} */ value) =>
-    fields.get(key)?.some((one) => isSame(one, value));
+    (key === 'tags' ? fields.tags : fields.get(key))?.some((one) => isSame(one, value));
   const unquoted = (/** @type {string} */ part) => part.replaceAll('"', '');
   /** @type {Term[]} */
   const terms = [];
@@ -77,7 +81,7 @@ function parse(text, columns, fields) {
       terms.push({column: columnOf(key) ?? metadataColumn(key.replace(/^metadata\./, '')), operator,
         value: unquoted(value)});
     } else if (named && ((isSame(part, 'vlan') && /^\d+$/.test(next)) ||
-        isValue(named.metadata ?? '', unquoted(next)))) {
+        isValue(named.metadata ?? named.key, unquoted(next)))) {
       terms.push({column: named, operator: '=', value: unquoted(parts[++i])});
       isInterpreted = true;
     } else if (site) {
@@ -96,6 +100,7 @@ function hasValue({column, operator, value}, object) {
   if (!operator.includes('<') && !operator.includes('>')) {
     const isMac = column.metadata === 'mac' || column.key === 'observed_mac';
     const isEqual = isSame(text, value) || (isMac && isInMac(value, text)) ||
+      (column.key === 'discovery' && isSame(value, 'silent') && /^(unseen|stale)$/.test(text)) ||
       (column.key === 'tags' &&
         object.tags.some((/** @type {string} */ tag) => isSame(tag, value)));
     return isEqual === (operator === '=');
@@ -115,8 +120,8 @@ function hasValue({column, operator, value}, object) {
  */
 function wordTest(word, columns) {
   const number = /^\d+$/.test(word) && new RegExp(`(?<!\\d)0*${word}(?!\\d)`);
-  const searched = columns.filter((one) => !one.metadata && !one.isNumber &&
-    !['lease', 'last_seen'].includes(one.key));
+  const searched = columns.filter((one) => !one.metadata && !one.isNumber && !one.isDerived &&
+    !['lease', 'last_seen', 'network'].includes(one.key));
   const has = (/** @type {string} */ text) => {
     if (!number) return lower(text).includes(lower(word));
     return /^[\da-f]*[.:][\da-f.:]+(\/\d+)?$/.test(text) ? text.endsWith(`.${word}`) :
@@ -152,6 +157,34 @@ function queryOf(terms, words, fields) {
   // The server ignores the case of ASCII letters only.
   const [q] = texts.flatMap((text) => text.split(/[^ -~]/)).sort((a, b) => b.length - a.length);
   return {...query, q};
+}
+
+/** Adds the sites, tenants, roles and VLANs of networks to the values of allocations. */
+async function addressFields() {
+  const [own, around] = await Promise.all([fieldsOf('allocation'), fieldsOf('network')]);
+  const fields = Object.assign(new Map(own), {tags: own.tags});
+  for (const key of inherited) fields.set(key, [...own.get(key) ?? [], ...around.get(key) ?? []]);
+  return fields;
+}
+
+/**
+ * Turns terms about the networks of addresses into parameters, as in the search and in the CLI.
+ * @param {Term[]} terms
+ * @param {Fields} fields
+ */
+function inheritedQuery(terms, fields) {
+  /** @type {Record<string, string[]>} */
+  const query = {};
+  for (const {column: {metadata: key = ''}, value} of terms)
+    (query[key] ??= []).push(value, ...fields.get(key)?.filter((one) => isSame(one, value)) ?? []);
+  return query;
+}
+
+/** The statuses that a filter asks for, if only allocations can have them. @param {Term[]} terms */
+function discoveryOf(terms) {
+  const values = terms.filter(({column, operator}) =>
+    column.key === 'discovery' && operator === '=').map(({value}) => lower(value));
+  return values.every((one) => /^(unseen|stale|silent|mismatch|ok)$/.test(one)) ? values : [];
 }
 
 /** @param {string} text an address or a CIDR @returns {bigint | null} its position among others */
@@ -219,12 +252,17 @@ async function readList({path, query, keep = () => true, fullest}, narrowing, ma
  */
 export async function find(table, isObsolete, max = objectsMax) {
   const {options: {type, list, objects: given}, state: {filter, sort}} = table;
-  const fields = await fieldsOf(filter ? type : undefined);
+  const isAddresses = type === 'allocation';
+  const fields = await (filter && isAddresses ? addressFields() :
+    fieldsOf(filter ? type : undefined));
   let objects = await given?.() ?? [];
   const sortKey = sort.replace(/^-/, '');
-  const columns = table.columnsWith([...fields.keys(),
+  const columns = table.layout.columnsWith([...fields.keys(),
     ...objects.flatMap((object) => Object.keys(object.metadata ?? {}))]);
-  const {terms, meaning, ...parsed} = parse(filter, columns, fields);
+  const {meaning, ...parsed} = parse(filter, columns, fields);
+  const delegated = parsed.terms.filter(({column: {metadata = ''}, operator, value}) =>
+    isAddresses && inherited.includes(metadata) && operator === '=' && value);
+  const terms = parsed.terms.filter((term) => !delegated.includes(term));
   const isNarrowed = list && type !== 'vlan';
   const within = isNarrowed ? parsed.words.find(parsePrefix) : undefined;
   const contains = type === 'network' ? parsed.words.find(parseAddress) : undefined;
@@ -232,12 +270,18 @@ export async function find(table, isObsolete, max = objectsMax) {
   let warning = '';
   if (list) {
     const source = list();
+    const discovery = source.takesDiscovery ? discoveryOf(terms) : [];
     const narrowing = {...(isNarrowed && queryOf(terms, words, fields)), ...(within && {within}),
-      ...(source.skipsSearch && {q: undefined})};
+      ...inheritedQuery(delegated, fields), ...(source.skipsSearch && {q: undefined}), discovery};
     ({objects, warning} = await readList(source, {...narrowing, contains}, max, isObsolete));
-    const joined = await source.join?.(objects, {within, max});
+    // The server's list already has the observations that it was filtered by.
+    const joined = discovery.length === 0 && await source.join?.(objects, {within, max});
     if (joined) [objects, warning] = [joined.objects, warning || joined.warning];
+    if (delegated.length > 0) objects = objects.filter(({id}) => id);
+    // A CIDR in the filter has replaced the one that limits the list.
+    if (source.keep) objects = objects.filter(source.keep);
   }
+  const all = objects;
   const total = (isNarrowed && filter) || warning ? undefined : objects.length;
   // As in the API, one value of a repeated key is enough, but every tag is required.
   const tests = [...words.map((word) => wordTest(word, columns)), ...terms.map((term) => {
@@ -250,5 +294,5 @@ export async function find(table, isObsolete, max = objectsMax) {
   if (sort)
     objects = sorted(objects, columns.find(({key}) => key === sortKey) ??
       metadataColumn(sortKey.replace(/^metadata\./, '')), sort === sortKey ? 1 : -1);
-  return {objects, total, meaning, warning};
+  return {objects, all, total, meaning, warning};
 }

@@ -1,16 +1,21 @@
 // The map of a network, drawn as equal cells on one canvas. A cell that covers several addresses
-// shows its utilization and zooms in when clicked. A cell that covers one address shows the last
-// number of that address and opens it when clicked.
-import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix,
-  prefixOf} from './addresses.js';
+// shows its utilization or its subnet, and zooms in when clicked. A cell that covers one address
+// opens that address. The labels of rows and subnets are text above the canvas.
+import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf, shortNumber,
+  sizeOf} from './addresses.js';
 import {isPast, read, screenOf} from './api.js';
 import {fill, hostName, make} from './elements.js';
+import {Grid, Paint, blocksIn} from './map-drawing.js';
 import {go} from './place.js';
 
-const cellsWanted = 1024;
-const shortScreen = matchMedia('(max-height: 800px) and (min-width: 901px)');
+const singleMax = 1024; // addresses of a range that gets one cell for each address
+const rangeCells = 256; // of a larger range, so that a cell of a /16 is a /24
+const subnetsMax = 256; // that are drawn as blocks; the others shade their cells
+const zoomedMin = 256n; // addresses that a click on a cell zooms to
+const lowWindow = matchMedia('(max-height: 800px), (max-width: 800px)');
 const flashMs = 700;
 const namesAtOnce = 200;
+const styleName = 'ipam-map-style'; // "numbered" or "compact"; without it, the window decides
 
 /** What a letter of `states` means. */
 const states = {'.': 'free', a: 'allocated', d: 'in a subnet', g: 'gateway',
@@ -31,16 +36,29 @@ export function countStates(letters) {
 
 /**
  * @typedef {{first: import('./addresses.js').Address, size: bigint, count: number,
- *   data: any}} Shown
+ *   data: Api.NetworkMap}} Shown
  */
+
+/** The maps by their elements. @type {WeakMap<Element, AddressMap>} */
+const maps = new WeakMap();
+
+/** Draws the visible maps again, because a canvas does not follow a change of the theme. */
+function redrawMaps() {
+  for (const element of document.querySelectorAll('.map')) maps.get(element)?.draw();
+}
+for (const query of [lowWindow, matchMedia('(prefers-color-scheme: dark)'), matchMedia('print')])
+  query.addEventListener('change', redrawMaps);
+new MutationObserver(redrawMaps).observe(document.documentElement, {attributeFilter: ['style']});
 
 export class AddressMap {
   /**
-   * @param {{openAddress: (ip: string) => void, openCell: (cidr: string) => Promise<boolean>,
-   *   zoom: (zoom: string) => void}} actions `openCell` returns true if it opened a subnet
+   * @param {{openAddress: (ip: string) => void, openNetwork: (cidr: string) => void,
+   *   zoom: (zoom: string) => void}} actions
    */
   constructor(actions) {
     this.actions = actions;
+    /** @type {Api.Network | null} */
+    this.network = null;
     /** @type {Shown | null} */
     this.shown = null;
     this.active = 0;
@@ -54,7 +72,21 @@ export class AddressMap {
     this.changed = new Set();
     /** @type {import('./observations.js').Marks | null} */
     this.marks = null;
-    this.findings = make('div', {class: 'legend findings', hidden: true});
+    this.findings = make('div', {class: 'findings', hidden: true});
+    /** The pane shows the legend beside the filter of its table. */
+    this.legend = make('div', {class: 'legend'}, this.findings);
+    /** @type {Api.Network[]} */
+    this.subnets = [];
+    /** What `subnets` was read for. */
+    this.subnetsKey = '';
+    /** @type {import('./map-drawing.js').Block[]} */
+    this.blocks = [];
+    /** @type {Grid | null} */
+    this.grid = null;
+    /** What the labels were made from. */
+    this.labelsKey = '';
+    this.rowLabels = make('div', {class: 'row-labels', 'aria-hidden': 'true'});
+    this.blockLabels = make('div', {class: 'block-labels', 'aria-hidden': 'true'});
     this.isCalm = matchMedia('(prefers-reduced-motion: reduce)');
     this.canvas = make('canvas', {tabindex: 0, role: 'img', 'aria-roledescription': 'map',
       onclick: (/** @type {MouseEvent} */ event) => this.onClick(event),
@@ -63,14 +95,27 @@ export class AddressMap {
       onfocus: () => this.draw(), onblur: () => this.draw()});
     this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Map zoom level'});
     this.said = make('p', {class: 'said', role: 'status'});
-    this.element = make('div', {class: 'map'}, make('div', {class: 'cells'}, this.canvas),
-        make('div', {class: 'below'}, this.crumbs, legend(), this.findings, this.said));
-    new ResizeObserver(() => this.draw()).observe(this.element);
-    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.draw());
+    this.frame = make('div', {class: 'cells'}, this.rowLabels,
+        make('div', {class: 'drawing'}, this.canvas, this.blockLabels));
+    this.element = make('div', {class: 'map'}, this.crumbs, this.frame, this.said);
+    maps.set(this.element, this);
+    // Drawing changes the height, which must not happen while the browser reports sizes.
+    new ResizeObserver(() => window.requestAnimationFrame(() =>
+      this.canvas.clientWidth === this.grid?.room || this.draw())).observe(this.element);
+  }
+
+  get isNumbered() {
+    const style = localStorage.getItem(styleName);
+    return style ? style === 'numbered' : !lowWindow.matches;
+  }
+
+  toggleNumbers() {
+    localStorage.setItem(styleName, this.isNumbered ? 'compact' : 'numbered');
+    this.draw();
   }
 
   /**
-   * @param {any} network
+   * @param {Api.Network} network
    * @param {string} zoom the opened ranges, as `FIRST-LAST,FIRST-LAST`
    */
   async show(network, zoom) {
@@ -79,10 +124,8 @@ export class AddressMap {
       if (this.marks) this.setMarks(null);
     }
     const whole = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(network.cidr));
-    const isInside = (/** @type {string} */ ip) => {
-      const value = parseAddress(ip)?.value ?? -1n;
-      return value >= whole.value && value <= lastOf(whole).value;
-    };
+    const isInside = (/** @type {string} */ ip) =>
+      valueOf(ip) >= whole.value && valueOf(ip) <= lastOf(whole).value;
     this.path = /** @type {[string, string][]} */ (zoom.split(',').map((one) => one.split('-'))
         .filter((range) => range.length === 2 && range.every(isInside)));
     this.network = network;
@@ -91,7 +134,7 @@ export class AddressMap {
 
   /**
    * Marks the cells that need attention.
-   * @param {any} network
+   * @param {Api.Network} network
    * @param {import('./observations.js').Observations | null} observations
    */
   async mark(network, observations) {
@@ -121,10 +164,10 @@ export class AddressMap {
 
   /** Scrolls a map that is taller than its frame to a cell. @param {number} cell */
   reveal(cell) {
-    const frame = /** @type {Element} */ (this.canvas.parentElement);
-    const step = this.cellHeight() + (this.shown?.data.states ? 2 : 1);
-    const top = Math.floor(cell / this.columns()) * step;
-    frame.scrollTop = Math.min(top, Math.max(frame.scrollTop, top + step + 2 - frame.clientHeight));
+    if (!this.grid) return;
+    const {frame} = this;
+    const [, top, , height] = this.grid.boxOf(cell);
+    frame.scrollTop = Math.min(top, Math.max(frame.scrollTop, top + height + 6 - frame.clientHeight));
   }
 
   /**
@@ -140,16 +183,28 @@ export class AddressMap {
       this.shown.data.states.slice(Number(at), Number(end) + 1) : '';
   }
 
+  /** Returns the subnets from an address on. @param {Api.Network} network @param {string} [from] */
+  async readSubnets({id, children_count: count}, from) {
+    const key = `${id} ${from} ${count}`;
+    if (key === this.subnetsKey) return {key, subnets: this.subnets};
+    return {key, subnets: !count ? [] :
+      (await read(`networks/${id}/children`, {limit: subnetsMax, from})).data};
+  }
+
   async load() {
     const [first, last] = this.path.at(-1) ?? [];
-    const network = this.network;
-    const data = isPast() ?
-      await (await screenOf('past')).mapOf(network, first, last, cellsWanted) :
-      (await read(`networks/${network.id}/map`, {first, last, cells: cellsWanted})).data;
+    const network = /** @type {Api.Network} */ (this.network);
+    const size = first && last ? valueOf(last) - valueOf(first) + 1n :
+      sizeOf(/** @type {import('./addresses.js').Prefix} */ (parsePrefix(network.cidr)));
+    const cells = size <= singleMax ? singleMax : rangeCells;
+    const [data, {key, subnets}] = await Promise.all([isPast() ?
+      screenOf('past').then(({mapOf}) => mapOf(network, first, last, cells)) :
+      read(`networks/${network.id}/map`, {first, last, cells}).then((answer) => answer.data),
+    this.readSubnets(network, isPast() ? undefined : first)]);
     if (network !== this.network) return;
-    this.element.hidden = !data;
+    [this.subnetsKey, this.subnets] = [key, subnets];
+    this.element.hidden = this.legend.hidden = !data;
     if (!data) return;
-    this.element.classList.toggle('heat', !data.states);
     const lowest = parseAddress(data.first);
     if (!lowest) return;
     const before = this.shown;
@@ -158,14 +213,16 @@ export class AddressMap {
     if (before && before.data.first === data.first && before.data.last === data.last)
       this.flash(before.data);
     this.active = Math.min(this.active, this.shown.count - 1);
+    this.blocks = blocksIn(this.shown, subnets);
     this.drawCrumbs();
+    this.drawLegend(data);
     this.draw();
   }
 
   /** Shows for a moment what has changed. @param {any} before the data that was shown */
   flash(before) {
     if (this.isCalm.matches) return;
-    const now = this.shown?.data;
+    const now = /** @type {any} */ (this.shown?.data);
     const parts = now.states ? ['states'] : ['allocated', 'delegated', 'reserved'];
     for (let cell = 0; cell < (this.shown?.count ?? 0); ++cell)
       if (parts.some((part) => before[part]?.[cell] !== now[part][cell])) this.changed.add(cell);
@@ -176,10 +233,21 @@ export class AddressMap {
     }, flashMs);
   }
 
+  /** The legend names only the states that occur. @param {Api.NetworkMap} data */
+  drawLegend({states: letters, delegated}) {
+    const keys = [['taken', 'Allocated', true],
+      ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
+      ['kept', 'Reserved', true], ['rest', 'In quarantine', letters?.includes('q')],
+      ['free', 'Free', true]].filter(([, , isShown]) => isShown);
+    for (const old of this.legend.querySelectorAll('.key')) old.remove();
+    this.legend.prepend(...keys.map(([name, text]) =>
+      make('span', {class: 'key'}, make('i', {class: name}), String(text))));
+  }
+
   drawCrumbs() {
     const part = (/** @type {string} */ text, /** @type {number} */ depth) =>
       make('button', {class: 'plain mono', onclick: () => this.leave(depth)}, text);
-    fill(this.crumbs, ...(this.path.length === 0 ? [] : [part(this.network.cidr, 0),
+    fill(this.crumbs, ...(this.path.length === 0 ? [] : [part(this.network?.cidr ?? '', 0),
       ...this.path.map(([first, last], i) => part(nameOf(first, last), i + 1))]));
   }
 
@@ -188,66 +256,92 @@ export class AddressMap {
     this.actions.zoom(zoomOf(this.path.slice(0, depth)));
   }
 
-  /** The address panel does not change the number of columns, and so the height stays the same. */
-  columns() {
-    const isNarrow = this.element.clientWidth < 440;
-    return (this.shown?.data.states ? 32 : 64) / (isNarrow ? 2 : 1);
-  }
-
-  cellHeight() {
-    if (!this.shown?.data.states) return shortScreen.matches || this.columns() < 64 ? 8 : 12;
-    return shortScreen.matches || this.shown.count > 256 ? 17 : 24;
-  }
-
   /** The first and the last address of a cell. */
   rangeOf(/** @type {number} */ cell) {
     const {first, size} = /** @type {Shown} */ (this.shown);
     const value = first.value + BigInt(cell) * size;
-    const last = parseAddress(this.shown?.data.last)?.value ?? value;
+    const last = parseAddress(this.shown?.data.last ?? '')?.value ?? value;
     const end = value + size - 1n;
     return {first: {family: first.family, value}, last: end < last ? end : last};
   }
 
   draw() {
-    const room = this.canvas.clientWidth;
-    if (!this.shown || room === 0) return;
-    const {data, count} = this.shown;
-    const columns = this.columns();
-    const gap = data.states ? 2 : 1;
-    const width = (room - gap * (columns - 1)) / columns;
-    const height = this.cellHeight();
-    const rows = Math.ceil(count / columns);
+    const {shown, canvas} = this;
+    if (!shown || this.element.clientWidth === 0) return;
+    const {data, count} = shown;
+    const grid = new Grid(shown,
+        {isNarrow: this.element.clientWidth < 480, isNumbered: this.isNumbered});
+    this.grid = grid;
+    const key = JSON.stringify([data.first, data.last, grid.columns, grid.height]);
+    if (this.rowLabels.dataset.shown !== key) this.drawRowLabels(grid);
+    this.rowLabels.dataset.shown = key;
+    canvas.style.setProperty('height', `${grid.totalHeight}px`);
+    grid.fit(canvas.clientWidth);
     const scale = devicePixelRatio;
-    this.canvas.width = Math.round(room * scale);
-    this.canvas.height = Math.round((rows * (height + gap) + 2) * scale);
-    this.canvas.style.setProperty('height', `${rows * (height + gap) + 2}px`);
-    const context = /** @type {CanvasRenderingContext2D} */ (this.canvas.getContext('2d'));
+    canvas.width = Math.round(grid.room * scale);
+    canvas.height = Math.round(grid.totalHeight * scale);
+    const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext('2d'));
     context.scale(scale, scale);
-    context.textAlign = 'center';
-    context.textBaseline = 'middle';
-    const paint = new Paint(context, getComputedStyle(this.canvas));
-    const chosen = data.states ? parseAddress(this.chosen)?.value ?? -1n : -1n;
-    for (let cell = 0; cell < count; ++cell) {
-      const x = (cell % columns) * (width + gap);
-      const y = Math.floor(cell / columns) * (height + gap) + 1;
-      const number = data.states ? this.lastNumber(cell) : '';
-      if (data.states) paint.address(data.states[cell], number, x, y, width, height);
-      else paint.share(data, cell, x, y, width, height);
-      this.marks?.draw(paint, cell, number, [x, y, width, height]);
-      const isActive = cell === this.active && document.activeElement === this.canvas;
-      if (isActive || this.shown.first.value + BigInt(cell) === chosen)
-        paint.outline(x, y, width, height);
-      else if (this.changed.has(cell)) paint.outline(x, y, width, height, paint.colours.kept);
+    const paint = new Paint(context, getComputedStyle(canvas));
+    const pieces = this.blocks.flatMap((block) => grid.piecesOf(block));
+    const covered = new Uint8Array(count);
+    for (const {from, to, block, box} of pieces) {
+      covered.fill(1, from, to + 1);
+      paint.box(block.cidr ? paint.colours.child : paint.colours.free, box);
     }
-    this.canvas.setAttribute('aria-label', this.describe(this.active));
+    const chosen = data.states ? Number(valueOf(this.chosen) - shown.first.value) : -1;
+    for (let cell = 0; cell < count; ++cell) {
+      const box = grid.boxOf(cell);
+      const number = grid.hasNumbers ? this.lastNumber(cell) : '';
+      if (!covered[cell] && data.states) paint.address(data.states[cell], number, box);
+      else if (!covered[cell]) paint.share(data, cell, box);
+      this.marks?.draw(paint, cell, number, box);
+      if (this.changed.has(cell)) paint.outline(box, paint.colours.kept);
+    }
+    if (chosen >= 0 && chosen < count) paint.outline(grid.boxOf(chosen));
+    if (document.activeElement === canvas) paint.outline(grid.boxOf(this.active));
+    this.drawBlockLabels(pieces);
+    canvas.setAttribute('aria-label', this.describe(this.active));
   }
 
-  /** The last octet, or the last group; where a /24 of several begins, the octet before, too. */
-  lastNumber(/** @type {number} */ cell) {
-    const {family, value} = this.rangeOf(cell).first;
-    if (family === 4 && (this.shown?.count ?? 0) > 256 && (value & 255n) === 0n)
-      return `${(value >> 8n) & 255n}.0`;
-    return family === 4 ? String(value & 255n) : (value & 0xffffn).toString(16);
+  /** Each row is labelled with its first address, unless the rows are too low. @param {Grid} grid */
+  drawRowLabels(grid) {
+    const {data, count} = /** @type {Shown} */ (this.shown);
+    const every = grid.step < 12 ? 2 : 1;
+    const labels = [];
+    for (let cell = 0; cell < count; cell += grid.columns * every) {
+      const {first} = this.rangeOf(cell);
+      const ip = formatAddress(first);
+      const text = !data.states ? ip : first.family === 6 ? ip.slice(ip.lastIndexOf(':')) :
+        `.${ip.split('.').slice(count > 256 ? 2 : 3).join('.')}`;
+      labels.push(make('span', {style: {height: `${grid.step * every}px`,
+        'line-height': `${grid.height}px`}}, text));
+    }
+    fill(this.rowLabels, ...labels);
+  }
+
+  /** @param {import('./map-drawing.js').Piece[]} pieces */
+  drawBlockLabels(pieces) {
+    const labels = pieces.flatMap(({block, box}) => {
+      const text = block.names.find((name) => name.length * 6.2 + 4 <= box[2]);
+      return text && box[3] >= 12 ? [{text, box, isFree: !block.cidr}] : [];
+    });
+    const key = JSON.stringify(labels);
+    if (key === this.labelsKey) return;
+    this.labelsKey = key;
+    fill(this.blockLabels, ...labels.map(({text, box: [x, y, width, height], isFree}) =>
+      make('span', {class: isFree && 'quiet', style: {left: `${x}px`, top: `${y}px`,
+        width: `${width}px`, 'line-height': `${height}px`}}, text)));
+  }
+
+  /** The subnet that covers a cell completely, if it is drawn as a block. @param {number} cell */
+  subnetAt = (cell) => this.blocks.find(({cidr, from, to}) => cidr && from <= cell && cell <= to);
+
+  /** The last octet or group of a cell's address. @param {number} cell */
+  lastNumber(cell) {
+    const {family, value} = /** @type {Shown} */ (this.shown).first;
+    const last = Number((value + BigInt(cell)) & 0xffffn);
+    return family === 4 ? String(last & 255) : last.toString(16);
   }
 
   /** @param {number} cell */
@@ -257,26 +351,23 @@ export class AddressMap {
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
     const marked = this.marks?.describe(cell) ?? '';
+    const subnet = this.subnetAt(cell);
+    const title = subnet && [subnet.cidr, subnet.description].filter(Boolean).join(', ');
     if (data.states) {
       const name = this.names.get(ip);
-      return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}${marked}`;
+      return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}` +
+        `${title ? ` (${title})` : ''}${marked}`;
     }
-    const part = (/** @type {number[]} */ of) =>
+    if (title) return `Subnet ${title}${marked}`;
+    const part = (/** @type {number[]} */ of = []) =>
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
     const name = nameOf(ip, formatAddress({...first, value: last}));
-    return `${name}, ${size.toLocaleString('en')} addresses: ${part(data.allocated)} allocated, ` +
+    return `${name}, ${shortNumber(size)} addresses: ${part(data.allocated)} allocated, ` +
       `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved${marked}`;
   }
 
-  /** @param {MouseEvent} event */
-  cellAt(event) {
-    if (!this.shown) return -1;
-    const columns = this.columns();
-    const height = this.cellHeight() + (this.shown.data.states ? 2 : 1);
-    const column = Math.floor((event.offsetX / this.canvas.clientWidth) * columns);
-    const cell = Math.floor(event.offsetY / height) * columns + Math.min(column, columns - 1);
-    return cell >= 0 && cell < this.shown.count ? cell : -1;
-  }
+  /** @type {(event: MouseEvent) => number} */
+  cellAt = ({offsetX, offsetY}) => this.grid?.cellAt(offsetX, offsetY) ?? -1;
 
   /** @param {MouseEvent} event */
   onMove(event) {
@@ -291,7 +382,7 @@ export class AddressMap {
     if (this.names.has(from)) return;
     this.names.set(from, '');
     const {data} = await read('allocations',
-        {network_id: this.network.id, from, limit: namesAtOnce});
+        {network_id: this.network?.id, from, limit: namesAtOnce});
     for (const one of data) this.names.set(one.ip, hostName(one) || one.description);
   }
 
@@ -306,16 +397,27 @@ export class AddressMap {
     this.active = cell;
     this.draw();
     const {first, last} = this.rangeOf(cell);
-    const ip = formatAddress(first);
-    if (this.shown?.data.states) return this.actions.openAddress(ip);
+    const subnet = this.subnetAt(cell);
+    if (subnet) return this.actions.openNetwork(subnet.cidr);
+    if (this.shown?.data.states) return this.actions.openAddress(formatAddress(first));
     const block = prefixOf(first, last);
-    if (block && await this.actions.openCell(formatPrefix(block))) return undefined;
-    return this.actions.zoom(zoomOf([...this.path, [ip, formatAddress({...first, value: last})]]));
+    if (block && this.shown?.data.delegated?.[cell]) {
+      /** @type {Api.Network[]} */
+      const around = (await read('networks',
+          {vrf: this.network?.vrf, contains: formatPrefix(block)})).data;
+      const inner = around.find(({parent_id: parent}) => parent === this.network?.id);
+      if (inner) return this.actions.openNetwork(inner.cidr);
+    }
+    const isSmall = block && last - first.value < zoomedMin;
+    const start = isSmall ? first.value - (first.value % zoomedMin) : first.value;
+    const range = [start, isSmall ? start + zoomedMin - 1n : last];
+    return this.actions.zoom(zoomOf([...this.path,
+      range.map((value) => formatAddress({...first, value}))]));
   }
 
   /** @param {KeyboardEvent} event */
   onKey(event) {
-    const columns = this.columns();
+    const columns = this.grid?.columns ?? 1;
     const steps = {ArrowRight: 1, ArrowLeft: -1, ArrowDown: columns, ArrowUp: -columns,
       PageDown: 8 * columns, PageUp: -8 * columns, Home: -1e9, End: 1e9};
     if (event.key in steps) {
@@ -332,6 +434,7 @@ export class AddressMap {
   }
 }
 
+const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? -1n;
 const zoomOf = (/** @type {string[][]} */ path) => path.map((range) => range.join('-')).join(',');
 
 /**
@@ -344,86 +447,15 @@ function nameOf(first, last) {
   return block ? formatPrefix(block) : `${first} – ${last}`;
 }
 
-const legend = () => make('div', {class: 'legend'},
-    ...Object.entries({taken: 'allocated', child: 'in subnets',
-  kept: 'reserved', rest: 'in quarantine', free: 'free'}).map(([name, text]) =>
-  make('span', {}, make('i', {class: name}), text)));
-
-/** Draws cells in the colours of the page; states differ in their pattern, too. */
-export class Paint {
-  /**
-   * @param {CanvasRenderingContext2D} context
-   * @param {CSSStyleDeclaration} style
-   */
-  constructor(context, style) {
-    this.context = context;
-    this.style = style;
-    const colour = (/** @type {string} */ name) => style.getPropertyValue(name).trim();
-    this.colours = {free: colour('--free'), taken: colour('--taken'), child: colour('--child'),
-      kept: colour('--kept'), rest: colour('--rest'), text: colour('--text'),
-      quiet: colour('--quiet'), onTaken: colour('--on-taken')};
-    context.font = `10px ${style.fontFamily}`;
-  }
-
-  /** @param {string} colour */
-  box(colour, /** @type {number} */ x, /** @type {number} */ y, /** @type {number} */ width,
-      /** @type {number} */ height) {
-    this.context.fillStyle = colour;
-    this.context.beginPath();
-    this.context.roundRect(x, y, width, height, height > 12 ? 3 : 2);
-    this.context.fill();
-  }
-
-  address(/** @type {string} */ state, /** @type {string} */ text, /** @type {number} */ x,
-      /** @type {number} */ y, /** @type {number} */ width, /** @type {number} */ height) {
-    const {colours, context} = this;
-    this.box({a: colours.taken, d: colours.child}[state] ?? colours.free, x, y, width, height);
-    if ('rg-'.includes(state)) this.stripes(x, y + height - 5, width);
-    if (state === 'q') this.dots(x, y + height - 4, width);
-    context.fillStyle = state === 'a' || state === 'd' ? colours.onTaken :
-      state === '.' ? colours.quiet : colours.text;
-    context.fillText(text, x + width / 2, y + height / 2 - (state === '.' || state === 'a' ? 0 : 1),
-        width - 2);
-  }
-
-  /** How much of a cell is taken: a little is visible, too. */
-  share(/** @type {any} */ data, /** @type {number} */ cell, /** @type {number} */ x,
-      /** @type {number} */ y, /** @type {number} */ width, /** @type {number} */ height) {
-    this.box(this.colours.free, x, y, width, height);
-    const layers = /** @type {[number[], string][]} */ ([[data.reserved, this.colours.kept],
-      [data.delegated, this.colours.child], [data.allocated, this.colours.taken]]);
-    for (const [parts, colour] of layers) {
-      if (parts[cell] === 0) continue;
-      this.context.globalAlpha = 0.2 + (0.8 * parts[cell]) / 1000;
-      this.box(colour, x, y, width, height);
-    }
-    this.context.globalAlpha = 1;
-  }
-
-  stripes(/** @type {number} */ x, /** @type {number} */ y, /** @type {number} */ width) {
-    const {context} = this;
-    context.save();
-    context.beginPath();
-    context.rect(x, y, width, 5);
-    context.clip();
-    context.beginPath();
-    for (let at = x - 5; at < x + width; at += 4)
-      context.moveTo(at, y + 5), context.lineTo(at + 5, y);
-    context.strokeStyle = this.colours.kept;
-    context.lineWidth = 1.5;
-    context.stroke();
-    context.restore();
-  }
-
-  dots(/** @type {number} */ x, /** @type {number} */ y, /** @type {number} */ width) {
-    this.context.fillStyle = this.colours.rest;
-    for (let at = x + 2; at < x + width - 1; at += 4) this.context.fillRect(at, y, 2, 2);
-  }
-
-  outline(/** @type {number} */ x, /** @type {number} */ y, /** @type {number} */ width,
-      /** @type {number} */ height, colour = this.colours.text) {
-    this.context.strokeStyle = colour;
-    this.context.lineWidth = 2;
-    this.context.strokeRect(x + 1, y + 1, width - 2, height - 2);
-  }
+/**
+ * Returns a map for another page. It loads itself, and a click leads to the page of a network.
+ * @param {Api.Network} network
+ */
+export function mapOfNetwork(network) {
+  const {cidr, vrf} = network;
+  const map = new AddressMap({openAddress: (sel) => go({vrf, view: 'addresses', cidr, sel}),
+    openNetwork: (inner) => go({vrf, view: 'net', cidr: inner}),
+    zoom: (zoom) => go({vrf, view: 'net', cidr, zoom})});
+  void map.show(network, '');
+  return map.element;
 }

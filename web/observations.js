@@ -1,47 +1,67 @@
 // What scans and imported tables have found on the network: the marks on the map, the columns and
 // rows of the address table, the section of the address panel, and the adoption of hosts.
+import {orderOf} from './address-list.js';
 import {contains, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, newKey, read, readNext, screenOf, write} from './api.js';
-import {counted, fill, hostName, make, say} from './elements.js';
+import {counted, fill, hostName, icon, make, say} from './elements.js';
+import {pairs, stateBadge} from './widgets.js';
 
 const poolTag = 'dhcp';
-const numberWidthMin = 34; // pixels of a map cell that has room for a symbol and a number
+const numberWidthMin = 28; // pixels of a map cell that has room for a symbol and a number
 
 /** The statuses that need attention, the most urgent first. The symbols differ without color. */
-const findings = new Map([
-  ['conflict', {symbol: '!', text: 'Two MAC addresses used this address on the same day.'}],
-  ['unknown', {symbol: '?', text: 'A host uses this address, but the address is not allocated.'}],
-  ['mismatch', {symbol: '≠', text: 'The observed MAC address differs from the allocated one.'}],
-  ['stale', {symbol: '~', text: 'This host was last seen more than 30 days before the newest ' +
-    'observation in its network.'}]]);
+const findings = new Map(/** @type {const} */ ([
+  ['conflict', {symbol: '!', tone: 'bad', icon: 'alert', title: 'Two devices use this address',
+    text: 'Two MAC addresses used it on the same day.'}],
+  ['unknown', {symbol: '?', tone: 'warn', icon: 'warn', title: 'An unknown host uses this address',
+    text: 'The address is not allocated.'}],
+  ['mismatch', {symbol: '≠', tone: 'odd', icon: 'differs', title: 'Another device uses this address',
+    text: 'The observed MAC address differs from the allocated one.'}],
+  ['stale', {symbol: '~', tone: 'quiet', icon: 'clock', title: 'This host is silent',
+    text: 'It was last seen more than 30 days before the newest observation in its network.'}]]));
+/** @type {string[]} */
 export const findingNames = [...findings.keys()];
 
+const findingOf = (/** @type {string} */ status) =>
+  findings.get(/** @type {'conflict'} */ (status));
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
-const dayOf = (/** @type {string | undefined} */ time) => time?.slice(0, 10);
-const rankOf = (/** @type {any} */ {status}) =>
-  (findings.has(status) ? findingNames.indexOf(status) : findings.size);
-const moreUrgent = (/** @type {any} */ known, /** @type {any} */ other) =>
+const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
+
+/** Observations are dated by the UTC day. @param {string | null} [time] */
+function daysAgo(time) {
+  if (!time) return '';
+  const days = Math.floor((Date.now() - Date.parse(time.slice(0, 10))) / 86_400_000);
+  return days < 1 ? 'today' : days < 2 ? 'yesterday' : `${days} days ago`;
+}
+
+const rankOf = (/** @type {{status: string}} */ {status}) =>
+  (findingOf(status) ? findingNames.indexOf(status) : findings.size);
+/** @type {(known: Api.Observation | undefined, other: Api.Observation) => Api.Observation} */
+const moreUrgent = (known, other) =>
   (known && rankOf(known) <= rankOf(other) ? known : other);
 
 /** The symbol of a status. It is decorative unless `isNamed` is set. @param {string} status */
 export const markOf = (status, isNamed = false) => make('span', {class: `mark ${status}`,
-  'data-symbol': findings.get(status)?.symbol,
+  'data-symbol': findingOf(status)?.symbol,
   ...(isNamed ? {role: 'img', 'aria-label': status, title: status} : {'aria-hidden': 'true'})});
 
 /** The place that lists the addresses of a network with a status. @param {string} status */
 export const listOf = (status) => ({view: 'addresses', 'addresses.filter': `discovery=${status}`});
 
-/** @typedef {import('./table.js').Column} Column */
+/**
+ * @typedef {import('./table.js').Column} Column
+ * @typedef {Partial<import('./address-list.js').Listed>} Host an allocation or an observed host
+ */
 
-/** The observations of one network. A small network needs no request beyond the first page. */
+/** The observations of a list of addresses. A short list needs no request beyond the first page. */
 export class Observations {
   /**
-   * @param {any} network
+   * @param {string} path
    * @param {import('./api.js').Query} query that lists all observations
    * @param {import('./api.js').Answer} page the response to that query
    */
-  constructor(network, query, page) {
-    this.path = `networks/${network.id}/observations`;
+  constructor(path, query, page) {
+    this.path = path;
     this.query = query;
     this.page = page;
   }
@@ -71,10 +91,11 @@ export class Observations {
       const {ip, allocation_id: id} = observation;
       if (id) byAllocation.set(id, moreUrgent(byAllocation.get(id), observation));
       else if (!allocated.has(ip))
-        hosts.push({ip, observation, tags: [], description: describe(ip)});
+        hosts.push({ip, observation, network: observation.network, tags: [], description: describe(ip)});
     }
-    return [...allocations.map((one) => ({...one, observation: byAllocation.get(one.id)})),
-      ...hosts].map((object) => ({object, value: valueOf(object.ip)}))
+    return [...allocations.map((one) =>
+      ({...one, observation: byAllocation.get(one.id) ?? one.observation})), ...hosts]
+        .map((object) => ({object, value: orderOf(object.ip)}))
         .sort((a, b) => Number(a.value - b.value)).map(({object}) => object);
   }
 
@@ -100,26 +121,36 @@ export class Observations {
   }
 
   /** Adds the columns about observations to those of allocations. @param {Column[]} columns */
-  columnsWith([address, name, description, mac, ...others]) {
-    const statusOf = (/** @type {any} */ one) => one.observation?.status ?? 'unseen';
-    const nameOf = (/** @type {any} */ one) => (one.id ? hostName(one) : one.observation.hostname);
+  columnsWith([address, name, mac, description, ...others]) {
+    // A list of several networks has a null observation for a network that nobody scans.
+    const statusOf = (/** @type {Host} */ {observation}) =>
+      (observation === null ? '' : observation?.status ?? 'unseen');
+    const nameOf = (/** @type {Host} */ one) => (one.id ? hostName(one) : one.observation?.hostname);
+    const statusCell = (/** @type {Host} */ one) => {
+      const [status, finding] = [statusOf(one), findingOf(statusOf(one))];
+      return finding ? stateBadge(finding.tone, status[0].toUpperCase() + status.slice(1),
+          finding.icon) : make('span', {class: 'quiet', title: `discovery=${status}`},
+          status === 'unseen' ? 'Never seen' : status &&
+            daysAgo(one.observation?.last_seen).replace(/^(?=\D)/, 'Seen '));
+    };
     /** @type {Column[]} */
     const columns = [
-      {...address, extraWidth: 22, cell: (one) => make('span', {},
-          markOf(statusOf(one), findings.has(statusOf(one))), address.value(one))},
-      {key: 'discovery', label: 'Discovery', value: statusOf,
-        order: (one) => `${rankOf({status: statusOf(one)})} ${statusOf(one)}`,
-        cell: (one) => make('span', {class: findings.has(statusOf(one)) ? 'finding' : 'quiet'},
-            statusOf(one))},
-      {...name, value: nameOf, cell: (one) => make(one.id ? 'span' : 'i', {}, nameOf(one))},
-      description,
-      {key: 'last_seen', label: 'Last seen', value: (one) => dayOf(one.observation?.last_seen)},
-      {key: 'observed_mac', label: 'Observed MAC', isMono: true,
+      // A phone has no room for the Discovery column.
+      {...address, cell: (one) => make('span', {}, address.value(one), findingOf(statusOf(one)) &&
+        make('span', {class: 'phone'}, markOf(statusOf(one), true)))},
+      {...name, value: nameOf,
+        cell: (one) => (one.id ? name.cell?.(one) : make('i', {}, nameOf(one)))},
+      {key: 'discovery', label: 'Discovery', value: statusOf, width: 94, isKept: true,
+        order: (one) => `${rankOf({status: statusOf(one)})} ${statusOf(one)}`, cell: statusCell},
+      {...mac, cell: (one) => (one.id ? mac.cell?.(one) :
+        make('i', {class: 'quiet'}, one.observation.mac))},
+      description, ...others,
+      {key: 'last_seen', label: 'Last seen', width: 80, isOptional: true,
+        value: (one) => dayOf(one.observation?.last_seen)},
+      {key: 'observed_mac', label: 'Observed MAC', isMono: true, width: mac.width, isOptional: true,
         value: (one) => one.observation?.mac},
-      mac,
-      {key: 'observed_hostname', label: 'Observed hostname',
-        value: (one) => one.observation?.hostname},
-      ...others];
+      {key: 'observed_hostname', label: 'Observed hostname', width: 160, isOptional: true,
+        value: (one) => one.observation?.hostname}];
     return columns;
   }
 
@@ -138,24 +169,24 @@ export class Observations {
 export class Marks {
   /**
    * @param {import('./map.js').Shown} shown
-   * @param {any[]} observations
+   * @param {Api.Observation[]} observations
    * @param {boolean} isPartial whether the range has further findings
    */
   constructor({first, size, data}, observations, isPartial) {
-    /** @type {Map<number, any[]>} */
+    /** @type {Map<number, Api.Observation[]>} */
     this.cells = new Map();
     this.isPartial = isPartial;
     this.isSingle = size === 1n;
     const last = valueOf(data.last);
     for (const one of observations) {
       const value = valueOf(one.ip);
-      if (!findings.has(one.status) || value < first.value || value > last) continue;
+      if (!findingOf(one.status) || value < first.value || value > last) continue;
       const cell = Number((value - first.value) / size);
       if (!this.cells.get(cell)?.push(one)) this.cells.set(cell, [one]);
     }
   }
 
-  /** @param {any[]} observations */
+  /** @param {Api.Observation[]} observations */
   static count = (observations) => findingNames.map((status) =>
     ({status, count: observations.filter((one) => one.status === status).length}))
       .filter(({count}) => count > 0);
@@ -173,21 +204,21 @@ export class Marks {
 
   /**
    * Covers a cell with its mark, if it has one.
-   * @param {import('./map.js').Paint} paint
+   * @param {import('./map-drawing.js').Paint} paint
    * @param {number} cell
    * @param {string} number the last number of the cell's address
    * @param {[number, number, number, number]} box
    */
   draw(paint, cell, number, [x, y, width, height]) {
-    const status = this.cells.get(cell)?.reduce(moreUrgent).status;
+    const status = this.cells.get(cell)?.reduce((a, b) => moreUrgent(a, b)).status;
     if (!status) return;
     const {context, style} = paint;
     context.save();
-    paint.box(style.getPropertyValue(`--${status}`), x, y, width, height);
-    context.fillStyle = paint.colours.onTaken;
-    const hasNumber = this.isSingle && width >= numberWidthMin;
-    context.font = `bold ${hasNumber ? 10 : Math.min(13, height)}px ${style.fontFamily}`;
-    context.fillText(`${findings.get(status)?.symbol}${hasNumber ? number : ''}`, x + width / 2,
+    paint.box(style.getPropertyValue(`--${status}`), [x, y, width, height]);
+    context.fillStyle = paint.colours.sheet;
+    const hasNumber = number !== '' && width >= numberWidthMin;
+    context.font = `bold ${hasNumber ? 10 : Math.min(11, height + 1)}px ${style.fontFamily}`;
+    context.fillText(`${findingOf(status)?.symbol}${hasNumber ? number : ''}`, x + width / 2,
         y + height / 2 + 0.5, width - 2);
     context.restore();
   }
@@ -214,20 +245,20 @@ let isAdopting = false; // The second click of a double click is ignored.
 /**
  * Returns the operations that allocate the hosts. A reserved address is forced if it is in a DHCP
  * pool, and is left out otherwise.
- * @param {any} network
- * @param {any[]} observations
+ * @param {Api.Network} network
+ * @param {Api.Observation[]} observations
  */
 async function operationsFor(network, observations) {
   // The status of a conflict does not show whether its address is reserved.
-  /** @type {any[]} */
+  /** @type {Api.Reservation[]} */
   const reservations = observations.every((one) => one.status === 'unknown') ? [] :
     (await read(`networks/${network.id}/reservations`)).data;
   const pools = reservations.filter(({tags}) => tags.includes(poolTag));
-  const isIn = (/** @type {any[]} */ ranges, /** @type {string} */ ip) => {
+  const isIn = (/** @type {Api.Reservation[]} */ ranges, /** @type {string} */ ip) => {
     const value = valueOf(ip);
     return ranges.some(({start, end}) => value >= valueOf(start) && value <= valueOf(end));
   };
-  const isReserved = (/** @type {any} */ one) => one.status === 'reserved' ||
+  const isReserved = (/** @type {Api.Observation} */ one) => one.status === 'reserved' ||
     (one.status === 'conflict' && (one.ip === network.gateway || isIn(reservations, one.ip)));
   return observations.filter((one) =>
     !isReserved(one) || (one.ip !== network.gateway && isIn(pools, one.ip)))
@@ -237,10 +268,25 @@ async function operationsFor(network, observations) {
 }
 
 /**
+ * Does the same for a list of several networks, whose observations name their network.
+ * @param {Api.Network | null} network
+ * @param {(Api.Observation & {network_id?: string})[]} observations
+ */
+async function operationsForAll(network, observations) {
+  const operations = [];
+  const idOf = (/** @type {{network_id?: string}} */ one) => one.network_id ?? network?.id;
+  for (const id of new Set(observations.map(idOf))) {
+    const own = network && id === network.id ? network : (await read(`networks/${id}`)).data;
+    operations.push(...await operationsFor(own, observations.filter((one) => idOf(one) === id)));
+  }
+  return operations;
+}
+
+/**
  * Allocates observed addresses with their MAC addresses and hostnames in one write, and offers
  * Undo. Returns whether anything was allocated.
- * @param {any} network
- * @param {any[]} observations
+ * @param {Api.Network | null} network
+ * @param {Api.Observation[]} observations
  */
 export async function adopt(network, observations) {
   if (isAdopting) return false;
@@ -248,7 +294,7 @@ export async function adopt(network, observations) {
   let isRetried = false;
   try {
     const [{announce}, operations] =
-      await Promise.all([screenOf('dialogs'), operationsFor(network, observations)]);
+      await Promise.all([screenOf('dialogs'), operationsForAll(network, observations)]);
     const skipped = observations.length - operations.length;
     const note = skipped === 0 ? '' : ` Skipped ${counted(skipped, 'host')} with a reserved ` +
       'address outside a DHCP pool.';
@@ -276,25 +322,39 @@ export async function adopt(network, observations) {
   }
 }
 
+/** The warning at the top of the address panel. @param {Api.AddressInfo} data */
+export function noteOf({observation, allocation}) {
+  const finding = observation && findingOf(observation.status);
+  if (!finding) return null;
+  const others = observation.status === 'stale' || !allocation ? [] :
+    [observation.mac, observation.other_mac].filter((mac) => mac && mac !== allocation.mac);
+  return make('div', {class: `finding ${observation.status}`}, icon(finding.icon, finding.tone),
+      make('div', {}, make('b', {class: finding.tone}, finding.title),
+          make('p', {class: 'small'}, ...(others.length !== 1 ? [finding.text] :
+            [make('span', {class: 'mono'}, others[0]),
+              observation.status === 'conflict' ? ' also responds.' : ' responds instead.']))));
+}
+
 /**
- * The section of the address panel.
- * @param {any} data the response of `GET /addresses/{ip}`, with an observation
+ * The section of the address panel. It leaves out the values that the allocation has too.
+ * @param {Api.AddressInfo} data
  * @param {() => Promise<void>} adopted
  */
 export function sectionOf({ip, observation, allocation, network, reservation, status}, adopted) {
-  const fact = (/** @type {string} */ name, /** @type {any} */ value) =>
-    (value ? [make('dt', {}, name), make('dd', {}, value)] : []);
-  const finding = findings.get(observation.status);
-  const isInPool = reservation?.tags.includes(poolTag) && ip !== network.gateway;
+  if (!observation) return null;
+  const isInPool = reservation?.tags.includes(poolTag) && ip !== network?.gateway;
   const canAdopt = canWrite('allocator') && !allocation && (status === 'free' || isInPool);
+  const mac = (/** @type {string | null | undefined} */ text) =>
+    text && !allocation && make('span', {class: 'mono'}, text);
+  const both = allocation && observation.other_mac &&
+    ![observation.mac, observation.other_mac].includes(allocation.mac);
   return make('section', {class: 'observed', 'aria-label': 'Discovery'},
-      make('h3', {}, 'Discovery'),
-      finding && make('p', {}, markOf(observation.status),
-          make('b', {}, `${observation.status}: `), finding.text),
-      make('dl', {}, ...fact('last seen', dayOf(observation.last_seen)),
-          ...fact('first seen', dayOf(observation.first_seen)),
-          ...fact('MAC', observation.mac), ...fact('other MAC', observation.other_mac),
-          ...fact('hostname', observation.hostname)),
+      pairs([['Last seen', `${dayOf(observation.last_seen)} (${daysAgo(observation.last_seen)})`],
+        ['First seen', dayOf(observation.first_seen)],
+        ['Seen with', both ? make('span', {class: 'mono'},
+            `${observation.mac} ${observation.other_mac}`) : mac(observation.mac)],
+        ['Also with', mac(observation.other_mac)],
+        ['Seen as', observation.hostname !== allocation?.hostname && observation.hostname]]),
       canAdopt && make('button', {class: 'do first adopt',
         'data-writes': status === 'free' ? 'allocator' : 'editor',
         title: 'Allocate this address with the observed MAC address and hostname',

@@ -1,63 +1,99 @@
 // The parts of a table that are loaded on first use: the column menu, column resizing, the actions
-// for a selection, and the CSV export.
-import {canWrite, saveFile, screenOf} from './api.js';
+// for a selection, and the export.
+import {canWrite, download, saveFile, screenOf} from './api.js';
 import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
-import {metadataColumn, textOf} from './table.js';
+import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
 const exportedMax = 100_000; // rows of a file that is built in the browser's memory
+const workbookBytesMax = 8 << 20; // of the CSV text that POST /export/xlsx accepts
 const columnWidthMin = 40;
 
-/** @typedef {import('./table.js').Table} Table */
+/**
+ * @typedef {import('./table.js').Table} Table
+ * @typedef {import('./table.js').Column} Column
+ */
 
 const keysOf = (/** @type {any[]} */ objects) =>
   objects.flatMap((object) => Object.keys(object?.metadata ?? {}));
 
 /**
- * Lists every column, including the metadata keys of objects that are not in the table yet.
+ * Opens or closes the list of all columns, including the metadata keys of objects that are not in
+ * the table yet.
  * @param {Table} table
- * @param {HTMLDetailsElement} details
- * @param {Element} menu
+ * @param {HTMLElement} button
+ * @param {HTMLElement} menu
  */
-export async function showMenu(table, details, menu) {
-  const fields = await fieldsOf(table.options.type);
-  const columns = table.columnsWith([...fields.keys(),
+export async function toggleMenu(table, button, menu) {
+  if (!menu.hidden) return void menu.dispatchEvent(new Event('close'));
+  const {layout, options} = table;
+  const fields = await fieldsOf(options.type);
+  const columns = layout.columnsWith([...fields.keys(),
     ...keysOf(table.rows.map((row) => row.object)),
     ...table.columns.flatMap((column) => column.metadata ?? [])]);
+  const closing = new AbortController();
+  const close = () => {
+    closing.abort();
+    if (menu.contains(document.activeElement)) button.focus();
+    menu.hidden = true;
+    button.setAttribute('aria-expanded', 'false');
+  };
   const check = (/** @type {string} */ label, /** @type {boolean} */ checked,
-      /** @type {(isOn: boolean) => void} */ change) =>
-    make('label', {}, make('input', {type: 'checkbox', checked,
-      onchange: (/** @type {any} */ event) => change(event.target.checked)}), label);
-  const shownKeys = () => table.chosenColumns ?? table.columns.map(({key}) => key);
-  const setShown = (/** @type {string} */ key, /** @type {boolean} */ isOn) => table.setState({
-    columns: [...shownKeys().filter((one) => one !== key), ...(isOn ? [key] : [])]
-        .map((one) => one.replaceAll(',', '%2C')).join(',')}, true);
+      /** @type {(isOn: boolean) => void} */ change) => {
+    const box = make('input', {type: 'checkbox', checked});
+    box.addEventListener('change', () => change(box.checked));
+    return make('label', {}, box, label);
+  };
+  const shownKeys = () => chosenKeys(table.readState()) ?? table.columns.map(({key}) => key);
+  const textOfKeys = (/** @type {string[]} */ keys) =>
+    keys.map((one) => one.replaceAll(',', '%2C')).join(',');
+  const setShown = (/** @type {Column} */ {key, isKept}, /** @type {boolean} */ isOn) =>
+    table.setState({columns: textOfKeys([...shownKeys().filter((one) =>
+      one !== key && one !== `-${key}`), ...(isOn ? [key] : isKept ? [`-${key}`] : [])])}, true);
+  const useEverywhere = () => {
+    forgetColumns(options.name);
+    localStorage.setItem(`ipam-columns-${options.name}`, textOfKeys(shownKeys()));
+    say('All networks now show these columns in this browser.');
+    close();
+  };
   const reset = () => {
-    table.widths = {};
-    localStorage.removeItem(`ipam-widths-${table.options.name}`);
+    layout.widths = {};
+    localStorage.removeItem(`ipam-widths-${options.name}`);
+    localStorage.removeItem(`ipam-columns-${options.name}`);
     table.setState({columns: ''}, true);
     table.arrange();
-    details.open = false;
+    close();
   };
-  fill(menu, table.options.showsFree !== undefined && make('div', {class: 'switch'},
+  fill(menu, options.showsFree !== undefined && make('div', {class: 'switch'},
       check('Show free space', table.showsFree,
           (isOn) => table.setState({free: isOn ? 'on' : 'off'}, true))),
-  ...columns.slice(1).map(({key, label}) =>
-    check(label, shownKeys().includes(key), (isOn) => setShown(key, isOn))),
+  make('div', {class: 'choices'}, ...columns.slice(1).map((column) => check(column.label,
+      table.columns.some(({key}) => key === column.key), (isOn) => setShown(column, isOn)))),
+  options.place?.().cidr &&
+    make('button', {class: 'plain', onclick: useEverywhere}, 'Use in all networks'),
   make('button', {class: 'plain', onclick: reset}, 'Reset columns'));
+  menu.hidden = false;
+  button.setAttribute('aria-expanded', 'true');
+  menu.style.setProperty('max-height',
+      `${window.innerHeight - button.getBoundingClientRect().bottom - 12}px`);
 
-  const closing = new AbortController();
   const {signal} = closing;
-  details.addEventListener('toggle', () => closing.abort(), {signal});
-  document.addEventListener('pointerdown', ({target}) => {
-    if (!details.contains(/** @type {Node} */ (target))) details.open = false;
-  }, {signal});
-  details.addEventListener('keydown', (event) => {
+  const isInside = (/** @type {Event} */ {target}) =>
+    target instanceof Node && (menu.contains(target) || button.contains(target));
+  menu.addEventListener('close', close, {signal});
+  document.addEventListener('pointerdown', (event) => isInside(event) || close(), {signal});
+  button.parentElement?.addEventListener('keydown', (event) => {
     if (event.key !== 'Escape') return;
     event.stopPropagation();
-    details.open = false;
-    details.querySelector('summary')?.focus();
+    close();
   }, {signal});
+  return undefined;
+}
+
+/** Forgets the columns that were chosen for single networks. @param {string} name of the table */
+function forgetColumns(name) {
+  for (const key of Object.keys(localStorage))
+    if (key.startsWith(`ipam-columns-${name} `)) localStorage.removeItem(key);
 }
 
 /**
@@ -71,8 +107,9 @@ export function resize(table, key, start) {
   const dragging = new AbortController();
   document.addEventListener('pointermove', ({clientX, buttons}) => {
     if (buttons === 0) return dragging.abort();
-    table.widths[key] = Math.max(columnWidthMin, Math.round(width + clientX - start.clientX));
-    localStorage.setItem(`ipam-widths-${table.options.name}`, JSON.stringify(table.widths));
+    const {widths} = table.layout;
+    widths[key] = Math.max(columnWidthMin, Math.round(width + clientX - start.clientX));
+    localStorage.setItem(`ipam-widths-${table.options.name}`, JSON.stringify(widths));
     return table.arrange();
   }, {signal: dragging.signal});
 }
@@ -112,6 +149,13 @@ export async function changeSelected(table, isRemoval) {
 }
 
 /** @param {Table} table */
+async function moveSelected(table) {
+  const {vrf = 'default', cidr = ''} = table.options.place?.() ?? {};
+  if (await (await screenOf('bulk')).bulkMove(selectedRecords(table), {vrf, cidr}))
+    await finish(table);
+}
+
+/** @param {Table} table */
 async function adoptSelected(table) {
   if (await table.options.adopt?.([...table.selected.values()].filter(({id}) => !id)))
     await finish(table);
@@ -132,13 +176,17 @@ export function showBulk(table) {
   const shown = [text, type, records].join();
   if (table.bulk.dataset.shown === shown) return;
   table.bulk.dataset.shown = shown;
+  const textFor = (/** @type {string} */ verb) =>
+    make('span', {}, verb, make('span', {class: 'more-words'}, ' selected'));
   const button = (/** @type {string} */ verb, /** @type {boolean} */ isRemoval) =>
     make('button', {class: 'do', 'data-writes': needToChange(type),
-      onclick: () => changeSelected(table, isRemoval)}, `${verb} selected`);
+      onclick: () => changeSelected(table, isRemoval)}, textFor(verb));
   fill(table.bulk, make('b', {role: 'status'}, text),
       records < table.selected.size && make('button', {class: 'do adopt',
-        'data-writes': 'allocator', onclick: () => adoptSelected(table)}, 'Adopt selected'),
+        'data-writes': 'allocator', onclick: () => adoptSelected(table)}, textFor('Adopt')),
       records > 0 && button('Edit', false),
+      type === 'allocation' && table.options.place && make('button', {class: 'do',
+        'data-writes': 'allocator', onclick: () => moveSelected(table)}, textFor('Move')),
       records > 0 && button(type === 'allocation' ? 'Release' : 'Delete', true),
       make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));
 }
@@ -209,9 +257,10 @@ function exportedColumns(table, objects) {
   const all = [...visible, ...table.options.columns,
     ...Object.keys(fields).map((key) => ({key, label: '', value: () => ''})),
     ...[...new Set(keysOf(objects))].sort().map((name) => metadataColumn(name))];
-  /** @type {Map<string, import('./table.js').Column>} */
+  /** @type {Map<string, Column>} */
   const columns = new Map();
-  for (const column of /** @type {import('./table.js').Column[]} */ (all)) {
+  for (const column of /** @type {Column[]} */ (all)) {
+    if (column.isDerived) continue;
     const name = column.metadata;
     const isTaken = name !== undefined && (knownNames.has(name) || /^metadata\.|^\W/.test(name));
     const key = isTaken ? `metadata.${name}` : name ?? column.key;
@@ -230,8 +279,9 @@ function exportedColumns(table, objects) {
 /**
  * Downloads the rows that match the filter, in their order, as a file that can be imported again.
  * @param {Table} table
+ * @param {'csv' | 'xlsx'} format
  */
-export async function exportCsv(table) {
+export async function exportRows(table, format) {
   const isComplete = table.found && !table.found.warning;
   if (!isComplete && (table.options.total?.() ?? 0) > objectsMax) say('Preparing the export …');
   const {objects, warning} =
@@ -239,9 +289,16 @@ export async function exportCsv(table) {
   const columns = exportedColumns(table, objects);
   const lines = [columns.map(({key}) => key),
     ...objects.map((object) => columns.map((column) => textOf(column, object)))];
-  // Excel needs the byte order mark to recognize UTF-8.
-  saveFile(new Blob(['\ufeff', ...lines.map((line) => `${line.map(csvField).join(',')}\r\n`)],
-      {type: 'text/csv'}), `${table.options.name}.csv`);
+  const csv = lines.map((line) => `${line.map(csvField).join(',')}\r\n`);
+  const name = `${table.options.name}.${format}`;
+  // Excel needs the byte order mark to recognize UTF-8 in a CSV file.
+  const file = new Blob(format === 'csv' ? ['\ufeff', ...csv] : csv, {type: 'text/csv'});
+  if (format === 'csv') saveFile(file, name);
+  else if (file.size <= workbookBytesMax) await download('POST', 'export/xlsx', name, file);
+  else {
+    say('These rows are too large for a workbook. Narrow the filter, or export a CSV file.');
+    return;
+  }
   say(`Exported ${counted(objects.length, 'row')}.`,
       warning && ' The file is incomplete. Narrow the filter, or export everything under System.');
 }

@@ -2,34 +2,30 @@
 // sorting, multiple selection and export, and it keeps its state in the URL. Only the visible rows
 // are DOM elements, so rendering time does not depend on the number of rows.
 import {screenOf} from './api.js';
-import {counted, fill, make, tagList} from './elements.js';
+import {counted, fill, icon, make} from './elements.js';
 import {go, linkTo, place} from './place.js';
+import {Layout, textOf} from './table-layout.js';
+import {Selection} from './table-selection.js';
+import {iconButton, menuButton} from './widgets.js';
+
+export {metadataColumn, tagsColumn, textOf} from './table-layout.js';
 
 const pauseMs = 200; // from the last key until the filter is applied
-const indent = 14; // pixels for each level of a tree
-const foldWidth = 18;
-const checkWidth = 28;
-const cellPadding = 12;
-const automaticKeysMax = 30; // metadata keys that are considered for the default columns
-const samplesMax = 20; // distinct values that are measured for the width of a column
-const phone = matchMedia('screen and (max-width: 600px)');
+export const phone = matchMedia('screen and (max-width: 800px)');
 const paper = matchMedia('print');
 
 /**
- * @typedef {{key: string, label: string, value: (object: any) => any,
- *   cell?: (object: any) => import('./elements.js').Child, order?: (object: any) => any,
- *   width?: number, grows?: boolean, isMono?: boolean, isNumber?: boolean, isOptional?: boolean,
- *   metadata?: string, phone?: 'below' | 'end', extraWidth?: number}} Column
- *   `value` is filtered and exported. `cell` and `order` replace it for display and for sorting.
- *   An optional column appears only if it is chosen. `phone` keeps a column on narrow screens.
+ * @typedef {import('./table-layout.js').Column} Column
+ * @typedef {import('./elements.js').Child} Child
  * @typedef {{key: string, object?: any, depth?: number, isOpen?: boolean, fold?: () => unknown,
- *   kind?: string, head?: string, text?: string, open?: () => unknown, load?: () => unknown}} Row
- *   A row without an object shows `head` and `text`. `load` is called when the row is visible.
- *   Rows of the kind `gap` are free space, which the user can hide.
+ *   kind?: string, head?: string, text?: string, action?: () => Child, open?: () => unknown,
+ *   load?: () => unknown}} Row
+ *   A row without an object shows `head`, `text` and `action`. `load` is called when the row is
+ *   visible. Rows of the kind `gap` are free space, which the user can hide.
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
  * @typedef {{path: string, query: Record<string, any>, keep?: (object: any) => boolean,
  *   fullest?: () => Promise<string[]>, skipsSearch?: boolean,
- *   join?: (objects: any[], limits: {within?: string, max: number}) =>
+ *   takesDiscovery?: boolean, join?: (objects: any[], limits: {within?: string, max: number}) =>
  *     Promise<{objects: any[], warning: string}>}} List
  *   `join` adds data from another source before the filter is applied.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
@@ -37,38 +33,13 @@ const paper = matchMedia('print');
  *   list?: () => List, otherNoun?: string, adopt?: (objects: any[]) => Promise<boolean>,
  *   objects?: () => Promise<any[]>, total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
- *   place?: () => {vrf: string, cidr: string},
+ *   place?: () => {vrf: string, cidr: string}, sample?: () => Promise<any[]>,
  *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
  *   separately as `otherNoun`, and their only action is `adopt`. `place` is the rows' network.
+ *   `sample` supplies the objects that decide the columns if `objects` does not.
  */
-
-/** @type {Column} */
-export const tagsColumn = {key: 'tags', label: 'Tags', value: (one) => one.tags?.join(', '),
-  extraWidth: 16, cell: (one) => tagList(one.tags ?? [])};
-
-/**
- * @param {string} name a metadata key
- * @returns {Column}
- */
-export const metadataColumn = (name, key = name) => ({key, metadata: name,
-  label: name.replaceAll('_', ' ').replace(/^(vlan|mac|rir)\b|^./, (text) => text.toUpperCase()),
-  value: ({metadata}) => (metadata && Object.hasOwn(metadata, name) ? metadata[name] : '')});
-
-export const textOf = (/** @type {Column} */ column, /** @type {any} */ object) =>
-  String(column.value(object) ?? '');
-
-const ruler = /** @type {CanvasRenderingContext2D} */ (make('canvas').getContext('2d'));
-const style = getComputedStyle(document.body);
-const fonts = {text: `13px ${style.fontFamily}`,
-  mono: `12.5px ${style.getPropertyValue('--mono')}`};
-
-/** The width of a string in pixels, with some room for strings that have wider letters. */
-function widthOf(/** @type {string} */ text, isMono = false) {
-  ruler.font = isMono ? fonts.mono : fonts.text;
-  return ruler.measureText(text).width + (isMono ? 1 : 6);
-}
 
 /** @type {Map<string, Table>} */
 const tables = new Map();
@@ -82,47 +53,48 @@ export class Table {
   constructor(options) {
     this.options = options;
     tables.set(options.name, this);
-    this.state = this.readState();
+    /** @type {State} */
+    this.state = {filter: '', sort: '', free: '', columns: ''};
     /** @type {Row[]} */
     this.rows = [];
     /** The result of the filter, or null while browsing. @type {import('./filter.js').Found?} */
     this.found = null;
-    /** The selected objects by row key. @type {Map<string, any>} */
-    this.selected = new Map();
-    /** @type {{column: Column, width: number, isEmpty: boolean}[]} */
-    this.measured = [];
-    /** The columns that are shown. @type {Column[]} */
-    this.columns = [];
-    /** @type {Record<string, number>} */
-    this.widths = JSON.parse(localStorage.getItem(`ipam-widths-${options.name}`) ?? '{}');
+    this.selected = new Selection();
+    this.layout = new Layout(options);
+    /** Whether the table is the narrow tree beside a network, without headings and selection. */
+    this.isCompact = false;
     this.chosen = '';
     this.active = 0;
-    this.anchor = 0; // where a selection with Shift starts
     this.ticket = 0;
     this.top = this.width = 0;
     this.isPrinting = false;
 
     const tools = () => screenOf('table-tools');
-    const button = (/** @type {string} */ text, /** @type {() => unknown} */ onclick) =>
-      make('button', {class: 'plain', onclick}, text);
+    const filterLabel = `Filter ${options.name === 'addresses' ? 'addresses' : `${options.noun}s`}`;
     this.count = make('span', {class: 'count', role: 'status'});
     this.filter = make('input', {type: 'search', autocomplete: 'off', spellcheck: 'false',
-      placeholder: options.example ? `Filter: ${options.example}` : 'Filter',
-      'aria-label': `Filter ${options.noun}s`,
-      title: 'Enter words, key=value or comparisons such as used>80',
+      placeholder: filterLabel, 'aria-label': filterLabel,
+      title: `Enter words, key=value or comparisons, such as ${options.example ?? 'tag=old'}`,
       oninput: () => this.onInput(), onkeydown: (/** @type {KeyboardEvent} */ event) => {
         if (event.key === 'Escape') event.stopPropagation();
         if (event.key === 'Enter' || event.key === 'ArrowDown') this.grid.focus();
       }});
-    const menu = make('div', {class: 'menu'});
-    const details = make('details', {ontoggle: async () =>
-      details.open && (await tools()).showMenu(this, details, menu)},
-    make('summary', {class: 'plain'}, 'Columns'), menu);
-    this.tools = make('div', {class: 'tools'}, this.filter, details,
-        button('Export', async () => (await tools()).exportCsv(this)));
-    this.bulk = make('div', {class: 'tools bulk', hidden: true});
-    this.presets = make('span', {}, ...Object.entries(options.presets ?? {}).map(([text, state]) =>
-      button(text, () => this.setState(state))));
+    const menu = make('div', {class: 'column-menu', role: 'group', 'aria-label': 'Shown columns',
+      hidden: true});
+    /** @type {HTMLElement} */
+    const columns = iconButton('columns', 'Columns', async () =>
+      (await tools()).toggleMenu(this, columns, menu));
+    columns.setAttribute('aria-expanded', 'false');
+    const exportButton = menuButton([
+      {text: 'Excel workbook', act: async () => (await tools()).exportRows(this, 'xlsx')},
+      {text: 'CSV file', act: async () => (await tools()).exportRows(this, 'csv')},
+    ], 'Export', 'plain');
+    exportButton.querySelector('svg')?.replaceWith(icon('save'));
+    this.presets = make('span', {class: 'presets'});
+    this.tools = make('div', {class: 'tools'},
+        make('label', {class: 'box'}, icon('filter'), this.filter), this.presets, this.count,
+        make('span', {class: 'table-actions'}, columns, menu, exportButton));
+    this.bulk = make('div', {class: 'bulk', hidden: true});
     this.all = make('input', {type: 'checkbox', 'aria-label': 'Select all', onclick: async () =>
       (this.selected.size > 0 ? this.select([]) : (await tools()).selectAll(this))});
     this.names = make('div', {class: 'row names', role: 'row'});
@@ -131,9 +103,7 @@ export class Table {
       'aria-label': options.label, 'aria-multiselectable': 'true', onscroll: () => this.draw(),
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event)}, this.names, this.body);
     this.element = make('div', {class: 'table', 'data-table': options.name}, this.tools, this.grid,
-        make('div', {class: 'foot'}, this.count, this.presets, this.bulk));
-    // The tree has height to spare, and the other tables have width.
-    if (!options.isTree) details.before(this.count);
+        this.bulk);
     new ResizeObserver(() => this.onResize()).observe(this.grid);
     const print = (/** @type {boolean} */ isOn) => {
       this.isPrinting = isOn;
@@ -145,19 +115,27 @@ export class Table {
   }
 
   // ---- state ----
+  /** The browser remembers the chosen columns of each network separately. */
+  get columnsKey() {
+    const {vrf, cidr} = this.options.place?.() ?? {};
+    return `ipam-columns-${this.options.name}${cidr ? ` ${vrf} ${cidr}` : ''}`;
+  }
+
   /** Columns that the URL does not name are those that were last chosen in this browser. */
   readState() {
     const {name} = this.options;
     const now = place();
     const part = (/** @type {string} */ key) => now[`${name}.${key}`] ?? '';
-    return {filter: part('filter'), sort: part('sort'), free: part('free'),
-      columns: part('columns') || (localStorage.getItem(`ipam-columns-${name}`) ?? '')};
+    // The narrow tree has no headings, so the user could not turn a sort order off there.
+    return {filter: part('filter'), sort: this.isCompact && !part('filter') ? '' : part('sort'),
+      free: part('free'), columns: part('columns') || (localStorage.getItem(this.columnsKey) ??
+        localStorage.getItem(`ipam-columns-${name}`) ?? '')};
   }
 
   /** @param {Partial<State>} change @param {boolean} isReplaced whether Back skips this step */
   setState(change, isReplaced = false) {
     const {name} = this.options;
-    if (change.columns !== undefined) localStorage.setItem(`ipam-columns-${name}`, change.columns);
+    if (change.columns !== undefined) localStorage.setItem(this.columnsKey, change.columns);
     const parts = Object.fromEntries(Object.entries({...this.readState(), ...change}).map(
         ([key, value]) => [`${name}.${key}`, value]));
     if (isReplaced) location.replace(linkTo(parts));
@@ -183,7 +161,17 @@ export class Table {
   }
 
   get showsFree() {
+    if (this.isCompact) return false;
     return this.state.free ? this.state.free === 'on' : this.options.showsFree ?? false;
+  }
+
+  /** @param {boolean} isCompact */
+  setCompact(isCompact) {
+    if (isCompact === this.isCompact) return;
+    this.isCompact = isCompact;
+    this.element.classList.toggle('compact', isCompact);
+    this.grid.setAttribute('aria-multiselectable', String(!isCompact));
+    this.selected.clear();
   }
 
   /** Forgets the rows, before the table shows another set of objects. */
@@ -191,6 +179,7 @@ export class Table {
     ++this.ticket;
     this.selected.clear();
     this.rows = [];
+    this.layout.sample = null;
     this.filter.value = this.readState().filter;
     this.chosen = '';
     this.active = this.grid.scrollTop = 0;
@@ -206,12 +195,14 @@ export class Table {
     if (filter !== before.filter) this.selected.clear();
     if (filter !== this.filter.value.trim() && (isOther || ticket === 1))
       this.filter.value = filter;
-    const {browse} = this.options;
+    const {browse, sample} = this.options;
     this.grid.setAttribute('aria-busy', 'true');
     let found = null;
     try {
       if (browse && !filter && !sort) await browse.load();
       else found = await (await screenOf('filter')).find(this, () => ticket !== this.ticket);
+      const objects = sample ? !this.isCompact && await sample() : found?.all;
+      if (objects && ticket === this.ticket) this.layout.sample = objects;
     } finally {
       if (ticket === this.ticket) this.grid.removeAttribute('aria-busy');
     }
@@ -224,12 +215,7 @@ export class Table {
     }
     this.update();
     if (this.selected.size === 0) return;
-    // Objects that have disappeared leave the selection, and the others get their new values.
-    const now = new Map(this.rows.map((row) => [row.key, row.object]));
-    for (const {key} of shown) {
-      if (!now.get(key)) this.selected.delete(key);
-      else if (this.selected.has(key)) this.selected.set(key, now.get(key));
-    }
+    this.selected.update(shown, this.rows);
     this.mark();
   }
 
@@ -264,82 +250,37 @@ export class Table {
     this.active = Math.min(at < 0 ? this.active : at, rows.length - 1);
     const now = first > 0 ? rows.findIndex((row) => row.key === firstKey) : -1;
     if (now >= 0 && now !== first) this.grid.scrollTop += (now - first) * this.rowHeight;
-    this.measure();
+    this.element.classList.toggle('filtered', this.state.filter !== '');
+    this.drawPresets();
+    this.layout.measure(this.state);
     this.arrange();
   }
 
-  // ---- columns ----
-  /** The columns of the options, and one for each metadata key. @param {Iterable<string>} keys */
-  columnsWith(keys) {
-    const {columns} = this.options;
-    const more = [...new Set(keys)].filter((name) => !columns.some((one) => one.metadata === name));
-    return [...columns, ...more.sort().map((name) => metadataColumn(name,
-        columns.some((one) => one.key === name) ? `metadata.${name}` : name))];
-  }
-
-  /** The keys of the chosen columns, or null if the table chooses them. */
-  get chosenColumns() {
-    return this.state.columns ?
-      this.state.columns.split(',').map((key) => key.replaceAll('%2C', ',')) : null;
-  }
-
-  measure() {
-    const rows = this.rows.filter((row) => row.object);
-    const keys = new Set(rows.flatMap((row) => Object.keys(row.object.metadata ?? {})));
-    const named = [...this.chosenColumns ?? [], this.state.sort.replace(/^-/, '')].filter((key) =>
-      key && !this.options.columns.some((one) => one.key === key));
-    const columns = this.columnsWith([...[...keys].slice(0, automaticKeysMax),
-      ...named.map((key) => key.replace(/^metadata\./, ''))]);
-    this.measured = columns.map((column, i) => {
-      let [longest, inset] = ['', 0];
-      const samples = new Set(); // Strings of the same length can differ in width.
-      for (const {object, depth = 0} of rows) {
-        const text = textOf(column, object);
-        if (samples.size < samplesMax) samples.add(text);
-        const own = i === 0 ? depth * indent : 0;
-        if (text.length + own / 7.5 > longest.length + inset / 7.5) [longest, inset] = [text, own];
-      }
-      const isEmpty = longest === '';
-      let width = Math.max(widthOf(longest, column.isMono) + inset,
-          ...[...samples].map((text) => widthOf(text, column.isMono)));
-      if (i === 0 && this.options.isTree) width += foldWidth;
-      width += column.extraWidth ?? 0;
-      width = column.width ?? Math.min(width, i === 0 ? 420 : column.grows ? 400 : 200);
-      return {column, isEmpty,
-        width: Math.ceil(Math.max(width, widthOf(column.label) + 8) + cellPadding)};
-    });
-  }
-
-  /** Chooses the columns. By default, they are the ones that have values and that fit. */
-  arrange() {
-    if (this.measured.length === 0) return;
-    const chosen = this.chosenColumns;
-    const sorted = this.state.sort.replace(/^-/, '');
-    const leastOf = (/** @type {typeof this.measured[0]} */ {column, width}) =>
-      this.widths[column.key] ?? (column.grows ? Math.min(width, 150) : width);
-    const isPhone = phone.matches && !this.isPrinting;
-    const shown = new Set(this.measured.filter(({column, isEmpty}, i) => i === 0 || (isPhone ?
-      column.phone : chosen?.includes(column.key) ??
-        (column.key === sorted || (!isEmpty && (column.grows || column.phone))))));
-    let needed = [...shown].reduce((sum, one) => sum + leastOf(one), checkWidth);
-    const room = this.isPrinting ? Infinity : this.grid.clientWidth;
-    for (const one of chosen || isPhone ? [] : this.measured) {
-      if (shown.has(one) || one.isEmpty || one.column.isOptional || needed + leastOf(one) > room)
-        continue;
-      shown.add(one);
-      needed += leastOf(one);
+  /** A preset is a button that turns a filter on and off. */
+  drawPresets() {
+    const presets = Object.entries(this.options.presets ?? {});
+    if (presets.length !== this.presets.children.length) {
+      fill(this.presets, ...presets.map(([text, state]) => make('button', {class: 'plain',
+        onclick: () => this.setState(this.state.filter === state.filter ? {filter: '', sort: ''} :
+          state)}, text)));
     }
-    const ordered = this.measured.filter((one) => shown.has(one));
-    this.columns = ordered.map(({column}) => column);
-    const hasGrowing = ordered.some(({column}) => column.grows);
-    const tracks = ordered.map((one, i) => (this.isPrinting ?
-      `minmax(${one.column.isMono ? one.width * 0.8 : 0}px, ${one.width}fr)` :
-      (hasGrowing ? one.column.grows : i === 0) && !this.widths[one.column.key] ?
-        `minmax(${leastOf(one)}px, ${one.width}fr)` : `${leastOf(one)}px`));
-    this.grid.style.setProperty('--columns', tracks.join(' '));
+    presets.forEach(([, {filter}], i) =>
+      this.presets.children[i].setAttribute('aria-pressed', String(filter === this.state.filter)));
+  }
+
+  // ---- columns ----
+  get columns() {
+    return this.layout.shown;
+  }
+
+  arrange() {
+    if (this.rows.length === 0) return;
+    const medium = this.isCompact ? 'side' : this.isPrinting ? 'paper' :
+      phone.matches ? 'phone' : 'desktop';
+    const {tracks, needed, first} = this.layout.arrange(this.state, medium, this.grid.clientWidth);
+    this.grid.style.setProperty('--columns', tracks);
     this.grid.style.setProperty('--needed', `${needed}px`);
-    if (this.options.isTree)
-      document.documentElement.style.setProperty('--tree', `${chosen ? needed + 18 : 0}px`);
+    this.grid.style.setProperty('--first', `${first}px`);
     this.drawNames();
     this.draw();
   }
@@ -353,12 +294,11 @@ export class Table {
     const focused = buttons().findIndex((one) => one === document.activeElement);
     fill(this.names, make('span', {class: 'check', role: 'columnheader'}, this.all,
         make('span', {class: 'hidden'}, 'Selection')),
-    ...this.columns.map(({key, label, isNumber, phone: where}) => {
+    ...this.columns.map(({key, label, isNumber, isBar}) => {
       const order = {[key]: 'ascending', [`-${key}`]: 'descending'};
       const [first, second] = isNumber ? [`-${key}`, key] : [key, `-${key}`];
       const next = sort === first ? second : sort === second ? '' : first;
-      return make('span', {role: 'columnheader',
-        class: `${where ?? ''} ${isNumber ? 'number' : ''}`,
+      return make('span', {role: 'columnheader', class: isNumber && !isBar && 'number',
         'aria-sort': Object.hasOwn(order, sort) && order[sort]},
       make('button', {title: `Sort by ${label}`,
         onclick: () => this.setState({sort: next})}, label),
@@ -382,7 +322,7 @@ export class Table {
 
   // ---- rows ----
   get rowHeight() {
-    return phone.matches ? 44 : 28;
+    return phone.matches ? 36 : 28;
   }
 
   /** The rows that are elements: those on the screen, and one more on each side. */
@@ -405,21 +345,24 @@ export class Table {
   drawRow(row, at) {
     const {isTree, name} = this.options;
     const {object, depth = 0} = row;
-    const cell = (/** @type {string} */ kind,
-      /** @type {import('./elements.js').Child[]} */ ...parts) =>
+    const cell = (/** @type {string} */ kind, /** @type {Child[]} */ ...parts) =>
       make('span', {class: kind, role: 'gridcell'}, ...parts);
-    const fold = isTree && make('span', {class: 'fold', 'aria-hidden': 'true'},
-        row.fold && (row.isOpen ? '▾' : '▸'));
-    const cells = !object ? [cell('note first', fold,
-        row.head && make('span', {class: 'mono'}, `${row.head} `),
-        make('span', {title: row.kind === 'warning' && row.text}, row.text))] :
-      [cell('check', make('input', {type: 'checkbox', tabindex: -1,
+    const fold = isTree && make('span', {class: 'fold'},
+        row.fold && icon(row.isOpen ? 'down' : 'right'));
+    const cells = !object ? [cell('note', make('span', {class: 'first'}, fold,
+        row.head && make('span', {class: 'mono'}, `${row.head} `)),
+    make('span', {class: 'text', title: row.kind === 'warning' && row.text}, row.text),
+    row.action?.())] :
+      [!this.isCompact && cell('check', make('input', {type: 'checkbox', tabindex: -1,
         'aria-label': `Select ${textOf(this.columns[0], object)}`})),
       ...this.columns.map((column, i) => {
         const text = textOf(column, object);
-        const one = cell([i === 0 && 'first', column.isMono && 'mono', column.isNumber && 'number',
-          column.phone].filter(Boolean).join(' '), i === 0 && fold, column.cell?.(object) ?? text);
+        const one = cell([i === 0 && 'first', column.isMono && 'mono',
+          column.isNumber && !column.isBar && 'number'].filter(Boolean).join(' '),
+        i === 0 && fold, column.cell?.(object) ?? text);
         if (text.length > 12) one.title = text;
+        // The table is one tab stop. Enter opens the object, whose page has the same links.
+        for (const link of one.getElementsByTagName('a')) link.tabIndex = -1;
         return one;
       })];
     return make('div', {id: `${name}-${at}`, class: `row ${object ? 'object' : row.kind ?? ''}`,
@@ -448,7 +391,6 @@ export class Table {
       this.rows.every((row) => !row.object || this.selected.has(row.key));
     this.all.indeterminate = size > 0 && !this.all.checked;
     this.bulk.hidden = size === 0;
-    this.presets.hidden = size > 0;
     if (size > 0) void screenOf('table-tools').then((tools) => tools.showBulk(this));
   }
 
@@ -475,26 +417,21 @@ export class Table {
   // ---- selection and input ----
   /** @param {any[]} objects the complete new selection */
   select(objects) {
-    this.selected = new Map(objects.map((object) => [this.keyOf(object), object]));
+    this.selected.clear();
+    for (const object of objects) this.selected.set(this.keyOf(object), object);
     this.mark();
   }
 
   /** @param {number} at @param {boolean} isRange whether to select all rows from the anchor on */
   toggle(at, isRange) {
-    const isOn = isRange || !this.selected.has(this.rows[at].key);
-    if (!isRange) this.anchor = at;
-    for (const {key, object} of
-      this.rows.slice(Math.min(at, this.anchor), Math.max(at, this.anchor) + 1)) {
-      if (object && isOn) this.selected.set(key, object);
-      else this.selected.delete(key);
-    }
+    if (!this.isCompact) this.selected.toggle(this.rows, at, isRange);
     this.mark();
   }
 
   /** @param {number} at */
   open(at) {
     const {object, open} = this.rows[at];
-    this.anchor = at;
+    this.selected.anchor = at;
     void (object ? this.options.open(object) : open?.());
   }
 
@@ -522,9 +459,10 @@ export class Table {
       End: rows.length}[key];
     const isControl = event.ctrlKey || event.metaKey;
     if (!row || event.target !== this.grid || event.altKey || (isControl && key !== 'a')) return;
+    if (isControl && this.isCompact) return;
     if (isControl) void screenOf('table-tools').then((tools) => tools.selectAll(this));
     else if (step) {
-      if (shiftKey && this.selected.size === 0) this.anchor = active;
+      if (shiftKey && this.selected.size === 0) this.selected.anchor = active;
       this.activate(active + step);
       if (shiftKey) this.toggle(this.active, true);
     } else if (key === 'Enter') this.open(active);

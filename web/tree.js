@@ -3,13 +3,17 @@
 import {blocksOf, contains, formatPrefix, formatRange, lastOf, parsePrefix, shortNumber,
   subnetUnitOf} from './addresses.js';
 import {canWrite, isPast, read, readNext} from './api.js';
-import {make} from './elements.js';
-import {Table, metadataColumn, tagsColumn} from './table.js';
+import {networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
+import {Table} from './table.js';
+
+export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
 const pageSize = 200;
 const networksMax = 2000; // of a level; beyond this number, the first ones are forgotten
 const touchedMax = 50; // networks whose utilization is read in one request
-const nearlyFullPercent = 90; // for networks without a threshold of their own
+const smallMax = 1000; // networks of a VRF that are read in one request instead of level by level
+const openedMax = 8; // top-level networks of a larger VRF that are opened automatically
+const treeInset = 62; // pixels for the arrow and for three levels of indentation
 
 // Free space between top-level networks is shown only within these ranges.
 const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16', 'fd00::/8']
@@ -20,62 +24,15 @@ const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.
  * @typedef {import('./table.js').Row} Row
  */
 
-/** A network that is divided into subnets is meant to fill up, so it warns only by threshold. */
-const isNearlyFull = (/** @type {any} */ stats) => (stats.threshold_percent ?
-  stats.threshold_reached : stats.used_percent >= nearlyFullPercent &&
-    Number(stats.delegated_ips) === 0 && Number(stats.total_ips) > 2);
-
-/** Shows the shares that are allocated, in subnets and reserved. @param {any} stats */
-export function usageBar(stats) {
-  const total = Number(stats.total_ips);
-  const delegated = Number(stats.delegated_ips);
-  const part = (/** @type {number} */ count) =>
-    make('i', {style: {width: `${total ? (100 * count) / total : 0}%`}});
-  return make('span', {class: isNearlyFull(stats) ? 'use full' : 'use'},
-      part(Number(stats.allocated_ips)), part(delegated),
-      part(Number(stats.reserved_ips) - delegated));
-}
-
-export const usedText = (/** @type {any} */ stats) =>
-  (stats.used_percent < 1 && stats.available_ips !== stats.total_ips ? '<1%' :
-    `${Math.floor(stats.used_percent)}%`);
-
-/** IPv6 space is counted in /64s if the network is larger than one. @param {any} network */
-function freeText({cidr, stats}) {
-  const unit = cidr.includes(':') ? subnetUnitOf(/** @type {Prefix} */ (parsePrefix(cidr))) : 1n;
-  return unit === 1n ? shortNumber(stats.available_ips) :
-    `${shortNumber((BigInt(stats.available_ips) + 1n) / unit)} /64s`;
-}
-
-/** @type {import('./table.js').Column[]} */
-const columns = [
-  {key: 'cidr', label: 'Network', value: (one) => one.cidr, isMono: true},
-  {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
-    phone: 'below', cell: ({description, metadata}) => description ||
-      make('span', {class: 'quiet'}, metadata?.vlan_name ?? metadata?.role)},
-  metadataColumn('site'), metadataColumn('vlan'),
-  {key: 'used', label: 'Used', value: (one) => one.stats?.used_percent, isNumber: true, width: 70,
-    phone: 'end', cell: ({stats}) => stats && make('span',
-        {class: 'usage mono', title: isNearlyFull(stats) && 'Nearly full'}, usageBar(stats),
-        usedText(stats))},
-  {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
-    isMono: true, width: 84, order: (one) => one.stats && Number(one.stats.available_ips),
-    cell: (one) => one.stats && freeText(one)},
-  metadataColumn('role'), metadataColumn('tenant'), tagsColumn,
-  ...['Status', 'Gateway', 'Strategy', 'Comments'].map((label) => ({key: label.toLowerCase(), label,
-    value: (/** @type {any} */ one) => one[label.toLowerCase()], isOptional: true,
-    isMono: label === 'Gateway'})),
-];
-
 class Level {
   /**
    * @param {string} vrf
-   * @param {any} network the parent, or null for the top level
+   * @param {Api.Network | null | undefined} network the parent, or null for the top level
    */
   constructor(vrf, network) {
     this.vrf = vrf;
     this.network = network;
-    /** @type {any[]} */
+    /** @type {Api.Network[]} */
     this.networks = [];
     /** @type {string | null} */
     this.next = null;
@@ -119,6 +76,19 @@ class Level {
     await Promise.all([...this.open.values()].map((level) => level.refresh()));
   }
 
+  /**
+   * Fills this level and all expanded levels without a request.
+   * @param {Map<string, Api.Network[]>} children by the ID of their parent, or by ''
+   */
+  take(children) {
+    [this.from, this.networks, this.next] = ['', children.get(this.network?.id ?? '') ?? [], null];
+    for (const [id, level] of this.open) {
+      level.network = this.networks.find((network) => network.id === id);
+      if (level.network) level.take(children);
+      else this.open.delete(id);
+    }
+  }
+
   /** The ranges between two neighboring networks. @param {number} at the index of the second */
   gapsBefore(at) {
     if (isPast() || (at === 0 && this.from) || (at === this.networks.length && this.next))
@@ -143,42 +113,99 @@ export class NetworkTable {
     this.isTree = isTree;
     this.actions = actions;
     this.root = new Level('', null);
-    /** The chosen network and its ancestors, outermost first. @type {any[]} */
+    /** The chosen network and its ancestors, outermost first. @type {Api.Network[]} */
     this.path = [];
     /** @type {number | undefined} */
     this.total = undefined;
+    /** Whether the first level is still to be opened when the full table is shown. */
+    this.opensFirstLevel = isTree;
+    /** @type {Promise<Api.Network[]> | null} */
+    this.sample = null;
+    /** @type {Map<string, Api.Vlan>} */
+    this.vlans = new Map();
+    const columns = networkColumns({isCompact: () => this.table.isCompact,
+      vlanOf: (id) => this.vlans.get(id)}, isTree ? treeInset : 0);
     /** @type {Table} */
     this.table = new Table({type: 'network', columns, isTree, showsFree: !isTree,
       ...(isTree ? {name: 'networks', label: 'Networks', noun: 'network',
-        presets: {'Nearly full': {filter: 'used>=80', sort: '-used'}}} :
+        presets: {'Nearly full': {filter: 'used>=80 holds=hosts', sort: '-used'}}} :
         {name: 'subnets', label: 'Subnets', noun: 'subnet'}),
       example: 'site=London vlan=120', open: (network) => actions.choose(network.cidr),
       changed: actions.changed, total: () => this.total, list: () => this.list(),
-      browse: {rows: () => this.rows(this.root, 0), load: async () => {
-        await this.root.refresh();
-        if (this.table.found) await this.expand(); // A filter was just removed.
-      }}});
+      place: () => ({vrf: this.root.vrf, cidr: this.root.network?.cidr ?? ''}),
+      sample: () => (this.sample ??= this.readSample()),
+      browse: {rows: () => this.rows(this.root, 0), load: () => this.load()}});
+  }
+
+  /** Reads the networks that decide the columns, and the names of the VLANs. */
+  async readSample() {
+    const {vrf, network, networks, from} = this.root;
+    try {
+      /** @type {Api.Network[]} */
+      const sample = network && !from && networks.length > 0 ? networks.slice(0, pageSize) :
+        (await (network ? read(`networks/${network.id}/children`, {limit: pageSize}) :
+          read('networks', {vrf, limit: smallMax}))).data;
+      if (sample.some(({metadata}) => metadata?.vlan)) this.vlans = await readVlans();
+      // The oldest networks of a large VRF may include no IPv6 network, whose CIDR is longer.
+      return network ? sample : [...sample, ...networks.slice(-1)];
+    } catch (error) {
+      this.sample = null;
+      throw error;
+    }
+  }
+
+  async load() {
+    const {root} = this;
+    const opens = this.opensFirstLevel && !this.table.isCompact;
+    if (opens) this.total ??= await countNetworks(root.vrf);
+    const isSmall = this.isTree && !isPast() && (this.total ?? Infinity) <= smallMax;
+    const children = isSmall && (opens || root.open.size > 1) ? await readSmall(root.vrf) : null;
+    if (children) root.take(children);
+    else await root.refresh();
+    if (opens && root === this.root) await this.openFirstLevel(children);
+    if (this.table.found) await this.expand(); // A filter was just removed.
+  }
+
+  /**
+   * A network with more than a page of subnets stays closed, because they would bury the rest.
+   * @param {Map<string, Api.Network[]> | null} children all networks, if they have been read
+   */
+  async openFirstLevel(children) {
+    const {root} = this;
+    this.opensFirstLevel = false;
+    const parents = root.networks.filter(({id, children_count: count}) =>
+      count && count <= pageSize && !root.open.has(id)).slice(0, children ? Infinity : openedMax);
+    await Promise.all(parents.map(async (parent) => {
+      const level = new Level(root.vrf, parent);
+      if (children) level.take(children);
+      else await level.load();
+      root.open.set(parent.id, level);
+    }));
   }
 
   /** If the list is too long to be examined, `fullest` adds the networks that matter most. */
   list() {
     const {vrf, network} = this.root;
+    const hostsOnly = /\bholds=hosts\b/i.test(this.table.state.filter) ? 'true' : '';
     return {path: 'networks', query: {vrf, within: network?.cidr, stats: 'true'},
-      keep: (/** @type {any} */ one) => !network || one.parent_id === network.id,
+      keep: (/** @type {Api.Network} */ one) => !network || one.parent_id === network.id,
       fullest: this.dependsOnUsage && !isPast() ? async () =>
-        (await read('stats/fullest', {vrf, limit: touchedMax})).data.map(
-            (/** @type {any} */ one) => one.cidr) : undefined};
+        (await read('stats/fullest', {vrf, limit: touchedMax, host_networks: hostsOnly})).data.map(
+            (/** @type {Api.FullNetwork} */ one) => one.cidr) : undefined};
   }
 
   /**
    * @param {string} vrf
-   * @param {any} parent null for the top level
+   * @param {Api.Network | null} parent null for the top level
    * @param {string} [from] the address at which the list starts
+   * @param {boolean} [isPlanSame] whether only addresses have changed since the last call
    */
-  async show(vrf, parent, from) {
+  async show(vrf, parent, from, isPlanSame = false) {
+    if (!isPlanSame) this.sample = null;
     if (vrf !== this.root.vrf || parent?.id !== this.root.network?.id) {
       this.root = new Level(vrf, parent);
-      this.path = [];
+      [this.path, this.total, this.sample] = [[], undefined, null];
+      this.opensFirstLevel = this.isTree;
       this.table.clear();
     }
     this.root.network = parent;
@@ -204,7 +231,7 @@ export class NetworkTable {
   /**
    * Updates the utilization of networks.
    * @param {Set<string>} ids
-   * @param {any[]} known networks that have just been read
+   * @param {Api.Network[]} known networks that have just been read
    */
   async touch(ids, known = []) {
     const touched = this.table.rows.filter((row) => ids.has(row.key)).map((row) => row.object);
@@ -219,7 +246,7 @@ export class NetworkTable {
 
   /**
    * Highlights a network and expands its ancestors.
-   * @param {any[]} path from the outermost network to the chosen one; empty for none
+   * @param {Api.Network[]} path from the outermost network to the chosen one; empty for none
    */
   async reveal(path) {
     const id = path.at(-1)?.id ?? '';
@@ -237,7 +264,8 @@ export class NetworkTable {
     const reads = [];
     let level = this.root;
     for (const [depth, network] of this.path.entries()) {
-      const isFar = level.networks.length > 0 || this.path[depth - 1]?.children_count > pageSize;
+      const isFar = level.networks.length > 0 ||
+        (this.path[depth - 1]?.children_count ?? 0) > pageSize;
       if (!level.networks.some((one) => one.id === network.id))
         reads.push(level.load(isFar ? network.cidr.split('/')[0] : ''));
       if (depth === this.path.length - 1) break;
@@ -248,7 +276,7 @@ export class NetworkTable {
     return Promise.all(reads);
   }
 
-  /** @param {Level} level @param {any} network */
+  /** @param {Level} level @param {Api.Network} network */
   async fold(level, network) {
     if (!level.open.delete(network.id)) {
       const below = new Level(level.vrf, network);
@@ -269,7 +297,7 @@ export class NetworkTable {
     for (const [at, object] of level.networks.entries()) {
       const below = level.open.get(object.id);
       rows.push(...gaps(at), {key: object.id, object, depth, isOpen: Boolean(below),
-        fold: this.isTree && object.children_count > 0 ?
+        fold: this.isTree && object.children_count ?
         () => this.fold(level, object) : undefined});
       if (below) for (const row of this.rows(below, depth + 1)) rows.push(row);
     }
@@ -282,7 +310,7 @@ export class NetworkTable {
 
   /**
    * @param {{whole: Prefix, first: bigint, last: bigint}} gap
-   * @param {any} parent
+   * @param {Level['network']} parent
    * @param {number} depth
    * @returns {Row}
    */
@@ -300,6 +328,22 @@ export class NetworkTable {
       text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +
         (unit > 1n ? '/64s' : size > 1n ? 'addresses' : 'address')};
   }
+}
+
+/** Returns all networks of a VRF by their parent, or null if there are too many. */
+async function readSmall(/** @type {string} */ vrf) {
+  /** @type {import('./api.js').Answer<Api.Network[]>} */
+  const {data, next} = await read('networks', {vrf, stats: 'true', limit: smallMax});
+  if (next) return null;
+  /** @type {Map<string, Api.Network[]>} */
+  const children = new Map();
+  const ordered = data.map((network) => ({network, ...prefixOfNetwork(network)}))
+      .sort((a, b) => a.family - b.family || Number(a.value - b.value));
+  for (const {network} of ordered) {
+    const parent = network.parent_id ?? '';
+    if (!children.get(parent)?.push(network)) children.set(parent, [network]);
+  }
+  return children;
 }
 
 /** @param {string} vrf @returns {Promise<number>} */
