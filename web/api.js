@@ -334,9 +334,10 @@ export const readNext = (next) =>
  * @param {string} method
  * @param {string} path
  * @param {string} name
+ * @param {Blob} [body]
  */
-export async function download(method, path, name) {
-  const response = await ask(method, readOnly ? stale(path) : path, {}).catch(() => {
+export async function download(method, path, name, body) {
+  const response = await ask(method, readOnly && !body ? stale(path) : path, {}, body).catch(() => {
     throw noAnswer();
   });
   if (!response.ok) throw refusalOf(response, await response.text());

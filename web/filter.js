@@ -180,11 +180,16 @@ function inheritedQuery(terms, fields) {
   return query;
 }
 
-/** The statuses that a filter asks for, if only allocations can have them. @param {Term[]} terms */
+/**
+ * Returns the discovery statuses that a filter asks for: those that allocations can have, and those
+ * that unallocated hosts can have.
+ * @param {Term[]} terms
+ */
 function discoveryOf(terms) {
   const values = terms.filter(({column, operator}) =>
     column.key === 'discovery' && operator === '=').map(({value}) => lower(value));
-  return values.every((one) => /^(unseen|stale|silent|mismatch|ok)$/.test(one)) ? values : [];
+  return {allocated: values.filter((one) => /^(unseen|stale|silent|mismatch|conflict|ok)$/.test(one)),
+    unallocated: values.filter((one) => /^(unknown|reserved|conflict)$/.test(one))};
 }
 
 /** @param {string} text an address or a CIDR @returns {bigint | null} its position among others */
@@ -270,12 +275,14 @@ export async function find(table, isObsolete, max = objectsMax) {
   let warning = '';
   if (list) {
     const source = list();
-    const discovery = source.takesDiscovery ? discoveryOf(terms) : [];
+    const {allocated: discovery, unallocated} = discoveryOf(source.takesDiscovery ? terms : []);
     const narrowing = {...(isNarrowed && queryOf(terms, words, fields)), ...(within && {within}),
       ...inheritedQuery(delegated, fields), ...(source.skipsSearch && {q: undefined}), discovery};
-    ({objects, warning} = await readList(source, {...narrowing, contains}, max, isObsolete));
-    // The server's list already has the observations that it was filtered by.
-    const joined = discovery.length === 0 && await source.join?.(objects, {within, max});
+    if (discovery.length > 0 || unallocated.length === 0)
+      ({objects, warning} = await readList(source, {...narrowing, contains}, max, isObsolete));
+    // Allocations that were found by their status already have their observation.
+    const joined = (discovery.length === 0 || unallocated.length > 0) &&
+      await source.join?.(objects, {within, max, status: unallocated.join()});
     if (joined) [objects, warning] = [joined.objects, warning || joined.warning];
     if (delegated.length > 0) objects = objects.filter(({id}) => id);
     // A CIDR in the filter has replaced the one that limits the list.

@@ -1,16 +1,22 @@
-// The Networks page, and the pages of one network with the tree beside them.
+// The Networks page with its list of all addresses, and the pages of one network with the tree
+// beside them.
 import {permissionIn, read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
 import {actions} from './navigation.js';
 import {NetworkPane} from './network.js';
 import {go, linkTo, place} from './place.js';
 import {NetworkTable} from './tree.js';
-import {earlierTimeAction, importAction, pageHeader} from './widgets.js';
+import {earlierTimeAction, iconButton, importAction, pageHeader} from './widgets.js';
 
 /** @typedef {import('./screens.js').Context} Context */
 
 export const tree = new NetworkTable(true, actions);
 export const pane = new NetworkPane(make('div', {class: 'network'}), actions);
+
+const addButton = iconButton('plus', 'Add a network', () => actions.makeNetwork(''));
+addButton.classList.add('add');
+addButton.dataset.writes = 'editor';
+tree.table.tools.append(addButton);
 
 /** The VRF and the time that the tree shows. It is empty if the tree must be read again. */
 let treeKey = '';
@@ -22,8 +28,10 @@ function readTree({place: {vrf, at}, changes}, holder) {
   const key = `${vrf} ${at}`;
   const isMoved = tree.table.element.parentElement !== holder;
   if (isMoved) holder.append(tree.table.element);
+  tree.table.setCompact(holder.id === 'plan');
   if (key === treeKey && changes !== 'all' && !isMoved) return treeRead;
   treeKey = key;
+  if (isMoved) tree.table.chosen = ''; // The chosen network must be scrolled into view again.
   const reading = tree.show(vrf, null);
   treeRead = reading.catch(() => (treeKey = ''));
   return reading;
@@ -33,18 +41,31 @@ function readTree({place: {vrf, at}, changes}, holder) {
 export async function show(element, context) {
   if (!element.firstChild) treeKey = ''; // Changes were not followed on the previous screen.
   if (context.place.cidr) return showNetwork(element, context);
-  if (!element.firstChild)
-    fill(element, pageHeader({title: 'Networks', others: [importAction(actions)],
-      primary: {text: 'Add a network', needs: 'editor', act: () => actions.makeNetwork('')},
-      menu: [earlierTimeAction]}));
+  const {view, vrf} = context.place;
+  if (!element.firstChild) {
+    const tab = (/** @type {string} */ name, /** @type {string} */ text) =>
+      make('a', {href: linkTo({view: name}), 'aria-current': name === view && 'page'}, text);
+    const header = pageHeader({title: view === 'networks' ? 'Networks' : 'Addresses',
+      primary: {text: 'Add a network', needs: 'editor', key: 'n',
+        act: () => actions.makeNetwork('')},
+      others: [importAction(actions)], menu: [earlierTimeAction]});
+    fill(element, header, make('nav', {class: 'tabs', 'aria-label': 'Lists'},
+        tab('networks', 'All networks'), tab('addresses', 'All addresses')));
+  }
+  if (view === 'addresses') {
+    tree.table.element.remove();
+    return pane.showAll(element, vrf);
+  }
   await readTree(context, element);
   void tree.reveal([]);
   return context.changes instanceof Set ? tree.touch(context.changes) : undefined;
 }
 
-export const shows = (/** @type {Set<string>} */ ids) => pane.shows(ids) || tree.shows(ids);
+export const shows = (/** @type {Set<string>} */ ids) =>
+  pane.shows(ids) || (tree.table.element.isConnected && tree.shows(ids));
 
-export const poll = async () => (await pane.hasNewObservations() ? [pane.network.id] : []);
+export const poll = async () =>
+  (await pane.hasNewObservations() ? [pane.scope.network?.id ?? 'all addresses'] : []);
 
 /** @param {HTMLElement} element @param {Context} context */
 async function showNetwork(element, context) {
@@ -69,7 +90,7 @@ async function showNetwork(element, context) {
     fill(pane.element);
     fill(element, pane.element);
   }
-  const part = ['net', 'addresses'].includes(view) ? null :
+  const part = ['net', 'subnets', 'addresses'].includes(view) ? null :
     async (/** @type {Element} */ inside) => {
       // A live update must not replace what the user is typing.
       const isTyping = inside.contains(document.activeElement) &&
@@ -77,7 +98,8 @@ async function showNetwork(element, context) {
       if (changes === null || !isTyping) await showPart(inside, network, view, data.at(-2)?.cidr);
     };
   return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
-    pane.show(network, permission, view, part)]);
+    pane.show(network, {parent: data.at(-2), permission, view, part,
+      isPlanSame: changes instanceof Set})]);
 }
 
 /**
@@ -97,6 +119,8 @@ async function showPart(part, network, view, parent) {
         choose(network.cidr);
         await changed();
       }});
+  if (view === 'details')
+    return (await screenOf('network-details')).showDetails(part, network, await pane.vlan);
   if (view === 'history') return (await screenOf('activity')).showHistory(part, network.id);
   return (await screenOf('reservations')).showReservations(part, network, {changed,
     reserve: () => pane.reserve('')});

@@ -1,115 +1,160 @@
-// The network pane: a network's attributes and actions, its map, and its subnets or addresses.
-import {AddressList} from './address-list.js';
-import {formatRange, lastOf, maskOf, parsePrefix, shortNumber,
-  subnetUnitOf} from './addresses.js';
+// The page of one network: its header and actions, its map, and its subnets or addresses.
+import {AddressList, isWide, readReserved} from './address-list.js';
+import {shortNumber, subnetUnitOf} from './addresses.js';
 import {Refusal, isPast, read, screenOf} from './api.js';
-import {duration, fill, make, tagList} from './elements.js';
+import {copy, fill, icon, make, tagList} from './elements.js';
 import {AddressMap} from './map.js';
+import {freeText, prefixOfNetwork, readVlans, usageOf, vlanOf} from './network-columns.js';
 import {go, linkTo, place} from './place.js';
-import {NetworkTable, usedText} from './tree.js';
+import {phone} from './table.js';
+import {NetworkTable} from './tree.js';
+import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
+  tenantLink} from './widgets.js';
 
 const mapName = 'ipam-map'; // "off" if the map is collapsed
 // Every status except `unseen`, which the table derives from the absence of an observation.
 const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
 
-/** @typedef {import('./addresses.js').Prefix} Prefix */
+/**
+ * @typedef {import('./address-list.js').Scope} Scope
+ * @typedef {import('./widgets.js').Action} Action
+ */
 
-const prefixOf = (/** @type {any} */ network) => /** @type {Prefix} */ (parsePrefix(network.cidr));
+/** Whether the network is meant to hold subnets rather than hosts. */
+export const isParent = (/** @type {Api.Network} */ network) => Boolean(network.children_count) ||
+  network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n;
 
-/** Whether the network is meant to hold subnets rather than hosts. @param {any} network */
-export const isParent = (network) => network.children_count > 0 || network.status === 'container' ||
-  subnetUnitOf(prefixOf(network)) > 1n;
+/** The request that lists the observations of a scope. @param {Scope} scope */
+const observationsOf = (scope) => (isWide(scope) ?
+  {path: 'observations', query: {...observedQuery, vrf: scope.vrf, within: scope.network?.cidr}} :
+  {path: `networks/${scope.network?.id}/observations`, query: observedQuery});
 
 /** Returns null if the network was deleted, or if an older node lacks the route. */
-const readObservations = (/** @type {any} */ {id}) =>
-  read(`networks/${id}/observations`, observedQuery).catch((error) => {
-    if (error instanceof Refusal && error.status === 404) return null;
+async function readObservations(/** @type {Scope} */ scope) {
+  const {path, query} = observationsOf(scope);
+  try {
+    return await read(path, query);
+  } catch (error) {
+    if (error instanceof Refusal && [404, 405].includes(error.status)) return null;
     throw error;
-  });
+  }
+}
 
 export class NetworkPane {
   /**
    * @param {Element} element
-   * @param {{choose: (cidr: string, vrf?: string) => void, openAddress: (ip: string) => void,
-   *   makeNetwork: (cidr: string) => void, changed: () => Promise<void>}} actions
+   * @param {import('./screens.js').Actions} actions
    */
   constructor(element, actions) {
     this.element = element;
     this.actions = actions;
-    /** @type {any} */
-    this.network = null;
+    /** @type {Scope} */
+    this.scope = {vrf: '', network: null};
     this.zoom = '';
-    /** The title, the buttons and the tabs. */
+    /** The title, the buttons, the facts and the tabs. */
     this.header = make('div');
-    /** The first page of the network's observations. @type {import('./api.js').Answer | null} */
+    /** The first page of the observations. @type {import('./api.js').Answer | null} */
     this.observed = null;
-    this.map = new AddressMap({openAddress: actions.openAddress,
-      openCell: (cidr) => this.openCell(cidr), zoom: (zoom) => go({zoom})});
-    this.map.element.classList.toggle('collapsed', localStorage.getItem(mapName) === 'off');
-    this.addresses = new AddressList(this.map, actions);
+    /** @type {Promise<Api.Vlan | undefined>} */
+    this.vlan = Promise.resolve(undefined);
+    /** What the header showed last, until it is read again. */
+    this.known = {vlan: /** @type {Api.Vlan | undefined} */ (undefined), reservations: 0};
+    this.map = new AddressMap({openAddress: actions.openAddress, openNetwork: actions.choose,
+      zoom: (zoom) => go({zoom})});
+    this.element.classList.toggle('no-map', localStorage.getItem(mapName) === 'off');
+    this.addresses = new AddressList(this.map, {...actions, allocate: (ip) => this.allocate(ip)});
     this.subnets = new NetworkTable(false, actions);
   }
 
+  /** The actions apply only while a network is shown. */
+  get network() {
+    return /** @type {Api.Network} */ (this.scope.network);
+  }
+
   /**
-   * @param {any} network with its statistics, unless it comes from a point-in-time read
-   * @param {string} permission the user's role in the network
-   * @param {string} view
-   * @param {((element: Element) => Promise<void>) | null} part fills a tab that has no table
+   * @param {Api.Network} network with its statistics, unless it comes from a point-in-time read
+   * @param {{parent?: Api.Network, permission: string, view: string, isPlanSame: boolean,
+   *   part: ((element: Element) => Promise<void>) | null}} options `permission` is the user's role
+   *   in the network, and `part` fills a tab that has no table
    */
-  async show(network, permission, view, part) {
-    const isOther = this.network?.id !== network.id;
+  async show(network, {parent, permission, view, part, isPlanSame}) {
+    const isOther = this.scope.network?.id !== network.id;
     const {zoom} = place();
-    const hasSubnets = view === 'net' && isParent(network);
-    const {element: table} = hasSubnets ? this.subnets.table : this.addresses.table;
-    const isMoved = isOther || zoom !== this.zoom || !table.isConnected;
-    [this.network, this.zoom] = [network, zoom];
-    const top = (this.header = this.top(network, view));
-    const [before, below] = this.element.children;
-    const isSame = before?.className === 'top' &&
-      (part ? !isOther && below?.className === `part ${view}` : table.isConnected);
-    if (isSame) {
-      // The control that has the focus keeps it.
-      const controls = (/** @type {Element} */ element) =>
-        /** @type {HTMLElement[]} */ ([...element.querySelectorAll('a, button')]);
-      const focused = controls(before).findIndex((one) => one === document.activeElement);
-      before.replaceWith(top);
-      controls(top)[focused]?.focus();
-    } else {
-      fill(this.element, top,
-          ...(part ? [make('div', {class: `part ${view}`})] : [this.map.element, table]));
+    const hasSubnets = view === 'subnets' || (view === 'net' && isParent(network));
+    const {table} = hasSubnets ? this.subnets : this.addresses;
+    const isMoved = isOther || zoom !== this.zoom || !table.element.isConnected;
+    const scope = (this.scope = {vrf: network.vrf, network});
+    this.zoom = zoom;
+    if (isOther) this.known = {vlan: undefined, reservations: 0};
+    if (isOther || !isPlanSame) {
+      this.vlan = readVlanOf(network);
+      this.map.subnetsKey = '';
     }
-    // The list of subnets is left out, because each subnet can have a permission of its own.
-    for (const one of [top, part ? this.element.children[1] : this.addresses.table.element])
-      one.setAttribute('data-permission', permission);
-    if (part) return part(this.element.children[1]);
+    const reserved = readReserved(network);
+    const drawHeader = () => this.drawHeader(this.top(network, parent, view), permission);
+    const below = this.element.children[1];
+    if (!(part ? !isOther && below?.className === `part ${view}` : table.element.isConnected)) {
+      fill(this.element, this.header,
+          ...(part ? [make('div', {class: `part ${view}`})] : [this.map.element, table.element]));
+    }
+    drawHeader();
+    const completed = Promise.all([this.vlan, reserved]).then(([vlan, ranges]) => {
+      const known = {vlan, reservations: ranges.filter(({text}) => text !== 'Gateway').length};
+      if (scope !== this.scope || JSON.stringify(known) === JSON.stringify(this.known)) return;
+      this.known = known;
+      drawHeader();
+    });
+    // A list of several networks has no permission, because each of them can have its own.
+    const holder = part ? this.element.children[1] : this.addresses.table.element;
+    if (part || !isWide(scope)) holder.setAttribute('data-permission', permission);
+    else holder.removeAttribute('data-permission');
+    if (part) return void await Promise.all([part(holder), completed]);
+    if (this.map.legend.parentElement !== table.tools) table.presets.after(this.map.legend);
     // The map and the table are drawn in separate tasks, so that neither delays input for long.
     const mapped = this.map.show(network, zoom).then(() => new Promise((done) => setTimeout(done)));
     if (isMoved) this.observed = null;
-    const observed = this.observe(network);
+    const observed = this.observe(scope);
     const marked = Promise.all([observed, mapped]).then(([found]) => this.map.mark(network, found));
     const from = isMoved ? this.map.path.at(-1)?.[0] ?? '' : undefined;
-    await Promise.all([marked, hasSubnets ? this.subnets.show(network.vrf, network, from) :
-      this.addresses.show(network, from, mapped, observed)]);
+    await Promise.all([marked, completed,
+      hasSubnets ? this.subnets.show(network.vrf, network, from, isPlanSame) :
+      this.addresses.show(scope, from, {mapped, reserved, observed})]);
     return undefined;
+  }
+
+  /** Shows the addresses of a whole VRF. @param {Element} holder @param {string} vrf */
+  async showAll(holder, vrf) {
+    const {element} = this.addresses.table;
+    const isMoved = element.parentElement !== holder;
+    const scope = (this.scope = {vrf, network: null});
+    if (isMoved) {
+      this.observed = null;
+      this.map.legend.remove();
+      element.removeAttribute('data-permission');
+      holder.append(element);
+    }
+    await this.addresses.show(scope, isMoved ? '' : undefined,
+        {mapped: Promise.resolve(), reserved: readReserved(null), observed: this.observe(scope)});
   }
 
   /**
    * Reads the observations, whose statuses depend on the allocations. A network without any is not
    * read again until `hasNewObservations()` finds some, and it loads no further code.
-   * @param {any} network
+   * @param {Scope} scope
    */
-  async observe(network) {
+  async observe(scope) {
     if (isPast() || this.observed?.data.length === 0) return null;
-    const page = await readObservations(network);
-    if (network === this.network) this.observed = page;
+    const page = await readObservations(scope);
+    if (scope === this.scope) this.observed = page;
     if (!page?.data.length) return null;
-    return new (await screenOf('observations')).Observations(network, observedQuery, page);
+    const {path, query} = observationsOf(scope);
+    return new (await screenOf('observations')).Observations(path, query, page);
   }
 
   /** Whether the observations may differ from those on the screen. */
   async hasNewObservations() {
-    if (!this.map.element.isConnected) return false;
-    const page = await readObservations(this.network);
+    if (!this.map.element.isConnected && !this.addresses.table.element.isConnected) return false;
+    const page = await readObservations(this.scope);
     if (!page?.next && JSON.stringify(page?.data) === JSON.stringify(this.observed?.data))
       return false;
     this.observed = null;
@@ -118,7 +163,8 @@ export class NetworkPane {
 
   /** Whether changes to the addresses of these networks affect the pane. */
   shows(/** @type {Set<string>} */ ids) {
-    return ids.has(this.network?.id) ||
+    return ids.has(this.scope.network?.id ?? '') ||
+      (this.addresses.table.element.isConnected && isWide(this.scope)) ||
       (this.subnets.table.element.isConnected && this.subnets.shows(ids));
   }
 
@@ -133,56 +179,89 @@ export class NetworkPane {
       table.grid.focus({preventScroll: true});
   }
 
-  /**
-   * @param {any} network
-   * @param {string} view
-   */
-  top(network, view) {
-    const next = network.stats?.first_available;
-    const hasSubnets = isParent(network);
-    const buttonFor = (/** @type {import('./api.js').Need} */ need) =>
-      (/** @type {string} */ text, /** @type {() => unknown} */ onclick, key = '',
-          isFirst = false) => make('button', {class: isFirst ? 'do first' : 'do', onclick,
-        'data-writes': need, title: key && `Shortcut: ${key}`}, text);
-    const [hostButton, button] = [buttonFor('allocator'), buttonFor('editor')];
-    const allocate = hostButton(next && !hasSubnets ? `Allocate ${next}` : 'Allocate address',
-        () => this.allocate(''), 'a', !hasSubnets && Boolean(next));
-    const carve = button('Add subnet', () => this.carve(), 'c', hasSubnets);
-    const current = view === 'addresses' && !hasSubnets ? 'net' : view;
-    const tab = (/** @type {string} */ name, /** @type {string} */ text) =>
-      make('a', {href: linkTo({view: name}), 'aria-current': name === current && 'page'}, text);
-    const mapText = () => (this.map.element.matches('.collapsed') ? 'Show map' : 'Hide map');
-    const toggle = make('button', {class: 'plain', onclick: () => {
-      localStorage.setItem(mapName, this.map.element.classList.toggle('collapsed') ? 'off' : 'on');
-      fill(toggle, mapText());
-    }}, mapText());
-    return make('div', {class: 'top'},
-        make('div', {class: 'title'}, make('h1', {}, network.cidr),
-            make('span', {class: 'name'}, network.description), tagList(network.tags)),
-        make('div', {class: 'actions'}, ...(hasSubnets ? [carve, allocate] :
-          [allocate, hostButton('Paste hosts', () => this.paste()), carve]),
-        button('Reserve', () => this.reserve(''), 'r'), button('Edit', () => this.edit(), 'e'),
-        button('Delete', () => this.remove(), 'Delete')),
-        make('div', {class: 'facts'}, ...facts(network)),
-        make('nav', {class: 'tabs', 'aria-label': 'Network views'},
-            hasSubnets && tab('net', 'Subnets'), tab(hasSubnets ? 'addresses' : 'net', 'Addresses'),
-            network.stats && tab('reservations', 'Reservations'),
-            network.stats && tab('plan', 'Planner'), tab('history', 'History'),
-            ['net', 'addresses'].includes(view) && toggle));
+  /** The control that has the focus keeps it. @param {HTMLDivElement} top @param {string} role */
+  drawHeader(top, role) {
+    const controls = (/** @type {Element} */ element) =>
+      /** @type {HTMLElement[]} */ ([...element.querySelectorAll('a, button')]);
+    const focused = controls(this.header).findIndex((one) => one === document.activeElement);
+    top.dataset.permission = role;
+    this.header.replaceWith(top);
+    this.header = top;
+    controls(top)[focused]?.focus();
   }
 
-  /** Opens the subnet that contains a cell of the map. Returns false if there is none. */
-  async openCell(/** @type {string} */ cidr) {
-    const {data} = await read('networks', {vrf: this.network.vrf, contains: cidr});
-    const [inner] = data.sort((/** @type {any} */ a, /** @type {any} */ b) =>
-      prefixOf(b).length - prefixOf(a).length);
-    if (!inner || inner.id === this.network.id) return false;
-    this.actions.choose(inner.cidr);
-    return true;
+  /** @param {Api.Network} network @param {Api.Network | undefined} parent @param {string} view */
+  top(network, parent, view) {
+    const {cidr, description, stats, status, tags, metadata = {}} = network;
+    const header = pageHeader({title: cidr, isMono: true, ...this.actionsFor(network),
+      back: linkTo(parent ? {view: 'net', cidr: parent.cidr} : {view: 'networks', cidr: ''}),
+      note: make('span', {}, description, ' ',
+          tagList(status === 'active' ? tags : [status, ...tags]))});
+    const usage = stats && make('span', {class: 'line', title: usageText(network, stats)},
+        usageOf(network), make('span', {class: 'quiet desktop'}, `· ${freeText(network)} free`));
+    return make('div', {class: 'top'}, header,
+        facts([['Usage', usage, 'used'],
+          ['Gateway', network.gateway && make('span', {class: 'mono'}, network.gateway), 'desktop'],
+          ['Site', siteLink(metadata.site)], ['VLAN', vlanOf(network, this.known.vlan)],
+          ['Tenant', tenantLink(metadata.tenant), 'desktop'],
+          ['Parent', parent && networkLink(parent), 'desktop']]),
+        this.tabs(network, view));
+  }
+
+  /**
+   * @param {Api.Network} network
+   * @returns {{primary: Action, others: Action[], menu: import('./widgets.js').Actions}}
+   */
+  actionsFor(network) {
+    const hasSubnets = isParent(network);
+    const next = !hasSubnets && network.stats?.first_available;
+    /** @type {Record<string, Action>} */
+    const {allocate, carve, reserve, edit} = {
+      allocate: {needs: 'allocator', key: 'a', act: () => this.allocate(''),
+        text: next && phone.matches ? 'Allocate' : `Allocate ${next || 'address'}`},
+      carve: {text: 'Add subnet', needs: 'editor', key: 'c', act: () => this.carve()},
+      reserve: {text: 'Reserve', needs: 'editor', key: 'r', act: () => this.reserve('')},
+      edit: {text: 'Edit', needs: 'editor', key: 'e', act: () => this.edit()}};
+    const isHidden = this.element.matches('.no-map');
+    return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
+      menu: [...(hasSubnets ? [allocate, reserve] : [carve]),
+        !hasSubnets && {text: 'Paste hosts', needs: 'allocator', act: () => this.paste()},
+        {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
+        {text: isHidden ? 'Show map' : 'Hide map', act: () => {
+          localStorage.setItem(mapName, this.element.classList.toggle('no-map') ? 'off' : 'on');
+          return this.actions.changed();
+        }}, {...earlierTimeAction, icon: undefined},
+        {text: 'Delete', needs: 'editor', isDanger: true, act: () => this.remove()}]};
+  }
+
+  /** @param {Api.Network} network @param {string} view */
+  tabs(network, view) {
+    const {stats, children_count: subnets = 0} = network;
+    const hasSubnets = isParent(network);
+    const current = view === (hasSubnets ? 'subnets' : 'addresses') ? 'net' : view;
+    const tab = (/** @type {string} */ name, /** @type {string} */ text, count = 0) =>
+      make('a', {href: linkTo({view: name}), 'aria-current': name === current && 'page'}, text,
+          count > 0 && make('span', {class: 'tag desktop', 'aria-hidden': 'true'},
+              shortNumber(count)));
+    const styleText = () => (this.map.isNumbered ? 'Compact map' : 'Numbered map');
+    const style = make('button', {class: 'plain desktop map-style', onclick: () => {
+      this.map.toggleNumbers();
+      fill(style, icon('grid'), styleText());
+    }}, icon('grid'), styleText());
+    const size = Number(stats?.total_ips ?? 0);
+    const hasNumbers = ['net', 'addresses'].includes(current) &&
+      (this.zoom !== '' || (size > 64 && size <= 1024));
+    return make('nav', {class: 'tabs', 'aria-label': 'Network views'},
+        hasSubnets && tab('net', 'Subnets', subnets),
+        tab(hasSubnets ? 'addresses' : 'net', 'Addresses',
+            subnets ? 0 : Number(stats?.allocated_ips ?? 0)),
+        stats && tab('reservations', 'Reservations', this.known.reservations),
+        stats && tab('plan', 'Planner'), tab('history', 'History'), tab('details', 'Details'),
+        hasNumbers && style);
   }
 
   // ---- actions ----
-  /** @param {Promise<any>} done */
+  /** @template Result @param {Promise<Result>} done */
   async after(done) {
     const result = await done;
     if (result) await this.actions.changed();
@@ -190,7 +269,8 @@ export class NetworkPane {
   }
   async allocate(/** @type {string} */ ip) {
     const {allocate} = await screenOf('address-forms');
-    const made = await this.after(allocate(this.network, ip, this.network.stats.first_available));
+    const {network} = this;
+    const made = await this.after(allocate(network, ip, network.stats?.first_available ?? ''));
     if (made) this.actions.openAddress(made.ip);
   }
   paste = async () => this.after((await screenOf('paste')).pasteHosts(this.network));
@@ -217,39 +297,19 @@ export class NetworkPane {
   }
 }
 
-/** @param {any} network @returns {string} */
-function usage(network) {
-  const {stats} = network;
-  const unit = subnetUnitOf(prefixOf(network));
+/** @param {Api.Network} network */
+async function readVlanOf({id, metadata: {vlan: vid} = {}}) {
+  return vid ? (await readVlans({vid})).get(id) : undefined;
+}
+
+/** @param {Api.Network} network @param {Api.Stats} stats */
+export function usageText(network, stats) {
+  const unit = subnetUnitOf(prefixOfNetwork(network));
   const number = (/** @type {bigint} */ value) =>
     (value < 10n ** 8n ? value.toLocaleString('en') : shortNumber(value));
   const total = BigInt(stats.total_ips);
   const used = total - BigInt(stats.available_ips);
   if (unit > 1n)
     return `${number((used + unit - 1n) / unit)} of ${number((total + 1n) / unit)} /64s used`;
-  return `${number(used)} of ${number(total)} used (${usedText(stats)}), ` +
-    `${number(total - used)} free`;
-}
-
-/** @param {any} network */
-function facts(network) {
-  const prefix = prefixOf(network);
-  const {stats} = network;
-  const fact = (/** @type {string} */ name, /** @type {any} */ value) =>
-    value && make('span', {}, make('span', {class: 'quiet'}, `${name} `), String(value));
-  const hosts = prefix.family === 4 && prefix.length < 31 && !network.pool && !isParent(network) &&
-    formatRange({...prefix, value: prefix.value + 1n}, lastOf(prefix).value - 1n);
-  const seconds = network.quarantine_seconds;
-  return [stats && make('span', {class: stats.threshold_reached && 'problem'}, usage(network)),
-    fact('warning threshold', network.threshold_percent &&
-      `${network.threshold_percent}%${stats?.threshold_reached ? ', reached' : ''}`),
-    prefix.family === 4 && fact('mask', maskOf(prefix)), fact('hosts', hosts),
-    fact('gateway', network.gateway),
-    fact('status', network.status === 'active' ? '' : network.status),
-    fact('allocation order', network.strategy),
-    fact('pool', network.pool && 'every address is usable'),
-    fact('quarantine', seconds && duration(seconds)),
-    ...Object.entries(network.metadata ?? {}).map(([name, value]) =>
-      fact(name.replaceAll('_', ' '), value)),
-    fact('comments', network.comments)];
+  return `${number(used)} of ${number(total)} used, ${number(total - used)} free`;
 }

@@ -102,11 +102,12 @@ export class Observations {
   /**
    * Joins the allocations that a filter has read with the observations of the entire network.
    * @param {any[]} allocations
-   * @param {{within?: string, max: number}} limits
+   * @param {{within?: string, max: number, status: string}} limits
    * @param {(ip: string) => string} describe
    */
-  async joinAll(allocations, {within, max}, describe) {
-    let {data, next} = this.page;
+  async joinAll(allocations, {within, max, status}, describe) {
+    let {data, next} =
+      status && this.page.next ? await read(this.path, {...this.query, status}) : this.page;
     while (next && data.length < max) {
       const page = await readNext(next);
       [data, next] = [data.concat(page.data), page.next];

@@ -53,8 +53,8 @@ export function place() {
 
 /**
  * Returns a link to the current place with some parts changed. A change of the view or the network
- * drops the parts that belong to it. Tables keep their columns, and the list of networks keeps its
- * filter everywhere except on the overview.
+ * drops the parts that belong to it. The tables of one network keep their columns only in that
+ * network, and the list of networks keeps its filter everywhere except on the overview.
  * @param {Partial<Place>} change
  */
 export function linkTo(change) {
@@ -67,6 +67,8 @@ export function linkTo(change) {
     for (const name of Object.keys(now))
       if (name.endsWith('.filter') && name !== 'networks.filter') delete now[name];
   }
+  if ('cidr' in change && change.cidr !== now.cidr)
+    for (const name of ['addresses.columns', 'subnets.columns']) delete now[name];
   const {vrf, view, cidr, ...rest} = /** @type {Place} */ ({...now, ...change});
   const isOverview = view === 'net' && !cidr;
   if (isOverview) for (const part of ['filter', 'sort']) rest[`networks.${part}`] = '';

@@ -1,13 +1,19 @@
-// The address panel: the current holder of an address, its previous holders, and its actions.
+// The address panel: the holder of an address, what discovery has found, and the actions.
 import {isPast, missingRole, permissionIn, read, screenOf} from './api.js';
-import {copy, fill, hostName, icon, localTime, make, tagList, timeLeft} from './elements.js';
-import {go} from './place.js';
+import {copy, fill, hostName, localTime, make, tagList, timeLeft} from './elements.js';
+import {go, place} from './place.js';
+import {labelOf} from './table-layout.js';
+import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
+  withLinks} from './widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
-const [forms] = await Promise.all([screenOf('address-forms'), screenOf('network-forms'),
-  screenOf('dialogs'), screenOf('fields')]);
+const [forms, {Related}] = await Promise.all([screenOf('address-forms'), screenOf('sheet-related'),
+  screenOf('network-forms'), screenOf('dialogs'), screenOf('fields')]);
 
-const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 16) : '');
+const day = (/** @type {string | null | undefined} */ time) =>
+  (time ? localTime(time).slice(0, 16) : '');
+const mono = (/** @type {string | null | undefined} */ text) =>
+  text && make('span', {class: 'mono'}, text);
 
 export class Sheet {
   /**
@@ -15,11 +21,14 @@ export class Sheet {
    */
   constructor(actions) {
     this.actions = actions;
-    /** @type {any} */
+    /** @type {Api.Allocation | null} */
     this.allocation = null;
     this.ip = '';
     this.isEdited = false;
-    this.body = make('div', {class: 'parts'});
+    this.vrf = '';
+    this.related = new Related();
+    /** The section that the form replaces while the address is edited. */
+    this.body = make('section');
     this.element = make('aside', {class: 'sheet', 'aria-label': 'Address', hidden: true,
       tabindex: -1,
       onkeydown: (/** @type {KeyboardEvent} */ event) => {
@@ -41,6 +50,7 @@ export class Sheet {
     if (!ip) this.setOpen(false);
     if (isNew) this.isEdited = false;
     if (!ip || this.isEdited) return; // what somebody types stays
+    /** @type {{data: Api.AddressInfo}} */
     const {data} = await read(`addresses/${ip}`, {vrf});
     const discovery = data.observation && !isPast() ? await screenOf('observations') : null;
     const permission = await permissionIn(data.network);
@@ -52,20 +62,16 @@ export class Sheet {
       this.element.focus();
     });
     this.allocation = data.allocation;
-    fill(this.element, make('div', {class: 'title'}, make('h2', {class: 'mono'}, data.ip),
-        make('span', {class: `state ${data.status}`}, data.status),
-        make('button', {class: 'plain', title: 'Shortcut: y', onclick: () => copy(data.ip)},
-            'Copy'),
-        make('button', {class: 'plain', 'aria-label': 'Close', onclick: this.actions.close},
-            icon('close'))),
-    this.body);
-    fill(this.body,
-        ...(data.allocation ? [this.holder(data), observed] : [observed, this.nobody(data)]),
-        history(data.history.filter((/** @type {any} */ one) => one.id !== data.allocation?.id)),
-        (data.allocation || data.history.length > 0) && make('a',
-            {href: `#/vrf/${encodeURIComponent(vrf)}/activity/${data.ip}`}, 'Show all changes'));
-    this.setOpen(true); // not sooner: all beside it would be laid out for an empty one, too
-    if (isNew) this.element.focus();
+    this.body = data.allocation ? this.holder(data.allocation, data.network) : this.nobody(data);
+    const controls = () => /** @type {HTMLElement[]} */ (
+      [...this.element.querySelectorAll('a, button')]);
+    const focused = controls().findIndex((one) => one === document.activeElement);
+    fill(this.element, this.head(data, discovery?.noteOf(data)),
+        ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
+    void this.related.show(vrf, data);
+    // The panel opens only now, so that the page is not laid out for an empty one first.
+    this.setOpen(true);
+    (isNew ? this.element : controls()[focused])?.focus();
   }
 
   /** @param {boolean} isOpen */
@@ -74,35 +80,51 @@ export class Sheet {
     document.body.classList.toggle('aside', isOpen);
   }
 
-  /** @param {any} data */
-  holder({allocation, network}) {
-    const fact = (/** @type {string} */ name, /** @type {any} */ value) =>
-      value && [make('dt', {}, name), make('dd', {}, value)];
-    const {mac, ...metadata} = allocation.metadata ?? {};
-    return make('div', {}, make('dl', {}, ...[
-      fact('hostname', allocation.hostname && allocation.name && allocation.hostname),
-      fact('name', allocation.name || allocation.hostname),
-      fact('MAC', mac),
-      fact('description', allocation.description),
-      ...forms.attributes.map(({name, label}) => fact(label.toLowerCase(), allocation[name])),
-      fact('block', allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`),
-      fact('allocated on', day(allocation.allocated_at)),
-      fact('lease', allocation.expires_at &&
-        `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`),
-      fact('tags', allocation.tags.length > 0 && tagList(allocation.tags)),
-      ...Object.entries(metadata).map(([name, value]) => fact(name, String(value)))].flat()),
-    make('div', {class: 'buttons'},
-        make('button', {class: 'do', 'data-writes': 'allocator', onclick: () => this.edit()},
-            make('u', {}, 'E'), 'dit'),
-        !allocation.end_ip && make('button', {class: 'do', 'data-writes': 'allocator',
-          onclick: () => this.move(allocation, network)}, 'Move'),
-        allocation.expires_at && make('button', {class: 'do', 'data-writes': 'allocator',
-          onclick: () => this.after(forms.renew(allocation))}, 'Renew'),
-        make('button', {class: 'do', 'data-writes': 'allocator', onclick: () => this.release()},
-            'Release')));
+  /** @param {Api.AddressInfo} data @param {import('./elements.js').Child} note */
+  head({ip, status, allocation, network}, note) {
+    const {close} = this.actions;
+    const back = iconButton('left', 'Back', close, 'plain phone');
+    const copyButton = iconButton('copy', 'Copy', () => copy(ip), allocation ? 'do' : 'plain');
+    copyButton.title = 'Copy the address (shortcut: y)';
+    const needs = 'allocator';
+    return make('div', {class: 'sheet-head'},
+        make('div', {class: 'line'}, back, make('h2', {class: 'mono'}, ip),
+            make('span', {class: 'tag status'}, status), make('span', {class: 'push'}),
+            !allocation && copyButton, iconButton('close', 'Close', close, 'plain desktop')),
+        allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
+        allocation && make('div', {class: 'line sheet-actions'},
+            actionButton({text: 'Edit', needs, key: 'e', act: () => this.edit()}),
+            !allocation.end_ip && network &&
+              actionButton({text: 'Move', needs, act: () => this.move(allocation, network)}),
+            copyButton, !isPast() && menuButton([allocation.expires_at ?
+              {text: 'Renew', needs, act: () => this.after(forms.renew(allocation))} : null,
+            {text: 'Release', needs, isDanger: true, act: this.release}])),
+        note);
   }
 
-  /** @param {any} data */
+  /** @param {Api.Allocation} allocation @param {Api.Network | null} network */
+  holder(allocation, network) {
+    const {mac, site, tenant, ...metadata} = allocation.metadata ?? {};
+    const text = (/** @type {unknown} */ value) => (value ? withLinks(String(value)) : '');
+    /** @type {Record<string, unknown>} */
+    const fields = {...allocation};
+    /** @type {(label: string, value: unknown) => [string, import('./elements.js').Child]} */
+    const entry = (label, value) => [label, text(value)];
+    return make('section', {}, pairs([
+      entry('Display name', allocation.hostname && allocation.name),
+      ['MAC address', mono(mac)], entry('Description', allocation.description),
+      ...forms.attributes.map(({name, label}) => entry(label, fields[name])),
+      ['Block', mono(allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`)],
+      ['Lease', allocation.expires_at &&
+        `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`],
+      ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],
+      ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)],
+      ...Object.entries(metadata).map(([name, value]) => entry(labelOf(name), value)),
+      ['Network', network && network.cidr !== place().cidr && networkLink(network)],
+      ['Allocated on', day(allocation.allocated_at)]]));
+  }
+
+  /** @param {Api.AddressInfo} data */
   nobody(data) {
     const why = data.status === 'quarantined' ?
       `This address was recently in use. It becomes available ${day(data.quarantine_ends_at)}.` :
@@ -113,14 +135,14 @@ export class Sheet {
         'Network and broadcast addresses are not allocated automatically.' : '';
     const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
     const missing = missingRole(data.status === 'free' ? 'allocator' : 'editor', this.element);
-    return make('div', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
+    return make('section', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
         canHave && (missing ?
           make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :
-          this.offer(data.network.id, data.ip)));
+          this.offer(data.network?.id ?? '', data.ip)));
   }
 
   /**
-   * Who wants the address fills in the form that stands there.
+   * Returns the form that allocates the address.
    * @param {string} networkId
    * @param {string} ip
    */
@@ -130,17 +152,17 @@ export class Sheet {
       if (result) await this.actions.changed();
       else this.actions.close();
     });
-    // What others do meanwhile does not empty it.
+    // A live update must not clear the form.
     form.addEventListener('focusin', () => (this.isEdited = true));
     return form;
   }
 
-  /** @param {Promise<any>} done */
+  /** @param {Promise<unknown>} done */
   async after(done) {
     if (await done) await this.actions.changed();
   }
 
-  /** @param {any} allocation @param {any} network */
+  /** @param {Api.Allocation} allocation @param {Api.Network} network */
   async move(allocation, network) {
     const moved = await forms.move(allocation, network);
     if (!moved) return;
@@ -148,7 +170,7 @@ export class Sheet {
     await this.actions.changed();
   }
 
-  /** In place: each field where its value stood. */
+  /** Replaces the values with a form. */
   async edit() {
     if (!this.allocation || this.isEdited) return;
     const version = await read(`allocations/${this.allocation.id}`);
@@ -157,7 +179,7 @@ export class Sheet {
       await this.stopEditing();
       if (result) await this.actions.changed();
     });
-    this.body.firstElementChild?.replaceWith(form);
+    fill(this.body, form);
     const [hostname, name] = form.querySelectorAll('input');
     const first = name.value && !hostname.value ? name : hostname;
     first.focus();
@@ -166,16 +188,9 @@ export class Sheet {
 
   async stopEditing() {
     this.isEdited = false;
-    await this.show(this.vrf ?? '', this.ip);
+    await this.show(this.vrf, this.ip);
     this.element.focus();
   }
 
   release = () => this.allocation && this.after(forms.release(this.allocation));
 }
-
-/** @param {any[]} before */
-const history = (before) => before.length > 0 &&
-  make('div', {class: 'history'}, make('h3', {}, 'Previous holders'),
-    ...before.map((one) =>
-        make('p', {}, make('span', {}, hostName(one) || one.description || one.owner || one.id),
-        make('span', {class: 'quiet'}, `${day(one.allocated_at)} – ${day(one.released_at)}`))));

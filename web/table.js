@@ -25,7 +25,8 @@ const paper = matchMedia('print');
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
  * @typedef {{path: string, query: Record<string, any>, keep?: (object: any) => boolean,
  *   fullest?: () => Promise<string[]>, skipsSearch?: boolean,
- *   takesDiscovery?: boolean, join?: (objects: any[], limits: {within?: string, max: number}) =>
+ *   takesDiscovery?: boolean,
+ *   join?: (objects: any[], limits: {within?: string, max: number, status: string}) =>
  *     Promise<{objects: any[], warning: string}>}} List
  *   `join` adds data from another source before the filter is applied.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
