@@ -43,7 +43,7 @@ function columnsOf(scope) {
   const {network, vrf} = scope;
   const widest = !network ? '2001:db8:0000:0000::0000' : network.cidr.includes(':') ?
     `${network.cidr.split('/')[0]}0000${isWide(scope) ? '00000' : ''}` :
-    `${formatAddress(lastOf(prefixOfNetwork(network)))}00`;
+    `${formatAddress(lastOf(prefixOfNetwork(network)))} – .9`;
   return [
     {key: 'ip', label: 'Address', isMono: true, order: (one) => orderOf(one.ip),
       widthMin: widthOf(widest, true), value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
@@ -78,7 +78,7 @@ export async function readReserved(network) {
   if (!network) return [];
   const {id, stats, gateway} = network;
   const hasReservations = stats && BigInt(stats.reserved_ips) >
-    BigInt(stats.delegated_ips) + BigInt(stats.quarantined_ips);
+    BigInt(stats.delegated_ips ?? 0) + BigInt(stats.quarantined_ips ?? 0);
   /** @type {Api.Reservation[]} */
   const reservations = hasReservations ? (await read(`networks/${id}/reservations`)).data : [];
   return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway'}] : []),

@@ -9,9 +9,8 @@ const numberWidthMin = 17;
 /**
  * @typedef {import('./map.js').Shown} Shown
  * @typedef {[x: number, y: number, width: number, height: number]} Box
- * @typedef {{from: number, to: number, cidr: string, description?: string, names: string[]}} Block
- *   The cells of a subnet, or of free space if `cidr` is empty. Its label is the first name that
- *   fits.
+ * @typedef {{from: number, to: number, cidr: string, length: number, description?: string}} Block
+ *   The cells of a subnet, or of free space if `cidr` is empty.
  * @typedef {{from: number, to: number, block: Block, box: Box}} Piece a block's part in one row
  */
 
@@ -30,7 +29,7 @@ export function blocksIn({first, size, count, data}, subnets) {
     const prefix = parsePrefix(cidr);
     if (!prefix || sizeOf(prefix) < size || prefix.value < first.value || prefix.value >= end)
       continue;
-    blocks.push({cidr, description, names: [description, cidr, `/${prefix.length}`].filter(Boolean),
+    blocks.push({cidr, description, length: prefix.length,
       from: cellOf(prefix.value), to: Math.min(cellOf(lastOf(prefix).value), count - 1)});
   }
   if (data.states) return blocks;
@@ -41,7 +40,7 @@ export function blocksIn({first, size, count, data}, subnets) {
     const run = blocksOf({...first, value: first.value + BigInt(from) * size},
         first.value + BigInt(to) * size - 1n);
     for (const free of run.filter((one) => sizeOf(one) / size >= freeCellsMin)) {
-      blocks.push({cidr: '', names: [`Free /${free.length}`], from: cellOf(free.value),
+      blocks.push({cidr: '', length: free.length, from: cellOf(free.value),
         to: cellOf(lastOf(free).value)});
     }
   }

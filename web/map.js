@@ -74,7 +74,7 @@ export class AddressMap {
     this.marks = null;
     this.findings = make('div', {class: 'findings', hidden: true});
     /** The pane shows the legend beside the filter of its table. */
-    this.legend = make('div', {class: 'legend'}, this.findings);
+    this.legend = make('div', {class: 'legend'}, make('div', {class: 'keys'}), this.findings);
     /** @type {Api.Network[]} */
     this.subnets = [];
     /** What `subnets` was read for. */
@@ -237,10 +237,9 @@ export class AddressMap {
   drawLegend({states: letters, delegated}) {
     const keys = [['taken', 'Allocated', true],
       ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
-      ['kept', 'Reserved', true], ['rest', 'In quarantine', letters?.includes('q')],
-      ['free', 'Free', true]].filter(([, , isShown]) => isShown);
-    for (const old of this.legend.querySelectorAll('.key')) old.remove();
-    this.legend.prepend(...keys.map(([name, text]) =>
+      ['kept', 'Reserved', true], ['free', 'Free', true],
+      ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
+    fill(this.legend.children[0], ...keys.map(([name, text]) =>
       make('span', {class: 'key'}, make('i', {class: name}), String(text))));
   }
 
@@ -322,8 +321,12 @@ export class AddressMap {
 
   /** @param {import('./map-drawing.js').Piece[]} pieces */
   drawBlockLabels(pieces) {
-    const labels = pieces.flatMap(({block, box}) => {
-      const text = block.names.find((name) => name.length * 6.2 + 4 <= box[2]);
+    const labels = pieces.flatMap(({block, box, from, to}) => {
+      // A free block of several rows is labelled with the prefix length of each row.
+      const length = block.length + Math.log2((block.to - block.from + 1) / (to - from + 1));
+      const names = block.cidr ? [block.description, block.cidr, `/${block.length}`] :
+        [`Free /${length}`];
+      const text = names.find((name) => name && name.length * 6.2 + 4 <= box[2]);
       return text && box[3] >= 12 ? [{text, box, isFree: !block.cidr}] : [];
     });
     const key = JSON.stringify(labels);

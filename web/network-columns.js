@@ -25,7 +25,7 @@ function holdsOf({cidr, status, children_count: subnets}) {
 /** Links and containers are meant to fill up, so they warn only at a threshold of their own. */
 export const isNearlyFull = (/** @type {Api.Network} */ network) => Boolean(network.stats &&
   (network.stats.threshold_percent ? network.stats.threshold_reached :
-    network.stats.used_percent >= nearlyFullPercent && holdsOf(network) === 'hosts'));
+    Number(network.stats.used_percent) >= nearlyFullPercent && holdsOf(network) === 'hosts'));
 
 /** Shows the shares that are allocated, in subnets and reserved. @param {Api.Stats} stats */
 export function usageBar(stats, isFull = false) {
@@ -37,9 +37,9 @@ export function usageBar(stats, isFull = false) {
       part(delegated), part(Number(stats.reserved_ips) - delegated));
 }
 
-export const usedText = (/** @type {Api.Stats} */ stats) =>
-  (stats.used_percent < 1 && (Number(stats.allocated_ips) || Number(stats.reserved_ips)) ? '<1%' :
-    `${Math.floor(stats.used_percent)}%`);
+/** @param {Api.Stats} stats */
+export const usedText = ({used_percent: used = 0, allocated_ips: allocated, reserved_ips: kept}) =>
+  (used < 1 && (Number(allocated) || Number(kept)) ? '<1%' : `${Math.floor(used)}%`);
 
 /** The bar and the percentage, with a warning if the network is nearly full. */
 export function usageOf(/** @type {Api.Network} */ network) {

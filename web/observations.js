@@ -348,7 +348,7 @@ export function sectionOf({ip, observation, allocation, network, reservation, st
   const mac = (/** @type {string | null | undefined} */ text) =>
     text && !allocation && make('span', {class: 'mono'}, text);
   const both = allocation && observation.other_mac &&
-    ![observation.mac, observation.other_mac].includes(allocation.mac);
+    ![observation.mac, observation.other_mac].includes(allocation.mac ?? '');
   return make('section', {class: 'observed', 'aria-label': 'Discovery'},
       pairs([['Last seen', `${dayOf(observation.last_seen)} (${daysAgo(observation.last_seen)})`],
         ['First seen', dayOf(observation.first_seen)],

@@ -92,6 +92,7 @@ export class Layout {
     const inputs = [this.sample, this.options.columns, state.columns, state.sort];
     if (inputs.every((one, i) => one === this.inputs[i])) return;
     this.inputs = inputs;
+    /** @type {{metadata?: Record<string, string>}[]} */
     const sample = this.sample ?? [];
     const keys = new Set(sample.flatMap((object) => Object.keys(object.metadata ?? {})));
     const named = [...chosenKeys(state) ?? [], state.sort].map((key) => key.replace(/^-/, ''))

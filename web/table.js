@@ -93,7 +93,7 @@ export class Table {
     exportButton.querySelector('svg')?.replaceWith(icon('save'));
     this.presets = make('span', {class: 'presets'});
     this.tools = make('div', {class: 'tools'},
-        make('label', {class: 'box'}, icon('filter'), this.filter), this.presets, this.count,
+        make('div', {class: 'box'}, icon('filter'), this.filter), this.presets, this.count,
         make('span', {class: 'table-actions'}, columns, menu, exportButton));
     this.bulk = make('div', {class: 'bulk', hidden: true});
     this.all = make('input', {type: 'checkbox', 'aria-label': 'Select all', onclick: async () =>
