@@ -361,7 +361,7 @@ export class AddressList {
     const family = cidr.includes(':') ? 6 : 4;
     const kind = reserved ? 'kept' : 'gap';
     const offer = (/** @type {string} */ ip) => () => make('button', {class: 'link', tabindex: -1,
-      'data-writes': 'allocator', 'aria-label': `Allocate from ${ip}`,
+      'data-writes': 'allocator', 'aria-label': `${ip}: Allocate`,
       onclick: () => this.actions.allocate(ip)}, 'Allocate');
     const single = (/** @type {string} */ state) => {
       const ip = formatAddress({family, value: first});

@@ -4,6 +4,7 @@ import {orderOf} from './address-list.js';
 import {contains, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, newKey, read, readNext, screenOf, write} from './api.js';
 import {counted, fill, hostName, icon, make, say} from './elements.js';
+import {labelOf} from './table-layout.js';
 import {pairs, stateBadge} from './widgets.js';
 
 const poolTag = 'dhcp';
@@ -27,10 +28,13 @@ const findingOf = (/** @type {string} */ status) =>
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
 
-/** Observations are dated by the UTC day. @param {string | null} [time] */
+/** Observations are dated by the UTC day. @param {string} time */
+const daysSince = (time) => Math.floor((Date.now() - Date.parse(time.slice(0, 10))) / 86_400_000);
+
+/** @param {string | null} [time] */
 function daysAgo(time) {
   if (!time) return '';
-  const days = Math.floor((Date.now() - Date.parse(time.slice(0, 10))) / 86_400_000);
+  const days = daysSince(time);
   return days < 1 ? 'today' : days < 2 ? 'yesterday' : `${days} days ago`;
 }
 
@@ -129,10 +133,11 @@ export class Observations {
     const nameOf = (/** @type {Host} */ one) => (one.id ? hostName(one) : one.observation?.hostname);
     const statusCell = (/** @type {Host} */ one) => {
       const [status, finding] = [statusOf(one), findingOf(statusOf(one))];
-      return finding ? stateBadge(finding.tone, status[0].toUpperCase() + status.slice(1),
-          finding.icon) : make('span', {class: 'quiet', title: `discovery=${status}`},
-          status === 'unseen' ? 'Never seen' : status &&
-            daysAgo(one.observation?.last_seen).replace(/^(?=\D)/, 'Seen '));
+      const seen = one.observation?.last_seen;
+      const text = status === 'stale' ? `Stale, ${daysSince(seen ?? '')} d` : labelOf(status);
+      if (finding) return stateBadge(finding.tone, text, finding.icon);
+      return make('span', {class: 'quiet', title: `discovery=${status}`},
+          status === 'unseen' ? 'Never seen' : daysAgo(seen).replace(/^(?=[a-z])/, 'Seen '));
     };
     /** @type {Column[]} */
     const columns = [
@@ -141,7 +146,7 @@ export class Observations {
         make('span', {class: 'phone'}, markOf(statusOf(one), true)))},
       {...name, value: nameOf,
         cell: (one) => (one.id ? name.cell?.(one) : make('i', {}, nameOf(one)))},
-      {key: 'discovery', label: 'Discovery', value: statusOf, width: 94, isKept: true,
+      {key: 'discovery', label: 'Discovery', value: statusOf, width: 100, isKept: true,
         order: (one) => `${rankOf({status: statusOf(one)})} ${statusOf(one)}`, cell: statusCell},
       {...mac, cell: (one) => (one.id ? mac.cell?.(one) :
         make('i', {class: 'quiet'}, one.observation.mac))},

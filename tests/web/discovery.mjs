@@ -11,7 +11,7 @@ const holder = async (host) => (await api(`addresses/${ip(host)}?vrf=${vrf}`)).a
 const observe = (...hosts) => api('observations', {vrf, trust: true, hosts});
 const line = (page, address) => page.locator(`.object[data-key="${address}"]`);
 const marked = (page, address, name) =>
-  line(page, address).getByRole('img', {name, exact: true}).waitFor();
+  line(page, address).locator('.state').getByText(new RegExp(`^${name}`, 'i')).waitFor();
 const sheet = (page) => page.getByRole('complementary');
 const listed = (page, ...hosts) => until(`the table lists ${hosts}`, async () =>
   String(await pane(page).locator('.object').evaluateAll((rows) =>
@@ -54,8 +54,8 @@ await observe(...[[1, 1], [2, 2, 'printer'], [3, 3], [4, 4, 'camera'], [10, 10],
 await flow('the map, the table and the panel mark what differs from the plan', async (page) => {
   for (const [host, status] of [[2, 'unknown'], [11, 'mismatch'], [13, 'stale'], [20, 'conflict']])
     await marked(page, ip(host), status);
-  for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)], [10, 'ok'],
-    [12, 'unseen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
+  for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)], [10, 'Seen today'],
+    [12, 'Never seen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
     await line(page, ip(host)).getByText(text, {exact: true}).first().waitFor();
   await page.getByText('4 allocations, 7 unallocated hosts').waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
@@ -66,14 +66,14 @@ await flow('the map, the table and the panel mark what differs from the plan', a
   await select(page, 2);
   await page.getByRole('button', {name: 'Adopt selected'}).waitFor();
   await checkAccessible(page, '#network, aside');
-}, at(office));
+}, at(office, '?addresses.columns=name,description,last_seen,observed_mac'));
 
 await flow('the filter covers observations', async (page) => {
   await press(page, '3 unknown');
   await listed(page, 2, 3, 4);
   for (const [filter, ...hosts] of [['mismatch', 11], ['camera', 4], ['0200.0000.0099', 11],
     [`last_seen<${now.slice(0, 10)}`, 13], ['10.77.0.0/30', 1, 2, 3]]) {
-    await page.getByLabel('Filter allocations').fill(filter);
+    await page.getByLabel('Filter addresses').fill(filter);
     await listed(page, ...hosts);
   }
 }, at(office));
@@ -110,7 +110,7 @@ await flow('an earlier time shows no observations', async (page) => {
 
 await flow('one click adopts a host, and Undo reverses it', async (page) => {
   await page.getByRole('button', {name: 'Adopt this host'}).dblclick();
-  await line(page, ip(2)).getByText('ok', {exact: true}).waitFor();
+  await line(page, ip(2)).getByText('Seen today').waitFor();
   const {hostname, mac: adopted} = await holder(2);
   checkEqual([hostname, adopted], ['printer', mac(2)]);
   await press(page, 'Undo');
@@ -186,6 +186,6 @@ await flow('a network with many observations is shown in pages', async (page) =>
   await marked(page, '10.80.9.195', 'unknown');
   await table.getByText('Show next addresses').click();
   await page.getByText('501 unallocated hosts').waitFor();
-  await page.getByLabel('Filter allocations').fill('discovery=unknown');
+  await page.getByLabel('Filter addresses').fill('discovery=unknown');
   await page.getByText('3,000 unallocated hosts').waitFor();
 }, at(large));

@@ -1,6 +1,7 @@
 // Grants: the buttons follow the user's role in each network, and an admin manages the grants.
 import {api, flow, heading, live, row, servers, signInBy, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit, visit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, offers, pane, press, submit,
+  visit} from './steps.mjs';
 
 await signInBy('token');
 const markup = '<img src=x>';
@@ -18,6 +19,8 @@ const enabled = (scope, name) =>
   scope.getByRole('button', {name, exact: true, disabled: false}).waitFor();
 const lacks = (scope, name, role) => scope.getByRole('button', {name, exact: true, disabled: true})
     .and(scope.getByTitle(`This requires the role ${role}`)).waitFor();
+const menuLacks = (scope, name, role) =>
+  offers(scope, name, {disabled: true, title: `This requires the role ${role}`});
 const cellsOf = async (page, table, name) => {
   const found = page.getByRole('table', {name: table, exact: true}).getByRole('row', {name});
   await found.waitFor();
@@ -65,11 +68,12 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
 await flow('an allocator can use the buttons only in covered networks', async (page) => {
   await api('grants', {group: markup, role: 'allocator', within: '10.57.0.0/20'});
   await signInWith(page, {name: 'servers', role: 'viewer', groups: [markup]});
-  for (const name of ['Allocate 10.58.0.2', 'Paste hosts']) await lacks(page, name, 'allocator');
-  await lacks(page, 'New network', 'editor');
+  await lacks(page, 'Allocate 10.58.0.2', 'allocator');
+  await menuLacks(page, 'Paste hosts', 'allocator');
+  await lacks(page, 'Add a network', 'editor');
   await page.keyboard.press('a');
   await goTo(page, `${hashOf(foreign)}?sel=10.58.0.1`);
-  await lacks(sheet(page), 'Release', 'allocator');
+  await menuLacks(sheet(page), 'Release', 'allocator');
   await page.keyboard.press('Delete');
   await checkAccessible(page, '#network, aside');
   checkEqual(await dialog(page).count(), 0);
@@ -77,15 +81,17 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   await goTo(page, `${hashOf(covered)}?sel=10.57.1.254`);
   await sheet(page).getByText('This requires the role editor').waitFor();
   await press(sheet(page), 'Close');
-  for (const name of ['Add subnet', 'Reserve', 'Edit', 'Delete']) await lacks(page, name, 'editor');
+  for (const name of ['Reserve', 'Edit']) await lacks(page, name, 'editor');
+  for (const name of ['Add subnet', 'Delete']) await menuLacks(page, name, 'editor');
   await press(page, 'Allocate 10.57.1.1');
   await submit(page, 'Allocate');
-  await enabled(sheet(page), 'Release');
+  await offers(sheet(page), 'Release');
 
   // The panel follows the network of its address, which need not be the network behind it.
   await goTo(page, `${hashOf('10.57.0.0/16')}?sel=10.57.1.1`);
-  await lacks(page, 'Allocate address', 'allocator');
-  await enabled(sheet(page), 'Release');
+  await heading(page, '10.57.0.0/16');
+  await menuLacks(page, 'Allocate address', 'allocator');
+  await offers(sheet(page), 'Release');
 
   await visit(page, 'System');
   await page.getByText(`Your groups: ${markup}`).waitFor();
@@ -98,9 +104,10 @@ await flow('an allocator can use the buttons only in covered networks', async (p
 await flow('the buttons of an editor with a scope follow a grant that comes and goes',
     async (page) => {
   await signInWith(page, {name: 'leeds', role: 'viewer', groups: ['leeds']});
-  await lacks(page, 'New network', 'editor');
+  await lacks(page, 'Add a network', 'editor');
   const {id} = await api('grants', {group: 'leeds', role: 'editor', site});
-  for (const name of ['New network', 'Add subnet', 'Reserve', 'Edit']) await enabled(page, name);
+  for (const name of ['Add a network', 'Reserve', 'Edit']) await enabled(page, name);
+  await offers(page, 'Add subnet');
   await row(page, foreign).click();
   await heading(page, foreign);
   await lacks(page, 'Reserve', 'editor');
@@ -109,7 +116,7 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await goTo(page, hashOf(covered));
   await enabled(page, 'Reserve');
   await api(`grants/${id}`, undefined, 'DELETE');
-  for (const name of ['New network', 'Reserve']) await lacks(page, name, 'editor');
+  for (const name of ['Add a network', 'Reserve']) await lacks(page, name, 'editor');
 }, {hash: hashOf(covered), ...signedOut});
 
 await flow('a token keeps its own role in its VRF if a grant lets it read more', async (page) => {
@@ -119,6 +126,8 @@ await flow('a token keeps its own role in its VRF if a grant lets it read more',
   await signInWith(page, {name: 'lab', role: 'editor', vrfs: ['lab'], groups: ['readers']});
   await lacks(page, 'Reserve', 'editor');
   await page.getByRole('combobox', {name: 'VRF'}).selectOption('lab');
+  await page.waitForURL('**/vrf/lab');
+  await visit(page, 'Networks');
   await row(page, '10.59.0.0/24').click();
   await enabled(page, 'Reserve');
 }, {hash: hashOf(foreign), ...signedOut});
@@ -133,7 +142,7 @@ if (servers.ways.proxy) {
         async () => (await page.request.get(new URL('api/v1/whoami', page.url()).href)).ok());
     await page.reload();
     await lacks(page, 'Reserve', 'editor');
-    await enabled(page, 'Paste hosts');
+    await offers(page, 'Paste hosts');
     await visit(page, 'System');
     await page.getByText(/^Your groups: .*sales/).waitFor();
     checkEqual(await cellsOf(page, 'Your grants', 'sales'),

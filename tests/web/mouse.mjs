@@ -34,22 +34,23 @@ await flow('a gap unfolds into its addresses', async (page) => {
 
 await flow('the map of a /16 opens down to one address, and leads out again', async (page) => {
   const canvas = page.locator('canvas');
-  await canvas.waitFor();
+  await page.getByText('10.2.192.0', {exact: true}).waitFor();
   const {width, height} = await canvas.boundingBox();
-  await canvas.click({position: {x: width - 4, y: height - 6}}); // the last cell is a /26
-  await page.getByRole('button', {name: '10.2.255.192/26'}).waitFor();
-  await page.getByRole('row', {name: '10.2.255.192 – .254'}).waitFor(); // the table goes along
+  await canvas.click({position: {x: width - 4, y: height - 6}}); // the last cell is a /24
+  await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor();
+  await page.getByRole('row', {name: '10.2.255.0 – .254'}).waitFor(); // the table goes along
   await page.getByRole('button', {name: '10.2.0.0/16'}).click();
-  await page.getByRole('button', {name: '10.2.255.192/26'}).waitFor({state: 'detached'});
+  await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor({state: 'detached'});
+  await page.getByText('10.2.192.0', {exact: true}).waitFor();
   await canvas.click({position: {x: 4, y: 6}}); // the first is in a network below
   await heading(page, '10.2.0.0/24');
 }, {hash: '#/vrf/default/addresses/10.2.0.0/16'});
 
 await flow('free space between networks becomes one', async (page) => {
-  await page.getByText('Columns').click();
+  await page.getByRole('button', {name: 'Columns'}).click();
   await page.getByLabel('Show free space').check();
   await row(page, '10.3.0.0 – 10.255.255.255').getByText('Free').waitFor(); // without a parent
-  await row(page, '10.2.0.0/16').locator('.fold').click();
+  await page.keyboard.press('Escape');
   await row(page, '10.2.5.0 – 10.2.255.255').getByText('Free, 64.3 k addresses').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');

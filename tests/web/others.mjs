@@ -37,7 +37,7 @@ await flow('who edits what another has changed sees both', async (page) => {
   await sheet.getByText('theirs', {exact: false}).first().waitFor();
   await sheet.getByRole('button', {name: 'Use their value'}).waitFor(); // only for the hostname
   await sheet.getByRole('button', {name: 'Save'}).click();
-  await sheet.getByRole('button', {name: 'Release'}).waitFor();
+  await sheet.getByRole('button', {name: 'Save'}).waitFor({state: 'detached'});
   const now = (await api('addresses/10.5.0.1')).allocation;
   check(now.hostname === 'mine' && now.owner === 'them', `it has ${JSON.stringify(now)}`);
 }, {hash: `${hash}?sel=10.5.0.1`});
@@ -99,12 +99,12 @@ await flow('a click is none the less one where the page is drawn anew meanwhile'
   await page.mouse.up();
   await page.getByRole('dialog').waitFor();
   await page.keyboard.press('Escape');
-  await page.getByRole('button', {name: 'Add subnet'}).focus();
+  await page.getByRole('button', {name: 'Reserve', exact: true}).focus();
   const then = await button.textContent();
   await api('allocations', {network_id: id});
   await until('it is another button', async () => await button.textContent() !== then);
   await page.keyboard.press('Enter'); // what had the focus has it
-  await page.getByRole('dialog', {name: /^Add subnets/}).waitFor();
+  await page.getByRole('dialog', {name: /^Reserve/}).waitFor();
 }, {hash});
 
 await flow('however much others write, the page asks four times a second at most', async (page) => {

@@ -1,6 +1,6 @@
 // Who somebody is, on servers that want to know it.
 import {api, check, flow, heading, live, row, servers, signInBy, way} from './browser.mjs';
-import {checkEqual, pick, visit} from './steps.mjs';
+import {checkEqual, offers, pick, visit} from './steps.mjs';
 
 const hash = '#/vrf/default/net/10.13.0.0/24';
 await signInBy('token');
@@ -16,8 +16,9 @@ await flow('task: sign in as a viewer', async (page) => {
   await page.keyboard.press('Enter');
   await page.getByRole('button', {name: 'Add a network', disabled: true}).waitFor();
   await row(page, '10.13.0.0/24').click();
-  for (const name of [/^Allocate/, 'Edit', 'Delete', 'Reserve'])
+  for (const name of [/^Allocate/, 'Edit', 'Reserve'])
     await page.getByRole('button', {name, disabled: true}).first().waitFor();
+  await offers(page, 'Delete', {disabled: true});
   await page.keyboard.press('a');
   await page.getByRole('link', {name: 'History'}).click();
   await page.getByRole('button', {name: 'Undo', disabled: true}).waitFor();

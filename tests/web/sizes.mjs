@@ -94,7 +94,7 @@ await flow('filters and sorting', async (page) => {
   const timed = async (what, most, act, text) => {
     const begin = performance.now();
     await act();
-    await page.locator('#plan').getByText(text).first().waitFor();
+    await page.locator('[data-table=networks]').getByText(text).first().waitFor();
     note(what, performance.now() - begin, 'ms', most);
   };
   const filter = (text) => () => page.getByLabel('Filter networks').fill(text);
@@ -106,7 +106,7 @@ await flow('filters and sorting', async (page) => {
       () => page.getByRole('treegrid').getByRole('button', {name: 'Used'}).click(),
       /^Only the first 10,000 and the \d+ fullest/);
   note('elements of the sorted table', await elements(page), '', 3000);
-}, {hash: '#/vrf/default/net/10.0.0.0/8'});
+}, {hash: '#/vrf/default/networks'});
 
 await flow('5,000 screens', async (page) => {
   await row(page, wide).click();
@@ -119,7 +119,7 @@ await flow('5,000 screens', async (page) => {
   const {usedSize} = await session.send('Runtime.getHeapUsage');
   note('memory of the tab after 5,000 screens', usedSize / 1e6, 'MB', 100);
   note('elements of the page then', await elements(page), '', 3000);
-});
+}, {hash: '#/vrf/default/net/10.0.0.0/8'});
 
 await flow('ten thousand allocations a second', async (page) => {
   await heading(page, '10.0.0.0/8');

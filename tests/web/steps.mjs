@@ -12,6 +12,22 @@ export async function pick(scope, name, menu = 'More actions') {
   await (scope.page?.() ?? scope).getByRole('menuitem', {name, exact: true}).click();
 }
 
+/** Opens "More actions" in a part of the page, waits for an item, and closes the menu again. */
+export async function offers(scope, name, {disabled = false, title = ''} = {}) {
+  const page = scope.page?.() ?? scope;
+  await scope.getByRole('button', {name: 'More actions', exact: true}).first().click();
+  const item = page.getByRole('menuitem', {name, exact: true, disabled});
+  await (title ? item.and(page.getByTitle(title)) : item).waitFor();
+  await page.keyboard.press('Escape');
+}
+
+/** Exports a table in a format, and returns the bytes of the file. */
+export async function exported(table, format) {
+  const [file] =
+    await Promise.all([table.page().waitForEvent('download'), pick(table, format, 'Export')]);
+  return readFileSync(await file.path());
+}
+
 /** Opens one of the pages in the bar. */
 export const visit = (page, name) =>
   page.getByRole('navigation', {name: 'Pages'}).getByRole('link', {name, exact: true}).click();

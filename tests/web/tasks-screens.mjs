@@ -1,6 +1,6 @@
 // Everyday tasks with forms, undo, the history and VLANs. Each result is checked through the API.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit, visit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit, visit} from './steps.mjs';
 
 const at = (cidr, more = '') => ({hash: `#/vrf/default/net/${cidr}${more}`});
 const users = '10.100.20.0/24';
@@ -58,7 +58,7 @@ await flow('task: record a MAC', async (page) => {
 await flow('task: paste 20 hosts with addresses', async (page) => {
   const lines = Array.from({length: 18}, (_, i) =>
     (i % 2 ? `10.100.20.${30 + i},sw-${i}` : `sw-${i}\t10.100.20.${30 + i}`));
-  await press(pane(page), 'Paste hosts');
+  await pick(pane(page), 'Paste hosts');
   await enter(dialog(page), {Hosts: 'x 10.100.20.300'});
   await press(page, 'Preview');
   await page.getByRole('alert').getByText('Line 1').waitFor();
@@ -76,7 +76,7 @@ await flow('task: paste 20 hosts with addresses', async (page) => {
 }, at(users));
 
 await flow('task: give 20 names free addresses', async (page) => {
-  await press(pane(page), 'Paste hosts');
+  await pick(pane(page), 'Paste hosts');
   const names = Array.from({length: 20}, (_, i) => `ap-${i}`);
   await enter(dialog(page), {Hosts: [...names, 'fixed 10.100.20.2'].join('\n')});
   await press(page, 'Preview');
@@ -109,7 +109,7 @@ await flow('task: record a host inside a reserved range', async (page) => {
 }, at(users, '?sel=10.100.20.150'));
 
 await flow('task: carve four /26s', async (page) => {
-  await press(pane(page), 'Add subnet');
+  await pick(pane(page), 'Add subnet');
   await dialog(page).getByLabel('VLAN', {exact: true}).focus();
   await page.locator('datalist option[value="20"]').waitFor({state: 'attached'});
   await dialog(page).getByLabel('Gateway').selectOption('first address');
@@ -129,17 +129,17 @@ await flow('task: plan "2 x /24, 50 hosts"', async (page) => {
 }, {hash: '#/vrf/default/plan/10.101.0.0/22'});
 
 await flow('task: undo a release or deletion', async (page) => {
-  await press(sheet(page), 'Release');
+  await pick(sheet(page), 'Release');
   await submit(page, 'Release');
   checkEqual(await holder('10.100.20.150'), null);
   await press(page.locator('.toast'), 'Undo');
-  await sheet(page).getByRole('button', {name: 'Release'}).waitFor();
+  await sheet(page).getByRole('button', {name: 'Move'}).waitFor();
   checkEqual((await holder('10.100.20.150')).hostname, 'printer');
 
   await api('allocations', {cidr: '10.101.1.0/24', hostname: 'last-one'});
   await page.evaluate((hash) => (location.hash = hash), at('10.101.1.0/24').hash);
   await heading(page, '10.101.1.0/24');
-  await press(pane(page), 'Delete');
+  await pick(pane(page), 'Delete');
   await press(dialog(page), 'Delete');
   await submit(page, 'Release its addresses and delete it');
   checkEqual(await api('networks?cidr=10.101.1.0/24'), []);

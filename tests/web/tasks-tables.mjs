@@ -1,7 +1,6 @@
 // Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
-import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, live, newPage, row, until, way} from './browser.mjs';
-import {pick} from './steps.mjs';
+import {exported, pick, press} from './steps.mjs';
 
 const vrf = 't-main';
 const home = `#/vrf/${vrf}`;
@@ -47,8 +46,7 @@ const cidrsOf = async (query) => (await api(`networks?vrf=${vrf}&${query}`)).map
 async function listed(grid, expected, isComplete = true) {
   let found = [];
   await until('the rows are listed', async () => {
-    found = (await grid.locator('.object .first').allTextContents()).map((text) =>
-      text.replace(/[▸▾]/, ''));
+    found = await grid.locator('.object .first').allTextContents();
     return String(isComplete ? found : found.slice(0, expected.length)) === String(expected);
   }).catch(() => check(false, `the table has ${found} instead of ${expected}`));
 }
@@ -87,22 +85,23 @@ await flow("task: list one site's or customer's subnets", async (page) => {
 }, {hash: `${home}/networks`});
 
 await flow('task: show custom columns', async (page) => {
-  // Only folded networks have a customer.
-  await tableOf(page, 'networks').getByText('Columns').click();
+  await press(tableOf(page, 'networks'), 'Columns');
   await tableOf(page, 'networks').getByLabel('Customer').check();
   await tree(page).getByRole('columnheader', {name: 'Customer'}).waitFor();
   await page.evaluate((hash) => (location.hash = hash), users);
   await address(page, '10.10.20.2').waitFor();
   check(await addresses(page).getByRole('columnheader', {name: 'Lease'}).count() === 0,
       'an empty column is shown');
-  await tableOf(page, 'addresses').getByText('Columns').click();
-  for (const name of ['MAC', 'Switch', 'Port'])
-    await tableOf(page, 'addresses').getByLabel(name, {exact: true}).check();
+  await press(tableOf(page, 'addresses'), 'Columns');
+  for (const name of ['Description', 'Switch', 'Port'])
+    await tableOf(page, 'addresses').getByLabel(name, {exact: true}).setChecked(
+        name !== 'Description');
   await page.reload();
   const {allocation} = await api(`addresses/10.10.20.2?vrf=${vrf}`);
   for (const value of Object.values(allocation.metadata))
     await address(page, '10.10.20.2').getByText(value).waitFor();
-  await row(page, '10.10.20.0/24').getByText('Internal').waitFor();
+  check(await addresses(page).getByRole('columnheader', {name: 'Description'}).count() === 0,
+      'a hidden column is shown');
 
   const name = addresses(page).getByRole('columnheader', {name: 'Address', exact: true});
   const before = await name.boundingBox();
@@ -111,6 +110,8 @@ await flow('task: show custom columns', async (page) => {
   await page.mouse.move(before.x + before.width + 60, before.y + 10, {steps: 3});
   await page.mouse.up();
   check((await name.boundingBox()).width > before.width + 50, 'the column was not resized');
+  await page.evaluate((hash) => (location.hash = hash), `${home}/networks`);
+  await row(page, '10.10.20.0/24').getByText('Internal').waitFor();
 }, {hash: `${home}/networks`});
 
 await flow('task: sort by a column', async (page) => {
@@ -134,7 +135,7 @@ await flow('task: find a MAC in four notations', async (page) => {
     await options.getByText(`${hostname} · mac: 02:7a:2b:3c:4d:05`).waitFor();
     await (await search(page, '')).first().waitFor({state: 'hidden'});
   }
-  await page.getByLabel('Filter allocations').fill('4d05');
+  await page.getByLabel('Filter addresses').fill('4d05');
   await listed(addresses(page), [ip]);
 }, {hash: users});
 
@@ -155,7 +156,7 @@ await flow('the rows that match a filter are selected and released by keyboard',
   const network = idOf('10.10.12.0/24');
   await api('allocations', {network_id: network, count: 3, contiguous: false, tags: ['old']});
   await api('allocations', {network_id: network, hostname: 'stays'});
-  await page.getByLabel('Filter allocations').fill('tag=old');
+  await page.getByLabel('Filter addresses').fill('tag=old');
   await page.getByText('3 of 4 allocations').waitFor();
   await page.keyboard.press('Enter');
   await page.keyboard.press('Control+a');
@@ -168,11 +169,11 @@ await flow('the rows that match a filter are selected and released by keyboard',
 }, {hash: `${home}/net/10.10.12.0/24`});
 
 await flow('task: carve /64s from a /48', async (page) => {
-  await page.locator('.actions .first').getByText('Add subnet').click();
+  await page.locator('.page-head .first').getByText('Add subnet').click();
   await page.getByLabel('Prefix length').fill('64');
   await page.getByLabel('Number of subnets').fill('8');
   await page.getByRole('dialog').getByRole('button', {name: 'Create', exact: true}).click();
-  await page.getByText('8 of 65,536 /64s used').waitFor();
+  await page.getByTitle('8 of 65,536 /64s used').waitFor();
   const subnets = page.getByRole('grid', {name: 'Subnets'});
   const children = await api(`networks/${idOf('2001:db8:10::/48')}/children`);
   check(children.length === 8, `there are ${children.length} subnets`);
@@ -181,21 +182,20 @@ await flow('task: carve /64s from a /48', async (page) => {
 }, {hash: `${home}/net/2001:DB8:10:0::/48`});
 
 await flow('task: export the current view', async (page) => {
-  const exported = async (name) => {
-    const [file] = await Promise.all([page.waitForEvent('download'),
-      tableOf(page, name).getByRole('button', {name: 'Export'}).click()]);
-    return readFileSync(await file.path(), 'utf8').trim().split('\r\n');
-  };
+  const linesOf = async (name) =>
+    (await exported(tableOf(page, name), 'CSV file')).toString().trim().split('\r\n');
   await listed(tree(page), (await cidrsOf('metadata.customer=Globex')).reverse());
-  const [names, ...lines] = await exported('networks');
-  check(names.startsWith('cidr,description,') && names.endsWith(',customer'), names);
+  const [names, ...lines] = await linesOf('networks');
+  check(names.startsWith('cidr,description,') && names.split(',').includes('customer'), names);
   check(lines.length === 2 && lines[1].startsWith('10.10.200.0/27,"\'=DMZ, ""outer""",'), lines);
-  const hosts = await exported('addresses');
+  await page.evaluate((hash) => (location.hash = hash), users);
+  await address(page, '10.10.20.2').waitFor();
+  const hosts = await linesOf('addresses');
   const all = await api(`allocations?network_id=${usersId}`);
   check(hosts.length === all.length + 1, `the file has ${hosts.length} lines`);
   const port = hosts[0].split(',').indexOf('port');
   check(port > 0 && hosts.at(-1).includes(all.at(-1).metadata.port), hosts[0]);
-}, {hash: `${users}?networks.filter=customer%3DGlobex&networks.sort=-cidr`});
+}, {hash: `${home}/networks?networks.filter=customer%3DGlobex&networks.sort=-cidr`});
 
 await api('vrfs', {name: 't-export'});
 const texts = ['-5', "'=x", ' a ', 'none', 'db'];
@@ -213,13 +213,11 @@ await flow('task: import an exported table again', async (page) => {
   const headers = way.token ? {Authorization: `Bearer ${way.token}`} : {};
   const plan = async () => (await fetch(url('export?vrf=t-export'), {headers})).text();
   const before = await plan();
-  const files = [];
   await tableOf(page, 'addresses').getByText('10.77.0.5').waitFor();
-  for (const name of ['networks', 'addresses']) {
-    const [file] = await Promise.all([page.waitForEvent('download'),
-      tableOf(page, name).getByRole('button', {name: 'Export'}).click()]);
-    files.push(readFileSync(await file.path()));
-  }
+  const files = [await exported(tableOf(page, 'addresses'), 'CSV file')];
+  await page.evaluate(() => (location.hash = '#/vrf/t-export/networks'));
+  await tree(page).getByRole('link', {name: '10.77.0.0/24'}).waitFor();
+  files.unshift(await exported(tableOf(page, 'networks'), 'CSV file'));
   for (const {id} of await api(`allocations?network_id=${exportedNetwork.id}`))
     await api(`allocations/${id}/release`, {});
   await api(`networks/${exportedNetwork.id}`, undefined, 'DELETE');
@@ -236,7 +234,7 @@ await flow('task: share a link', async (page, noise) => {
   await page.getByLabel('Filter networks').fill('vlan=120');
   await page.getByText('3 of 19 networks').waitFor();
   await tree(page).getByRole('button', {name: 'Site'}).click();
-  await tableOf(page, 'networks').getByText('Columns').click();
+  await press(tableOf(page, 'networks'), 'Columns');
   await tableOf(page, 'networks').getByLabel('Customer').check();
   await pick(page, 'View an earlier time', 'Account');
   await page.getByLabel('As of').fill('2999-01-01T09:00');
@@ -251,7 +249,7 @@ await flow('task: share a link', async (page, noise) => {
   await listed(tree(colleague), bySite.map(({cidr}) => cidr));
   await row(colleague, '10.30.12.0/24').getByText('Globex').waitFor();
   await colleague.context().close();
-}, {hash: users, timezoneId: 'Asia/Tokyo'});
+}, {hash: `${home}/networks`, timezoneId: 'Asia/Tokyo'});
 
 await flow('task: list nearly full subnets', async (page) => {
   // Reserved addresses count as used.
@@ -267,11 +265,11 @@ await flow('task: list nearly full subnets', async (page) => {
 }, {hash: `${home}/networks`});
 
 await flow('task: use a phone', async (page) => {
-  await row(page, '10.10.20.0/24').getByText('Users').waitFor();
-  await address(page, '10.10.20.2').getByText('Second floor, desk 2').waitFor();
+  await heading(page, '10.10.20.0/24');
+  await address(page, '10.10.20.2').getByText('desk-002').waitFor();
   check(await page.evaluate(() => document.documentElement.scrollWidth) <= 360, 'it is too wide');
-  await page.getByRole('button', {name: 'Allocate 10.10.20.42'}).tap();
   await page.getByRole('button', {name: 'Allocate', exact: true}).tap();
+  await page.getByRole('dialog').getByRole('button', {name: 'Allocate', exact: true}).tap();
   await heading(page, '10.10.20.42');
   check((await api(`addresses/10.10.20.42?vrf=${vrf}`)).allocation, 'it was not allocated');
 }, {hash: users, viewport: {width: 360, height: 740}, hasTouch: true});
@@ -304,7 +302,7 @@ await flow('task: use a small laptop', async (page) => {
   await page.keyboard.press('Escape');
   await page.getByRole('listbox').waitFor({state: 'hidden'});
   check(page.url().includes('sel=10.10.20.5'), 'Escape has closed the address panel too');
-  await page.getByRole('button', {name: 'Hide map'}).click();
+  await pick(page, 'Hide map');
   await page.locator('canvas').waitFor({state: 'hidden'});
 }, {hash: users, viewport: laptop});
 
@@ -313,9 +311,10 @@ await flow('task: use Back', async (page) => {
   await heading(page, '10.30.0.0/16');
   await page.getByLabel('Filter networks').fill('customer=Acme');
   await listed(tree(page), acme);
+  await page.getByText('10.30.192.0', {exact: true}).waitFor();
   await page.locator('canvas').press('End');
   await page.keyboard.press('Enter');
-  const zoomed = page.getByRole('button', {name: '10.30.255.192/26'});
+  const zoomed = page.getByRole('button', {name: '10.30.255.0/24'});
   await zoomed.waitFor();
   await row(page, acme[0]).click();
   await heading(page, acme[0]);
@@ -336,7 +335,9 @@ await flow("task: see a colleague's change live", async (page) => {
   const made = await api('allocations',
       {network_id: idOf('10.10.200.0/27'), hostname: 'fw-1', count: 15});
   await address(page, made.ip).getByText('fw-1').waitFor();
-  await row(page, '10.10.200.0/27').getByText('50%').waitFor();
+  await page.locator('.facts').getByText('50%').waitFor();
+  await api('allocations', {network_id: idOf('10.10.200.0/27'), count: 12, contiguous: false});
+  await row(page, '10.10.200.0/27').getByText('90%').waitFor();
 }, {hash: `${home}/net/10.10.200.0/27?addresses.filter=fw`});
 
 await flow('task: print a subnet', async (page) => {
@@ -401,7 +402,7 @@ await flow('a host moves to another network with its details and its lease', asy
 }, {hash: `${moves}/net/10.40.1.0/24?sel=10.40.1.5`});
 
 await flow('a renewal warns before it shortens a lease, and accepts weeks', async (page) => {
-  await click(page, 'Renew');
+  await pick(page.getByRole('complementary'), 'Renew');
   await page.getByRole('dialog').getByRole('button', {name: 'Renew'}).click();
   await page.getByRole('button', {name: 'Shorten the lease'}).waitFor();
   await page.getByLabel('New lease duration').fill('2 weeks');
@@ -431,9 +432,9 @@ await flow('a phone shows the bulk actions, and a release names its hosts', asyn
     box.scrollIntoView({block: 'center'});
     box.click();
   });
-  const {y, height} = await page.getByRole('button', {name: 'Release selected'}).boundingBox();
+  const {y, height} = await page.getByRole('button', {name: 'Release'}).boundingBox();
   check(y + height <= 657, `the bulk actions are below the screen, at ${y}`);
-  await click(page, 'Release selected');
+  await click(page, 'Release');
   await page.getByRole('dialog').getByText('10.40.1.6 printer').waitFor();
 }, {hash: `${moves}/net/10.40.1.0/24`, viewport: {width: 360, height: 657}});
 
