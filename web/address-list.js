@@ -46,7 +46,8 @@ function columnsOf(scope) {
     `${formatAddress(lastOf(prefixOfNetwork(network)))} – .9`;
   return [
     {key: 'ip', label: 'Address', isMono: true, order: (one) => orderOf(one.ip),
-      widthMin: widthOf(widest, true), value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
+      widthMin: widthOf(widest, true),
+      value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
     {key: 'name', label: 'Hostname', value: hostName, cell: nameCell, widthMin: 150, widthMax: 340,
       isStandard: true, phone: 'end'},
     {...metadataColumn('mac'), label: 'MAC address', isMono: true, isStandard: true,
@@ -270,7 +271,8 @@ export class AddressList {
     const [at, last] = [orderOf(ip), this.allocations.at(-1)];
     const isOutside = ip && ip !== this.table.chosen && !this.table.found && !isPast() &&
       ((this.next && last && at > orderOf(last.ip)) ||
-        (this.seen.rest && at >= orderOf(this.seen.rest)) || (this.from && at < orderOf(this.from)));
+        (this.seen.rest && at >= orderOf(this.seen.rest)) ||
+        (this.from && at < orderOf(this.from)));
     if (isOutside) await this.moveTo(ip);
     this.table.choose(ip);
   }

@@ -188,8 +188,9 @@ function inheritedQuery(terms, fields) {
 function discoveryOf(terms) {
   const values = terms.filter(({column, operator}) =>
     column.key === 'discovery' && operator === '=').map(({value}) => lower(value));
-  return {allocated: values.filter((one) => /^(unseen|stale|silent|mismatch|conflict|ok)$/.test(one)),
-    unallocated: values.filter((one) => /^(unknown|reserved|conflict)$/.test(one))};
+  const only = (/** @type {RegExp} */ names) => values.filter((one) => names.test(one));
+  return {allocated: only(/^(unseen|stale|silent|mismatch|conflict|ok)$/),
+    unallocated: only(/^(unknown|reserved|conflict)$/)};
 }
 
 /** @param {string} text an address or a CIDR @returns {bigint | null} its position among others */

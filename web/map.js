@@ -167,7 +167,8 @@ export class AddressMap {
     if (!this.grid) return;
     const {frame} = this;
     const [, top, , height] = this.grid.boxOf(cell);
-    frame.scrollTop = Math.min(top, Math.max(frame.scrollTop, top + height + 6 - frame.clientHeight));
+    frame.scrollTop =
+      Math.min(top, Math.max(frame.scrollTop, top + height + 6 - frame.clientHeight));
   }
 
   /**
@@ -303,7 +304,7 @@ export class AddressMap {
     canvas.setAttribute('aria-label', this.describe(this.active));
   }
 
-  /** Each row is labelled with its first address, unless the rows are too low. @param {Grid} grid */
+  /** Labels each row, or every second low row, with its first address. @param {Grid} grid */
   drawRowLabels(grid) {
     const {data, count} = /** @type {Shown} */ (this.shown);
     const every = grid.step < 12 ? 2 : 1;

@@ -16,7 +16,8 @@ const findings = new Map(/** @type {const} */ ([
     text: 'Two MAC addresses used it on the same day.'}],
   ['unknown', {symbol: '?', tone: 'warn', icon: 'warn', title: 'An unknown host uses this address',
     text: 'The address is not allocated.'}],
-  ['mismatch', {symbol: '≠', tone: 'odd', icon: 'differs', title: 'Another device uses this address',
+  ['mismatch', {symbol: '≠', tone: 'odd', icon: 'differs',
+    title: 'Another device uses this address',
     text: 'The observed MAC address differs from the allocated one.'}],
   ['stale', {symbol: '~', tone: 'quiet', icon: 'clock', title: 'This host is silent',
     text: 'It was last seen more than 30 days before the newest observation in its network.'}]]));
@@ -92,10 +93,10 @@ export class Observations {
     const allocated = new Set(allocations.map(({ip}) => ip));
     const hosts = [];
     for (const observation of observations) {
-      const {ip, allocation_id: id} = observation;
+      const {ip, allocation_id: id, network} = observation;
       if (id) byAllocation.set(id, moreUrgent(byAllocation.get(id), observation));
       else if (!allocated.has(ip))
-        hosts.push({ip, observation, network: observation.network, tags: [], description: describe(ip)});
+        hosts.push({ip, observation, network, tags: [], description: describe(ip)});
     }
     return [...allocations.map((one) =>
       ({...one, observation: byAllocation.get(one.id) ?? one.observation})), ...hosts]
@@ -130,7 +131,8 @@ export class Observations {
     // A list of several networks has a null observation for a network that nobody scans.
     const statusOf = (/** @type {Host} */ {observation}) =>
       (observation === null ? '' : observation?.status ?? 'unseen');
-    const nameOf = (/** @type {Host} */ one) => (one.id ? hostName(one) : one.observation?.hostname);
+    const nameOf = (/** @type {Host} */ one) =>
+      (one.id ? hostName(one) : one.observation?.hostname);
     const statusCell = (/** @type {Host} */ one) => {
       const [status, finding] = [statusOf(one), findingOf(statusOf(one))];
       const seen = one.observation?.last_seen;

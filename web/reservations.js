@@ -15,7 +15,7 @@ export async function showReservations(element, network, {changed, reserve}) {
     make('button', {class: 'plain', 'data-writes': 'editor',
       onclick: async () => await act() && changed()}, text);
   const line = (/** @type {Api.Reservation} */ one) => make('tr', {},
-      make('td', {class: 'mono'}, one.start === one.end ? one.start : `${one.start} – ${one.end}`),
+      make('td', {class: 'mono'}, one.start, one.start !== one.end && ` – ${one.end}`),
       make('td', {}, withLinks(one.reason)), make('td', {}, tagList(one.tags)),
       make('td', {class: 'number'}, button('Edit', () => forms.editReservation(network, one)),
           button('Delete', () => forms.deleteReservation(network, one))));

@@ -69,7 +69,8 @@ function phraseOf({action, kind, changes}) {
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;
   const fields = (changes ?? []).map(({field}) =>
-    field.replace(/^metadata\./, '').replace('expires_at', 'lease').replace(/^mac$/, 'MAC address'));
+    field.replace(/^metadata\./, '').replace('expires_at', 'lease')
+        .replace(/^mac$/, 'MAC address'));
   if (verb === 'updated' && fields.length > 0) return `changed the ${fields.join(', ')}`;
   if (verb === 'expired') return 'ended the lease';
   return `${verb} it`;

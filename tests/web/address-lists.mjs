@@ -96,7 +96,8 @@ await flow('task: find and release silent hosts everywhere', async (page) => {
 await flow("task: see a host's other addresses", async (page) => {
   const others = sheet(page).getByRole('region', {name: 'Other addresses of this host'});
   await others.getByText('Same MAC address').waitFor();
-  checkEqual(await others.getByRole('link').allTextContents(), ['2001:db8:62::5', '2001:db8:62::6']);
+  checkEqual(await others.getByRole('link').allTextContents(),
+      ['2001:db8:62::5', '2001:db8:62::6']);
   await others.getByRole('link').first().click();
   await heading(page, ipv6);
   await others.getByRole('link', {name: '10.62.1.5'}).waitFor();

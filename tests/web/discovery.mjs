@@ -54,8 +54,8 @@ await observe(...[[1, 1], [2, 2, 'printer'], [3, 3], [4, 4, 'camera'], [10, 10],
 await flow('the map, the table and the panel mark what differs from the plan', async (page) => {
   for (const [host, status] of [[2, 'unknown'], [11, 'mismatch'], [13, 'stale'], [20, 'conflict']])
     await marked(page, ip(host), status);
-  for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)], [10, 'Seen today'],
-    [12, 'Never seen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
+  for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)],
+    [10, 'Seen today'], [12, 'Never seen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
     await line(page, ip(host)).getByText(text, {exact: true}).first().waitFor();
   await page.getByText('4 allocations, 7 unallocated hosts').waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();

@@ -17,7 +17,7 @@ const columnsOf = (page, name) => table(page, name).getByRole('columnheader').ev
   all.map((one) => `${one.textContent} ${one.offsetLeft} ${one.offsetWidth}`));
 
 /** Counts the rows that are completely visible. */
-const completeRows = (page) => table(page, 'addresses').locator('.body .row').evaluateAll((rows) => {
+const completeRows = (page) => page.locator('.network .body .row').evaluateAll((rows) => {
   const {bottom} = rows[0].closest('.grid').getBoundingClientRect();
   return rows.filter((one) =>
     one.getBoundingClientRect().bottom <= Math.min(bottom, window.innerHeight)).length;

@@ -1,6 +1,7 @@
 // Everyday tasks with forms, undo, the history and VLANs. Each result is checked through the API.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit, visit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press,
+  submit, visit} from './steps.mjs';
 
 const at = (cidr, more = '') => ({hash: `#/vrf/default/net/${cidr}${more}`});
 const users = '10.100.20.0/24';
