@@ -236,11 +236,11 @@ const SchemaText schemas[] = {
 "ids":{"description":"The matching objects, in a dry run","type":"array",
 "items":{"type":"string"}},
 "objects":{"description":"The matching objects, in a dry run and after a move","type":"array",
-"items":{"type":"object","required":["id","title","name"],"properties":{"id":{"type":"string"},
+"items":{"type":"object","required":["name"],"properties":{"id":{"type":"string"},
 "title":{"type":"string"},"name":{"type":"string"},"new_id":{"type":"string"},
 "new_ip":{"type":"string"}}}}}})"},
     {"LabelMerge", R"({"type":"object",
-"required":["label","networks","allocations","reservations","vlans","warnings"],"properties":{
+"description":"Only a dry run has the counts","required":["label","warnings"],"properties":{
 "label":{"$ref":"#/components/schemas/Label"},"networks":{"type":"integer"},
 "allocations":{"type":"integer"},"reservations":{"type":"integer"},"vlans":{"type":"integer"},
 "warnings":{"type":"array","items":{"type":"string"}}}})"},

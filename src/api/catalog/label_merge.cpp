@@ -44,14 +44,15 @@ class LabelMerge {
     return std::nullopt;
   }
 
-  http::Response render(const ipam::Outcome& outcome) const {
+  // Only a dry run has the counts, because a retry could not repeat them.
+  http::Response render(const ipam::Outcome& outcome, bool is_dry_run) const {
     if (const auto* const error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
     std::string body;
     JsonWriter json(body);
     json.begin_object();
     json.key("label");
     write_record(json, std::get<ipam::Label>(outcome));
-    for (std::size_t i = 0; i < counts_.size(); ++i)
+    for (std::size_t i = 0; is_dry_run && i < counts_.size(); ++i)
       json.count(counted_label_users.at(i).first, counts_.at(i));
     write_tags(json, warnings_, "warnings");
     json.end_object();
@@ -96,7 +97,9 @@ Body merge_labels(const Call& call) {
   const auto merge =
       std::make_shared<LabelMerge>(*id, *into, call.caller.has_role(ipam::Role::admin));
   Write write{{.body = ipam::UpdateLabel{.id = *id, .into = *into}},
-              [merge](const ipam::Outcome& outcome) { return merge->render(outcome); }};
+              [merge, is_dry_run = call.is_dry_run](const ipam::Outcome& outcome) {
+                return merge->render(outcome, is_dry_run);
+              }};
   write.prepare = in_one_step([merge](const ipam::StateMachine& state, ipam::CommandVersion,
                                       ipam::Command&) { return merge->survey(state); });
   return write;

@@ -67,11 +67,12 @@ struct BulkChange {
   std::vector<std::string> added_tags;
   std::vector<std::string> removed_tags;
   std::optional<std::uint64_t> expected_count;
-  std::optional<HostMove> move;     // Each object then takes two operations.
+  std::optional<HostMove> move;
   std::vector<BulkObject> matched;  // the objects in the transaction
 
   ipam::Revision revision;  // For a retry, it is that of the first request.
-  bool is_replay = false;   // `matched` may then differ from that of the first request.
+
+  std::size_t operations_per_object() const { return move ? 2 : 1; }
 
   template <class Plan, class Object>
   bool selects(const Plan& plan, const Object& object) const {
@@ -301,20 +302,24 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
   return std::nullopt;
 }
 
+// A retry may match other objects, so only a dry run names them. The new addresses of a move come
+// from the outcome, which a retry repeats.
 void write_bulk_objects(JsonWriter& json, const BulkChange& change,
-                        std::span<const ipam::Outcome> outcomes) {
+                        std::span<const ipam::Outcome> outcomes, bool dry_run) {
   json.key("objects");
   json.begin_array();
-  for (std::size_t i = 0; i < change.matched.size(); ++i) {
+  for (std::size_t i = 0; i < outcomes.size() / change.operations_per_object(); ++i) {
     json.begin_object();
-    json.text("id", change.matched[i].id);
-    json.text("title", change.matched[i].title);
-    json.text("name", change.matched[i].name);
-    if (change.move) {
-      ASSERT(2 * i < outcomes.size());
-      const auto& moved = std::get<ipam::Allocation>(outcomes[2 * i]);
-      json.id("new_id", moved.id);
-      json.address("new_ip", moved.first);
+    if (dry_run) {
+      json.text("id", change.matched.at(i).id);
+      json.text("title", change.matched.at(i).title);
+    }
+    const auto* const moved =
+        change.move ? &std::get<ipam::Allocation>(outcomes[2 * i]) : nullptr;
+    json.text("name", moved != nullptr ? bulk_summary(*moved).name : change.matched.at(i).name);
+    if (moved != nullptr) {
+      json.id("new_id", moved->id);
+      json.address("new_ip", moved->first);
     }
     json.end_object();
   }
@@ -323,7 +328,7 @@ void write_bulk_objects(JsonWriter& json, const BulkChange& change,
 
 http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outcome> outcomes,
                            bool dry_run) {
-  const std::size_t count = outcomes.size() / (change.move ? 2 : 1);
+  const std::size_t count = outcomes.size() / change.operations_per_object();
   std::string body;
   JsonWriter json(body);
   json.begin_object();
@@ -336,7 +341,7 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
     for (const BulkObject& object : change.matched) json.text(object.id);
     json.end_array();
   }
-  if (dry_run || (change.move && !change.is_replay)) write_bulk_objects(json, change, outcomes);
+  if (dry_run || change.move) write_bulk_objects(json, change, outcomes, dry_run);
   json.end_object();
   return json_response(200, std::move(body));
 }
@@ -346,7 +351,7 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                            const ipam::StateMachine& state,
                                            ipam::Command& command) {
   const std::size_t count_max =
-      std::min(ipam::operations_max / (change.move ? 2 : 1),
+      std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);
   if (change.ids.size() > count_max)
     return problem(Problem::too_much_to_move,
@@ -381,7 +386,7 @@ http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::O
                    "another client changed one of the objects at the same time. Nothing was "
                    "changed. Try again");
   const std::size_t host = std::exchange(error.operation, std::nullopt).value_or(UINT32_MAX) / 2;
-  if (!change.move || change.is_replay || host >= change.matched.size()) return problem(error);
+  if (!change.move || host >= change.matched.size()) return problem(error);
   return problem(problem_of(error.code),
                  fmt::format("nothing was moved, because {} cannot move: {}",
                              change.matched[host].title, detail_for_users(error)));
@@ -397,9 +402,8 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
   };
   write.prepare = change->has_ids ? in_one_step(complete)
                                   : after_survey(type->survey(change, type->table), complete);
-  write.on_outcome = [change](const ipam::Outcome&, ipam::Revision revision, bool is_replay) {
+  write.on_outcome = [change](const ipam::Outcome&, ipam::Revision revision, bool) {
     change->revision = revision;
-    change->is_replay = is_replay;
     return nullptr;
   };
   return write;

@@ -56,8 +56,8 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
   if (shown.empty()) return "";
   const char* const title = words.noun == "network" ? "CIDR" : words.noun == "vlan" ? "VLAN" : "IP";
   const std::string table =
-      render_table({{"ID", field("id")},
-                    {title, field("title")},
+      render_table({{.title = "ID", .text = field("id"), .hidden_if_empty = true},
+                    {.title = title, .text = field("title"), .hidden_if_empty = true},
                     {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
                     {"Name", field("name"), Shown::always, true, false, true}},
                    shown, context.io.width);
