@@ -23,7 +23,7 @@ MODULES = (
     'api.bad_input', 'api.garbage', 'api.grants', 'api.idempotency', 'api.libraries',
     'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
     'api.web', 'api.providers', 'api.sessions',
-    'cli.demo',
+    'cli.daily_tasks', 'cli.demo',
     'cli.failover', 'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
     'cli.dry_runs', 'cli.standalone', 'cli.terminal',
     'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',

@@ -25,6 +25,8 @@ READS = {
     'vlan free': ('', '120'),
     'label list': ('', 'Lyon'),
     'label show': ('site Lyon', 'Lyon'),
+    'site show': ('Lyon', '10.77.1.0/24'),
+    'totals': ('', 'Lyon'),
     'list': ('--limit 5', 'mail'),
     'allocation show': ('10.77.1.1', 'mail'),
     'reservation list': ('10.77.1.0/24', '10.77.1.200'),
@@ -43,6 +45,8 @@ READS = {
     'grant list': ('', 'operators'),
     'whoami': ('--network 10.77.1.0/24', 'admin'),
     'service list': ('', 'No services found'),
+    'dns status': ('', 'No services found'),
+    'dhcp status': ('', 'No services found'),
 }
 # These change something, or they contact no server. So does a command with one of WRITING_WORDS.
 OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore', 'allocate',
@@ -50,9 +54,9 @@ OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore'
           'cluster set-address', 'cluster remove-node', 'cluster transfer-leader',
           'cluster snapshot', 'completion', 'man', 'version', 'help', 'demo'}
 WRITING_WORDS = {'add', 'edit', 'delete', 'carve', 'split', 'merge', 'rename', 'release', 'renew',
-                 'import', 'forget', 'apply', 'create', 'revoke', 'sync'}
+                 'import', 'forget', 'apply', 'create', 'revoke', 'sync', 'move'}
 # These commands respond without a leader even if --stale is missing.
-NEED_NO_LEADER = ('cluster status', 'watch', 'service list')
+NEED_NO_LEADER = ('cluster status', 'watch', 'service list', 'dns status', 'dhcp status')
 
 
 def line_of(command):

@@ -55,6 +55,7 @@ World filter_fixture() {
     "tags":["grün"],"metadata":{"rack":"7","tenant":"Ørsted","role":"Büro",
     "mark_populated":"true","mark_utilized":"true"}})");
   add("networks/net-2/reservations", R"({"start":"10.0.2.200"})");
+  add("observations", R"({"vrf":"Évry","hosts":[{"ip":"10.0.1.5"}]})");
   return world;
 }
 
@@ -113,6 +114,9 @@ constexpr FilterCase native_cases[] = {
     {"owner", "", "alloc-2 alloc-3"},
     {"owner_prefix", "team/Z", "alloc-1"},
     {"owner_prefix", "", every_allocation},
+    {"discovery", "ok", "alloc-1"},
+    {"discovery", "silent", "alloc-2"},
+    {"discovery", "", refused},
     {"q", "SÜD", "net-1 alloc-1"},
     {"q", "", "net-1 net-2 net-3 alloc-1 alloc-2 alloc-3"},
     {"status", "reserved", "vlan-2", "/allocations allocation.update"},
@@ -142,6 +146,8 @@ constexpr FilterCase native_cases[] = {
     {"vid", "", refused},
     {"kind", "site", "label-3 label-6"},
     {"kind", "", refused},
+    {"like", "éVRY", "label-3"},
+    {"like", "", ""},
     {"slug", "evry", "label-3"},
     {"slug", "", ""},
     {"implicit", "true", ""},
@@ -256,6 +262,7 @@ const std::vector<TestedList>& native_lists() {
       {"/vrfs", {"vrf-1 vrf-2"}},
       {"/networks", {every_network}},
       {"/allocations", {every_allocation}},
+      {"/addresses", {every_allocation}},
       {"/networks/{id}/reservations", {every_reservation}},
       {"/vlans", {"vlan-1 vlan-2"}},
       {"/labels", {every_label}},
@@ -285,6 +292,7 @@ constexpr std::string_view other_lists =
     "/networks/{id}/children /networks/{id}/free /networks/{id}/observations /stats /stats/fullest "
     "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
     "/whoami/tokens /people/tokens /extras/custom-fields "
+    "/observations /stats/totals "
     "/ipam/prefixes/{id}/available-ips /ipam/prefixes/{id}/available-prefixes "
     "/ipam/ip-ranges/{id}/available-ips /ipam/vlan-groups/{id}/available-vlans";
 
@@ -388,7 +396,10 @@ void check_native_list(World& world, const TestedList& list, const std::string& 
   for (const FilterCase& one : native_cases)
     if (takes_native_filter(route, one.name))
       check_matches(
-          list, one,
+          list,
+          // Observations have no history.
+          one.name == "discovery" && more.starts_with("at=") ? FilterCase{one.name, "", refused}
+                                                             : one,
           native_ids(world, list.pattern, encoded_parameter(one.name, one.value) + "&" + more));
 }
 
@@ -521,7 +532,8 @@ TEST_CASE("every list takes at, and its filters then see the objects of that rev
           post("networks", R"({"cidr":"10.0.3.0/24","metadata":{"site":"Rome","vlan":"5"}})"));
 
   for (const TestedList& list : native_lists())
-    if (list.pattern != "/search") check_native_list(world, list, at);
+    if (list.pattern != "/search" && list.pattern != "/addresses")
+      check_native_list(world, list, at);
   for (const std::string& target : singles)
     CHECK(succeed(world, get(target + "?" + at)) == before[target]);
   CHECK(reason(world, get("vrfs/red?" + at)) == "VRF_NOT_FOUND");

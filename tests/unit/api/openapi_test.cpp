@@ -74,6 +74,7 @@ void fill_for_each_route(World& world) {
       {"networks/net-1/reservations", R"({"start":"192.168.1.90","metadata":{"k":"v"}})"},
       {"vlans", R"({"vid":120})"},
       {"labels", R"({"kind":"site","name":"London"})"},
+      {"labels", R"({"kind":"site","name":"Londres"})"},
       {"tokens", R"({"name":"ci","role":"viewer"})"},
       {"grants", R"({"group":"lab","role":"viewer"})"},
   };
@@ -82,6 +83,8 @@ void fill_for_each_route(World& world) {
   const http::Request report = api_test::request(http::Method::put, "/api/v1/services/dns-ns1",
                                                  R"({"kind":"dns","state":"ok"})");
   REQUIRE(world.perform(report).status == 200);
+  const char* const seen = R"({"hosts":[{"ip":"192.168.1.1"}]})";
+  REQUIRE(world.perform(api_test::post("observations", seen)).status == 200);
 }
 
 const json::object& example_of(const json::value& document, const api::Route& route) {
@@ -93,8 +96,9 @@ const json::object& example_of(const json::value& document, const api::Route& ro
                               .at(method)
                               .as_object();
   if (!operation.contains("requestBody")) return none;
-  const json::value& example =
-      operation.at("requestBody").at("content").at("application/json").at("example");
+  const json::object& content = operation.at("requestBody").at("content").as_object();
+  if (!content.contains("application/json")) return none;
+  const json::value& example = content.at("application/json").at("example");
   return example.is_object() ? example.as_object() : none;  // else a body that is no JSON
 }
 

@@ -46,6 +46,7 @@ inline const std::map<std::string, SampleWrite>& sample_writes() {
       {"POST /labels", {"labels", R"({"kind":"site","name":"Paris"})"}},
       {"PATCH /labels/{id}", {"labels/label-2", R"({"name":"Leeds"})"}},
       {"DELETE /labels/{id}", {"labels/label-2"}},
+      {"POST /labels/{id}/merge", {"labels/label-3/merge", R"({"into":"label-2"})", false}},
       {"POST /allocations", {"allocations", R"({"network_id":"10.0.1.0/24"})"}},
       {"PATCH /allocations/{id}", {"allocations/alloc-1", R"({"mac":"00:1c:c4:78:ec:46"})"}},
       {"POST /allocations/{id}/renew", {"allocations/alloc-1/renew", R"({"ttl":900})"}},
@@ -79,6 +80,7 @@ inline void fill_for_sample_writes(World& world) {
            post("tokens", R"({"name":"ci","role":"viewer"})"),
            post("observations", R"({"hosts":[{"ip":"10.0.1.5"}]})"),
            post("grants", R"({"group":"*","role":"viewer"})"),
+           post("labels", R"({"kind":"site","name":"Londres"})"),
        })
     REQUIRE(world.perform(creation).status < 300);
 }

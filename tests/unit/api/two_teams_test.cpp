@@ -121,6 +121,9 @@ class Teams {
 
   // Each route that a team may read, of each object that is there, now and in the past.
   void read_all() {
+    const http::Request conversion = post("export/xlsx", "cidr\n10.0.0.0/24\n");
+    compare(conversion, both_.perform(api::route(conversion, blue_)),
+            alone_.perform(api::route(conversion, blue_)));
     for (const api::Route& route : api::route_table()) {
       if (route.method != http::Method::get && route.access.for_limited) continue;  // step()
       if (!route.access.for_limited) {
@@ -139,7 +142,8 @@ class Teams {
         for (const std::string_view parameter : route.parameters) {
           if (parameter == "vrf") queries.insert(queries.end(), {"vrf=blue", "vrf=red"});
           if (parameter == "q" && route.pattern == "/search")
-            queries.insert(queries.end(), {"q=web&limit=1", "q=10.0.0.1&limit=1"});
+            queries.insert(queries.end(), {"q=web&limit=1", "q=10.0.0.1&limit=1",
+                                           "q=10.0.0.1&broad=true", "q=vlan+7&broad=true"});
           if (parameter == "site")
             for (const std::string filter : {"site=London", "tag=t&vlan=7", "metadata.team=red"})
               queries.insert(queries.end(), {filter, filter + "&limit=1",

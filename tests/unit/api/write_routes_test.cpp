@@ -46,6 +46,7 @@ TEST_CASE("only the listed writes lack dry runs or idempotency keys") {
   std::set<std::string> without_dry_run;
   for (const api::Route& route : api::route_table()) {
     if (route.method == http::Method::get || route.pattern.starts_with("/cluster/")) continue;
+    if (route.has(api::Trait::reads_data)) continue;
     if (route.pattern.starts_with("/services/")) continue;  // These do not use the log.
     if (!route.has(api::Trait::keyed)) without_key.insert(name_of_write(route));
     if (!route.has(api::Trait::dry_run)) without_dry_run.insert(name_of_write(route));

@@ -48,6 +48,8 @@ GuardedWrites guarded_native_writes() {
       {"POST /labels", {whole_editor}},
       {"PATCH /labels/{id}", {whole_editor}},
       {"DELETE /labels/{id}", {whole_editor}},
+      {"POST /labels/{id}/merge", {whole_editor}},
+      {"POST /export/xlsx", {viewer, "export/xlsx", "cidr\n10.0.9.0/24\n"}},
       {"POST /allocations", {allocator}},
       {"PATCH /allocations/{id}", {allocator}},
       {"POST /allocations/{id}/renew", {allocator}},
@@ -126,7 +128,7 @@ GuardedWrites guarded_netbox_writes() {
   add_guarded_model(writes, "/ipam/vrfs", whole_editor, 2, name, name);
   add_guarded_model(writes, "/ipam/vlans", whole_editor, 1, name + R"(,"vid":7)",
                     name + R"(,"vid":7)");
-  int label = 1;
+  int label = 2;
   for (const char* path :
        {"/dcim/sites", "/tenancy/tenants", "/ipam/roles", "/ipam/vlan-groups", "/extras/tags"})
     add_guarded_model(writes, path, whole_editor, ++label, name + R"(,"slug":"new")",

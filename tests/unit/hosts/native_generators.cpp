@@ -310,6 +310,14 @@ Parts update_label(Draw& draw) {
   return {json::object{{"name", draw.label_name(label.kind)}}, to_string(label.id)};
 }
 
+Parts merge_label(Draw& draw) {
+  const ipam::Label& label = draw.label("id");
+  draw.intent.edits_vlans = true;
+  draw.intent.links_networks = true;
+  return {json::object{{"into", to_string(draw.label("into", label.kind).id)}},
+          to_string(label.id)};
+}
+
 Parts delete_label(Draw& draw) { return {nullptr, to_string(draw.label("id").id)}; }
 
 // ---- several changes in one write ----
@@ -574,6 +582,8 @@ std::vector<Generator> table() {
       {post, "/labels", 5, create_label},
       {patch, "/labels/{id}", 15, update_label},
       {delete_, "/labels/{id}", 5, delete_label},
+      {post, "/labels/{id}/merge", 10, merge_label},
+      {post, "/export/xlsx", 0, always({.file = "cidr\n10.0.0.0/24\n"})},
       {post, "/transactions", 70, transaction},
       {post, "/bulk", 30, bulk_change},
       {post, "/import", 40, import_file},
