@@ -14,6 +14,7 @@ import {networkLink} from './widgets.js';
 const pageSize = 256; // A /24 is loaded completely, so that it can be printed.
 const allocationsMax = 2048; // beyond this number, the first ones are forgotten
 const countedMax = 10_000; // allocated addresses of a network whose allocations are counted
+const wideCountedMax = 100_000; // allocations of a server that counts lists of several networks
 const unfoldedMax = 64; // addresses of a range that are listed at a time
 
 /**
@@ -26,6 +27,10 @@ const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 
 /** The position of an address in a list of both families. @param {string} ip */
 export const orderOf = (ip) => valueOf(ip) + (ip.includes(':') ? 1n << 128n : 0n);
+
+/** A point-in-time read returns allocations in the order of their IDs. @param {Listed[]} list */
+const inOrder = (list) =>
+  (isPast() ? list.sort((a, b) => (orderOf(a.ip) < orderOf(b.ip) ? -1 : 1)) : list);
 
 /** Whether a list covers several networks. @param {Scope} scope */
 export const isWide = ({network}) => !network || Boolean(network.children_count);
@@ -55,7 +60,7 @@ function columnsOf(scope) {
       cell: (one) => make('span', {class: 'quiet'}, one.metadata?.mac)},
     {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
       isStandard: true, widthMin: 110},
-    ...(isWide(scope) ? [{key: 'network', label: 'Network', isMono: true, isStandard: true,
+    ...(isWide(scope) ? [{key: 'network', label: 'Network', isMono: true, isStandard: !isPast(),
       widthMin: 110, value: (/** @type {Listed} */ one) => one.network,
       cell: (/** @type {Listed} */ {network: cidr}) => cidr && networkLink({cidr, vrf})}] : []),
     {key: 'owner', label: 'Owner', value: (one) => one.owner},
@@ -94,6 +99,12 @@ function reasonOf(reserved, ip) {
   return reserved.find(({first, last}) => value >= first && value <= last)?.text ?? '';
 }
 
+/** IDs are consecutive, so the newest one is an upper bound for the number of allocations. */
+async function hasManyAllocations() {
+  const {data: [newest]} = await read('allocations', {sort: '-id', limit: 1});
+  return Number(newest?.id.split('-')[1]) > wideCountedMax;
+}
+
 export class AddressList {
   /**
    * @param {import('./map.js').AddressMap} map supplies the state of unallocated addresses
@@ -126,7 +137,6 @@ export class AddressList {
     /** @type {{data: Api.Observation[], rest: string}} */
     this.seen = {data: [], rest: ''};
     this.isReading = false;
-    this.isCountSlow = false;
     /** @type {number | undefined} */
     this.total = undefined;
     /** @type {Promise<unknown>} */
@@ -169,7 +179,8 @@ export class AddressList {
       keep: (/** @type {Listed} */ {ip}) => orderOf(ip) >= first && orderOf(ip) <= last};
     // The server's text search does not cover observations, so it is used only for a long list.
     return !observations ? list : {...list, takesDiscovery: source.path === 'addresses',
-      skipsSearch: (this.total ?? Number(network?.stats?.allocated_ips)) <= countedMax,
+      skipsSearch:
+        Number(isWide(this.scope) ? this.total : network?.stats?.allocated_ips) <= countedMax,
       join: async (allocations, limits) => {
         const reserved = await this.reserving;
         return observations.joinAll(allocations, limits, (ip) => reasonOf(reserved, ip));
@@ -177,21 +188,17 @@ export class AddressList {
   }
 
   /**
-   * A long list is not counted. For one network, its size is estimated as one allocation for each
-   * address. For several, only the loaded rows are counted.
+   * A long list is not counted. The size of one network's list is then estimated as one allocation
+   * for each address.
    */
   async count() {
     const {scope, source: {path, query}} = this;
     if (!this.table.found && !this.from && !this.next) return;
-    const addresses = Number(scope.network?.stats?.allocated_ips);
-    const isLong = addresses > countedMax;
-    if (isWide(scope) && (isLong || this.isCountSlow)) return;
-    const begin = Date.now();
-    const total = isLong ? addresses :
+    if (isWide(scope) && await hasManyAllocations()) return;
+    const addresses = isWide(scope) ? 0 : Number(scope.network?.stats?.allocated_ips);
+    const total = addresses > countedMax ? addresses :
       (await read(path, {...query, count: 'true', limit: 1})).total ?? undefined;
-    if (scope !== this.scope) return;
-    this.isCountSlow = Date.now() - begin > 500;
-    if (total === this.total) return;
+    if (scope !== this.scope || total === this.total) return;
     this.total = total;
     this.table.update();
   }
@@ -238,9 +245,7 @@ export class AddressList {
     const seen = await this.observations?.pageFrom(from) ?? {data: [], rest: ''};
     if (scope.network?.id !== this.scope.network?.id || scope.vrf !== this.scope.vrf ||
         from !== this.from) return;
-    // A point-in-time read returns the allocations in the order of their IDs.
-    if (isPast()) data.sort((a, b) => (orderOf(a.ip) < orderOf(b.ip) ? -1 : 1));
-    [this.allocations, this.next] = [data, next];
+    [this.allocations, this.next] = [inOrder(data), next];
     if (!from) this.sample = data.slice(0, pageSize);
     if (!from && !next) this.total = data.length;
     [this.reserved, this.seen] = [reserved, seen];
@@ -253,8 +258,9 @@ export class AddressList {
     const {allocations} = this;
     const {data, next} = await readNext(this.next).finally(() => (this.isReading = false));
     if (allocations === this.allocations) {
-      [this.allocations, this.next] = [allocations.concat(data), next];
-      if (this.allocations.splice(0, this.allocations.length - allocationsMax).length > 0)
+      [this.allocations, this.next] = [inOrder(allocations.concat(data)), next];
+      if (!isPast() &&
+          this.allocations.splice(0, this.allocations.length - allocationsMax).length > 0)
         this.from = this.allocations[0].ip;
     }
     this.table.update();

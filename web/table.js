@@ -241,10 +241,11 @@ export class Table {
     const matches = this.state.filter || all === undefined ?
       rows.filter((row) => row.object).length - others : all;
     const numbers = this.state.filter && all !== undefined ? [matches, all] : [matches];
-    fill(this.count, `${numbers.map((one) => one.toLocaleString('en')).join(' of ')} ` +
-      (numbers.at(-1) === 1 ? noun : plural),
-    otherNoun && others > 0 ? `, ${counted(others, otherNoun)}` : null,
-    this.found?.meaning && ` with ${this.found.meaning}`);
+    const hasMore = all === undefined && rows.some(({kind, load}) => load || kind === 'link');
+    fill(this.count, make('span', {}, numbers.map((one) => one.toLocaleString('en')).join(' of '),
+        `${hasMore ? '+' : ''} ${numbers.at(-1) === 1 ? noun : plural}`,
+        otherNoun && others > 0 ? `, ${counted(others, otherNoun)}` : null,
+        this.found?.meaning && ` with ${this.found.meaning}`));
     this.grid.setAttribute('aria-rowcount', String(rows.length + 1));
     this.body.style.setProperty('--rows', String(rows.length));
     const at = rows.findIndex((row) => row.key === activeKey);
