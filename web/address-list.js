@@ -322,11 +322,11 @@ export class AddressList {
     for (const object of objects) {
       const order = orderOf(object.ip);
       if (last !== null && order > last) break;
-      if (!object.id && order < first) continue;
+      if (order < first && !('id' in object)) continue;
       const value = BigInt.asUintN(128, order);
       addGaps(value - 1n);
       rows.push({key: object.ip, object});
-      free = (object.end_ip ? valueOf(object.end_ip) : value) + 1n;
+      free = ('end_ip' in object && object.end_ip ? valueOf(object.end_ip) : value) + 1n;
     }
     if (isCut) {
       addGaps(valueOf(rest) - 1n);

@@ -28,11 +28,11 @@ export async function fieldsOf(type) {
   if (!type) return new Map();
   let entry = cache.get(type);
   if (!entry || entry.until < Date.now()) {
-    const valuesOf = (/** @type {any} */ {values}) =>
-      values.map((/** @type {any} */ one) => one.value);
-    const fields = read('fields', {type, limit: valuesMax}).then(({data}) => Object.assign(
-        new Map(data.metadata.map((/** @type {any} */ one) => [one.key, valuesOf(one)])),
-        {tags: valuesOf(data.tags)}));
+    const valuesOf = (/** @type {Api.FieldValues} */ {values}) => values.map(({value}) => value);
+    const fields = read('fields', {type, limit: valuesMax}).then(
+        (/** @type {{data: Api.FieldsInUse}} */ {data}) => Object.assign(
+            new Map(data.metadata.map((one) => [one.key ?? '', valuesOf(one)])),
+            {tags: valuesOf(data.tags)}));
     cache.set(type, (entry = {until: Date.now() + fieldsMs, fields}));
     fields.catch(() => cache.delete(type));
   }

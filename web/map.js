@@ -220,13 +220,14 @@ export class AddressMap {
     this.draw();
   }
 
-  /** Shows for a moment what has changed. @param {any} before the data that was shown */
+  /** Shows for a moment what has changed. @param {Api.NetworkMap} before the data that was shown */
   flash(before) {
     if (this.isCalm.matches) return;
-    const now = /** @type {any} */ (this.shown?.data);
-    const parts = now.states ? ['states'] : ['allocated', 'delegated', 'reserved'];
+    const now = this.shown?.data;
+    const parts = /** @type {const} */ (['states', 'allocated', 'delegated', 'reserved']);
     for (let cell = 0; cell < (this.shown?.count ?? 0); ++cell)
-      if (parts.some((part) => before[part]?.[cell] !== now[part][cell])) this.changed.add(cell);
+      if (parts.some((part) => before[part]?.[cell] !== now?.[part]?.[cell]))
+        this.changed.add(cell);
     if (this.changed.size === 0) return;
     setTimeout(() => {
       this.changed.clear();

@@ -84,8 +84,8 @@ export class Observations {
   /**
    * Adds to each allocation its most urgent observation, and adds an object without an `id` for
    * each unallocated host. The result is in address order.
-   * @param {any[]} allocations
-   * @param {any[]} observations
+   * @param {import('./address-list.js').Listed[]} allocations
+   * @param {(Api.Observation & {network?: string})[]} observations
    * @param {(ip: string) => string} describe says why an address is reserved
    */
   join(allocations, observations, describe) {
@@ -106,7 +106,7 @@ export class Observations {
 
   /**
    * Joins the allocations that a filter has read with the observations of the entire network.
-   * @param {any[]} allocations
+   * @param {import('./address-list.js').Listed[]} allocations
    * @param {{within?: string, max: number, status: string}} limits
    * @param {(ip: string) => string} describe
    */
@@ -121,8 +121,10 @@ export class Observations {
       `Only the first ${counted(data.length, 'observation')} are included.` : '';
     const outer = within && parsePrefix(within);
     if (outer)
-      data = data.filter((/** @type {any} */ {ip}) => contains(outer,
-          /** @type {any} */ (parsePrefix(`${ip}/${ip.includes(':') ? 128 : 32}`))));
+      data = data.filter((/** @type {Api.Observation} */ {ip}) => {
+        const host = parsePrefix(`${ip}/${ip.includes(':') ? 128 : 32}`);
+        return host && contains(outer, host);
+      });
     return {objects: this.join(allocations, data, describe), warning};
   }
 

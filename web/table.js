@@ -35,6 +35,7 @@ const paper = matchMedia('print');
  *   objects?: () => Promise<any[]>, total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
  *   place?: () => {vrf: string, cidr: string}, sample?: () => Promise<any[]>,
+ *   hasSelection?: boolean,
  *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
@@ -101,10 +102,12 @@ export class Table {
     this.names = make('div', {class: 'row names', role: 'row'});
     this.body = make('div', {class: 'body', role: 'rowgroup'});
     this.grid = make('div', {class: 'grid', role: options.isTree ? 'treegrid' : 'grid', tabindex: 0,
-      'aria-label': options.label, 'aria-multiselectable': 'true', onscroll: () => this.draw(),
+      'aria-label': options.label, 'aria-multiselectable': String(this.hasSelection),
+      onscroll: () => this.draw(),
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event)}, this.names, this.body);
     this.element = make('div', {class: 'table', 'data-table': options.name}, this.tools, this.grid,
         this.bulk);
+    this.element.classList.toggle('unselectable', !this.hasSelection);
     new ResizeObserver(() => this.onResize()).observe(this.grid);
     const print = (/** @type {boolean} */ isOn) => {
       this.isPrinting = isOn;
@@ -166,12 +169,16 @@ export class Table {
     return this.state.free ? this.state.free === 'on' : this.options.showsFree ?? false;
   }
 
+  get hasSelection() {
+    return !this.isCompact && this.options.hasSelection !== false;
+  }
+
   /** @param {boolean} isCompact */
   setCompact(isCompact) {
     if (isCompact === this.isCompact) return;
     this.isCompact = isCompact;
     this.element.classList.toggle('compact', isCompact);
-    this.grid.setAttribute('aria-multiselectable', String(!isCompact));
+    this.grid.setAttribute('aria-multiselectable', String(this.hasSelection));
     this.selected.clear();
   }
 
@@ -294,8 +301,9 @@ export class Table {
     this.names.dataset.shown = text;
     const buttons = () => [...this.names.querySelectorAll('button')];
     const focused = buttons().findIndex((one) => one === document.activeElement);
-    fill(this.names, make('span', {class: 'check', role: 'columnheader'}, this.all,
-        make('span', {class: 'hidden'}, 'Selection')),
+    fill(this.names, this.options.hasSelection !== false &&
+      make('span', {class: 'check', role: 'columnheader'}, this.all,
+          make('span', {class: 'hidden'}, 'Selection')),
     ...this.columns.map(({key, label, isNumber, isBar}) => {
       const order = {[key]: 'ascending', [`-${key}`]: 'descending'};
       const [first, second] = isNumber ? [`-${key}`, key] : [key, `-${key}`];
@@ -355,7 +363,7 @@ export class Table {
         row.head && make('span', {class: 'mono'}, `${row.head} `)),
     make('span', {class: 'text', title: row.kind === 'warning' && row.text}, row.text),
     row.action?.())] :
-      [!this.isCompact && cell('check', make('input', {type: 'checkbox', tabindex: -1,
+      [this.hasSelection && cell('check', make('input', {type: 'checkbox', tabindex: -1,
         'aria-label': `Select ${textOf(this.columns[0], object)}`})),
       ...this.columns.map((column, i) => {
         const text = textOf(column, object);
@@ -426,7 +434,7 @@ export class Table {
 
   /** @param {number} at @param {boolean} isRange whether to select all rows from the anchor on */
   toggle(at, isRange) {
-    if (!this.isCompact) this.selected.toggle(this.rows, at, isRange);
+    if (this.hasSelection) this.selected.toggle(this.rows, at, isRange);
     this.mark();
   }
 
@@ -461,7 +469,7 @@ export class Table {
       End: rows.length}[key];
     const isControl = event.ctrlKey || event.metaKey;
     if (!row || event.target !== this.grid || event.altKey || (isControl && key !== 'a')) return;
-    if (isControl && this.isCompact) return;
+    if (isControl && !this.hasSelection) return;
     if (isControl) void screenOf('table-tools').then((tools) => tools.selectAll(this));
     else if (step) {
       if (shiftKey && this.selected.size === 0) this.selected.anchor = active;
