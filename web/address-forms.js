@@ -1,13 +1,14 @@
 // The forms that allocate, edit, move, renew and release addresses, and the forms for reservations.
 import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read, screenOf, write} from './api.js';
-import {hostName, localTime} from './elements.js';
+import {hostName, localTime, make} from './elements.js';
 
 const {Objection, ask, form} = await screenOf('dialogs');
-const {bodyOf, fullAddress, invalid, labelField, patchOf, readOptional, tagsField, textField,
-  withMetadata} = await screenOf('fields');
+const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
+  tagsField, textField, withMetadata} = await screenOf('fields');
 
 /**
+ * @typedef {import('./dialogs.js').Field} Field
  * @typedef {import('./dialogs.js').Once} Once
  * @typedef {import('./dialogs.js').Values} Values
  */
@@ -15,11 +16,15 @@ const {bodyOf, fullAddress, invalid, labelField, patchOf, readOptional, tagsFiel
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
   (last && last !== first ? `${first} – ${last}` : first);
 
+/** Names a network below the title of a dialog. @param {{cidr: string, description?: string}} one */
+export const networkLine = ({cidr, description}) =>
+  make('span', {}, make('span', {class: 'mono'}, cidr), description && ` · ${description}`);
+
 /** A name that is not valid in DNS is stored as a display name. @param {string} text */
 export const hostOf = (text) => ({[/^[A-Za-z0-9._-]*$/.test(text) ? 'hostname' : 'name']: text});
 
 /** Returns the request fields for the objections that the user has overridden. */
-export const overridesOf = (/** @type {any} */ body, /** @type {Set<string>} */ accepted) => ({
+export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} */ accepted) => ({
   ...(accepted.has('force') && body.ip && {force: true}),
   ...(body.hostname && !accepted.has('hostname') && {unique_hostname: true})});
 
@@ -52,7 +57,7 @@ export async function explain(error, hasAddress, place = '') {
 async function checkMac({mac, network_id: network, id}, once) {
   if (!mac || once.isRepeat || once.accepted.has('mac')) return;
   const other = (await readOptional('allocations', {network_id: network, mac, limit: 2})).find(
-      (/** @type {any} */ one) => one.id !== id);
+      (/** @type {Api.Allocation} */ one) => one.id !== id);
   if (other)
     throw new Objection('mac', `The MAC address ${other.mac} is already used by ${other.ip}` +
       `${hostName(other) && ` (${hostName(other)})`}.`);
@@ -62,50 +67,69 @@ async function checkMac({mac, network_id: network, id}, once) {
 export const attributes = [textField('owner', 'Owner'),
   textField('comments', 'Comments', {type: 'lines'})];
 
-const commonFields = () => [
-  {name: 'mac', label: 'MAC', hint: '00:1c:c4:78:ec:46',
-    of: (/** @type {any} */ one) => one.metadata?.mac ?? ''},
-  textField('description', 'Description'), attributes[0], tagsField(), labelField('role'),
-  {...labelField('tenant'), hint: 'Same as the network'}];
+const nameField = textField('name', 'Display name');
+const macField = {name: 'mac', label: 'MAC address', isMono: true,
+  hint: 'Example: 00:00:5e:00:53:01',
+  of: (/** @type {Api.Allocation} */ one) => one.metadata?.mac ?? ''};
 
-const nameField = {name: 'host', label: 'Name', hint: 'web-01.example.com'};
-const newFields = () => withMetadata([...commonFields(),
-  {name: 'ttl', label: 'Lease duration', hint: 'Never expires, or 8 h, 7 d'}, attributes[1]]);
+/**
+ * Returns the fields under "More options". Short attributes come before long ones.
+ * @param {Field[]} own the fields that only one form has
+ */
+const furtherFields = (...own) => more([
+  ...halves(...attributes.filter(({type}) => type !== 'lines'), tagsField(), ...own,
+      labelField('role'), {...labelField('tenant'), hint: 'The default is that of the network.'}),
+  ...attributes.filter(({type}) => type === 'lines')]);
 
-/** @type {(networkId: string, values: Values, once: Once) => Promise<any>} */
-async function makeAllocation(networkId, {host, ...values}, once) {
-  /** @type {any} */
-  const body = bodyOf({...values, ...hostOf(host), network_id: networkId});
-  await checkMac(body, once);
+/** @param {Field[]} address @param {Field[]} own */
+const newFields = (address, ...own) => withMetadata([
+  {name: 'hostname', label: 'Hostname', hint: ({hostname}) => ('hostname' in hostOf(hostname) ?
+    'Example: web-01.example.com' :
+    'This is not a valid hostname. It will be saved as the display name, without a DNS record.')},
+  ...(address.length > 0 ? halves(...address, macField) : [macField]),
+  textField('description', 'Description'),
+  ...furtherFields({name: 'ttl', label: 'Lease duration',
+    hint: 'Example: 8 h or 7 d. Empty never expires.'}, ...own, nameField)], 'allocation');
+
+/** @type {(networkId: string, values: Values, once: Once) => Promise<Api.Allocation>} */
+async function makeAllocation(networkId, {hostname, ...values}, once) {
+  // With a display name of its own, an invalid hostname is left for the server to reject.
+  const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
+    network_id: networkId});
+  await checkMac({mac: body.mac, network_id: networkId}, once);
   return (await write('POST', 'allocations', {...body, ...overridesOf(body, once.accepted)}, once)
-      .catch((error) => explain(error, values.ip !== ''))).data;
+      .catch((error) => explain(error, 'ip' in body))).data;
 }
 
-const allocated = (/** @type {any} */ one) =>
+const allocated = (/** @type {Api.Allocation} */ one) =>
   `Allocated ${rangeText(one.ip, one.end_ip)}${hostName(one) && ` to ${hostName(one)}`}.`;
 
 /**
- * @param {{id: string, cidr: string}} network
+ * @param {{id: string, cidr: string, description?: string}} network
  * @param {string} ip empty for the next free address
  * @param {string} next the next free address, if it is known
  */
-export const allocate = (network, ip, next) =>
-  ask(`Allocate an address in ${network.cidr}`, 'Allocate', [nameField,
-    {name: 'ip', label: 'Address', value: ip, hint: `Next free${next ? `: ${next}` : ' address'}`},
-    ...newFields(), {name: 'count', label: 'Block size', type: 'number', hint: '1 address'}],
-  (values, once) =>
-    makeAllocation(network.id, {...values, ip: fullAddress(values.ip, network.cidr)}, once),
-  {said: allocated});
+export function allocate(network, ip, next) {
+  // The server chooses the next free address, because someone else may take the proposed one.
+  const isNext = (/** @type {string} */ typed) => !ip && typed === next;
+  return ask('Allocate an address', 'Allocate', newFields([{name: 'ip', label: 'Address',
+    isMono: true, value: ip || next, hint: (values) => (values.ip && isNext(values.ip) ?
+      'This is the next free address.' : 'Leave empty for the next free address.')}],
+  {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'}),
+  ({ip: typed, ...values}, once) => makeAllocation(network.id,
+      {...values, ...addressChoice(isNext(typed) ? '' : typed, network.cidr)}, once),
+  {said: allocated, subtitle: networkLine(network)});
+}
 
 /**
  * The form that the address panel shows for an address without a holder.
  * @param {string} networkId
  * @param {string} ip
- * @param {(result: any) => void} done
+ * @param {(result: Api.Allocation | null) => void} done
  */
 export const newAllocationForm = (networkId, ip, done) =>
   form({button: 'Allocate this address', done, said: allocated,
-    fields: [nameField, ...newFields().filter(({type}) => type !== 'lines')],
+    fields: newFields([]),
     act: (values, once) => makeAllocation(networkId, {...values, ip}, once).catch((error) => {
       if (error instanceof Objection) error.button = 'Allocate anyway';
       throw error;
@@ -113,13 +137,14 @@ export const newAllocationForm = (networkId, ip, done) =>
 
 /**
  * @param {import('./dialogs.js').Version} version of an allocation
- * @param {(result: any) => void} done
+ * @param {(result: Api.Allocation | null) => void} done
  */
 export function allocationForm(version, done) {
   const path = `allocations/${version.data.id}`;
-  const fields = withMetadata([textField('hostname', 'Hostname'), textField('name', 'Display name'),
-    ...commonFields(), {name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
-      of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}, attributes[1]]);
+  const fields = withMetadata([textField('hostname', 'Hostname'), nameField, macField,
+    textField('description', 'Description'),
+    ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
+      of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')})], 'allocation');
   return form({button: 'Save', fields, version, done, current: () => read(path),
     said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
       const body = patchOf(values, version.data, fields);
@@ -129,61 +154,37 @@ export function allocationForm(version, done) {
     }});
 }
 
-/** @param {any} allocation */
+/** @param {Api.Allocation} allocation */
 export function release(allocation) {
   const {id, ip, end_ip: end, description, owner} = allocation;
   const holder = hostName(allocation) || description || owner;
   return ask(`Release ${ip}`, 'Release', [],
       (_, once) => write('POST', `allocations/${id}/release`, undefined, once),
       {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
-        `${holder ? ` from ${holder}` : ''}?`, said: () => `Released ${rangeText(ip, end)}.`});
+        `${holder ? ` from ${holder}` : ''}?`, isDanger: true,
+        said: () => `Released ${rangeText(ip, end)}.`});
 }
 
 /**
- * The API cannot change the address of an allocation, so one transaction releases the old address
- * and allocates the new one with the same details.
- * @param {{id: string}} allocation of a single address
+ * @param {Api.Allocation} allocation
  * @param {{cidr: string, vrf: string}} network
- * @returns {Promise<{ip: string, cidr: string} | null>} the new address and its network
  */
-export async function move({id}, {cidr, vrf}) {
-  const path = `allocations/${id}`;
-  const {data: old, etag} = await read(path);
-  const details = Object.fromEntries(['hostname', 'name', 'description', 'owner', 'comments',
-    'tags', 'metadata'].filter((key) => old[key]).map((key) => [key, old[key]]));
-  return ask(`Move ${hostName(old) || old.ip} to another address`, 'Move',
-      [{name: 'ip', label: 'New address', required: true}], async (values, once) => {
-        const typed = fullAddress(values.ip, cidr);
-        if (!parseAddress(typed)) throw invalid(`"${typed}" is not a complete IP address.`);
-        const {ip, network} = (await read(`addresses/${typed}`, {vrf})).data;
-        if (!network) throw invalid(`No network in VRF ${vrf} contains ${ip}.`);
-        if (ip === old.ip) throw invalid(`${ip} is the current address. Enter another one.`);
-        // A transaction does not accept If-Match.
-        if (!once.isRepeat && (await read(path)).etag !== etag)
-          throw invalid(`Someone else changed ${old.ip}. Click Cancel to see their change.`);
-        await write('POST', 'transactions', {operations: [{op: 'allocation.release', id},
-          {op: 'allocation.create', ...details, network_id: network.id, ip,
-            ...(once.accepted.has('force') && {force: true})},
-          ...(old.expires_at ?
-            [{op: 'allocation.update', id: '$1.id', expires_at: old.expires_at}] : []),
-        ]}, once).catch((error) => explain(error, true));
-        return {ip, cidr: network.cidr};
-      }, {text: `${old.ip} will be released, and its details will be copied to the new address. ` +
-        'The new address can be in any network of this VRF.',
-      said: ({ip}) => `Moved ${hostName(old) || 'the allocation'} from ${old.ip} to ${ip}.`});
-}
+export const move = async (allocation, network) =>
+  (await screenOf('move')).moveHosts([allocation], network);
 
-/** @param {any} allocation */
+/** @param {Api.Allocation} allocation */
 export const renew = ({id, ip, expires_at: end}) =>
   ask(`Renew ${ip}`, 'Renew', [
-    {name: 'ttl', label: 'New lease duration', required: true, value: '1 d', hint: '8 h, 7 d'},
+    {name: 'ttl', label: 'New lease duration', required: true, value: '1 d',
+      hint: 'Example: 8 h or 7 d'},
   ], async (values, once) => {
     const body = bodyOf(values);
-    if (Date.now() + body.ttl * 1000 < Date.parse(end) && !once.accepted.has('shorter'))
+    if (Date.now() + body.ttl * 1000 < Date.parse(end ?? '') && !once.accepted.has('shorter'))
       throw new Objection('shorter', `A duration of ${values.ttl} would end the lease earlier.`,
           'Shorten the lease');
     return (await write('POST', `allocations/${id}/renew`, body, once)).data;
-  }, {text: `The lease ends on ${localTime(end).slice(0, 16)}. The new duration counts from now.`,
+  }, {text: `${end ? `The lease ends on ${localTime(end).slice(0, 16)}. ` : ''}` +
+    'The new duration counts from now.',
     said: () => `Renewed ${ip}.`});
 
 /**
@@ -208,20 +209,21 @@ function rangeOf(first, last, cidr) {
 }
 
 const reservationFields = (start = '') => withMetadata([
-  textField('start', 'First address', {value: start, required: true,
-    hint: 'Or a range: 10.0.0.100-200'}),
-  textField('end', 'Last address', {hint: 'Leave empty for one address'}),
-  textField('reason', 'Reason', {hint: 'DHCP pool'}), tagsField()]);
+  ...halves(textField('start', 'First address', {value: start, required: true, isMono: true,
+    hint: 'Or a range such as 10.0.0.100-200.'}),
+  textField('end', 'Last address', {isMono: true, hint: 'Leave empty for one address.'})),
+  textField('reason', 'Reason', {hint: 'Example: DHCP pool'}), tagsField()], 'reservation');
 
 /**
  * @param {{id: string, cidr: string}} network
  * @param {string} first
  */
 export const reserve = (network, first) =>
-  ask(`Reserve addresses in ${network.cidr}`, 'Reserve', reservationFields(first),
+  ask('Reserve addresses', 'Reserve', reservationFields(first),
       async (values, once) => (await write('POST', `networks/${network.id}/reservations`,
           bodyOf({...values, ...rangeOf(values.start, values.end, network.cidr)}), once)).data,
-      {said: ({start, end}) => `Reserved ${rangeText(start, end)}.`});
+      {said: ({start, end}) => `Reserved ${rangeText(start, end)}.`,
+        subtitle: networkLine(network)});
 
 /**
  * @param {{id: string, cidr: string}} network
@@ -243,13 +245,13 @@ export async function editReservation(network, {id}) {
 }
 
 /**
- * @param {{id: string, quarantine_seconds?: number}} network
- * @param {any} reservation
+ * @param {Api.Network} network
+ * @param {Api.Reservation} reservation
  */
 export const deleteReservation = (network, {id, start, end, reason, tags}) =>
   ask(`Delete the reservation of ${start}`, 'Delete', [],
       (_, once) => write('DELETE', `networks/${network.id}/reservations/${id}`, undefined, once),
       {text: `${rangeText(start, end)}${reason && ` (${reason})`} will become available for ` +
         `automatic allocation${network.quarantine_seconds && tags.includes('dhcp') ?
-          ' after the quarantine' : ''}.`,
+          ' after the quarantine' : ''}.`, isDanger: true,
       said: () => `Deleted the reservation of ${rangeText(start, end)}.`});

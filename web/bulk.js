@@ -1,79 +1,139 @@
-// The dialogs that edit, release or delete the selected rows of a table in one write.
+// The dialogs that edit, move, release or delete the selected rows of a table in one write. Each of
+// them lists the objects by address and name, so that a wrong selection is noticed.
 import {screenOf, write} from './api.js';
-import {counted, hostName, make} from './elements.js';
+import {counted, make} from './elements.js';
 
-const {ask} = await screenOf('dialogs');
-const {bodyOf, invalid, labelField, tagsField, textField, vlanField} = await screenOf('fields');
+const [{ask}, {attributes}] = await Promise.all([screenOf('dialogs'), screenOf('address-forms')]);
+const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf, textField,
+  vlanField} = await screenOf('fields');
 
-const namedMax = 8;
 const listedMax = 500;
 const unchanged = 'Unchanged';
 
-/** @typedef {'network' | 'allocation' | 'reservation' | 'vlan'} Type */
+/**
+ * @typedef {import('./fields.js').Type} Type
+ * @typedef {import('./elements.js').Child} Child
+ * @typedef {Record<string, any>} Item a network, an allocation, a reservation or a VLAN
+ * @typedef {{set?: Item, add_tags?: string[], remove_tags?: string[]}} Change
+ */
 
-/** @param {Type} type @param {any[]} objects */
+/** @param {Type} type @param {Item[]} objects */
 const countOf = (type, {length}) => (type === 'allocation' ?
   `${length.toLocaleString('en')} ${length === 1 ? 'address' : 'addresses'}` :
   counted(length, type === 'vlan' ? 'VLAN' : type));
 
-const keyOf = (/** @type {any} */ one) => one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`;
+/** Returns the address and the name of an object. @param {Item} one */
+function cellsOf(one) {
+  const last = one.end_ip ?? (one.end !== one.start && one.end);
+  return [make('span', {class: 'mono'}, one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`,
+      last && ` – ${last}`, one.vid && one.group && ` in ${one.group}`),
+  one.hostname || one.name || one.description || one.reason || one.owner];
+}
 
-/** @param {any[]} objects */
-const namesOf = (objects) => objects.slice(0, namedMax).map(keyOf).join(', ') +
-  (objects.length > namedMax ? ` and ${objects.length - namedMax} more` : '');
+/**
+ * Returns a table that scrolls, for the objects that a write will affect.
+ * @param {string} label
+ * @param {string[]} headings
+ * @param {Child[][]} rows
+ */
+export const previewTable = (label, headings, rows) =>
+  make('div', {class: 'preview-rows', tabindex: 0, role: 'region', 'aria-label': label},
+      make('table', {}, make('thead', {}, make('tr', {},
+          ...headings.map((name) => make('th', {scope: 'col'}, name)))),
+      make('tbody', {}, ...rows.slice(0, listedMax).map(
+          (cells) => make('tr', {}, ...cells.map((cell) => make('td', {}, cell)))),
+      rows.length > listedMax && make('tr', {}, make('td', {colspan: headings.length},
+          `and ${(rows.length - listedMax).toLocaleString('en')} more`)))));
 
-/** Lists the objects with their names, so that a wrong selection is noticed. */
-const listOf = (/** @type {any[]} */ objects) => make('ul', {class: 'affected', tabindex: 0},
-    ...objects.slice(0, listedMax).map((one) => make('li', {},
-        make('span', {class: 'mono'}, keyOf(one), one.end_ip && ` – ${one.end_ip}`), ' ',
-        hostName(one) || one.description || one.reason || one.owner)),
-    objects.length > listedMax && make('li', {}, `and ${objects.length - listedMax} more`));
+const headingsOf = (/** @type {Type} */ type) => [{network: 'Network', allocation: 'Address',
+  reservation: 'Range', vlan: 'VLAN'}[type], 'Name'];
 
-/** @param {Type} type */
-function fieldsOf(type) {
+/** @param {Type} type @param {Item[]} objects */
+function fieldsOf(type, objects) {
   const description = textField('description', 'Description');
-  const labels = [labelField('site'), labelField('tenant'), labelField('role')];
-  const status = (/** @type {string[]} */ ...more) =>
-    textField('status', 'Status',
-        {options: [unchanged, 'active', ...more, 'reserved', 'deprecated']});
-  return {
-    network: [description, ...labels, vlanField(), status('container'),
-      textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'})],
-    allocation: [description, textField('owner', 'Owner'), ...labels.slice(1)],
-    reservation: [textField('reason', 'Reason')],
-    vlan: [description, ...labels.slice(1), status()],
-  }[type].map((field) => ({...field, hint: unchanged}));
+  const [site, tenant, role] = [labelField('site'), labelField('tenant'), labelField('role')];
+  const status = (/** @type {string[]} */ ...own) => textField('status', 'Status',
+      {options: [unchanged, 'active', ...own, 'reserved', 'deprecated']});
+  const [first, further] = {
+    network: [[site, tenant], [description, role, vlanField(), status('container'),
+      textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'})]],
+    allocation: [[description, tenant], [role, ...attributes]],
+    reservation: [[textField('reason', 'Reason')], []],
+    vlan: [[tenant, status()], [description, role]],
+  }[type];
+  const removed = {...tagsField('remove_tags', 'Remove tags'), hint: undefined};
+  const keys = [...new Set(objects.flatMap(({metadata}) => Object.keys(metadata ?? {})))].sort();
+  return [...halves(tagsField('add_tags', 'Add tags'), removed, ...first),
+    ...more([...further.map((field) => ({...field, isHalf: field.type !== 'lines'})),
+      metadataField([...first, ...further], type),
+      {name: 'remove_keys', label: 'Remove metadata keys',
+        hint: 'Separate keys with commas. Example: tenant, rack',
+        suggest: async () => keys.map((key) => [key])}])];
+}
+
+/** @param {import('./dialogs.js').Values} values @returns {Change} */
+function changeOf({status, remove_keys: keys, ...values}) {
+  const {add_tags, remove_tags, ...set} =
+    bodyOf({...values, status: status === unchanged ? '' : status});
+  for (const [key, value] of Object.entries(set.metadata ?? {}))
+    if (!value) throw invalid(`The metadata key "${key}" has no value. Enter one, or list the ` +
+      'key under "Remove metadata keys".');
+  for (const key of tagsOf(keys)) set.metadata = {...set.metadata, [key]: null};
+  return {add_tags, remove_tags, set: Object.keys(set).length > 0 ? set : undefined};
+}
+
+/** Describes what a change does to one object. @param {Item} one @param {Change} change */
+function effectsOn(one, {set: {metadata = {}, ...set} = {}, add_tags = [], remove_tags = []}) {
+  const effect = (/** @type {string} */ name, /** @type {unknown} */ before,
+      /** @type {unknown} */ after) => (String(before ?? '') === String(after ?? '') ? [] :
+    `${name.replaceAll('_', ' ')}: ${before ? `${before} → ` : ''}${after ?? '(removed)'}`);
+  return [...Object.entries(set).flatMap(([name, value]) =>
+    effect(name, name === 'vlan' ? one.metadata?.vlan : one[name], value)),
+  ...Object.entries(metadata).flatMap(([key, value]) => effect(key, one.metadata?.[key], value)),
+  ...add_tags.filter((tag) => !one.tags?.includes(tag)).map((tag) => `add tag ${tag}`),
+  ...remove_tags.filter((tag) => one.tags?.includes(tag)).map((tag) => `remove tag ${tag}`)];
+}
+
+/** @param {Type} type @param {Item[]} objects @param {Change} change */
+function outlookOf(type, objects, change) {
+  const effects = objects.map((one) => effectsOn(one, change));
+  const count = effects.filter(({length}) => length > 0).length;
+  return make('div', {}, make('p', {class: 'small', role: 'status'},
+      `${count.toLocaleString('en')} of ${countOf(type, objects)} will change.`),
+  previewTable('Changes', [...headingsOf(type), 'Change'], objects.map((one, i) =>
+    [...cellsOf(one), effects[i].join('; ') || make('span', {class: 'quiet'}, 'No change')])));
 }
 
 /**
  * @param {Type} type
- * @param {any[]} objects
+ * @param {Item[]} objects
  */
 export const bulkEdit = (type, objects) =>
-  ask(`Edit ${countOf(type, objects)}`, 'Save', [
-    tagsField('add_tags', 'Add tags'), tagsField('remove_tags', 'Remove tags'), ...fieldsOf(type),
-    {name: 'metadata', label: 'Metadata', type: 'lines', hint: 'key=value sets\nkey= removes'},
-  ], async ({status, ...values}, once) => {
-    const {add_tags, remove_tags, ...set} =
-      bodyOf({...values, status: status === unchanged ? '' : status});
-    for (const key of Object.keys(set.metadata ?? {})) set.metadata[key] ||= null;
-    const isSet = Object.keys(set).length > 0;
-    if (!isSet && !add_tags && !remove_tags) throw invalid('Fill in at least one field.');
-    return (await write('POST', 'bulk', {op: `${type}.update`, ids: objects.map(({id}) => id),
-      add_tags, remove_tags, ...(isSet && {set})}, once)).data;
-  }, {text: `The change applies to ${namesOf(objects)}. Empty fields stay unchanged.`,
-    said: () => `Saved ${countOf(type, objects)}.`});
+  ask(`Edit ${countOf(type, objects)}`, 'Save', fieldsOf(type, objects), async (values, once) => {
+    const change = changeOf(values);
+    if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
+    return (await write('POST', 'bulk',
+        {op: `${type}.update`, ids: objects.map(({id}) => id), ...change}, once)).data;
+  }, {subtitle: 'Empty fields stay unchanged.', said: () => `Saved ${countOf(type, objects)}.`,
+    preview: (values) => outlookOf(type, objects, changeOf(values))});
+
+/**
+ * @param {Api.Allocation[]} allocations
+ * @param {{cidr: string, vrf: string}} [network] the network that is shown
+ */
+export const bulkMove = async (allocations, network) =>
+  (await screenOf('move')).moveHosts(allocations, network);
 
 /**
  * @param {Type} type
- * @param {any[]} objects
+ * @param {Item[]} objects
  */
 export function bulkRemove(type, objects) {
   const verb = type === 'allocation' ? 'Release' : 'Delete';
   return ask(`${verb} ${countOf(type, objects)}`, verb, [], async (_, once) =>
     (await write('POST', 'bulk', {op: `${type}.${verb.toLowerCase()}`,
       ids: objects.map(({id}) => id)}, once)).data,
-  {text: make('div', {}, listOf(objects),
-      type === 'network' && 'Their reservations will be deleted too.'),
-  said: () => `${verb}d ${countOf(type, objects)}.`});
+  {text: previewTable('Selected rows', headingsOf(type), objects.map(cellsOf)), isDanger: true,
+    subtitle: type === 'network' ? 'Their reservations will be deleted too.' : '',
+    said: () => `${verb}d ${countOf(type, objects)}.`});
 }

@@ -1,28 +1,21 @@
 // Dialogs and forms in general. Each form performs one API write exactly once, even after a double
 // click or a lost response. It shows errors inside the form, and offers Undo after a success.
-import {Refusal, newKey, undone, write} from './api.js';
-import {fill, linked, make, say} from './elements.js';
+import {Refusal, newKey, readOnlyReason, screenOf, undone, write} from './api.js';
+import {fill, icon, linked, make, say} from './elements.js';
 
-const narrowFieldsMax = 8; // A dialog with more fields has two columns.
+const {controlOf, readable} = await screenOf('controls');
+
+const previewDelayMs = 150; // A preview waits for a pause in the typing.
 
 /**
- * @typedef {Record<string, string>} Values
- * @typedef {object} Field
- * @property {string} name
- * @property {string} label
- * @property {string} [value]
- * @property {string} [hint]
- * @property {string} [type] an input type, or `lines`
- * @property {number} [rows]
- * @property {boolean} [required]
- * @property {boolean} [checked]
- * @property {string[]} [options]
- * @property {(object: any) => string} [of] returns the value for an object that is being edited
- * @property {(values: Values) => Promise<string[][]>} [suggest] returns values, each with a note
+ * @typedef {import('./controls.js').Values} Values
+ * @typedef {import('./controls.js').Field} Field
+ * @typedef {import('./controls.js').Control} Control
  *
  * @typedef {object} Once the options for `write`
  * @property {string} key
  * @property {string | null} [etag]
+ * @property {string} [message]
  * @property {() => void} again
  * @property {(answer: import('./api.js').Answer) => void} applied
  * @property {Set<string>} accepted the reasons of the objections that the user has overridden
@@ -38,6 +31,15 @@ const narrowFieldsMax = 8; // A dialog with more fields has two columns.
  * @property {() => Promise<Version>} [current] reads that object again
  * @property {(result: Result) => string} [said] returns the confirmation, which offers Undo
  * @property {() => void} [back] adds a Back button
+ * @property {boolean} [writes] whether the form needs a quorum. The default is true with `said`.
+ * @property {boolean} [hasMessage] whether it asks for a message. The default is true with `said`.
+ * @property {boolean} [hasCancel]
+ * @property {boolean} [isDanger]
+ * @property {() => boolean} [isReady] enables the button; call `refreshForms` when it changes
+ * @property {(values: Values) => Promise<Values>} [derive] returns values for fields that the user
+ *   has not edited
+ * @property {(values: Values) => Promise<Node | null> | Node | null} [preview] shows what the form
+ *   would do with these values
  */
 
 /** An error that the user can override with a button, such as "Allocate anyway". */
@@ -53,37 +55,6 @@ export class Objection extends Refusal {
   }
 }
 
-/** @param {Field} field */
-function control({name, type, value, hint, required, checked, options, rows = 2}) {
-  if (options)
-    return make('select', {name}, ...options.map(
-        (option) => make('option', {value: option, selected: option === value}, option)));
-  const common = {name, required, placeholder: hint, autocomplete: 'off', spellcheck: 'false'};
-  if (type === 'lines')
-    return Object.assign(make('textarea', {...common, rows}), {value: value ?? ''});
-  return make('input', {...common, type: type ?? 'text', value,
-    checked: checked || value === 'on'});
-}
-
-/** @param {any} one a control */
-const valueOf = (one) => (one.type === 'checkbox' ? (one.checked ? 'on' : '') : one.value.trim());
-
-/** Connects a list of suggestions to the control of each field that has some. */
-const suggestions = (/** @type {Field[]} */ fields, /** @type {HTMLElement[]} */ controls) =>
-  fields.map(({suggest}, i) => {
-    if (!suggest) return null;
-    const list = make('datalist', {id: newKey()});
-    controls[i].setAttribute('list', list.id);
-    const update = async () => {
-      const found = await suggest(Object.fromEntries(controls.map((one, at) =>
-        [fields[at].name, valueOf(one)])));
-      fill(list, ...found.map(([value, note]) => make('option', {value}, note)));
-    };
-    controls[i].addEventListener('focus', update);
-    controls[i].addEventListener('input', update);
-    return list;
-  });
-
 /**
  * Confirms a write, and offers to undo it if it has a revision.
  * @param {string} text
@@ -98,7 +69,7 @@ export function announce(text, revision, button = 'Undo') {
     announce(`The change was ${result}. ${answer.warning}`.trim(), answer.revision, next);
     await undone();
   };
-  say(text, revision && make('button', {class: 'undo', onclick: undo,
+  say(text, revision && make('button', {class: 'undo', onclick: undo, 'data-writes': 'allocator',
     title: button === 'Undo' && 'Shortcut: Ctrl+Z'}, button));
 }
 
@@ -109,99 +80,235 @@ document.addEventListener('keydown', ({key, ctrlKey, metaKey, shiftKey, target})
     /** @type {HTMLElement | null} */ (document.querySelector('.undo[title]'))?.click();
 });
 
+/** @type {WeakMap<Element, () => void>} */
+const refreshers = new WeakMap();
+
+/** Enables or disables the button of each open form. */
+export function refreshForms() {
+  for (const element of document.forms) refreshers.get(element)?.();
+}
+window.addEventListener('ipam-health', refreshForms);
+
+/** @type {Field} */
+const messageField = {name: 'message', label: 'Message',
+  hint: 'A ticket number or a reason, kept in the history.'};
+
+const plain = (/** @type {string} */ text, /** @type {() => unknown} */ onclick, name = 'do') =>
+  make('button', {type: 'button', class: name, onclick}, text);
+
+const messageOf = (/** @type {Error} */ {message}) => message.replace(/^operations\[\d+\]: /, '');
+
+/** The inputs of a form, and the values that they had in the stored object. */
+class Inputs {
+  /** @param {Field[]} fields @param {Version} [version] @param {Control} [message] */
+  constructor(fields, version, message) {
+    this.version = version;
+    this.controls = fields.map((field) => controlOf(field, this.initial(field), this.values));
+    this.stored = this.values();
+    /** The controls that the user has edited. @type {Set<Control>} */
+    this.edited = new Set();
+    for (const one of this.controls)
+      one.element.addEventListener('input', () => this.edited.add(one));
+    this.folded = this.controls.filter(({field}) => field.isMore && !field.required);
+    this.summary = make('span', {class: 'quiet small cut'});
+    const details = this.folded.length > 0 ? make('details', {}, make('summary', {},
+        icon('right'), make('span', {}, 'More options'), this.summary),
+    make('div', {class: 'fields'}, ...this.folded.map((one) => one.element))) : null;
+    // The browser can point to an invalid value only if its input is visible.
+    details?.addEventListener('invalid', () => (details.open = true), true);
+    this.element = make('div', {class: 'fields'}, ...this.controls.filter(
+        (one) => !this.folded.includes(one)).map((one) => one.element), message?.element, details);
+    message?.showHint({});
+    this.showHints();
+  }
+
+  /** @param {Field} field */
+  initial({of, value, checked}) {
+    return this.version && of ? of(this.version.data) : checked ? 'on' : value ?? '';
+  }
+
+  /** @type {() => Values} */
+  values = () => Object.fromEntries(this.controls.map((one) => [one.field.name, one.get()]));
+
+  /** Returns all values of a new object, and the changed values of an edited one. */
+  changes() {
+    return Object.fromEntries(Object.entries(this.values()).filter(
+        ([name, text]) => !this.version || text !== this.stored[name]));
+  }
+
+  /** The summary of "More options" names the hidden values that a new object would get. */
+  showHints() {
+    const values = this.values();
+    for (const one of this.controls) one.showHint(values);
+    const filled = this.version ? [] : this.folded.filter(
+        (one) => one.get() && one.get() !== one.field.options?.[0]);
+    const names = this.folded.map(({field: {label}}, i) =>
+      (i > 0 ? label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()) : label));
+    fill(this.summary, filled.map(({field, get}) =>
+      `${field.label}: ${readable(field, get())}`).join(' · ') || names.join(', '));
+  }
+
+  /** Fills in the fields that the user has not edited. @param {Values} values */
+  propose(values) {
+    for (const one of this.controls) {
+      const text = values[one.field.name];
+      if (text === undefined || text === one.get() || this.edited.has(one)) continue;
+      one.set(text);
+      /** @type {HTMLInputElement | null} */ (one.element.querySelector('input:focus'))?.select();
+    }
+    this.showHints();
+  }
+
+  /**
+   * Applies the user's changes to a newer version. Returns a list of the other person's changes.
+   * @param {Version} newer
+   */
+  rebase(newer) {
+    Object.assign(/** @type {Version} */ (this.version), newer);
+    const list = make('dl', {class: 'theirs'});
+    for (const {field, get, set} of this.controls) {
+      const [before, mine] = [this.stored[field.name], get()];
+      const theirs = this.stored[field.name] = controlOf(field, this.initial(field)).get();
+      if (theirs === before) continue;
+      set(mine === before ? theirs : field.merge?.(before, mine, theirs) ?? mine);
+      // With the roles exchanged, a merge keeps their side of the items that both have changed.
+      const yielded = field.merge?.(before, theirs, mine) ?? theirs;
+      const isContested = mine !== before && yielded !== get();
+      const take = plain('Use their value', () => {
+        set(yielded);
+        take.remove();
+      }, 'link');
+      list.append(make('dt', {}, field.label),
+          make('dd', {}, readable(field, theirs) || '(empty)', ' ', isContested && take));
+    }
+    return list;
+  }
+}
+
+/**
+ * Returns an element and a function that redraws it. Only the newest preview is shown.
+ * @param {() => Promise<Node | null> | Node | null} draw
+ */
+function livePreview(draw) {
+  const element = make('div', {class: 'outlook'});
+  let runs = 0;
+  const update = async () => {
+    const run = ++runs;
+    await new Promise((done) => setTimeout(done, run > 1 ? previewDelayMs : 0));
+    if (run !== runs || !element.isConnected) return;
+    let node;
+    try {
+      node = await draw();
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      node = make('p', {class: 'quiet'}, `No preview: ${messageOf(error)}`);
+    }
+    if (run === runs) fill(element, node);
+  };
+  void update();
+  return {element, update};
+}
+
 /**
  * @template Result
  * @param {Options<Result> & {button: string, fields: Field[],
  *   act: (values: Values, once: Once) => Promise<Result>, done: (result: Result | null) => void}}
  *   options `done` gets null if the form was canceled or nothing was changed
  */
-export function form({button, fields, version, current, said, back, act, done}) {
+export function form({button, fields, version, current, said, back, act, done, derive, preview,
+  writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady}) {
   let key = newKey();
   let isRepeat = false;
+  let isBusy = false;
   /** @type {Set<string>} */
   const accepted = new Set();
+  const message = hasMessage ? controlOf(messageField, '') : undefined;
+  const inputs = new Inputs(fields, version, message);
+  const outlook = preview && livePreview(() => preview(inputs.changes()));
   const problem = make('div', {class: 'problem', role: 'alert'});
-  const submit = make('button', {class: 'do first'}, button);
-  const plain = (/** @type {string} */ text, /** @type {() => unknown} */ onclick, name = 'do') =>
-    make('button', {type: 'button', class: name, onclick}, text);
-  const makeControls = () => fields.map((field) => control(version && field.of ?
-    {...field, value: field.of(version.data)} : field));
-  const controls = makeControls();
-  let stored = makeControls().map(valueOf);
+  const paused = make('p', {class: 'paused small', role: 'status'});
+  const submit = make('button', {class: `do first${isDanger ? ' danger' : ''}`});
 
-  const showTheirs = async () => {
-    const before = stored;
-    Object.assign(/** @type {Version} */ (version), await current?.());
-    stored = makeControls().map(valueOf);
-    const theirs = fields.flatMap((field, i) => {
-      const take = () =>
-        Object.assign(controls[i], {value: stored[i], checked: stored[i] === 'on'});
-      if (valueOf(controls[i]) === before[i]) take(); // The user has not edited this field.
-      return stored[i] === valueOf(controls[i]) ? [] : [make('dt', {}, field.label),
-        make('dd', {}, stored[i] || '(empty)', plain('Use their value', take, 'plain'))];
-    });
-    fill(problem, 'Someone else changed this record while you were editing it. ',
-        `Click ${button} again to apply your changes to their version.`, make('dl', {}, ...theirs));
+  const refresh = () => {
+    const reason = writes ? readOnlyReason() : '';
+    Object.assign(submit, {disabled: isBusy || reason !== '' || isReady?.() === false,
+      title: reason});
+    fill(submit, reason ? icon('lock') : null, button);
+    fill(paused, ...(reason ?
+      [make('b', {class: 'warn'}, reason), ' Your entries are kept while you wait.'] : []));
   };
 
+  let derived = Promise.resolve();
+  const deriveValues = () => (derived = derived.then(
+      async () => derive && inputs.propose(await derive(inputs.values()))));
+
   /** @param {Refusal} error */
-  const showError = (error) => fill(problem,
-      linked(error.message.replace(/^operations\[\d+\]: /, '')),
+  const showError = (error) => fill(problem, linked(messageOf(error)),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && plain(error.button ?? `${button} anyway`, () => {
         accepted.add(error.reason);
         element.requestSubmit();
       }, 'do anyway'));
 
-  const onsubmit = async (/** @type {Event} */ event) => {
-    event.preventDefault();
-    const values = Object.fromEntries(controls.flatMap((one, i) =>
-      (version && valueOf(one) === stored[i] ? [] : [[one.name, valueOf(one)]])));
+  const send = async () => {
+    await derived;
+    const values = inputs.changes();
     if (version && Object.keys(values).length === 0) return done(null);
-    submit.disabled = true;
-    fill(problem);
     let times = 1;
-    /** @type {string | null} */
-    let revision = null;
-    let warning = '';
-    let isApplied = false;
+    /** @type {import('./api.js').Answer | undefined} */
+    let answer;
     const again = () => {
       ++times;
       fill(problem, 'No response yet. Retrying; the change will not be applied twice.');
     };
     try {
-      const result = await act(values, {key, etag: version?.etag, again, accepted, isRepeat,
-        applied: (answer) => {
-          ({revision, warning} = answer);
-          isApplied = true;
-        }});
+      const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
+        accepted, isRepeat, applied: (given) => (answer = given)});
       // The user has already seen the warning if they accepted an objection.
-      const text = [said?.(result), accepted.size === 0 && warning, !element.isConnected ?
+      const text = [said?.(result), accepted.size === 0 && answer?.warning, !element.isConnected ?
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',
       ].filter(Boolean).join(' ');
-      if (text && isApplied) announce(text, said ? revision : null);
-      done(result);
+      if (text && answer) announce(text, said ? answer.revision : null);
+      return done(result);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const isKnown = error.status >= 400 && error.status < 500;
       if (isKnown) key = newKey(); // The next attempt is a different request.
       isRepeat = !isKnown && (isRepeat || times > 1);
-      if (error.status === 412 && current) await showTheirs();
-      else showError(error);
-    } finally {
-      submit.disabled = false;
+      if (error.status !== 412 || !current) return showError(error);
+      return fill(problem, 'Someone else changed this record while you were editing it. ',
+          `Click ${button} again to apply your changes to their version.`,
+          inputs.rebase(await current()));
     }
-    return undefined;
   };
-  const element = make('form', {class: 'edit', onsubmit, oninput: () => {
+
+  const onsubmit = async (/** @type {Event} */ event) => {
+    event.preventDefault();
+    if (submit.disabled) return;
+    isBusy = true;
+    refresh();
+    fill(problem);
+    await send().finally(() => {
+      isBusy = false;
+      refresh();
+    });
+  };
+  const oninput = (/** @type {Event} */ {target}) => {
+    if (message?.element.contains(/** @type {Node} */ (target))) return;
     accepted.clear(); // An override applies only to the values that caused the objection.
     problem.querySelector('.anyway')?.remove();
-  }}, ...fields.map((field, i) => make('label', {class: field.type === 'checkbox' && 'check'},
-      make('span', {}, field.label), controls[i])),
-  ...suggestions(fields, controls), problem,
-  make('div', {class: 'buttons'}, back && plain('Back', back, 'do back'),
-      plain('Cancel', () => done(null)), submit));
+    inputs.showHints();
+    void deriveValues();
+    void outlook?.update();
+  };
+  const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element, outlook?.element,
+      make('div', {class: 'foot'}, problem, paused,
+          make('div', {class: 'buttons'}, back && plain('Back', back, 'do back'),
+              hasCancel && plain('Cancel', () => done(null), 'do cancel'), submit)));
+  refreshers.set(element, refresh);
+  refresh();
+  void deriveValues();
   return element;
 }
 
@@ -212,24 +319,30 @@ export function form({button, fields, version, current, said, back, act, done}) 
  * @param {string} button
  * @param {Field[]} fields
  * @param {(values: Values, once: Once) => Promise<Result>} act
- * @param {Options<Result> & {text?: Node | string, isWide?: boolean}} [options] `text` is shown
- *   above the fields
+ * @param {Options<Result> & {text?: Node | string, subtitle?: Node | string, isWide?: boolean}}
+ *   [options] `text` is shown above the fields
  * @returns {Promise<Result | null>}
  */
-export function ask(title, button, fields, act, {text, isWide, back, ...options} = {}) {
+export function ask(title, button, fields, act, {text, subtitle, isWide, back, ...options} = {}) {
   /** @type {Result | null} */
   let result = null;
   const close = () => dialog.close();
-  const dialog = make('dialog', {'aria-label': title,
-    class: isWide ? 'wide' : fields.length > narrowFieldsMax && 'wide paired'},
-  make('h2', {}, title), text && make('div', {class: 'text'}, text),
-  form({button, fields, act, ...options, back: back && (() => {
+  const element = form({button, fields, act, ...options, back: back && (() => {
     back();
     close();
   }), done: (given) => {
     result = given;
     close();
-  }}));
+  }});
+  const dialog = make('dialog', {'aria-label': title, class: isWide ? 'ask wide' : 'ask'},
+      make('div', {class: 'head'},
+          make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
+          make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: close},
+              icon('close'))),
+      text && make('div', {class: 'text'}, text), element);
+  // A confirmation starts at Cancel, so that a stray Enter changes nothing.
+  (element.querySelector(fields.length > 0 ? 'input, select, textarea' : '.cancel') ??
+    element.querySelector('.first'))?.setAttribute('autofocus', '');
   window.addEventListener('hashchange', close); // The user has followed a link in the dialog.
   document.body.append(dialog);
   dialog.showModal();

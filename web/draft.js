@@ -1,16 +1,20 @@
 // Pure functions that apply a planner draft to a network. They compute the resulting rows, the
 // blocks that can be merged, the free space, and the API operations that carry out the draft.
-import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf} from './addresses.js';
+import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUnitOf}
+  from './addresses.js';
 
-const partsMax = 64; // of a network that is divided
+const partsMax = 64; // A network is split into at most this many parts.
+const neededMax = 256; // More new subnets would not be readable as rows.
+const nibble = 4; // IPv6 plans use prefix lengths that end at a hexadecimal digit.
 
 /**
  * @typedef {import('./addresses.js').Prefix} Prefix
  * @typedef {'free' | 'new' | 'split' | 'merged'} Kind `free`: a piece of free space; `new`: a
  *   network that is to be made; `split`: one that is to be divided into parts of `length`
  * @typedef {{kind: Kind, prefix: Prefix, note: string, length: number}} Draft
- * @typedef {{kind: Kind | 'there', prefix: Prefix, note: string, network?: any}} Row
- *   `network`: that is there, or that it is made of
+ * @typedef {{kind: Kind | 'there', prefix: Prefix, note: string, network?: Api.Network,
+ *   count?: number}} Row `network` exists already, or is split into this row. A free row stands
+ *   for `count` adjacent blocks, of which `prefix` is the first.
  * @typedef {{prefix: Prefix, first: number, last: number, column: number}} Bar joins some rows
  */
 
@@ -28,19 +32,47 @@ export function draftsOf(text) {
 export const textOf = (drafts) => drafts.map(({kind, prefix, length, note}) =>
   `${kind}~${formatPrefix(prefix)}~${length || ''}~${encodeURIComponent(note)}`).join(';');
 
+/** Returns whether a network is planned in /64s instead of addresses. @param {Prefix} whole */
+export const isPlannedIn64s = (whole) => subnetUnitOf(whole) > 1n;
+
+/** Returns the length of the parts that a block is split into. @param {Prefix} prefix */
+export const partLengthOf = (prefix) => (isPlannedIn64s(prefix) ?
+  (Math.floor(prefix.length / nibble) + 1) * nibble : prefix.length + 1);
+
 /** @param {Prefix} prefix */
 export const halves = (prefix) => [0n, 1n].map((half) => {
   const one = {...prefix, length: prefix.length + 1};
   return {...one, value: one.value + half * sizeOf(one)};
 });
 
-/** @param {any} network @returns {Prefix} */
+/**
+ * Returns the rows of a free range. An IPv6 plan shows "12 × /64" instead of a /62 and a /61.
+ * @param {Prefix} whole
+ * @param {Prefix[]} blocks that make up the range
+ */
+function freeRows(whole, blocks) {
+  /** @type {Row[]} */
+  const rows = [];
+  for (const block of blocks) {
+    const isKept = !isPlannedIn64s(whole) || block.length === whole.length;
+    const length = isKept ? block.length : Math.ceil(block.length / nibble) * nibble;
+    const prefix = {...block, length};
+    const count = 2 ** (length - block.length);
+    const last = rows.at(-1);
+    const startsGroup = block.value % (sizeOf(prefix) << BigInt(nibble)) === 0n;
+    if (!isKept && last?.count && last.prefix.length === length && !startsGroup) last.count += count;
+    else rows.push({kind: 'free', prefix, note: '', count});
+  }
+  return rows;
+}
+
+/** @param {{cidr: string}} network @returns {Prefix} */
 export const prefixOf = (network) => /** @type {Prefix} */ (parsePrefix(network.cidr));
 
 /**
  * Those that the plan still has room for: others may have been there since.
  * @param {Draft[]} drafts
- * @param {any[]} networks
+ * @param {Api.Network[]} networks
  */
 export const possible = (drafts, networks) => drafts.filter(({kind, prefix}) => {
   const inside = networks.map(prefixOf).filter((one) => contains(prefix, one) ||
@@ -52,7 +84,7 @@ export const possible = (drafts, networks) => drafts.filter(({kind, prefix}) => 
 /**
  * What the network is made of by these drafts, by address and without a gap.
  * @param {Prefix} whole
- * @param {any[]} networks below it
+ * @param {Api.Network[]} networks below it
  * @param {Draft[]} drafts
  */
 export function rowsOf(whole, networks, drafts) {
@@ -66,7 +98,7 @@ export function rowsOf(whole, networks, drafts) {
     const network = networks.find((one) => one.cidr === formatPrefix(prefix));
     for (let value = prefix.value; value <= lastOf(prefix).value;) {
       const part = {...prefix, value, length};
-      taken.push({kind, prefix: part, note: network.description, network});
+      taken.push({kind, prefix: part, note: network?.description ?? '', network});
       value += sizeOf(part);
     }
   }
@@ -77,10 +109,8 @@ export function rowsOf(whole, networks, drafts) {
   /** @type {Row[]} */
   const rows = [];
   let {value} = whole;
-  const addFree = (/** @type {bigint} */ end) => {
-    for (const prefix of blocksOf({...whole, value}, end))
-      rows.push({kind: 'free', prefix, note: ''});
-  };
+  const addFree = (/** @type {bigint} */ end) =>
+    rows.push(...freeRows(whole, blocksOf({...whole, value}, end)));
   for (const row of taken) {
     if (row.prefix.value > value) addFree(row.prefix.value - 1n);
     rows.push(row);
@@ -106,10 +136,11 @@ export function barsOf(whole, rows) {
       const first = rows.findIndex((row) => row.prefix.value === start.value);
       const last = rows.findLastIndex((row) => contains(prefix, row.prefix));
       const inside = rows.slice(first, last + 1);
-      const isSpace = inside.every(({kind}) => kind === 'free' || kind === 'new');
+      const isStep = !isPlannedIn64s(whole) || length % nibble === 0 || length === whole.length;
+      const isSpace = isStep && inside.every(({kind}) => kind === 'free' || kind === 'new');
       const isOne = inside.every((row) => row.kind === 'split' &&
           row.network === inside[0].network) &&
-        inside[0].network.cidr === formatPrefix(prefix);
+        inside[0].network?.cidr === formatPrefix(prefix);
       const isFilled = length > whole.length && inside.every(({kind}) => kind === 'there');
       if (!isSpace && !isOne && !isFilled) continue;
       bars.set(formatPrefix(prefix), {prefix, first, last, column: 0});
@@ -135,10 +166,16 @@ export function needsOf(text, whole) {
     const hosts = /^\s*(\d+)\s*(?:hosts?|addresses|ips?)\s*(.*)$/i.exec(part);
     if (!hosts)
       throw new Error(`Cannot read "${part.trim()}". Use a form such as "3 x /26" or "50 hosts".`);
+    if (isPlannedIn64s(whole)) return {count: 1, length: 64, note: hosts[2].trim()};
     const edges = whole.family === 4 ? 2 : 1;
     return {count: 1, length: bits - Math.ceil(Math.log2(Number(hosts[1]) + edges)),
       note: hosts[2].trim()};
   });
+  if (needs.reduce((sum, {count}) => sum + count, 0) > neededMax)
+    throw new Error(`The planner adds at most ${neededMax} subnets at once. ` +
+      'Use "Add subnet" for more.');
+  const tiny = needs.find(({length}) => length > bits);
+  if (tiny) throw new Error(`/${tiny.length} is not a prefix length. The longest is /${bits}.`);
   return needs.sort((a, b) => a.length - b.length);
 }
 
@@ -181,8 +218,13 @@ export function place(needs, free, drafts) {
   return placed;
 }
 
-/** @param {any} network @param {any[]} networks @param {Draft[]} drafts */
-export function operationsOf(network, networks, drafts) {
+/**
+ * @param {Api.Network} network
+ * @param {Api.Network[]} networks
+ * @param {Draft[]} drafts
+ * @param {Record<string, string>} metadata that new subnets copy from the network
+ */
+export function operationsOf(network, networks, drafts, metadata) {
   const byAddress = [...drafts].sort((a, b) => (a.prefix.value < b.prefix.value ? -1 : 1));
   return byAddress.flatMap(({kind, prefix, length, note}) => {
     const cidr = formatPrefix(prefix);
@@ -195,7 +237,8 @@ export function operationsOf(network, networks, drafts) {
         operation: {op: 'network.merge', ids: inside.map((one) => one.id)}};
     if (kind === 'free') return [];
     return {text: `Create ${cidr}${note && `: ${note}`}`,
-      operation: {op: 'network.create', vrf: network.vrf, cidr, ...(note && {description: note})}};
+      operation: {op: 'network.create', vrf: network.vrf, cidr, metadata,
+        ...(note && {description: note})}};
   });
 }
 
@@ -204,6 +247,6 @@ export function operationsOf(network, networks, drafts) {
  * @param {Row} row
  */
 export function canDivide({prefix, network}) {
-  const parts = network ? 2 ** (prefix.length + 1 - prefixOf(network).length) : 2;
+  const parts = network ? 2 ** (partLengthOf(prefix) - prefixOf(network).length) : 2;
   return prefix.length < (prefix.family === 4 ? 32 : 128) && parts <= partsMax;
 }

@@ -1,13 +1,18 @@
 // The fields that several forms share, their suggestions, and the conversion of form values to the
 // body of an API request.
-import {formatAddress, parseAddress, parsePrefix} from './addresses.js';
-import {Refusal, read} from './api.js';
+import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
+import {Refusal, read, screenOf} from './api.js';
+
+const {rowsOf, textOfRows} = await screenOf('controls');
 
 const suggestionsMax = 500;
+// These metadata keys are edited in fields of their own, or are maintained by the server.
+const managedKeys = ['mac', 'vlan', 'vlan_name', 'vlan_group', 'vid_ranges'];
 
 /**
  * @typedef {import('./dialogs.js').Field} Field
  * @typedef {import('./dialogs.js').Values} Values
+ * @typedef {'network' | 'allocation' | 'reservation' | 'vlan'} Type
  */
 
 /** An error in the user's input, found before any request is sent. @param {string} text */
@@ -28,11 +33,11 @@ export const readOptional = (path, query) => read(path, query).then(({data}) => 
 function namesOf(kind) {
   const load = async () => {
     const labels = await readOptional('labels', {kind, limit: suggestionsMax});
-    if (labels.length > 0) return labels.map((/** @type {any} */ label) => label.name).sort();
+    if (labels.length > 0) return labels.map((/** @type {Api.Label} */ {name}) => name).sort();
     // A token that is limited to VRFs may see only the values that are used in those VRFs.
     const {tags, metadata} = await readOptional('fields', {type: 'network', key: kind});
     return ((kind === 'tag' ? tags : metadata?.[0])?.values ?? []).map(
-        (/** @type {any} */ {value}) => value);
+        (/** @type {{value: string}} */ {value}) => value);
   };
   /** @type {Promise<string[]> | undefined} */
   let names;
@@ -47,6 +52,12 @@ function namesOf(kind) {
  */
 export const textField = (name, label, more = {}) =>
   ({name, label, of: (object) => String(object[name] ?? ''), ...more});
+
+/** Puts fields under "More options". @param {Field[]} fields @returns {Field[]} */
+export const more = (fields) => fields.map((field) => ({...field, isMore: true}));
+
+/** Puts fields side by side. @param {Field[]} fields @returns {Field[]} */
+export const halves = (...fields) => fields.map((field) => ({...field, isHalf: true}));
 
 export const labelKinds = {site: 'Site', tenant: 'Tenant', role: 'Role', vlan_group: 'VLAN group'};
 
@@ -66,10 +77,23 @@ export const tagsOf = (/** @type {string} */ text) => [...new Set(
 const joinTags = (/** @type {string[]} */ tags) =>
   tags.map((tag) => (tag.includes(',') ? `"${tag}"` : tag)).join(', ');
 
+/**
+ * Applies the additions and removals between two lists of tags to a third list.
+ * @param {string} before
+ * @param {string} after
+ * @param {string[]} tags
+ */
+function changeTags(before, after, tags) {
+  const [had, has] = [before, after].map(tagsOf);
+  return [...new Set([...tags.filter((tag) => has.includes(tag) || !had.includes(tag)),
+    ...has.filter((tag) => !had.includes(tag))])];
+}
+
 /** @returns {Field} */
 export function tagsField(name = 'tags', label = 'Tags') {
   const names = namesOf('tag');
-  return {name, label, hint: 'Comma-separated', of: (object) => joinTags(object.tags),
+  return {name, label, hint: 'Separate tags with commas.', of: (object) => joinTags(object.tags),
+    merge: (before, mine, theirs) => joinTags(changeTags(before, mine, tagsOf(theirs)).sort()),
     suggest: async (values) => {
       const typed = tagsOf(values[name].replace(/[^,]*$/, ''));
       return (await names()).filter((tag) => !typed.includes(tag)).map(
@@ -77,7 +101,7 @@ export function tagsField(name = 'tags', label = 'Tags') {
     }};
 }
 
-/** Returns the group in which a network's VID is unique. @param {any} metadata */
+/** Returns the group in which a network's VID is unique. @param {Values} [metadata] */
 export const groupOf = (metadata) => metadata?.vlan_group || metadata?.site || '';
 
 /** Suggests the VLANs of the chosen site or group, and its next free VID. @returns {Field} */
@@ -88,12 +112,16 @@ export function vlanField() {
     const [vlans, groups] = await Promise.all([
       readOptional('vlans', {group, limit: suggestionsMax}),
       group ? readOptional('vlan-groups', {group}) : []]);
-    const free = groups[0]?.free[0]?.first;
-    return [...vlans.filter((/** @type {any} */ vlan) => vlan.group === group).map(
-        (/** @type {any} */ vlan) => [String(vlan.vid), vlan.name]),
+    /** @type {Api.VidRange[]} */
+    const ranges = groups[0]?.free ?? [];
+    // VLAN 1 is the default VLAN of most switches, so it is never proposed.
+    const first = ranges.find(({last}) => last > 1)?.first;
+    const free = first && Math.max(first, 2);
+    return [...vlans.filter((/** @type {Api.Vlan} */ vlan) => vlan.group === group).map(
+        (/** @type {Api.Vlan} */ vlan) => [String(vlan.vid), vlan.name]),
     ...(free ? [[String(free), 'Next free VID']] : [])];
   };
-  return {name: 'vlan', label: 'VLAN', hint: '1 to 4094',
+  return {name: 'vlan', label: 'VLAN', hint: 'A VID from 1 to 4094.',
     of: (network) => network.metadata?.vlan ?? '',
     suggest: (values) => {
       const group = values['metadata.vlan_group'] || values['metadata.site'] || '';
@@ -103,27 +131,84 @@ export function vlanField() {
     }};
 }
 
-/** Parses one key=value pair per line. @param {string} text @returns {Values} */
-export const pairsOf = (text) =>
-  Object.fromEntries(text.split('\n').filter((line) => line.trim()).map((line) => {
-    const [, key, value] = /^\s*([^=]+?)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-    if (!key) throw invalid(`The metadata line "${line}" is not valid. Write it as key=value.`);
-    return [key, value];
-  }));
+/** Checks the rows of a metadata field. @param {string} text */
+function metadataOf(text) {
+  /** @type {Map<string, string>} */
+  const pairs = new Map();
+  for (const [key, value] of rowsOf(text)) {
+    if (!key) throw invalid(`The metadata value "${value}" has no key. Enter a key or remove it.`);
+    if (pairs.has(key)) throw invalid(`The metadata key "${key}" is in two rows. Remove one.`);
+    pairs.set(key, value);
+  }
+  return pairs;
+}
 
 /**
- * Adds a field for the metadata keys that have no field of their own. An entry that does not fit
- * on one key=value line is not shown and stays unchanged.
- * @param {Field[]} fields
- * @returns {Field[]}
+ * Returns the keys that differ, each with its new value, or with null if it was removed.
+ * @param {Map<string, string>} before
+ * @param {Map<string, string>} after
+ * @returns {[string, string | null][]}
  */
-export function withMetadata(fields) {
-  const isShown = (/** @type {[string, any]} */ [key, value]) => !/[=\n\r]/.test(key) &&
-    !/[\n\r]/.test(value) && !fields.some(({name}) => name === `metadata.${key}` ||
-      (name === key && ['vlan', 'mac'].includes(key)));
-  return [...fields, {name: 'metadata', label: 'Metadata', type: 'lines',
-    hint: 'key=value, one per line', of: (object) => Object.entries(object.metadata ?? {})
-        .filter(isShown).map(([key, value]) => `${key}=${value}`).join('\n')}];
+const changedPairs = (before, after) => [...new Set([...before.keys(), ...after.keys()])]
+    .filter((key) => before.get(key) !== after.get(key))
+    .map((key) => [key, after.get(key) ?? null]);
+
+/** @type {NonNullable<Field['merge']>} */
+function mergeMetadata(before, mine, theirs) {
+  const merged = new Map(rowsOf(theirs));
+  for (const [key, value] of changedPairs(new Map(rowsOf(before)), new Map(rowsOf(mine))))
+    if (value === null) merged.delete(key);
+    else merged.set(key, value);
+  return textOfRows([...merged].sort(([a], [b]) => a.localeCompare(b)));
+}
+
+/**
+ * Returns the rows for the metadata keys that have no field of their own. They suggest the keys
+ * and values that other objects of the type use.
+ * @param {Field[]} fields
+ * @param {Type} [type]
+ * @returns {Field}
+ */
+export function metadataField(fields, type) {
+  const hasField = (/** @type {string} */ key) => fields.some(({name}) =>
+    name === `metadata.${key}` || (name === key && managedKeys.includes(key)));
+  /** @type {Promise<Partial<Api.FieldsInUse>> | undefined} */
+  let inUse;
+  return {name: 'metadata', label: 'Metadata', type: 'pairs', merge: mergeMetadata,
+    of: (object) =>
+      textOfRows(Object.entries(object.metadata ?? {}).filter(([key]) => !hasField(key))),
+    suggestPair: type && (async (key) => {
+      const {metadata = []} = await (inUse ??= readOptional('fields', {type}));
+      if (key) return metadata.find((one) => one.key === key)?.values.map(({value}) => [value]) ?? [];
+      return metadata.map((one) => one.key ?? '').filter(
+          (one) => !hasField(one) && !managedKeys.includes(one)).map((one) => [one]);
+    })};
+}
+
+/** Adds the metadata rows under "More options". @param {Field[]} fields @param {Type} [type] */
+export const withMetadata = (fields, type) => [...fields, ...more([metadataField(fields, type)])];
+
+/**
+ * Returns the block that a CIDR names, or null for an address. "10.0.0.5/24" is an address as
+ * routers show it, and so is "10.0.0.0/31", because a link has no network address.
+ * @param {string} text
+ */
+export function blockOf(text) {
+  const prefix = parsePrefix(text);
+  return prefix && parseAddress(text.split('/')[0])?.value === prefix.value &&
+    lastOf(prefix).value - prefix.value > 1n ? prefix : null;
+}
+
+/**
+ * Returns the request fields that choose an address. A CIDR means its next free address.
+ * @param {string} typed
+ * @param {string} cidr of the network
+ * @returns {Values}
+ */
+export function addressChoice(typed, cidr) {
+  const block = blockOf(typed);
+  return block ? {range_start: formatAddress(block), range_end: formatAddress(lastOf(block))} :
+    {ip: fullAddress(typed, cidr)};
 }
 
 /**
@@ -181,13 +266,12 @@ export function patchOf(values, object = {}, fields = []) {
   /** @type {Record<string, any>} */
   const body = {};
   for (const [name, text] of Object.entries(values)) {
+    const before = fields.find((field) => field.name === name)?.of?.(object) ?? '';
     if (name === 'metadata') {
-      const before = pairsOf(fields.find((field) => field.name === name)?.of?.(object) ?? '');
-      const after = pairsOf(text);
-      const changed =
-        Object.keys({...before, ...after}).filter((key) => before[key] !== after[key]);
-      body.metadata = {...Object.fromEntries(changed.map((key) => [key, after[key] ?? null])),
+      body.metadata = {...Object.fromEntries(changedPairs(metadataOf(before), metadataOf(text))),
         ...body.metadata};
+    } else if (name === 'tags' && before) {
+      body.tags = changeTags(before, text, object.tags);
     } else if (name.startsWith('metadata.')) {
       body.metadata = {...body.metadata, [name.slice('metadata.'.length)]: text || null};
     } else {
@@ -196,6 +280,14 @@ export function patchOf(values, object = {}, fields = []) {
   }
   return body;
 }
+
+/**
+ * Returns the site and the tenant that a new subnet copies from its parent, as carving does.
+ * @param {{metadata?: Values} | undefined} parent
+ * @returns {Values}
+ */
+export const inheritedFrom = (parent) => Object.fromEntries(
+    Object.entries(parent?.metadata ?? {}).filter(([key]) => ['site', 'tenant'].includes(key)));
 
 /** Converts the values of a form to a request body without the empty ones. */
 export const bodyOf = (/** @type {Values} */ values) =>

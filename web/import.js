@@ -3,7 +3,7 @@
 import {screenOf, write} from './api.js';
 import {counted, make} from './elements.js';
 
-const {ask} = await screenOf('dialogs');
+const {ask, refreshForms} = await screenOf('dialogs');
 const {Preview} = await screenOf('preview');
 
 /** @typedef {() => Promise<void>} Changed */
@@ -16,11 +16,12 @@ const {Preview} = await screenOf('preview');
  * @param {Changed} changed
  */
 async function confirm(title, file, vrf, changed) {
-  const preview = new Preview(file, vrf);
+  const preview = new Preview(file, vrf, refreshForms);
   let isBack = false;
   const asked = ask(title, 'Import', [], async (_, once) =>
     (await write('POST', preview.path(), file, once)).data, {
     isWide: true, text: preview.element, back: () => (isBack = true),
+    isReady: () => preview.isReady,
     said: ({created, updated, refused}) => `Import complete: ${counted(created, 'record')} ` +
       `created, ${updated.toLocaleString('en')} updated` +
       `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`});
@@ -38,16 +39,15 @@ export async function importText(vrf, changed, text = '') {
     choose.closest('dialog')?.close();
     chooseFile(vrf, changed);
   }}, 'Choose a file');
-  const asked = ask('Import', 'Preview', [{name: 'rows', label: 'Rows', type: 'lines', rows: 14,
-    required: true, value: text,
-    hint: 'Subnet,Site,VLAN,Description\n10.1.0.0/24,London,10,Users'}],
+  const asked = ask('Import', 'Preview', [{name: 'rows', label: 'Rows', type: 'lines', rows: 12,
+    required: true, value: text, isMono: true,
+    hint: 'Example: the line Subnet,Site,VLAN followed by lines such as 10.1.0.0/24,London,10'}],
   // The value of the control keeps leading tabs, which are empty cells.
-  async () => rows.value, {isWide: true, text: make('p', {class: 'toolbar'},
+  async () => rows.value, {isWide: true, writes: true, text: make('p', {class: 'toolbar'},
       make('span', {}, 'Paste networks or hosts from a spreadsheet, a CSV file or a list.'),
       choose)});
   const rows =
     /** @type {HTMLTextAreaElement} */ (choose.closest('dialog')?.querySelector('textarea'));
-  rows.focus();
   const typed = await asked;
   if (typed && await confirm('Import preview', new Blob([`${typed}\n`]), vrf, changed))
     await importText(vrf, changed, typed);

@@ -1,13 +1,42 @@
 // The forms that create, edit and delete networks and VRFs.
+import {formatPrefix, parsePrefix} from './addresses.js';
 import {Refusal, read, screenOf, write} from './api.js';
-import {counted, duration} from './elements.js';
+import {counted, duration, make} from './elements.js';
 
 const {Objection, ask} = await screenOf('dialogs');
-const {bodyOf, fullAddress, groupOf, labelField, patchOf, readOptional, tagsField, textField,
-  vlanField, withMetadata} = await screenOf('fields');
+const {bodyOf, fullAddress, groupOf, halves, inheritedFrom, labelField, more, patchOf, readOptional,
+  tagsField, textField, vlanField, withMetadata} = await screenOf('fields');
 
-const labelFields = () => [labelField('site'), labelField('tenant'), labelField('role'),
-  vlanField(), {...labelField('vlan_group'), hint: 'Same as the site'}];
+/** @typedef {import('./dialogs.js').Values} Values */
+
+const listedMax = 6; // A preview of more subnets shows only the first ones and the last one.
+
+/** The attributes of a network that the forms show as plain text. */
+const attributes = [textField('comments', 'Comments', {type: 'lines'})];
+
+const groupField = () => ({...labelField('vlan_group'), hint: 'The default is the site.'});
+const gatewayField = textField('gateway', 'Gateway', {isMono: true, hint: 'Example: .1'});
+
+/** Returns the form values that a subnet of this network starts with. @param {Api.Network} [one] */
+function subnetValues(one) {
+  const {site = '', tenant = ''} = inheritedFrom(one);
+  return {'metadata.site': site, 'metadata.tenant': tenant};
+}
+
+/**
+ * Returns the most specific network around a CIDR.
+ * @param {string} vrf
+ * @param {string} text
+ */
+async function parentOf(vrf, text) {
+  const prefix = parsePrefix(text);
+  if (!prefix) return undefined;
+  const lengthOf = (/** @type {Api.Network} */ {cidr}) => Number(cidr.split('/')[1]);
+  /** @type {Api.Network[]} */
+  const around = await readOptional('networks', {vrf, contains: formatPrefix(prefix)});
+  return around.filter((one) => lengthOf(one) < prefix.length)
+      .sort((a, b) => lengthOf(b) - lengthOf(a))[0];
+}
 
 const statusField = () =>
   textField('status', 'Status', {options: ['active', 'container', 'reserved', 'deprecated']});
@@ -16,9 +45,9 @@ const statusField = () =>
  * Objects if the VLAN already has a network of the same address family. That is allowed, but it is
  * usually a typing error.
  * @param {string} cidr
- * @param {any} body of the request
+ * @param {{vlan?: number | null, metadata?: Values}} body of the request
  * @param {import('./dialogs.js').Once} once
- * @param {any} network the network before the change
+ * @param {Partial<Api.Network>} network the network before the change
  */
 async function checkVlan(cidr, body, once, network = {}) {
   const metadata = {...network.metadata, ...body.metadata};
@@ -26,9 +55,10 @@ async function checkVlan(cidr, body, once, network = {}) {
   const group = groupOf(metadata);
   const isSame = String(vid) === network.metadata?.vlan && group === groupOf(network.metadata);
   if (!vid || isSame || once.isRepeat || once.accepted.has('vlan')) return;
+  /** @type {Api.Vlan[]} */
   const vlans = await readOptional('vlans', {group, vid});
-  const other = vlans.find((/** @type {any} */ vlan) => vlan.group === group)?.networks.find(
-      (/** @type {any} */ one) => one.cidr.includes(':') === cidr.includes(':'));
+  const other = vlans.find((vlan) => vlan.group === group)?.networks?.find(
+      (one) => one.cidr.includes(':') === cidr.includes(':'));
   if (other)
     throw new Objection('vlan',
         `VLAN ${vid}${group && ` in ${group}`} already has the network ${other.cidr}.`);
@@ -39,16 +69,29 @@ async function checkVlan(cidr, body, once, network = {}) {
  * @param {string} cidr
  * @param {Record<string, string>} preset initial values by field name
  */
-export const makeNetwork = (vrf, cidr, preset = {}) =>
-  ask(vrf === 'default' ? 'New network' : `New network in VRF ${vrf}`, 'Create', withMetadata([
-    {name: 'cidr', label: 'CIDR', value: cidr, required: true, hint: '10.0.0.0/16'},
-    textField('description', 'Description'), ...labelFields(), textField('gateway', 'Gateway'),
-    tagsField(), statusField(),
-  ]).map((field) => ({value: preset[field.name], ...field})), async (values, once) => {
-    const body = bodyOf({...values, vrf, gateway: fullAddress(values.gateway, values.cidr)});
-    await checkVlan(values.cidr, body, once);
-    return (await write('POST', 'networks', body, once)).data;
-  }, {said: (network) => `Created ${network.cidr}.`});
+export function makeNetwork(vrf, cidr, preset = {}) {
+  /** @type {{cidr: string, parent?: Api.Network}} */
+  let known = {cidr: ''};
+  const fields = withMetadata([
+    {name: 'cidr', label: 'CIDR', value: cidr, required: true, isMono: true, hint: (values) =>
+      (known.parent && known.cidr === values.cidr ?
+        `It will be a subnet of ${known.parent.cidr}.` : 'Example: 10.0.0.0/16')},
+    textField('description', 'Description'),
+    ...halves(labelField('site'), labelField('tenant'), vlanField()),
+    ...more([...halves(gatewayField, statusField(), labelField('role'), groupField()), tagsField(),
+      ...attributes]),
+  ], 'network').map((field) => ({value: preset[field.name], ...field}));
+  return ask(vrf === 'default' ? 'New network' : `New network in VRF ${vrf}`, 'Create', fields,
+      async (values, once) => {
+        const body = bodyOf({...values, vrf, gateway: fullAddress(values.gateway, values.cidr)});
+        await checkVlan(values.cidr, body, once);
+        return /** @type {Api.Network} */ ((await write('POST', 'networks', body, once)).data);
+      }, {said: (network) => `Created ${network.cidr}.`, derive: async (values) => {
+        if (values.cidr !== known.cidr)
+          known = {cidr: values.cidr, parent: await parentOf(vrf, values.cidr)};
+        return {...subnetValues(known.parent), ...preset};
+      }});
+}
 
 /** Suggests the usual size of a subnet of this network. @param {string} cidr */
 function lengthHint(cidr) {
@@ -57,47 +100,61 @@ function lengthHint(cidr) {
   return length < 24 ? 24 : Math.min(length + 2, 32);
 }
 
-/** @param {any} network @returns {Promise<any[] | null>} */
+/** @param {Api.Network[]} made */
+function subnetList(made) {
+  const cidrs = made.map(({cidr}) => cidr);
+  if (cidrs.length > listedMax) cidrs.splice(listedMax - 2, cidrs.length - listedMax + 1, '…');
+  return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `,
+      make('span', {class: 'mono'}, cidrs.join(', ')));
+}
+
+/** @param {Api.Network} network @returns {Promise<Api.Network[] | null>} */
 export function carve(network) {
-  const inherited = ['metadata.site', 'metadata.tenant'];
+  const path = `networks/${network.id}/subnets`;
+  /** @type {Values} */
+  const inherited = subnetValues(network);
   return ask(`Add subnets to ${network.cidr}`, 'Create', withMetadata([
-    {name: 'prefix_length', label: 'Prefix length', required: true, type: 'number',
-      hint: String(lengthHint(network.cidr))},
-    {name: 'count', label: 'Number of subnets', type: 'number', value: '1'},
+    ...halves({name: 'prefix_length', label: 'Prefix length', required: true, type: 'number',
+      hint: `Example: ${lengthHint(network.cidr)}`},
+    {name: 'count', label: 'Number of subnets', type: 'number', value: '1'}),
     textField('description', 'Description'),
-    {name: 'gateway', label: 'Gateway', options: ['none', 'first address', 'last address']},
-    ...labelFields().map((field) =>
-      (inherited.includes(field.name) ? {...field, value: field.of?.(network)} : field)),
-    tagsField(),
-  ]), async ({gateway, ...values}, once) => {
+    ...halves(vlanField(),
+        {name: 'gateway', label: 'Gateway', options: ['none', 'first address', 'last address']}),
+    ...more([...halves(labelField('site'), labelField('tenant'), labelField('role'), groupField()),
+      tagsField()]).map((field) => ({...field, value: inherited[field.name]})),
+  ], 'network'), async ({gateway, ...values}, once) => {
     const body = bodyOf({...values, gateway: gateway === 'none' ? '' : gateway.split(' ')[0]});
     // An empty string prevents the subnets from copying the value of their parent.
-    for (const key of ['site', 'tenant'])
-      if (network.metadata?.[key]) body.metadata = {[key]: '', ...body.metadata};
+    for (const key of Object.keys(inheritedFrom(network)))
+      body.metadata = {[key]: '', ...body.metadata};
     await checkVlan(network.cidr, body, once);
-    return (await write('POST', `networks/${network.id}/subnets`, body, once)).data;
-  }, {said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
-    `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1).cidr}.`)});
+    return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
+  }, {subtitle: network.description,
+    preview: async ({prefix_length, count}) => (prefix_length ? subnetList((await write('POST', path,
+        {...bodyOf({prefix_length, count}), dry_run: true}, {key: ''})).data) : null),
+    said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
+      `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
 }
 
 /** @param {import('./dialogs.js').Version} version of a network */
 export async function editNetwork(version) {
   const path = `networks/${version.data.id}`;
-  const vrfs = (await readOptional('vrfs')).map((/** @type {any} */ vrf) => vrf.name);
+  const vrfs = (await readOptional('vrfs')).map((/** @type {Api.Vrf} */ vrf) => vrf.name);
   const fields = withMetadata([
-    textField('description', 'Description'), tagsField(), ...labelFields(),
-    textField('gateway', 'Gateway'), textField('cidr', 'CIDR', {required: true}),
-    textField('vrf', 'VRF', {options: [...new Set([...vrfs, version.data.vrf])]}), statusField(),
-    {name: 'strategy', label: 'Allocation order', of: (network) => network.strategy ?? 'first',
-      options: [...new Set(['first', 'last', 'random', 'sparse', 'sticky',
-        version.data.strategy ?? 'first'])]},
-    {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'None, or 1 h, 7 d',
-      of: (network) => (network.quarantine_seconds ? duration(network.quarantine_seconds) : '')},
-    textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'}),
-    textField('comments', 'Comments', {type: 'lines'}),
-  ]);
-  fields.push({name: 'pool', label: 'Allow the first and last addresses to be allocated',
-    type: 'checkbox', of: (network) => (network.pool ? 'on' : '')});
+    textField('description', 'Description'),
+    ...halves(textField('cidr', 'CIDR', {required: true, isMono: true}), gatewayField,
+        labelField('site'), vlanField()),
+    ...more([...halves(labelField('tenant'), labelField('role'), tagsField(), groupField(),
+        statusField(), textField('vrf', 'VRF', {options: [...new Set([...vrfs, version.data.vrf])]}),
+        {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'Example: 1 h or 7 d',
+          of: ({quarantine_seconds: seconds}) => (seconds ? duration(seconds) : '')},
+        textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'}),
+        {name: 'strategy', label: 'Allocation order', of: (network) => network.strategy ?? 'first',
+          options: [...new Set(['first', 'last', 'random', 'sparse', 'sticky',
+            version.data.strategy ?? 'first'])]}),
+    {name: 'pool', label: 'Allow the first and last addresses to be allocated', type: 'checkbox',
+      of: (network) => (network.pool ? 'on' : '')}, ...attributes]),
+  ], 'network');
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = patchOf(values, version.data, fields);
     body.gateway &&= fullAddress(body.gateway, body.cidr ?? version.data.cidr);
@@ -106,7 +163,7 @@ export async function editNetwork(version) {
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`});
 }
 
-/** @param {any} network */
+/** @param {Api.Network} network */
 export const deleteNetwork = ({id, cidr, description, parent_id: parent, children_count: count}) =>
   ask(`Delete ${cidr}`, 'Delete',
       parent ? [{name: 'keep', label: 'Move its addresses to the parent network',
@@ -125,9 +182,9 @@ export const deleteNetwork = ({id, cidr, description, parent_id: parent, childre
           throw new Objection(error.reason, error.message, 'Release its addresses and delete it');
         }
         return true;
-      }, {said: () => `Deleted ${cidr}.`,
+      }, {said: () => `Deleted ${cidr}.`, isDanger: true,
         text: `Delete ${description || cidr} and its reservations? ` +
-          (count > 0 ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
+          (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
 
 const vrfFields = [textField('name', 'Name', {required: true}),
   textField('description', 'Description')];
@@ -151,4 +208,4 @@ export async function editVrf(name) {
 export const deleteVrf = (name) =>
   ask(`Delete VRF ${name}`, 'Delete', [], async (_, once) =>
     write('DELETE', `vrfs/${encodeURIComponent(name)}`, undefined, once),
-  {text: 'Delete this empty VRF?', said: () => `Deleted VRF ${name}.`});
+  {text: 'Delete this empty VRF?', isDanger: true, said: () => `Deleted VRF ${name}.`});

@@ -5,8 +5,9 @@ import {Refusal, screenOf, write} from './api.js';
 import {counted, hostName, make} from './elements.js';
 
 const {Objection, ask} = await screenOf('dialogs');
-const [{bodyOf, invalid, tagsField}, {explain, hostOf, overridesOf}] =
-  await Promise.all([screenOf('fields'), screenOf('address-forms')]);
+const [{addressChoice, bodyOf, halves, invalid, tagsField}, {explain, hostOf, networkLine,
+  overridesOf}, {previewTable}] =
+  await Promise.all([screenOf('fields'), screenOf('address-forms'), screenOf('bulk')]);
 
 const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
 const addressForm = /^(\d+(\.\d+){2,}|[0-9a-f.]*(:[0-9a-f.]*){2,})$/i;
@@ -32,10 +33,11 @@ function hostIn(cells, line) {
       throw invalid(`Line ${line}: "${cell}" is not a valid IP address or MAC address.`);
     if (key in values)
       throw invalid(`Line ${line} has two ${key.toUpperCase()} addresses. Use one line for each.`);
-    if (key) values[key] = key === 'ip' ? address : cell;
+    if (key) values[key] = cell;
     else texts.push(cell);
   }
-  return {line, values: {...values, ...hostOf(texts[0] ?? ''),
+  const {ip = '', ...rest} = values;
+  return {line, values: {...rest, ...(ip && addressChoice(ip, '')), ...hostOf(texts[0] ?? ''),
     description: texts.slice(1).join(' ')}};
 }
 
@@ -51,14 +53,12 @@ function hostsIn(text) {
   return lines.map(({cells, line}) => hostIn(cells, line));
 }
 
-/** @param {any[]} allocations */
+/** @param {Api.Allocation[]} allocations */
 const tableOf = (allocations) =>
-  make('div', {class: 'preview-rows', tabindex: 0, role: 'region', 'aria-label': 'Hosts'},
-      make('table', {}, make('thead', {}, make('tr', {},
-          ...['address', 'name', 'MAC', 'description'].map((name) => make('th', {scope: 'col'}, name)))),
-      make('tbody', {}, ...allocations.map((one) => make('tr', {},
-          make('td', {class: 'mono'}, one.ip), make('td', {}, hostName(one)),
-          make('td', {class: 'mono'}, one.mac), make('td', {}, one.description))))));
+  previewTable('Hosts', ['Address', 'Name', 'MAC address', 'Description'], allocations.map((one) =>
+    [make('span', {class: 'mono'}, one.ip), make('span', {}, hostName(one),
+        one.name && make('span', {class: 'quiet'}, ' (display name, no DNS record)')),
+    make('span', {class: 'mono'}, one.mac), one.description]));
 
 /**
  * Performs a dry run. Returns its allocations, and the operations that create exactly those.
@@ -74,10 +74,11 @@ async function preview(networkId, {rows, ...shared}, accepted) {
     return {op: 'allocation.create', ...body, ...overridesOf(body, accepted)};
   });
   try {
-    /** @type {{data: any[]}} */
+    /** @type {{data: Api.Allocation[]}} */
     const {data: made} =
       await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
-    return {made, operations: operations.map((one, i) => ({...one, ip: made[i].ip}))};
+    return {made, operations: operations.map((one, i) =>
+      ({...one, range_start: undefined, range_end: undefined, ip: made[i].ip}))};
   } catch (error) {
     const host = error instanceof Refusal && hosts[error.problem.operation];
     if (!host) throw error;
@@ -94,14 +95,15 @@ export async function pasteHosts(network) {
   /** @type {Record<string, string>} */
   let typed = {};
   for (;;) {
-    const plan = await ask(`Paste hosts into ${network.cidr}`, 'Preview', [
-      {name: 'rows', label: 'Hosts', type: 'lines', rows: 10, required: true,
-        hint: 'web-01\nweb-02, 10.0.0.12\n10.0.0.13, web-03, 00:1c:c4:78:ec:46, Shop'},
-      tagsField(), {name: 'owner', label: 'Owner'},
+    const plan = await ask('Paste hosts', 'Preview', [
+      {name: 'rows', label: 'Hosts', type: 'lines', rows: 9, required: true, isMono: true,
+        hint: 'Example: 10.0.0.13, web-03, 00:00:5e:00:53:01, Shop'},
+      ...halves(tagsField(), {name: 'owner', label: 'Owner'}),
     ].map((field) => ({...field, value: typed[field.name]})),
     (values, once) => preview(network.id, typed = values, once.accepted),
-    {isWide: true, text: 'Enter one host per line. A line can have a name, an address, a MAC ' +
-      'address and a description. A host without an address gets the next free one.'});
+    {isWide: true, writes: true, subtitle: networkLine(network),
+      text: 'Enter one host per line. A line can have a name, an address, a MAC address and a ' +
+        'description. A host without an address gets the next free one.'});
     if (!plan) return null;
     let isBack = false;
     const hosts = counted(plan.made.length, 'host');

@@ -1,14 +1,15 @@
 // The planner, in which users split, merge and annotate the blocks of a network and then apply all
 // changes in one transaction. The draft is stored in the URL, so the Back button undoes a step.
-import {contains, formatAddress, formatPrefix, lastOf, shortNumber, sizeOf}
+import {contains, formatAddress, formatPrefix, shortNumber, sizeOf, subnetUnitOf}
   from './addresses.js';
 import {read, screenOf, write} from './api.js';
 import {counted, fill, make} from './elements.js';
 import {linkTo} from './place.js';
 
 const {ask} = await screenOf('dialogs');
-const {barsOf, canDivide, draftsOf, halves, needsOf, operationsOf, place, possible, prefixOf,
-  rowsOf, textOf} = await screenOf('draft');
+const {inheritedFrom} = await screenOf('fields');
+const {barsOf, canDivide, draftsOf, halves, isPlannedIn64s, needsOf, operationsOf, partLengthOf,
+  place, possible, prefixOf, rowsOf, textOf} = await screenOf('draft');
 
 const rowsMax = 300;
 const blocksMax = 1000;
@@ -25,7 +26,7 @@ const blocksMax = 1000;
 
 /**
  * @param {Element} element
- * @param {any} network
+ * @param {Api.Network} network
  * @param {Actions} actions
  */
 export async function showPlanner(element, network, actions) {
@@ -45,9 +46,9 @@ export async function showPlanner(element, network, actions) {
 
 /**
  * @param {Element} element
- * @param {any} network
- * @param {any[]} networks below it
- * @param {any[]} blocks that are free
+ * @param {Api.Network} network
+ * @param {Api.Network[]} networks below it
+ * @param {Api.FreeBlock[]} blocks that are free
  * @param {Actions} actions
  */
 function draw(element, network, networks, blocks, actions) {
@@ -63,7 +64,8 @@ function draw(element, network, networks, blocks, actions) {
   };
   const others = (/** @type {Prefix} */ prefix) =>
     drafts.filter((one) => !contains(prefix, one.prefix));
-  const steps = operationsOf(network, networks, drafts);
+  const inherited = inheritedFrom(network);
+  const steps = operationsOf(network, networks, drafts, inherited);
 
   const divide = (/** @type {Row} */ row) => {
     const {prefix, kind, note} = row;
@@ -71,8 +73,12 @@ function draw(element, network, networks, blocks, actions) {
     if (row.network) {
       const one = prefixOf(row.network);
       return change([...others(one), {kind: 'split', prefix: one, note: '',
-        length: prefix.length + 1}]);
+        length: partLengthOf(prefix)}]);
     }
+    // The other parts of an IPv6 block follow as one row of free space.
+    if (isPlannedIn64s(prefix))
+      return change([...others(prefix), {kind: /** @type {Kind} */ (kind), note, length: 0,
+        prefix: {...prefix, length: partLengthOf(prefix)}}]);
     return change([...others(prefix), ...halves(prefix).map((half, i) =>
       ({kind: /** @type {Kind} */ (kind), prefix: half, note: i ? '' : note, length: 0}))]);
   };
@@ -83,7 +89,7 @@ function draw(element, network, networks, blocks, actions) {
     {kind: isMade ? 'new' : 'free', prefix, note, length: 0}]);
 
   const problem = make('p', {class: 'problem', role: 'alert'});
-  const need = make('form', {class: 'filter', onsubmit: (/** @type {Event} */ event) => {
+  const need = make('form', {class: 'needs', onsubmit: (/** @type {Event} */ event) => {
     event.preventDefault();
     try {
       change(place(needsOf(input.value, whole), blocks.map(prefixOf), drafts));
@@ -91,18 +97,22 @@ function draw(element, network, networks, blocks, actions) {
       fill(problem, /** @type {Error} */ (error).message);
     }
   }});
-  const input = make('input', {name: 'need',
-    placeholder: whole.family === 4 ? '3 x /26, 2 x /24, 50 hosts' : '3 x /64',
-    autocomplete: 'off', required: true});
-  fill(need, make('label', {}, make('span', {}, 'Subnets needed'), input),
-      make('button', {class: 'do'}, 'Add to draft'));
+  const input = make('input', {name: 'need', id: 'need', autocomplete: 'off', required: true,
+    'aria-describedby': 'need-hint'});
+  fill(need, make('div', {class: 'field'}, make('label', {for: 'need'}, 'Subnets needed'), input,
+      make('p', {class: 'hint', id: 'need-hint'}, `Example: ${whole.family === 4 ?
+        '3 x /26, 2 x /24, 50 hosts' : '2 x /56 branches, 4 x /64'}`)),
+  make('button', {class: 'do'}, 'Add to draft'));
 
   const apply = async () => {
     const body = {operations: steps.map((step) => step.operation)};
     await write('POST', 'transactions', {...body, dry_run: true}, {key: ''});
+    const labels = Object.entries(inherited).map(([key, value]) => `the ${key} ${value}`);
+    const creates = labels.length > 0 && drafts.some(({kind}) => kind === 'new');
     const done = await ask(`Apply changes to ${network.cidr}`, 'Apply', [],
         async (_, once) => (await write('POST', 'transactions', body, once)).data,
         {text: make('ul', {}, ...steps.map((step) => make('li', {}, step.text))),
+          subtitle: creates ? `New subnets get ${labels.join(' and ')}.` : '',
           said: () => `Applied ${counted(steps.length, 'change')} to ${network.cidr}.`});
     if (done) await actions.applied();
   };
@@ -142,8 +152,15 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
           title: `Merge into ${formatPrefix(bar.prefix)}`,
           onclick: () => join(bar)}, `/${bar.prefix.length}`));
   });
+  const unit = subnetUnitOf(whole);
+  const sizeText = (/** @type {bigint} */ size) => (size < unit ? '< 1' :
+    unit > 1n && size < unit << 32n ? (size / unit).toLocaleString('en') : shortNumber(size / unit));
+  const lastText = (/** @type {Prefix} */ first, /** @type {bigint} */ size) =>
+    (unit === 1n || size < unit ? `– ${formatAddress({...first, value: first.value + size - 1n})}` :
+      size > unit && `– ${formatPrefix({...first, value: first.value + size - unit, length: 64})}`);
   const line = (/** @type {Row} */ row, /** @type {number} */ at) => {
-    const {prefix, kind, note} = row;
+    const {prefix, kind, note, count = 1} = row;
+    const size = sizeOf(prefix) * BigInt(count);
     const cidr = formatPrefix(prefix);
     const isSpace = kind === 'free' || kind === 'new';
     const isWhole = prefix.length === whole.length;
@@ -151,9 +168,10 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
         make('td', {}, isSpace && !isWhole && make('input', {type: 'checkbox', id: `make-${cidr}`,
           'aria-label': `Create ${cidr}`, checked: kind === 'new',
           onchange: () => mark(row, kind === 'free', note)})),
-        make('th', {scope: 'row', class: 'mono'}, cidr),
-        make('td', {class: 'mono quiet last'}, `– ${formatAddress(lastOf(prefix))}`),
-        make('td', {class: 'mono number'}, shortNumber(sizeOf(prefix))),
+        make('th', {scope: 'row', class: 'mono'}, cidr,
+            count > 1 && make('span', {class: 'run'}, ` and ${count - 1} more`)),
+        make('td', {class: 'mono quiet last'}, lastText(prefix, size)),
+        make('td', {class: 'mono number'}, sizeText(size)),
         make('td', {class: 'note'}, isSpace && !isWhole ?
             make('input', {id: `note-${cidr}`, 'aria-label': `Description of ${cidr}`,
           value: note, placeholder: kind === 'free' ? spaceOf(prefix) : 'Description',
@@ -168,9 +186,10 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
         ...barCells(at));
   };
   return make('div', {class: 'scroll'}, make('table', {class: 'planner'},
-      make('thead', {}, make('tr', {}, ...[
-        'create', 'network', 'last address', 'addresses', 'description', ''].map(
-          (name) => (name ? make('th', {scope: 'col'}, name) : make('td'))),
-      columns > 0 && make('th', {scope: 'col', colspan: columns}, 'merge'))),
+      make('thead', {}, make('tr', {}, ...['Create', 'Network',
+        ...(unit > 1n ? ['Last /64', '/64s'] : ['Last address', 'Addresses']), 'Description', '']
+          .map((name, i) => (name ?
+            make('th', {scope: 'col', class: i === 2 ? 'last' : i === 3 && 'number'}, name) : make('td'))),
+      columns > 0 && make('th', {scope: 'col', colspan: columns}, 'Merge'))),
       make('tbody', {}, ...rows.map(line))));
 }

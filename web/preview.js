@@ -3,8 +3,6 @@
 import {Refusal, screenOf, withQuery, write} from './api.js';
 import {counted, fill, make} from './elements.js';
 
-const {difference} = await screenOf('activity');
-
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
   'mikrotik', 'openwrt', 'neighbors', 'nmap'];
@@ -20,6 +18,17 @@ const columnFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
 const rowsPerStep = 200; // More rows are added as the user scrolls.
 const lineLengthMax = 200;
+
+/**
+ * @typedef {object} Row the outcome of one row of the file
+ * @property {string} outcome
+ * @property {number} position
+ * @property {string} [source]
+ * @property {string} [object]
+ * @property {string} [detail]
+ * @property {Record<string, unknown[]>} [fields] the old and the new values of an existing record
+ * @property {Record<string, unknown>} [values] the values of a new record
+ */
 
 /** The outcomes of a row, each with its name in the table and its sentence in the summary. */
 const outcomes = {error: ['Error', 'cannot be imported'],
@@ -41,7 +50,7 @@ function menu(label, options, chosen, act) {
   return make('label', {}, make('span', {}, label), select);
 }
 
-const placeOf = (/** @type {any} */ {source, position}) =>
+const placeOf = (/** @type {Row} */ {source, position}) =>
   [source, position].filter(Boolean).join(', ');
 
 /** Returns the lines of a UTF-8 file, or nothing for any other file. @param {Blob} file */
@@ -50,11 +59,11 @@ async function linesOf(file) {
   return /[\ufffd\0]/.test(text) ? [] : text.split(/\r\n|\r|\n/);
 }
 
-/** Returns a text such as "11 networks and 5 VLANs". @param {any[]} rows */
+/** Returns a text such as "11 networks and 5 VLANs". @param {Row[]} rows */
 function kindsOf(rows) {
   /** @type {Map<string, number>} */
   const counts = new Map();
-  for (const {object, outcome} of rows) {
+  for (const {object = '', outcome} of rows) {
     const word = outcome === 'error' ? 'row' : object.replace(/^(VLAN group|\S+).*/is, '$1');
     const kind = word === 'vrf' ? 'VRF' : word;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
@@ -63,13 +72,23 @@ function kindsOf(rows) {
       .replace(/, (?!.*, )/, ' and ');
 }
 
-/** @param {any} row */
-function detailsOf({outcome, object, fields = {}, detail}) {
+const textOf = (/** @type {unknown} */ value) =>
+  (Array.isArray(value) ? value.join(', ') : String(value ?? ''));
+
+/** Shows the value of a field, after its old value if it has one. */
+const difference = (/** @type {string} */ name, /** @type {unknown} */ before,
+    /** @type {unknown} */ after) => make('span', {},
+    make('span', {class: 'quiet'}, `${name.replace(/^metadata\./, '').replaceAll('_', ' ')}: `),
+    ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []), textOf(after) || '(empty)');
+
+/** @param {Row} row */
+function detailsOf({outcome, object = '', fields = {}, values = {}, detail}) {
   if (detail) return [detail];
   const [holder] = fields.hostname ?? fields.name ?? [];
   const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
   return [isTaken && `This address belongs to another host, ${holder}. `,
     outcome === 'conflict' && make('span', {class: 'quiet'}, 'Not applied: '),
+    ...Object.entries(values).map(([name, value]) => difference(name, null, value)),
     ...Object.entries(fields).map(([name, [before, after]]) => difference(name, before, after))];
 }
 
@@ -80,8 +99,12 @@ export class Preview {
   /**
    * @param {Blob} file
    * @param {string} vrf for rows that name none
+   * @param {() => void} changed is called when `isReady` changes
    */
-  constructor(file, vrf) {
+  constructor(file, vrf, changed) {
+    this.changed = changed;
+    /** Whether the last dry run has found something to import. */
+    this.isReady = false;
     this.file = file;
     this.vrf = vrf;
     this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false};
@@ -135,7 +158,7 @@ export class Preview {
       const {errors} = error.problem;
       return {...error.problem, failure: !errors ? error.message :
         `The file has ${counted(errors.length, 'error')}. Nothing can be imported.`,
-      rows: errors?.map((/** @type {any} */ one) => ({...one, outcome: 'error'}))};
+      rows: errors?.map((/** @type {Row} */ one) => ({...one, outcome: 'error'}))};
     }
   }
 
@@ -152,12 +175,12 @@ export class Preview {
   }
 
   /** A dry run does not say how a skipped row differs, so a second one tries the update. */
-  async compareSkipped(/** @type {any[]} */ rows) {
+  async compareSkipped(/** @type {Row[]} */ rows) {
     const skipped = rows.filter(({outcome}) => outcome === 'skip');
     if (skipped.length === 0) return;
-    const keyOf = (/** @type {any} */ row) => `${placeOf(row)} ${row.object}`;
+    const keyOf = (/** @type {Row} */ row) => `${placeOf(row)} ${row.object}`;
     const {rows: updates = []} = await this.dryRun({on_conflict: 'update'});
-    const byKey = new Map(updates.map((/** @type {any} */ row) => [keyOf(row), row]));
+    const byKey = new Map(updates.map((/** @type {Row} */ row) => [keyOf(row), row]));
     for (const row of skipped) {
       const {outcome, fields, detail} = byKey.get(keyOf(row)) ?? {};
       Object.assign(row, {fields, detail, outcome: outcome === 'unchanged' ? outcome : 'conflict'});
@@ -166,9 +189,8 @@ export class Preview {
 
   async update() {
     const run = ++this.runs;
-    const submit = /** @type {HTMLButtonElement} */ (
-      this.element.closest('dialog')?.querySelector('.first'));
-    submit.disabled = true;
+    this.isReady = false;
+    this.changed();
     fill(this.result, make('p', {class: 'quiet', role: 'status'}, 'Reading the file …'));
     const report = await this.read();
     await this.compareSkipped(report.rows ?? []);
@@ -176,7 +198,8 @@ export class Preview {
     if (run !== this.runs) return;
     this.showColumns(report.columns ?? []);
     this.showReport(report, lines);
-    submit.disabled = !(report.created + report.updated > 0);
+    this.isReady = report.created + report.updated > 0;
+    this.changed();
   }
 
   /** @param {{header: string, field: string}[]} columns */
@@ -196,10 +219,10 @@ export class Preview {
   /** @param {any} report @param {string[]} lines */
   showReport({rows = [], failure, format, warnings = [], ignored = []}, lines) {
     const table = make('div');
-    const show = (/** @type {any[]} */ some) =>
+    const show = (/** @type {Row[]} */ some) =>
       fill(table, some.length > 0 && tableOf(some, lines));
     const counts = failure ? [] : Object.entries(outcomes).map(([outcome, [, text]]) => {
-      const some = rows.filter((/** @type {any} */ row) => row.outcome === outcome);
+      const some = rows.filter((/** @type {Row} */ row) => row.outcome === outcome);
       const button = make('button', {class: `do ${outcome}`, 'aria-pressed': 'false',
         title: 'Show only these rows', onclick: () => {
           const isOn = button.getAttribute('aria-pressed') === 'false';
@@ -209,9 +232,10 @@ export class Preview {
         }}, `${kindsOf(some)} ${text}`);
       return some.length > 0 ? button : null;
     });
-    const notes = [...warnings.map((/** @type {any} */ one) =>
+    const notes = [...warnings.map((/** @type {Row} */ one) =>
       `${one.position ? `Row ${placeOf(one)}: ` : ''}${one.detail}`),
-    ...ignored.map((/** @type {any} */ one) => `Not imported: ${one.kind} (${one.count})`)];
+    ...ignored.map((/** @type {{kind: string, count: number}} */ one) =>
+      `Not imported: ${one.kind} (${one.count})`)];
     show(rows);
     fill(this.result, failure ? make('p', {class: 'problem', role: 'alert'}, failure) :
       make('p', {role: 'status'}, rows.length === 0 ? 'The file contains no records. ' : '',
@@ -223,23 +247,23 @@ export class Preview {
   }
 }
 
-/** @param {any[]} rows @param {string[]} lines of the file, if they are known */
+/** @param {Row[]} rows @param {string[]} lines of the file, if they are known */
 function tableOf(rows, lines) {
   const body = make('tbody');
-  const lineOf = (/** @type {any} */ {position}) =>
+  const lineOf = (/** @type {Row} */ {position}) =>
     lines[position - 1]?.slice(0, lineLengthMax).replaceAll('\t', '  ');
   const add = () => body.append(...rows.slice(body.children.length,
       body.children.length + rowsPerStep).map((row) => make('tr', {class: row.outcome},
       make('td', {class: 'quiet figure'}, placeOf(row)),
       make('td', {class: 'outcome'}, outcomes[/** @type {'error'} */ (row.outcome)][0]),
       make('td', {class: 'record'}, row.object),
-      make('td', {}, make('div', {class: 'what'}, ...detailsOf(row)),
+      make('td', {}, make('div', {class: 'values'}, ...detailsOf(row)),
           make('div', {class: 'mono quiet'}, lineOf(row))))));
   add();
   const region = make('div', {class: 'preview-rows', tabindex: 0, role: 'region',
     'aria-label': 'Rows of the file', onscroll: () =>
       region.scrollTop + 3 * region.clientHeight > region.scrollHeight && add()},
-  make('table', {}, make('thead', {}, make('tr', {}, ...['row', 'result', 'record', 'details'].map(
+  make('table', {}, make('thead', {}, make('tr', {}, ...['Row', 'Result', 'Record', 'Details'].map(
       (name) => make('th', {scope: 'col'}, name)))), body));
   return region;
 }

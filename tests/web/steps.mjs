@@ -32,10 +32,21 @@ export async function exported(table, format) {
 export const visit = (page, name) =>
   page.getByRole('navigation', {name: 'Pages'}).getByRole('link', {name, exact: true}).click();
 
-/** Fills in fields by their exact labels. */
+/** Opens "More options" in a form. */
+export async function openMore(scope) {
+  await scope.locator('form.edit').waitFor();
+  const closed = scope.locator('form.edit details:not([open]) summary');
+  if (await closed.count() > 0) await closed.click();
+}
+
+/** Fills in fields by their exact labels, and opens "More options" if a field is there. */
 export async function enter(scope, values) {
-  for (const [label, value] of Object.entries(values))
-    await scope.getByLabel(label, {exact: true}).fill(value);
+  for (const [label, value] of Object.entries(values)) {
+    const field = scope.getByLabel(label, {exact: true});
+    await field.waitFor({state: 'attached'});
+    if (!await field.isVisible()) await openMore(scope);
+    await field.fill(value);
+  }
 }
 
 /** Fills in the open dialog, and waits until its button has closed it. */
