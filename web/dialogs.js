@@ -303,7 +303,7 @@ export function form({button, fields, version, current, said, back, act, done, d
     void outlook?.update();
   };
   const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element, outlook?.element,
-      make('div', {class: 'foot'}, problem, paused,
+      make('div', {class: 'form-foot'}, problem, paused,
           make('div', {class: 'buttons'}, back && plain('Back', back, 'do back'),
               hasCancel && plain('Cancel', () => done(null), 'do cancel'), submit)));
   refreshers.set(element, refresh);
@@ -335,7 +335,7 @@ export function ask(title, button, fields, act, {text, subtitle, isWide, back, .
     close();
   }});
   const dialog = make('dialog', {'aria-label': title, class: isWide ? 'ask wide' : 'ask'},
-      make('div', {class: 'head'},
+      make('div', {class: 'dialog-head'},
           make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
           make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: close},
               icon('close'))),

@@ -146,8 +146,8 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
   const columns = Math.max(0, ...bars.map((bar) => bar.column + 1));
   const barCells = (/** @type {number} */ at) => Array.from({length: columns}, (_, column) => {
     const bar = bars.find((one) => one.column === column && one.first <= at && at <= one.last);
-    if (!bar) return make('td', {class: 'bar'});
-    return bar.first === at && make('td', {class: 'bar', rowspan: bar.last - bar.first + 1},
+    if (!bar) return make('td', {class: 'merge'});
+    return bar.first === at && make('td', {class: 'merge', rowspan: bar.last - bar.first + 1},
         make('button', {'aria-label': `Merge into ${formatPrefix(bar.prefix)}`,
           title: `Merge into ${formatPrefix(bar.prefix)}`,
           onclick: () => join(bar)}, `/${bar.prefix.length}`));

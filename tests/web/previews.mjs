@@ -1,0 +1,87 @@
+// Moves, bulk changes and imports show what they will do before they do it.
+import {api, check, flow, heading} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, press, submit} from './steps.mjs';
+
+const vrf = 'previews';
+const at = (cidr, more = '') => ({hash: `#/vrf/${vrf}/net/${cidr}${more}`});
+const holder = async (ip) => (await api(`addresses/${ip}?vrf=${vrf}`)).allocation;
+const shown = (page, name) => dialog(page).getByRole('row', {name}).waitFor();
+const markup = '<img src=x onerror=document.title="evil">';
+
+async function select(page, action, ...ips) {
+  for (const ip of ips) await page.getByLabel(`Select ${ip}`, {exact: true}).click();
+  await page.getByRole('button', {name: action}).click();
+}
+
+await api('vrfs', {name: vrf});
+const [from, to, third] = await api('transactions', {operations: [1, 2, 3].map(
+    (i) => ({op: 'network.create', vrf, cidr: `10.61.${i}.0/24`}))});
+const hosts = await api('transactions', {operations: [70, 71, 72, 73, 74, 75].map((last) =>
+  ({op: 'allocation.create', network_id: from.id, ip: `10.61.1.${last}`, hostname: `pc-${last}`,
+    tags: [last === 74 ? 'old' : 'lab'], metadata: {rack: String(last), desk: 'a'}}))});
+
+await flow('a move to a CIDR takes its next free address, with the newest details', async (page) => {
+  await press(page.getByRole('complementary'), 'Move');
+  await enter(dialog(page), {'New address': to.cidr});
+  await shown(page, 'pc-70 10.61.1.70 10.61.2.1');
+  await api(`allocations/${hosts[0].id}`, {metadata: {ticket: 'B2'}}, 'PATCH');
+  await submit(page, 'Move');
+  await heading(page, '10.61.2.1');
+  checkEqual((await holder('10.61.2.1')).metadata, {desk: 'a', rack: '70', ticket: 'B2'});
+  checkEqual([await holder('10.61.2.0'), await holder('10.61.1.70')], [null, null]);
+}, at(from.cidr, '?sel=10.61.1.70'));
+
+await flow('task: move many hosts to another subnet in one write', async (page) => {
+  await api('allocations', {network_id: to.id, ip: '10.61.2.72', hostname: 'in-the-way'});
+  await select(page, 'Move selected', '10.61.1.71', '10.61.1.72', '10.61.1.73');
+  await enter(dialog(page), {'Destination network': to.cidr});
+  await shown(page, 'pc-73 10.61.1.73 10.61.2.4');
+  await checkAccessible(page, 'dialog');
+  await dialog(page).getByLabel('Keep the host part').check();
+  await press(dialog(page), 'Move');
+  await page.getByRole('alert').getByText('in-the-way').waitFor();
+  checkEqual((await holder('10.61.1.71')).id, hosts[1].id);
+  await enter(dialog(page), {'Destination network': third.cidr});
+  await shown(page, 'pc-72 10.61.1.72 10.61.3.72');
+  await submit(page, 'Move');
+  const moved = async () => (await api(`allocations?network_id=${third.id}`)).map(
+      ({ip, hostname}) => `${ip} ${hostname}`);
+  checkEqual(await moved(), [71, 72, 73].map((last) => `10.61.3.${last} pc-${last}`));
+  await press(page.locator('.toast'), 'Undo');
+  await page.getByText('The change was undone.').waitFor();
+  checkEqual([await moved(), (await holder('10.61.1.73')).hostname], [[], 'pc-73']);
+}, at(from.cidr));
+
+await flow('a bulk edit shows each change, and leaves other tags and keys alone', async (page) => {
+  await select(page, 'Edit selected', '10.61.1.74', '10.61.1.75');
+  await enter(dialog(page), {'Remove tags': 'old'});
+  await dialog(page).getByText('1 of 2 addresses will change.').waitFor();
+  await shown(page, '10.61.1.75 pc-75 No change');
+  await enter(dialog(page), {'Metadata key 1': 'rack', 'Metadata value 1': markup,
+    'Remove metadata keys': 'desk'});
+  await shown(page, `10.61.1.74 pc-74 rack: 74 → ${markup}; desk: a → (removed); remove tag old`);
+  await checkAccessible(page, 'dialog');
+  await api(`allocations/${hosts[4].id}`, {tags: ['old', 'new'], metadata: {port: '1'}}, 'PATCH');
+  await submit(page, 'Save');
+  const {tags, metadata} = await holder('10.61.1.74');
+  checkEqual([tags, metadata], [['new'], {port: '1', rack: markup}]);
+}, at(from.cidr));
+
+await flow('the import preview shows the values of new records, and complete menus', async (page) => {
+  await heading(page, from.cidr);
+  await page.evaluate(() => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(['IP,Hostname,MAC,Customer reference number\n' +
+      '10.61.1.9,till,0200.0000.6109,C-17\n'], 'hosts.csv'));
+    document.body.dispatchEvent(new window.DragEvent('drop', {dataTransfer, bubbles: true}));
+  });
+  for (const text of ['hostname: till', 'mac: 02:00:00:00:61:09', 'number: C-17'])
+    await dialog(page).getByText(text).waitFor();
+  const isCut = await dialog(page).getByLabel('Customer reference number').evaluate((menu) => {
+    const context = document.createElement('canvas').getContext('2d');
+    context.font = getComputedStyle(menu).font;
+    return context.measureText(menu.selectedOptions[0].text).width > menu.clientWidth;
+  });
+  check(!isCut, 'the name of the field is cut');
+  await submit(page, 'Cancel');
+}, at(from.cidr));
