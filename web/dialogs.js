@@ -1,6 +1,6 @@
 // Dialogs and forms in general. Each form performs one API write exactly once, even after a double
 // click or a lost response. It shows errors inside the form, and offers Undo after a success.
-import {Refusal, newKey, readOnlyReason, screenOf, undone, write} from './api.js';
+import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from './api.js';
 import {fill, icon, linked, make, say} from './elements.js';
 
 const {controlOf, readable} = await screenOf('controls');
@@ -67,7 +67,7 @@ export function announce(text, revision, button = 'Undo') {
     const answer = await write('POST', `revisions/${revision}/undo`, undefined, {key});
     const [result, next] = button === 'Undo' ? ['undone', 'Redo'] : ['applied again', 'Undo'];
     announce(`The change was ${result}. ${answer.warning}`.trim(), answer.revision, next);
-    await undone();
+    await reload();
   };
   say(text, revision && make('button', {class: 'undo', onclick: undo, 'data-writes': 'allocator',
     title: button === 'Undo' && 'Shortcut: Ctrl+Z'}, button));
