@@ -16,7 +16,7 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
   (last && last !== first ? `${first} – ${last}` : first);
 
-/** Names a network below the title of a dialog. @param {{cidr: string, description?: string}} one */
+/** Names a network below a dialog's title. @param {{cidr: string, description?: string}} one */
 export const networkLine = ({cidr, description}) =>
   make('span', {}, make('span', {class: 'mono'}, cidr), description && ` · ${description}`);
 

@@ -60,7 +60,8 @@ function freeRows(whole, blocks) {
     const count = 2 ** (length - block.length);
     const last = rows.at(-1);
     const startsGroup = block.value % (sizeOf(prefix) << BigInt(nibble)) === 0n;
-    if (!isKept && last?.count && last.prefix.length === length && !startsGroup) last.count += count;
+    if (!isKept && last?.count && last.prefix.length === length && !startsGroup)
+      last.count += count;
     else rows.push({kind: 'free', prefix, note: '', count});
   }
   return rows;

@@ -172,14 +172,16 @@ function mergeMetadata(before, mine, theirs) {
 export function metadataField(fields, type) {
   const hasField = (/** @type {string} */ key) => fields.some(({name}) =>
     name === `metadata.${key}` || (name === key && managedKeys.includes(key)));
-  /** @type {Promise<Partial<Api.FieldsInUse>> | undefined} */
+  /** @type {Promise<unknown> | undefined} */
   let inUse;
   return {name: 'metadata', label: 'Metadata', type: 'pairs', merge: mergeMetadata,
     of: (object) =>
       textOfRows(Object.entries(object.metadata ?? {}).filter(([key]) => !hasField(key))),
     suggestPair: type && (async (key) => {
-      const {metadata = []} = await (inUse ??= readOptional('fields', {type}));
-      if (key) return metadata.find((one) => one.key === key)?.values.map(({value}) => [value]) ?? [];
+      inUse ??= readOptional('fields', {type});
+      const {metadata = []} = /** @type {Partial<Api.FieldsInUse>} */ (await inUse);
+      if (key)
+        return metadata.find((one) => one.key === key)?.values.map(({value}) => [value]) ?? [];
       return metadata.map((one) => one.key ?? '').filter(
           (one) => !hasField(one) && !managedKeys.includes(one)).map((one) => [one]);
     })};

@@ -42,9 +42,10 @@ async function destinationOf({to, keep}, {cidr, vrf}, count) {
 function networksNear({cidr, vrf}) {
   /** @type {Promise<Api.Network[]> | undefined} */
   let networks;
-  return async () => (await (networks ??= readOptional('networks',
-      {vrf, family: cidr.includes(':') ? 6 : 4, status: 'active', limit: suggestionsMax})))
-      .filter((one) => one.cidr !== cidr).map((one) => [one.cidr, one.description]);
+  const query = {vrf, family: cidr.includes(':') ? 6 : 4, status: 'active', limit: suggestionsMax};
+  const load = () => /** @type {Promise<Api.Network[]>} */ (readOptional('networks', query));
+  return async () => (await (networks ??= load())).filter((one) => one.cidr !== cidr)
+      .map((one) => [one.cidr, one.description]);
 }
 
 /**
@@ -60,13 +61,16 @@ export async function moveHosts(hosts, given) {
   const what = isOne ? hostName(hosts[0]) || hosts[0].ip : counted(hosts.length, 'host');
   const request = {op: 'allocation.move', ids: hosts.map(({id}) => id)};
 
+  const refused = (/** @type {unknown} */ error, /** @type {object} */ fields) =>
+    explain(error, 'ip' in fields || 'keep_offset' in fields);
+
   const preview = async (/** @type {Values} */ values) => {
     /** @type {{title: string, name: string, new_ip?: string}[]} */
     let rows = hosts.map((one) => ({title: one.ip, name: hostName(one) || one.description}));
     if (values.to) {
       const {fields} = await destinationOf(values, source, hosts.length);
       rows = (await write('POST', 'bulk', {...request, ...fields, dry_run: true}, {key: ''})
-          .catch((error) => explain(error, 'ip' in fields || 'keep_offset' in fields))).data.objects;
+          .catch((error) => refused(error, fields))).data.objects;
     }
     return previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({name, title, new_ip: ip}) =>
@@ -86,7 +90,7 @@ export async function moveHosts(hosts, given) {
       throw invalid(`${fields.ip} is the current address. Enter another one.`);
     const {data} = await write('POST', 'bulk',
         {...request, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
-        .catch((error) => explain(error, 'ip' in fields || 'keep_offset' in fields));
+        .catch((error) => refused(error, fields));
     return {ip: data.objects?.[0].new_ip ?? ('ip' in fields ? fields.ip : ''), cidr};
   }, {preview, subtitle: 'Names, tags, metadata and leases move too. Old addresses are released.',
     said: ({ip, cidr}) => `Moved ${what} ${isOne ? `from ${hosts[0].ip} ` : ''}` +

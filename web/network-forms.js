@@ -130,8 +130,10 @@ export function carve(network) {
     await checkVlan(network.cidr, body, once);
     return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
   }, {subtitle: network.description,
-    preview: async ({prefix_length, count}) => (prefix_length ? subnetList((await write('POST', path,
-        {...bodyOf({prefix_length, count}), dry_run: true}, {key: ''})).data) : null),
+    preview: async ({prefix_length, count}) => {
+      const body = {...bodyOf({prefix_length, count}), dry_run: true};
+      return prefix_length ? subnetList((await write('POST', path, body, {key: ''})).data) : null;
+    },
     said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
       `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
 }
@@ -145,7 +147,8 @@ export async function editNetwork(version) {
     ...halves(textField('cidr', 'CIDR', {required: true, isMono: true}), gatewayField,
         labelField('site'), vlanField()),
     ...more([...halves(labelField('tenant'), labelField('role'), tagsField(), groupField(),
-        statusField(), textField('vrf', 'VRF', {options: [...new Set([...vrfs, version.data.vrf])]}),
+        statusField(),
+        textField('vrf', 'VRF', {options: [...new Set([...vrfs, version.data.vrf])]}),
         {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'Example: 1 h or 7 d',
           of: ({quarantine_seconds: seconds}) => (seconds ? duration(seconds) : '')},
         textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'}),

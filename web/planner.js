@@ -153,11 +153,18 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
           onclick: () => join(bar)}, `/${bar.prefix.length}`));
   });
   const unit = subnetUnitOf(whole);
-  const sizeText = (/** @type {bigint} */ size) => (size < unit ? '< 1' :
-    unit > 1n && size < unit << 32n ? (size / unit).toLocaleString('en') : shortNumber(size / unit));
-  const lastText = (/** @type {Prefix} */ first, /** @type {bigint} */ size) =>
-    (unit === 1n || size < unit ? `– ${formatAddress({...first, value: first.value + size - 1n})}` :
-      size > unit && `– ${formatPrefix({...first, value: first.value + size - unit, length: 64})}`);
+  const sizeText = (/** @type {bigint} */ size) => {
+    if (size < unit) return '< 1';
+    const count = size / unit;
+    return unit > 1n && count < 1n << 32n ? count.toLocaleString('en') : shortNumber(count);
+  };
+  const lastText = (/** @type {Prefix} */ first, /** @type {bigint} */ size) => {
+    const end = first.value + size;
+    if (unit === 1n || size < unit) return `– ${formatAddress({...first, value: end - 1n})}`;
+    return size > unit && `– ${formatPrefix({...first, value: end - unit, length: 64})}`;
+  };
+  const heading = (/** @type {string} */ text, name = '') =>
+    make('th', {scope: 'col', class: name}, text);
   const line = (/** @type {Row} */ row, /** @type {number} */ at) => {
     const {prefix, kind, note, count = 1} = row;
     const size = sizeOf(prefix) * BigInt(count);
@@ -186,10 +193,9 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
         ...barCells(at));
   };
   return make('div', {class: 'scroll'}, make('table', {class: 'planner'},
-      make('thead', {}, make('tr', {}, ...['Create', 'Network',
-        ...(unit > 1n ? ['Last /64', '/64s'] : ['Last address', 'Addresses']), 'Description', '']
-          .map((name, i) => (name ?
-            make('th', {scope: 'col', class: i === 2 ? 'last' : i === 3 && 'number'}, name) : make('td'))),
-      columns > 0 && make('th', {scope: 'col', colspan: columns}, 'Merge'))),
+      make('thead', {}, make('tr', {}, heading('Create'), heading('Network'),
+          heading(unit > 1n ? 'Last /64' : 'Last address', 'last'),
+          heading(unit > 1n ? '/64s' : 'Addresses', 'number'), heading('Description'), make('td'),
+          columns > 0 && make('th', {scope: 'col', colspan: columns}, 'Merge'))),
       make('tbody', {}, ...rows.map(line))));
 }

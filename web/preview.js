@@ -1,6 +1,6 @@
 // The preview of an import: its options, the recognized columns, and the outcome of every row. Each
 // change of an option or a column repeats the dry run.
-import {Refusal, screenOf, withQuery, write} from './api.js';
+import {Refusal, withQuery, write} from './api.js';
 import {counted, fill, make} from './elements.js';
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
@@ -79,12 +79,13 @@ const textOf = (/** @type {unknown} */ value) =>
 const difference = (/** @type {string} */ name, /** @type {unknown} */ before,
     /** @type {unknown} */ after) => make('span', {},
     make('span', {class: 'quiet'}, `${name.replace(/^metadata\./, '').replaceAll('_', ' ')}: `),
-    ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []), textOf(after) || '(empty)');
+    ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []),
+    textOf(after) || '(empty)');
 
 /** @param {Row} row */
 function detailsOf({outcome, object = '', fields = {}, values = {}, detail}) {
   if (detail) return [detail];
-  const [holder] = fields.hostname ?? fields.name ?? [];
+  const holder = textOf((fields.hostname ?? fields.name)?.[0]);
   const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
   return [isTaken && `This address belongs to another host, ${holder}. `,
     outcome === 'conflict' && make('span', {class: 'quiet'}, 'Not applied: '),

@@ -20,7 +20,7 @@ const hosts = await api('transactions', {operations: [70, 71, 72, 73, 74, 75].ma
   ({op: 'allocation.create', network_id: from.id, ip: `10.61.1.${last}`, hostname: `pc-${last}`,
     tags: [last === 74 ? 'old' : 'lab'], metadata: {rack: String(last), desk: 'a'}}))});
 
-await flow('a move to a CIDR takes its next free address, with the newest details', async (page) => {
+await flow('a move to a CIDR takes its next free address and the newest details', async (page) => {
   await press(page.getByRole('complementary'), 'Move');
   await enter(dialog(page), {'New address': to.cidr});
   await shown(page, 'pc-70 10.61.1.70 10.61.2.1');
@@ -59,7 +59,8 @@ await flow('a bulk edit shows each change, and leaves other tags and keys alone'
   await shown(page, '10.61.1.75 pc-75 No change');
   await enter(dialog(page), {'Metadata key 1': 'rack', 'Metadata value 1': markup,
     'Remove metadata keys': 'desk'});
-  await shown(page, `10.61.1.74 pc-74 rack: 74 → ${markup}; desk: a → (removed); remove tag old`);
+  await shown(page,
+      `10.61.1.74 pc-74 rack: 74 → ${markup}; desk: a → (removed); remove tag old`);
   await checkAccessible(page, 'dialog');
   await api(`allocations/${hosts[4].id}`, {tags: ['old', 'new'], metadata: {port: '1'}}, 'PATCH');
   await submit(page, 'Save');
@@ -67,7 +68,7 @@ await flow('a bulk edit shows each change, and leaves other tags and keys alone'
   checkEqual([tags, metadata], [['new'], {port: '1', rack: markup}]);
 }, at(from.cidr));
 
-await flow('the import preview shows the values of new records, and complete menus', async (page) => {
+await flow('the import preview shows new values and complete menus', async (page) => {
   await heading(page, from.cidr);
   await page.evaluate(() => {
     const dataTransfer = new DataTransfer();
