@@ -89,7 +89,7 @@ const newFields = (address, ...own) => withMetadata([
   ...(address.length > 0 ? halves(...address, macField) : [macField]),
   textField('description', 'Description'),
   ...furtherFields({name: 'ttl', label: 'Lease duration',
-    hint: 'Example: 8 h or 7 d. Empty never expires.'}, ...own, nameField)], 'allocation');
+    hint: 'Example: 8 h or 7 d'}, ...own, nameField)], 'allocation');
 
 /** @type {(networkId: string, values: Values, once: Once) => Promise<Api.Allocation>} */
 async function makeAllocation(networkId, {hostname, ...values}, once) {

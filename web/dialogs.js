@@ -5,6 +5,7 @@ import {fill, icon, linked, make, say} from './elements.js';
 
 const {controlOf, readable} = await screenOf('controls');
 
+const namedMax = 4; // "More options" names at most this many fields.
 const previewDelayMs = 150; // A preview waits for a pause in the typing.
 
 /**
@@ -145,7 +146,8 @@ class Inputs {
     const names = this.folded.map(({field: {label}}, i) =>
       (i > 0 ? label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()) : label));
     fill(this.summary, filled.map(({field, get}) =>
-      `${field.label}: ${readable(field, get())}`).join(' · ') || names.join(', '));
+      `${field.label}: ${readable(field, get())}`).join(' · ') || (names.length > namedMax ?
+      `${names.slice(0, namedMax - 2).join(', ')}, ${names.at(-1)} and more` : names.join(', ')));
   }
 
   /** Fills in the fields that the user has not edited. @param {Values} values */

@@ -77,7 +77,7 @@ export function makeNetwork(vrf, cidr, preset = {}) {
       (known.parent && known.cidr === values.cidr ?
         `It will be a subnet of ${known.parent.cidr}.` : 'Example: 10.0.0.0/16')},
     textField('description', 'Description'),
-    ...halves(labelField('site'), labelField('tenant'), vlanField()),
+    ...halves(labelField('site'), labelField('tenant')), vlanField(),
     ...more([...halves(gatewayField, statusField(), labelField('role'), groupField()), tagsField(),
       ...attributes]),
   ], 'network').map((field) => ({value: preset[field.name], ...field}));

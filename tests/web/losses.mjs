@@ -11,7 +11,7 @@ await api('networks', {cidr: '10.12.0.0/24'});
 
 const allocate = async (page, ip, name, beforeSending = () => {}) => {
   await page.getByRole('button', {name: `Allocate ${ip}`}).click();
-  await page.getByLabel('Name').fill(name);
+  await page.getByLabel('Hostname').fill(name);
   beforeSending();
   return page.getByRole('button', {name: 'Allocate', exact: true}).click();
 };

@@ -226,12 +226,12 @@ for (const [name, ip, isDialog, endSession] of [
     if (isDialog) await press(page, `Allocate ${ip}`);
     const form = page.locator('form.edit');
     const hostname = isDialog ? 'typed-in-dialog' : 'typed-in-panel';
-    await enter(form, {Name: hostname});
+    await enter(form, {Hostname: hostname});
     await endSession(page);
     await form.getByRole('button', {name: /^Allocate/}).click();
     await signInDialog(page).getByText('Sign-in opens in a new tab').waitFor();
     checkEqual((await api(`addresses/${ip}`)).allocation, null);
-    checkEqual(await form.getByLabel('Name', {exact: true}).inputValue(), hostname);
+    checkEqual(await form.getByLabel('Hostname', {exact: true}).inputValue(), hostname);
 
     const opened = page.context().waitForEvent('page');
     await press(signInDialog(page), company);

@@ -1,5 +1,6 @@
 // What others do at the same time.
 import {api, check, flow, heading, live, newPage, row, until, url, watchTasks} from './browser.mjs';
+import {openMore} from './steps.mjs';
 
 const {id} = await api('networks', {cidr: '10.5.0.0/24', description: 'Shared'});
 const hash = '#/vrf/default/net/10.5.0.0/24';
@@ -49,6 +50,7 @@ await flow('each attribute that the server knows can be edited and is shown', as
   check(attributes.length >= 2, 'the OpenAPI document has no attributes');
   const sheet = page.getByRole('complementary');
   await sheet.getByRole('button', {name: 'Edit'}).click();
+  await openMore(sheet);
   const valueOf = (name) => (name === 'comments' ? 'two\nlines' : `value of ${name}`);
   // A title can be part of several labels, as "Name" is of "Hostname" and "Display name".
   for (const [name, {title}] of attributes)

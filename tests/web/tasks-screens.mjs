@@ -1,6 +1,6 @@
 // Everyday tasks with forms, undo, the history and VLANs. Each result is checked through the API.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, pick, press,
+import {checkAccessible, checkEqual, dialog, enter, openMore, pane, pick, press,
   submit, visit} from './steps.mjs';
 
 const at = (cidr, more = '') => ({hash: `#/vrf/default/net/${cidr}${more}`});
@@ -22,19 +22,19 @@ await api('networks', {cidr: users, description: 'Users', vlan: 20, metadata: {s
 
 await flow('task: allocate the next free address', async (page) => {
   await allocate(page);
-  await submit(page, 'Allocate', {Name: 'pc-1'});
+  await submit(page, 'Allocate', {Hostname: 'pc-1'});
   checkEqual((await holder('10.100.20.1')).hostname, 'pc-1');
 }, at(users));
 
 await flow('task: allocate a given address and understand a conflict', async (page) => {
   await allocate(page);
-  await enter(dialog(page), {Address: '10.100.20.1', Name: 'pc-1'});
+  await enter(dialog(page), {Address: '10.100.20.1', Hostname: 'pc-1'});
   await press(dialog(page), 'Allocate');
   await page.getByRole('alert').getByText(/is in use/).waitFor();
-  await enter(dialog(page), {Name: 'pc-2'});
+  await enter(dialog(page), {Hostname: 'pc-2'});
   await press(dialog(page), 'Allocate');
   await page.getByRole('alert').getByText('(pc-1)').waitFor();
-  await enter(dialog(page), {Address: '10.100.20.5/24', Name: 'pc-1'});
+  await enter(dialog(page), {Address: '10.100.20.5/24', Hostname: 'pc-1'});
   await press(dialog(page), 'Allocate');
   await page.getByRole('alert').getByText('hostname pc-1 is in use').waitFor();
   await submit(page, 'Allocate anyway');
@@ -46,11 +46,11 @@ await flow('task: record a MAC', async (page) => {
   await press(sheet(page), 'Edit');
   for (const [mac, problem] of [['not-a-mac', 'must be a MAC address'],
     ['0200.0000.AA01', 'already used by 10.100.20.6']]) {
-    await enter(sheet(page), {MAC: mac});
+    await enter(sheet(page), {'MAC address': mac});
     await press(sheet(page), 'Save');
     await page.getByRole('alert').getByText(problem).waitFor();
   }
-  await enter(sheet(page), {MAC: '02-00-00-00-AA-02'});
+  await enter(sheet(page), {'MAC address': '02-00-00-00-AA-02'});
   await press(sheet(page), 'Save');
   await sheet(page).getByText('02:00:00:00:aa:02').waitFor();
   checkEqual((await holder('10.100.20.1')).mac, '02:00:00:00:aa:02');
@@ -100,7 +100,7 @@ await flow('task: reserve a DHCP range', async (page) => {
 }, at(users));
 
 await flow('task: record a host inside a reserved range', async (page) => {
-  await enter(sheet(page), {Name: 'printer'});
+  await enter(sheet(page), {Hostname: 'printer'});
   await press(page, 'Allocate this address');
   const text = await page.getByRole('alert').filter({hasText: 'is reserved'}).textContent();
   check(!text.includes('force'), text);
@@ -203,6 +203,7 @@ await flow('task: create a VRF, and resize and move a network', async (page) => 
   await submit(page, 'Save', {CIDR: '10.101.2.0/25', Comments: 'Grown'});
   await heading(page, '10.101.2.0/25');
   await press(pane(page), 'Edit');
+  await openMore(dialog(page));
   await dialog(page).getByLabel('VRF').selectOption('s-lab');
   await submit(page, 'Save');
   await page.waitForURL(/s-lab\/net\/10\.101\.2\.0\/25/);

@@ -420,7 +420,7 @@ await flow('forms complete a short address with the prefix of the network', asyn
   check((await api(`networks/${office.id}`)).gateway === '10.40.1.254', 'the gateway is wrong');
   await page.goto(page.url().replace(office.cidr, ipv6.cidr));
   await click(page, 'Allocate 2001:db8:40::1');
-  await page.getByRole('dialog').getByLabel('Address').fill('::11');
+  await page.getByRole('dialog').getByLabel('Address', {exact: true}).fill('::11');
   await click(page, 'Allocate');
   await heading(page, '2001:db8:40::11');
 }, {hash: `${moves}/net/10.40.1.0/24`});
@@ -435,7 +435,7 @@ await flow('a phone shows the bulk actions, and a release names its hosts', asyn
   const {y, height} = await page.getByRole('button', {name: 'Release'}).boundingBox();
   check(y + height <= 657, `the bulk actions are below the screen, at ${y}`);
   await click(page, 'Release');
-  await page.getByRole('dialog').getByText('10.40.1.6 printer').waitFor();
+  await page.getByRole('dialog').getByRole('row', {name: '10.40.1.6 printer'}).waitFor();
 }, {hash: `${moves}/net/10.40.1.0/24`, viewport: {width: 360, height: 657}});
 
 await flow('the planner marks used space and links to the planner of the parent', async (page) => {
