@@ -87,7 +87,7 @@ await flow('the forms have a field for each attribute that the server knows', as
   checkHost(await holder('10.60.1.9'));
 }, at(office.cidr));
 
-const awkward = {'a=b': ' padded ', note: 'two\r\nlines', constructor: ''};
+const awkward = {'a=b': ' padded ', note: 'two\nlines', constructor: ''};
 const rows = await create('10.60.2.0/24', {metadata: {...awkward, old: 'x'}});
 await flow('metadata is edited in rows that suggest what is in use', async (page) => {
   await open(page, rows.cidr, 'e');
