@@ -51,7 +51,6 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
     leader.post('/networks', {'cidr': '10.66.0.0/24'})
     for last in (10, 11, 12):
         leader.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{last}', 'mac': mac(last)})
-    audit = leader.get('/audit').body
     day = datetime.datetime.now(datetime.timezone.utc).date()
 
     scan(env, NETWORK)
@@ -61,7 +60,11 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
     macs = observed(leader, field='mac')
     check_equal((macs['10.77.0.1'], macs['10.77.0.2']), (OWN_MAC, mac(2)), 'MAC addresses')
     same_on_all(cluster.nodes, '/networks/net-1/observations')
+    check_equal([(entry['action'], entry['details'].split(': ')[1])
+                 for entry in leader.get('/audit?resource=net-1&limit=2').json()],
+                [('conflict_found', '10.77.0.20'), ('unknown_hosts_found', '10.77.0.2')], 'findings')
 
+    audit = leader.get('/audit').body
     revision = leader.get('/networks').headers['x-ipam-revision']
     again = json.loads(scan(env, NETWORK, '--output', 'json').stdout)
     if day == datetime.datetime.now(datetime.timezone.utc).date():

@@ -373,6 +373,10 @@ TEST_CASE("grants and groups are these bytes") {
                "04450161000000020167026868");
   check_fourth({.actor = "a", .body = ExpireLeases(), .token = TokenId(301), .groups = {"g"}},
                "044501610000ad02010167");
+  // An empty list of groups announces the real groups and the message.
+  check_fourth({.actor = "a", .body = ExpireLeases(), .message = "m"}, "044501610000000000016d");
+  check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g"}, .message = "m"},
+               "0445016100000000010167016d");
 
   const Grant grant{GrantId(300), "g",          Role::editor, {VrfId(301)}, net4,
                     LabelId(302), LabelId(303), moment,       Revision(304)};

@@ -157,6 +157,7 @@ class Node {
     }
     command.groups = std::move(groups);
     command.token = token;
+    if (position_.index % 7 == 3) command.message = fmt::format("it's Ticket {}", position_.index);
     // A node that is behind still writes version 2, whose keys have another table.
     const bool is_old = position_.index % 2 == 0 && !command.idempotency.key.empty() &&
                         (std::holds_alternative<ipam::Allocate>(body) ||
