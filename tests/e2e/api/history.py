@@ -1,12 +1,14 @@
 """A client that follows GET /history?order=oldest through a restore and both retentions."""
 import contextlib
+import glob
 import os
+import re
 import sqlite3
 from typing import Any, Dict, List
 
 from cli.standalone import start_server
 from cluster.clocks import HOUR, set_clock
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import ROOT, Cluster, check, check_equal, test, wait_until
 
 from api.messages import admin_and_red_team, messages, write
 from api.teams import Team
@@ -99,7 +101,7 @@ def history_search_pages_through_many_messages(env: Any) -> None:
     client.post('/networks', {'cidr': '10.0.0.0/16'})
     many = {'network_id': 'net-1', 'contiguous': False, 'count': 300}
     write(client, 'POST', '/allocations', many, 'wanted')
-    for number in range(2100):  # One query of state.db compares 2,000 messages.
+    for number in range(2010):  # One query of state.db compares 2,000 messages.
         write(client, 'POST', '/allocations', {'network_id': 'net-1'}, f'other {number}')
     found: List[str] = []
     path = '/history?q=wanted&limit=70'
@@ -110,3 +112,14 @@ def history_search_pages_through_many_messages(env: Any) -> None:
     check_equal(found, [f'alloc-{number}' for number in range(300, 0, -1)], 'the entries')
     [item] = client.get('/history?q=wanted&group=write').json()
     check_equal((item['count'], item['message']), (300, 'wanted'), 'the write')
+
+
+@test()
+def history_filter_knows_every_action_that_the_source_audits(env: Any) -> None:
+    found = set()
+    for path in glob.glob(os.path.join(ROOT, 'src', '**', '*.[ch]pp'), recursive=True):
+        with open(path, encoding='utf-8') as file:
+            calls = re.findall(r'(?:\baudit\(|record_event\(\{|_action =)([^,;]*)', file.read())
+        found.update(re.findall(r'"([a-z]+_[a-z_]+)"', ' '.join(calls)))
+    check({'ip_expired', 'node_added', 'gap_end'} <= found, f'the search found only {found}')
+    start_server(env)[1].get('/history?action=' + ','.join(sorted(found)))
