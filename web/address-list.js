@@ -38,7 +38,8 @@ export const isWide = ({network}) => !network || Boolean(network.children_count)
 /** The domain is gray, so that the hosts are easy to tell apart. @param {Listed} one */
 function nameCell({hostname, name, description}) {
   const dot = hostname?.indexOf('.') ?? -1;
-  if (!hostname) return name || make('span', {class: 'quiet phone'}, description);
+  if (!hostname)
+    return name || (description && make('span', {class: 'quiet phone'}, description));
   return dot < 0 ? hostname : make('span', {}, hostname.slice(0, dot),
       make('span', {class: 'quiet'}, hostname.slice(dot)));
 }
@@ -57,7 +58,7 @@ function columnsOf(scope) {
       isStandard: true, phone: 'end'},
     {...metadataColumn('mac'), label: 'MAC address', isMono: true, isStandard: true,
       width: widthOf('00:00:00:00:00:00', true),
-      cell: (one) => make('span', {class: 'quiet'}, one.metadata?.mac)},
+      cell: ({metadata}) => metadata?.mac && make('span', {class: 'quiet'}, metadata.mac)},
     {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
       isStandard: true, widthMin: 110},
     ...(isWide(scope) ? [{key: 'network', label: 'Network', isMono: true, isStandard: !isPast(),

@@ -450,7 +450,7 @@ async function readEvents(body, changed) {
 const losses = new Map();
 /** @type {Map<string, any>} */
 const loaded = new Map();
-const styleNames = ['screens.css', 'forms.css'];
+const styleNames = ['screens.css', 'forms.css', 'panel.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
 

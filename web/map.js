@@ -4,17 +4,15 @@
 import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf, shortNumber,
   sizeOf} from './addresses.js';
 import {isPast, read, screenOf} from './api.js';
-import {fill, hostName, make} from './elements.js';
+import {fill, make} from './elements.js';
 import {Grid, Paint, blocksIn} from './map-drawing.js';
 import {go} from './place.js';
 
 const singleMax = 1024; // addresses of a range that gets one cell for each address
 const rangeCells = 256; // of a larger range, so that a cell of a /16 is a /24
 const subnetsMax = 256; // that are drawn as blocks; the others shade their cells
-const zoomedMin = 256n; // addresses that a click on a cell zooms to
 const lowWindow = matchMedia('(max-height: 800px), (max-width: 800px)');
 const flashMs = 700;
-const namesAtOnce = 200;
 const styleName = 'ipam-map-style'; // "numbered" or "compact"; without it, the window decides
 
 /** What a letter of `states` means. */
@@ -88,10 +86,20 @@ export class AddressMap {
     this.rowLabels = make('div', {class: 'row-labels', 'aria-hidden': 'true'});
     this.blockLabels = make('div', {class: 'block-labels', 'aria-hidden': 'true'});
     this.isCalm = matchMedia('(prefers-reduced-motion: reduce)');
+    const input = () => screenOf('map-input');
     this.canvas = make('canvas', {tabindex: 0, role: 'img', 'aria-roledescription': 'map',
-      onclick: (/** @type {MouseEvent} */ event) => this.onClick(event),
-      onmousemove: (/** @type {MouseEvent} */ event) => this.onMove(event),
-      onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event),
+      onclick: async (/** @type {MouseEvent} */ {offsetX, offsetY}) =>
+        (await input()).open(this, this.grid?.cellAt(offsetX, offsetY) ?? -1),
+      onmousemove: async (/** @type {MouseEvent} */ {offsetX, offsetY}) =>
+        (await input()).point(this, this.grid?.cellAt(offsetX, offsetY) ?? -1),
+      onkeydown: async (/** @type {KeyboardEvent} */ event) => {
+        const {key} = event;
+        if (!/^(Arrow|Page|Home|End|Enter)/.test(key) && (key !== 'Escape' || !this.path[0]))
+          return;
+        event.preventDefault();
+        event.stopPropagation();
+        (await input()).press(this, key);
+      },
       onfocus: () => this.draw(), onblur: () => this.draw()});
     this.crumbs = make('nav', {class: 'crumbs', 'aria-label': 'Map zoom level'});
     this.said = make('p', {class: 'said', role: 'status'});
@@ -370,77 +378,11 @@ export class AddressMap {
     return `${name}, ${shortNumber(size)} addresses: ${part(data.allocated)} allocated, ` +
       `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved${marked}`;
   }
-
-  /** @type {(event: MouseEvent) => number} */
-  cellAt = ({offsetX, offsetY}) => this.grid?.cellAt(offsetX, offsetY) ?? -1;
-
-  /** @param {MouseEvent} event */
-  onMove(event) {
-    const cell = this.cellAt(event);
-    this.canvas.title = cell < 0 ? '' : this.describe(cell);
-    if (this.shown?.data.states?.[cell] === 'a')
-      void this.readNames(formatAddress(this.rangeOf(cell).first));
-  }
-
-  /** Names that the table has not shown: from this address on. @param {string} from */
-  async readNames(from) {
-    if (this.names.has(from)) return;
-    this.names.set(from, '');
-    const {data} = await read('allocations',
-        {network_id: this.network?.id, from, limit: namesAtOnce});
-    for (const one of data) this.names.set(one.ip, hostName(one) || one.description);
-  }
-
-  /** @param {MouseEvent} event */
-  onClick(event) {
-    const cell = this.cellAt(event);
-    if (cell >= 0) void this.open(cell);
-  }
-
-  /** @param {number} cell */
-  async open(cell) {
-    this.active = cell;
-    this.draw();
-    const {first, last} = this.rangeOf(cell);
-    const subnet = this.subnetAt(cell);
-    if (subnet) return this.actions.openNetwork(subnet.cidr);
-    if (this.shown?.data.states) return this.actions.openAddress(formatAddress(first));
-    const block = prefixOf(first, last);
-    if (block && this.shown?.data.delegated?.[cell]) {
-      /** @type {Api.Network[]} */
-      const around = (await read('networks',
-          {vrf: this.network?.vrf, contains: formatPrefix(block)})).data;
-      const inner = around.find(({parent_id: parent}) => parent === this.network?.id);
-      if (inner) return this.actions.openNetwork(inner.cidr);
-    }
-    const isSmall = block && last - first.value < zoomedMin;
-    const start = isSmall ? first.value - (first.value % zoomedMin) : first.value;
-    const range = [start, isSmall ? start + zoomedMin - 1n : last];
-    return this.actions.zoom(zoomOf([...this.path,
-      range.map((value) => formatAddress({...first, value}))]));
-  }
-
-  /** @param {KeyboardEvent} event */
-  onKey(event) {
-    const columns = this.grid?.columns ?? 1;
-    const steps = {ArrowRight: 1, ArrowLeft: -1, ArrowDown: columns, ArrowUp: -columns,
-      PageDown: 8 * columns, PageUp: -8 * columns, Home: -1e9, End: 1e9};
-    if (event.key in steps) {
-      const next = this.active + steps[/** @type {keyof typeof steps} */ (event.key)];
-      this.active = Math.max(0, Math.min(next, (this.shown?.count ?? 1) - 1));
-      this.draw();
-      this.reveal(this.active);
-      fill(this.said, this.describe(this.active));
-    } else if (event.key === 'Enter') void this.open(this.active);
-    else if (event.key === 'Escape' && this.path.length > 0) this.leave(this.path.length - 1);
-    else return;
-    event.preventDefault();
-    event.stopPropagation();
-  }
 }
 
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? -1n;
-const zoomOf = (/** @type {string[][]} */ path) => path.map((range) => range.join('-')).join(',');
+export const zoomOf = (/** @type {string[][]} */ path) =>
+  path.map((range) => range.join('-')).join(',');
 
 /**
  * @param {string} first

@@ -8,7 +8,7 @@ import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tena
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
 const [forms, {Related}] = await Promise.all([screenOf('address-forms'), screenOf('sheet-related'),
-  screenOf('network-forms'), screenOf('dialogs'), screenOf('fields')]);
+  screenOf('network-forms'), screenOf('dialogs'), screenOf('fields'), screenOf('map-input')]);
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');

@@ -69,6 +69,8 @@ export class Table {
     this.active = 0;
     this.ticket = 0;
     this.top = this.width = 0;
+    /** The rows that are elements, and what they were made from. */
+    this.drawn = {first: 0, last: 0, rows: this.rows, columns: ''};
     this.isPrinting = false;
 
     const tools = () => screenOf('table-tools');
@@ -103,7 +105,7 @@ export class Table {
     this.body = make('div', {class: 'body', role: 'rowgroup'});
     this.grid = make('div', {class: 'grid', role: options.isTree ? 'treegrid' : 'grid', tabindex: 0,
       'aria-label': options.label, 'aria-multiselectable': String(this.hasSelection),
-      onscroll: () => this.draw(),
+      onscroll: () => this.scroll(),
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event)}, this.names, this.body);
     this.element = make('div', {class: 'table', 'data-table': options.name}, this.tools, this.grid,
         this.bulk);
@@ -180,6 +182,7 @@ export class Table {
     this.element.classList.toggle('compact', isCompact);
     this.grid.setAttribute('aria-multiselectable', String(this.hasSelection));
     this.selected.clear();
+    this.drawn.rows = [];
   }
 
   /** Forgets the rows, before the table shows another set of objects. */
@@ -291,7 +294,7 @@ export class Table {
     this.grid.style.setProperty('--needed', `${needed}px`);
     this.grid.style.setProperty('--first', `${first}px`);
     this.drawNames();
-    this.draw();
+    this.scroll();
   }
 
   drawNames() {
@@ -308,7 +311,7 @@ export class Table {
       const order = {[key]: 'ascending', [`-${key}`]: 'descending'};
       const [first, second] = isNumber ? [`-${key}`, key] : [key, `-${key}`];
       const next = sort === first ? second : sort === second ? '' : first;
-      return make('span', {role: 'columnheader', class: isNumber && !isBar && 'number',
+      return make('span', {role: 'columnheader', class: isBar ? 'share' : isNumber && 'number',
         'aria-sort': Object.hasOwn(order, sort) && order[sort]},
       make('button', {title: `Sort by ${label}`,
         onclick: () => this.setState({sort: next})}, label),
@@ -343,12 +346,30 @@ export class Table {
         first + Math.ceil(this.grid.clientHeight / this.rowHeight) + 2)];
   }
 
+  /** Makes all elements again, because the objects of the rows have changed. */
   draw() {
+    this.drawn.rows = [];
+    this.scroll();
+  }
+
+  /** Adds and removes the elements of the rows that have entered or left the screen. */
+  scroll() {
     const [first, last] = this.range();
-    const shown = this.rows.slice(first, last);
-    fill(this.body, ...shown.map((row, i) => this.drawRow(row, first + i)));
+    const {body, drawn, rows} = this;
+    const columns = this.columns.map(({key}) => key).join() + this.rowHeight;
+    const elementsOf = (/** @type {number} */ from, /** @type {number} */ to) =>
+      rows.slice(from, to).map((row, i) => this.drawRow(row, from + i));
+    if (drawn.rows !== rows || drawn.columns !== columns || first >= drawn.last ||
+        last <= drawn.first) fill(body, ...elementsOf(first, last));
+    else {
+      for (let at = drawn.first; at < first; ++at) body.firstChild?.remove();
+      for (let at = last; at < drawn.last; ++at) body.lastChild?.remove();
+      body.prepend(...elementsOf(first, drawn.first));
+      body.append(...elementsOf(drawn.last, last));
+    }
+    this.drawn = {first, last, rows, columns};
     this.mark();
-    for (const row of shown) void row.load?.();
+    for (const row of rows.slice(first, last)) void row.load?.();
   }
 
   /** @param {Row} row @param {number} at */
@@ -359,17 +380,21 @@ export class Table {
       make('span', {class: kind, role: 'gridcell'}, ...parts);
     const fold = isTree && make('span', {class: 'fold'},
         row.fold && icon(row.isOpen ? 'down' : 'right'));
-    const cells = !object ? [cell('note', make('span', {class: 'first'}, fold,
-        row.head && make('span', {class: 'mono'}, `${row.head} `)),
-    make('span', {class: 'text', title: row.kind === 'warning' && row.text}, row.text),
-    row.action?.())] :
+    // A custom property on the row would give each of its cells a style of its own to compute.
+    const style = depth > 0 && {'--depth': String(depth)};
+    const cells = !object ? [cell('note',
+        make('span', {class: row.head ? 'first headed' : 'first', style}, fold,
+            row.head && make('span', {class: 'mono'}, `${row.head} `)),
+        make('span', {class: 'text', title: row.kind === 'warning' && row.text}, row.text),
+        row.action?.())] :
       [this.hasSelection && cell('check', make('input', {type: 'checkbox', tabindex: -1,
         'aria-label': `Select ${textOf(this.columns[0], object)}`})),
       ...this.columns.map((column, i) => {
         const text = textOf(column, object);
         const one = cell([i === 0 && 'first', column.isMono && 'mono',
-          column.isNumber && !column.isBar && 'number'].filter(Boolean).join(' '),
+          column.isBar ? 'share' : column.isNumber && 'number'].filter(Boolean).join(' '),
         i === 0 && fold, column.cell?.(object) ?? text);
+        if (i === 0 && style) one.style.setProperty('--depth', String(depth));
         if (text.length > 12) one.title = text;
         // The table is one tab stop. Enter opens the object, whose page has the same links.
         for (const link of one.getElementsByTagName('a')) link.tabIndex = -1;
@@ -378,7 +403,7 @@ export class Table {
     return make('div', {id: `${name}-${at}`, class: `row ${object ? 'object' : row.kind ?? ''}`,
       role: 'row', 'data-key': row.key, 'aria-rowindex': at + 2, 'aria-level': isTree && depth + 1,
       'aria-expanded': row.fold && String(row.isOpen),
-      style: {'--at': String(at), '--depth': String(depth)},
+      style: {top: `${at * this.rowHeight}px`},
       onclick: (/** @type {MouseEvent} */ event) => this.onClick(event, at)}, ...cells);
   }
 
@@ -421,7 +446,7 @@ export class Table {
     grid.scrollTop = Math.min(top,
         Math.max(before, top + rowHeight + this.names.offsetHeight - grid.clientHeight));
     if (grid.scrollTop === before) this.mark();
-    else this.draw();
+    else this.scroll();
   }
 
   // ---- selection and input ----
