@@ -249,7 +249,9 @@ export class AddressMap {
       ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
       ['kept', 'Reserved', true], ['free', 'Free', true],
       ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
-    fill(this.legend.children[0], ...keys.map(([name, text]) =>
+    const [holder] = this.legend.children;
+    if (holder.textContent === keys.map(([, text]) => text).join('')) return;
+    fill(holder, ...keys.map(([name, text]) =>
       make('span', {class: 'key'}, make('i', {class: name}), String(text))));
   }
 

@@ -52,7 +52,7 @@ export class NetworkPane {
     this.scope = {vrf: '', network: null};
     this.zoom = '';
     /** The title, the buttons, the facts and the tabs. */
-    this.header = make('div');
+    this.header = make('div', {class: 'top'});
     /** The first page of the observations. @type {import('./api.js').Answer | null} */
     this.observed = null;
     /** @type {Promise<Api.Vlan | undefined>} */
@@ -91,18 +91,20 @@ export class NetworkPane {
       this.map.subnetsKey = '';
     }
     const reserved = readReserved(network);
-    const drawHeader = () => this.drawHeader(this.top(network, parent, view), permission);
+    const drawHeader = (/** @type {boolean} */ canKeep) =>
+      this.drawHeader(this.top(network, parent, view), canKeep);
+    this.header.dataset.permission = permission;
     const below = this.element.children[1];
     if (!(part ? !isOther && below?.className === `part ${view}` : table.element.isConnected)) {
       fill(this.element, this.header,
           ...(part ? [make('div', {class: `part ${view}`})] : [this.map.element, table.element]));
     }
-    drawHeader();
+    drawHeader(isPlanSame && !isOther);
     const completed = Promise.all([this.vlan, reserved]).then(([vlan, ranges]) => {
       const known = {vlan, reservations: ranges.filter(({text}) => text !== 'Gateway').length};
       if (scope !== this.scope || JSON.stringify(known) === JSON.stringify(this.known)) return;
       this.known = known;
-      drawHeader();
+      drawHeader(true);
     });
     // A list of several networks has no permission, because each of them can have its own.
     const holder = part ? this.element.children[1] : this.addresses.table.element;
@@ -179,15 +181,19 @@ export class NetworkPane {
       table.grid.focus({preventScroll: true});
   }
 
-  /** The control that has the focus keeps it. @param {HTMLDivElement} top @param {string} role */
-  drawHeader(top, role) {
-    const controls = (/** @type {Element} */ element) =>
-      /** @type {HTMLElement[]} */ ([...element.querySelectorAll('a, button')]);
-    const focused = controls(this.header).findIndex((one) => one === document.activeElement);
-    top.dataset.permission = role;
-    this.header.replaceWith(top);
-    this.header = top;
-    controls(top)[focused]?.focus();
+  /**
+   * Replaces the parts that have changed. The control that has the focus keeps it.
+   * @param {Element[]} parts
+   * @param {boolean} canKeep is false if the menu may have changed, which is not yet an element
+   */
+  drawHeader(parts, canKeep) {
+    const {header} = this;
+    const controls = () => /** @type {HTMLElement[]} */ ([...header.querySelectorAll('a, button')]);
+    const focused = controls().findIndex((one) => one === document.activeElement);
+    if (!canKeep) fill(header, ...parts);
+    for (const [i, part] of parts.entries())
+      if (!header.children[i].isEqualNode(part)) header.children[i].replaceWith(part);
+    controls()[focused]?.focus();
   }
 
   /** @param {Api.Network} network @param {Api.Network | undefined} parent @param {string} view */
@@ -199,13 +205,13 @@ export class NetworkPane {
           tagList(status === 'active' ? tags : [status, ...tags]))});
     const usage = stats && make('span', {class: 'line', title: usageText(network, stats)},
         usageOf(network), make('span', {class: 'quiet desktop'}, `· ${freeText(network)} free`));
-    return make('div', {class: 'top'}, header,
-        facts([['Usage', usage, 'used'],
-          ['Gateway', network.gateway && make('span', {class: 'mono'}, network.gateway), 'desktop'],
-          ['Site', siteLink(metadata.site)], ['VLAN', vlanOf(network, this.known.vlan)],
-          ['Tenant', tenantLink(metadata.tenant), 'desktop'],
-          ['Parent', parent && networkLink(parent), 'desktop']]),
-        this.tabs(network, view));
+    return [header,
+      facts([['Usage', usage, 'used'],
+        ['Gateway', network.gateway && make('span', {class: 'mono'}, network.gateway), 'desktop'],
+        ['Site', siteLink(metadata.site)], ['VLAN', vlanOf(network, this.known.vlan)],
+        ['Tenant', tenantLink(metadata.tenant), 'desktop'],
+        ['Parent', parent && networkLink(parent), 'desktop']]),
+      this.tabs(network, view)];
   }
 
   /**
