@@ -46,7 +46,8 @@ def history_cursor_continues_with_gap_end_after_a_restore(env: Any) -> None:
     check_equal(len(set(ids)), len(ids), 'distinct event IDs')
     for item in before[-5:] + [after[len(kept)]]:
         for cursor in item['cursor'], item['event_id']:
-            check_equal(actions(follow(red, f'cursor={cursor}')), ['gap_end', 'ip_allocated'], cursor)
+            later = follow(red, f'cursor={cursor}')
+            check_equal(actions(later), ['gap_end', 'ip_allocated'], cursor)
     for query in 'action=vrf_deleted', 'site=London', 'vrf=red&within=9.0.0.0/8', 'q=x&actor=y':
         check_equal(actions(follow(red, query)), ['gap_end'], query)
     check_equal(actions(red.get('/history?limit=2').json()), ['ip_allocated', 'gap_end'], 'newest')

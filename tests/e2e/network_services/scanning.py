@@ -62,7 +62,7 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
     same_on_all(cluster.nodes, '/networks/net-1/observations')
     check_equal([(entry['action'], entry['details'].split(': ')[1])
                  for entry in leader.get('/audit?resource=net-1&limit=2').json()],
-                [('conflict_found', '10.77.0.20'), ('unknown_hosts_found', '10.77.0.2')], 'findings')
+                [('conflict_found', '10.77.0.20'), ('unknown_hosts_found', '10.77.0.2')], 'entries')
 
     audit = leader.get('/audit').body
     revision = leader.get('/networks').headers['x-ipam-revision']
