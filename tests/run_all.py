@@ -306,6 +306,7 @@ def with_the_release_build(run, complete):
                 Step('kubernetes types', ['python3', 'tests/kubernetes/validate.py']),
                 Step('openapi validator', ['python3', 'tests/openapi/validate.py']),
                 Step('generated clients', ['python3', 'tests/openapi/clients.py']),
+                Step('webhook receiver', ['python3', 'tests/notifications/kills.py']),
                 Step('single sign-on', ['python3', 'tests/web/single_sign_on.py']),
                 Step('openid sign-in', ['python3', 'tests/web/openid_sign_in.py']),
                 Step('web page', ['python3', 'tests/web/check.py'])])

@@ -44,6 +44,8 @@ MODULES = (
     'network_services.dns_names',
     'network_services.dns_sync', 'network_services.scanning',
     'network_services.service_status',
+    'network_services.notify_delivery', 'network_services.notify_failures',
+    'network_services.notify_guide',
     'network_services.dhcp_guard', 'network_services.dhcp_kea',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',

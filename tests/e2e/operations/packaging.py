@@ -127,7 +127,7 @@ def sync_units_are_opt_in(tree, control):
             return file.read()
     found = files_below(tree)
     check(not [name for name in found if '.wants/' in name], 'the package enables a unit')
-    for unit in (*SYNC_UNITS, 'ipam-scan.timer', 'ipam-backup.timer'):
+    for unit in (*SYNC_UNITS, 'ipam-scan.timer', 'ipam-backup.timer', 'ipam-notify@*.service'):
         check(unit not in read(control, 'postinst'), f'the installation starts {unit}')
         for script in ('prerm', 'postrm'):
             check(unit in read(control, script), f'{script} forgets {unit}')

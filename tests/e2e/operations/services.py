@@ -8,6 +8,7 @@ import os
 import re
 import shlex
 import shutil
+import socket
 
 from harness import ROOT, Client, Skip, check, private_network, wait_until
 from network_services.dns_servers import need_programs, write_file
@@ -22,10 +23,15 @@ BIND_OPTIONS = ('options { directory "/var/cache/bind"; recursion no; dnssec-val
 
 class Unit:
     def __init__(self, name):
-        path = os.path.join(ROOT, 'examples/systemd', f'{name}.service')
+        template, at, instance = name.partition('@')
+        path = os.path.join(ROOT, 'examples/systemd', f'{template}{at}.service')
         with open(path if os.path.exists(path) else f'/lib/systemd/system/{name}.service',
                   encoding='utf-8') as file:
-            self.text = file.read().replace('\\\n', ' ').replace('%d', f'/run/credentials/{name}')
+            self.text = file.read().replace('\\\n', ' ')
+        self.credentials = f'/run/credentials/{name}.service'
+        for specifier, value in (('%d', self.credentials), ('%i', instance),
+                                 ('%H', socket.gethostname())):
+            self.text = self.text.replace(specifier, value)
         self.name = name
         dynamic = self.words('DynamicUser') == ['yes']
         self.user = 'nobody' if dynamic else (self.words('User') or ['root'])[0]
@@ -60,8 +66,12 @@ class Unit:
         for path in writable:
             env.run(['install', '-d', '-o', self.user, path])
         for name, source in (word.split(':') for word in self.words('LoadCredential')):
-            env.run(['install', '-D', '-m', '400', '-o', self.user, source,
-                     f'/run/credentials/{self.name}/{name}'])
+            files = {name: source}
+            if os.path.isdir(source):
+                files = {f'{name}_{file}': f'{source}/{file}' for file in os.listdir(source)}
+            for credential, path in files.items():
+                env.run(['install', '-D', '-m', '400', '-o', self.user, path,
+                         f'{self.credentials}/{credential}'])
         script = [f'umask {(self.words("UMask") or ["022"])[0]}', 'cd /']
         if self.words('ProtectSystem') == ['strict']:
             writable += filter(os.path.exists,

@@ -1,0 +1,161 @@
+"""A local webhook receiver, and other helpers for the tests and the benchmark of `ipam notify`."""
+import base64
+import collections
+import hashlib
+import hmac
+import http.server
+import json
+import os
+import pathlib
+import re
+import ssl
+import threading
+import time
+
+from cli.standalone import start_server
+from harness import check, wait_until
+
+Post = collections.namedtuple('Post', 'path headers body time port')
+
+
+def new_secret():
+    return 'whsec_' + base64.b64encode(os.urandom(32)).decode()
+
+
+def write(env, name, text):
+    """Replaces a file atomically, because the process may read it at any time."""
+    pathlib.Path(env.path(name + '.new')).write_text(text, encoding='utf-8')
+    os.replace(env.path(name + '.new'), env.path(name))
+    return env.path(name)
+
+
+def read(env, name):
+    return pathlib.Path(env.path(name)).read_text(encoding='utf-8')
+
+
+def write_script(env, name, text):
+    os.chmod(write(env, name, f'#!/bin/sh\n{text}\n'), 0o755)
+    return env.path(name)
+
+
+def signature(secret, post):
+    content = f'{post.headers["webhook-id"]}.{post.headers["webhook-timestamp"]}.'.encode()
+    digest = hmac.digest(base64.b64decode(secret[6:]), content + post.body, hashlib.sha256)
+    return 'v1,' + base64.b64encode(digest).decode()
+
+
+class Receiver:
+    """Records each POST. `respond` returns (status, headers, body), or writes its own response."""
+
+    def __init__(self, env, certificates=None):
+        self.posts = []
+        self.respond = lambda handler: (204, {}, b'')
+        self.closing = threading.Event()
+        receiver = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            protocol_version = 'HTTP/1.1'
+            disable_nagle_algorithm = True
+
+            def do_POST(self):
+                self.body = self.rfile.read(int(self.headers['Content-Length']))
+                respond = receiver.respond
+                receiver.posts.append(Post(self.path, self.headers, self.body, time.monotonic(),
+                                           self.client_address[1]))
+                response = respond(self)
+                if response is None:
+                    self.close_connection = True
+                    return
+                status, headers, body = response
+                self.send_response(status)
+                for name, value in {'Content-Length': len(body), **headers}.items():
+                    self.send_header(name, value)
+                self.end_headers()
+                self.wfile.write(body)
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
+        server.handle_error = lambda *_: None  # The process closes connections on purpose.
+        if certificates:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(f'{certificates}/server.pem', f'{certificates}/server.key')
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+        self.port = server.server_port
+        self.url = f'http{"s" if certificates else ""}://127.0.0.1:{self.port}'
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        env.closers += [self.closing.set, server.shutdown, server.server_close]
+
+    def reply(self, status, body=b'', headers=None):
+        self.respond = lambda handler: (status, headers or {}, body)
+
+    def wait_for(self, count):
+        wait_until(f'the receiver has {count} requests', lambda: len(self.posts) >= count)
+        return self.posts[count - 1]
+
+    def events(self):
+        return [json.loads(post.body) for post in self.posts]
+
+    def ids(self):
+        return [post.headers['webhook-id'] for post in self.posts]
+
+
+def history(client, query=''):
+    """Returns all items, oldest first. It reads them newest first, unlike the process."""
+    items, path = [], f'/history?limit=1000{query}'
+    while path:
+        response = client.get(path)
+        items += response.json()
+        link = re.match(r'</api/v1(.*?)>', response.headers.get('link', ''))
+        path = link and link[1]
+    return items[::-1]
+
+
+def ids_in(items):
+    return [item['event_id'] for item in items]
+
+
+def once(env, *options, state='state', expect=0, **keywords):
+    return env.ipam('notify', '--state', state, '--once', *options, expect=expect, **keywords)
+
+
+def printed(done):
+    """Returns the history items in the standard output of a run."""
+    return [json.loads(line)['data'] for line in done.stdout.split('\n')[:-1]]
+
+
+def follow(env, *options, state='state', **keywords):
+    """Starts the process, and waits until it has a position."""
+    process = env.start(f'notify-{os.path.basename(state)}',
+                        ['./ipam', 'notify', '--state', state, *options], **keywords)
+    wait_until('the state file exists', lambda: os.path.exists(env.path(state))
+               or check(process.alive(), f'the process has ended: {process.log()}'))
+    return process
+
+
+def start_with_network(env, *options):
+    """Starts a server with 10.1.0.0/24, and a state file whose position is after its creation."""
+    server, client = start_server(env, *options)
+    client.post('/networks', {'cidr': '10.1.0.0/24'})
+    once(env)
+    return server, client
+
+
+def allocate(client, count=1, network='net-1'):
+    """Causes `count` events, and returns their IDs."""
+    client.post('/transactions', {'operations': [
+        {'op': 'allocation.create', 'network_id': network}] * count}, 200)
+    return ids_in(history(client, '&action=ip_allocated'))[-count:]
+
+
+def import_hosts(env, count, *options):
+    """Imports hosts into 10.128.0.0/9, which must exist."""
+    write(env, 'hosts.csv', 'ip,hostname\n' + ''.join(
+        f'10.{128 + i // 62500}.{i // 250 % 250}.{i % 250 + 1},host{i}\n' for i in range(count)))
+    env.ipam('import', 'hosts.csv', *options, seconds_max=300)
+
+
+def gauges(env, name='metrics.prom'):
+    return {line.split()[0]: int(line.split()[1]) for line in read(env, name).splitlines()
+            if not line.startswith('#')}

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""A receiver that uses the npm package standardwebhooks gets 10,000 changes from `ipam notify`,
+while the leader, the receiver and the process are each killed three times.
+
+Usage: kills.py [BINARY]. If the npm registry is unreachable, the last line begins with "skipped: ".
+"""
+import json
+import os
+import shutil
+import socket
+import sys
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path[:0] = [os.path.join(HERE, '..', folder) for folder in ('e2e', 'openapi')]
+import harness  # noqa: E402
+from harness import Cluster, check, check_equal, free_port, wait_until  # noqa: E402
+from harness.retrying import RetryingLoad  # noqa: E402
+from network_services.notify_lab import (follow, history, new_secret, once, read,  # noqa: E402
+                                         write)
+from validate import install  # noqa: E402
+
+VERIFIER = 'standardwebhooks@1.4.2'
+CHANGES = 10_000
+VICTIMS = ('process', 'receiver', 'leader') * 3
+WAIT_SECONDS_MAX = 300
+
+
+class Scene:
+    def __init__(self, env):
+        self.env, self.port, self.secret = env, free_port(), new_secret()
+        self.cluster = Cluster(env).form().start()
+        self.url = ('--url', f'http://127.0.0.1:{self.port}/')
+        # The receiver knows only the second secret, as at the end of a rotation.
+        secrets = write(env, 'secrets', f'{new_secret()}\n{self.secret}\n')
+        servers = ','.join(f'http://127.0.0.1:{node.http_port}' for node in self.cluster.nodes)
+        self.options = (*self.url, '--secret-file', secrets, '--server', servers)
+        shutil.copy(os.path.join(HERE, 'receiver.mjs'), env.directory)
+        write(env, 'events', '')
+        self.receiver = self.start_receiver()
+        self.process = follow(env, *self.options, '--since', 'start')
+
+    def start_receiver(self):
+        receiver = self.env.start('receiver', ['node', 'receiver.mjs', str(self.port), self.secret])
+        wait_until('it listens', lambda: socket.create_connection(('127.0.0.1', self.port))).close()
+        return receiver
+
+    def received_count(self):
+        check(self.process.alive(), 'the process has ended')
+        return read(self.env, 'events').count('\n')
+
+    def kill(self, victim):
+        if victim == 'process':
+            self.process.kill()
+            self.process = follow(self.env, *self.options)
+        elif victim == 'receiver':
+            self.receiver.kill()
+            self.receiver = self.start_receiver()
+        else:
+            leader = self.cluster.leader()
+            leader.kill()
+            self.cluster.leader()
+            leader.start().wait_healthy()
+
+
+def run(env):
+    scene = Scene(env)
+    nodes = scene.cluster.nodes
+    network = nodes[0].post('/networks', {'cidr': '10.0.0.0/8'}).json()['id']
+    load = RetryingLoad(nodes, [network], clients=4).start()
+    for victim in VICTIMS:
+        goal = scene.received_count() + CHANGES // (len(VICTIMS) + 1)
+        wait_until(f'{goal} events', lambda: scene.received_count() >= goal, WAIT_SECONDS_MAX)
+        scene.kill(victim)
+    wait_until('enough changes', lambda: load.count() >= CHANGES, WAIT_SECONDS_MAX)
+    load.stop()
+    expected = history(nodes[0].client(), '&objects=true')
+    wait_until('the last event', lambda: f'"{expected[-1]["event_id"]}"' in read(env, 'events'),
+               WAIT_SECONDS_MAX)
+    check_equal(scene.process.stop(), 0, 'exit code on SIGTERM')
+    once(env, *scene.options)
+
+    lines, events = read(env, 'events').splitlines(), {}
+    for event_id, event in map(json.loads, lines):
+        del event['data']['cursor']
+        check_equal(events.setdefault(event_id, event['data']), event['data'], 'a repeated event')
+    for position, (item, delivered) in enumerate(zip(expected, events.items())):
+        check_equal(delivered, (item['event_id'], item), f'event {position}')
+    check(len(events) >= len(expected) > CHANGES, f'{len(events)} of {len(expected)} events')
+    check('refused' not in scene.receiver.log(), 'the receiver has refused a signature')
+    refused = env.ipam('notify', '--test', *scene.url, '--secret-file',
+                       write(env, 'wrong', new_secret()), expect=1)
+    check('status 401' in refused.stderr, f'a wrong secret: {refused.stderr}')
+    print(f'{len(events)} events in order, {len(lines) - len(events)} repeats, {len(VICTIMS)} kills')
+
+
+def main():
+    binary = sys.argv[1] if len(sys.argv) > 1 else os.path.join(harness.ROOT, 'ipam')
+    env = harness.Environment('notifications', os.path.realpath(binary))
+    try:
+        if missing := install(env, (VERIFIER,)):
+            print(f'skipped: {missing}')
+        else:
+            run(env)
+    except AssertionError:
+        env.print_logs(print)
+        raise
+    finally:
+        env.end_processes()
+        env.remove()
+
+
+if __name__ == '__main__':
+    main()
