@@ -26,7 +26,7 @@ def notify_posts_signed_events_over_one_tls_connection(env):
                '--secret-file', write(env, 'secret', secret + '\n'),
                '--header-file', write(env, 'headers', 'Authorization: Bearer of-receiver\n'))
     ids = allocate(client, 30)
-    env.ipam('release', 'alloc-1', '--message', 'CHG-1 "é" <b>\nnext')
+    env.ipam('release', '10.1.0.1', '--message', 'CHG-1 "é" <b>\nnext')
     complains(once(env, *options, expect=None), 1, '--receiver-ca-file')
     once(env, *options, '--receiver-ca-file', f'{certificates}/ca.pem')
 
@@ -69,7 +69,7 @@ def notify_connects_through_a_proxy(env):
 def notify_sends_nothing_for_a_dry_run_or_a_failed_transaction(env):
     _, client = start_with_network(env)
     create = {'op': 'allocation.create', 'network_id': 'net-1', 'ip': '10.1.0.9'}
-    client.post('/transactions?dry_run=true', {'operations': [create]}, 200)
+    env.ipam('allocate', 'net-1', '--dry-run')
     client.post('/transactions', {'operations': [create, create]}, 409)
     check_equal(once(env).stdout, '', 'events')
     ids = allocate(client)
@@ -80,15 +80,15 @@ def notify_sends_nothing_for_a_dry_run_or_a_failed_transaction(env):
 def notify_reports_a_threshold_a_conflict_and_an_unknown_host_once(env):
     _, client = start_with_network(env)
     env.ipam('network', 'edit', 'net-1', '--threshold', '1')
-    env.ipam('allocate', 'net-1', '--ip', '10.1.0.7', '--mac', '02:00:00:00:00:01')
+    env.ipam('allocate', 'net-1', '--ip', '10.1.0.7')
     receiver = Receiver(env)
     actions = ['threshold_reached', 'conflict_found', 'unknown_hosts_found', 'vrf_created']
     process = follow(env, '--url', receiver.url, '--action', ','.join(actions))
 
-    def scan(host):
-        client.post('/observations', {'hosts': [host]}, 200)
+    def scan(*hosts):
+        client.post('/observations', {'hosts': hosts}, 200)
     causes = (lambda: allocate(client, 3),
-              lambda: scan({'ip': '10.1.0.7', 'mac': '02:00:00:00:00:02'}),
+              lambda: scan(*({'ip': '10.1.0.7', 'mac': f'02:00:00:00:00:0{n}'} for n in (1, 2))),
               lambda: scan({'ip': '10.1.0.99'}))
     for count, cause in enumerate(causes, 1):
         began = time.monotonic()

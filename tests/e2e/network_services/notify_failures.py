@@ -237,7 +237,7 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         options = ('--db', retention, *command)
         env.ipam('network', 'add', '10.1.0.0/24', '--site', 'London', '--db', retention)
         once(env, *options, state=f'{retention}.state')
-        for words in ('allocate net-1', 'release alloc-1', 'allocate net-1', 'release alloc-2'):
+        for words in ('allocate net-1', 'release 10.1.0.1') * 2:
             env.ipam(*words.split(), '--db', retention)
         set_clock(node, 72 * HOUR)
         client = Client(free_port())
@@ -256,7 +256,7 @@ def notify_asks_for_an_upgrade_of_an_older_server(env):
     port = free_port()
     env.start('server', [released_program(env, 'e8b47cd'), 'server', '--host', '127.0.0.1',
                          '--port', str(port)])
-    wait_until('the server is healthy', lambda: Client(port).get('/health'))
+    wait_until('the server is healthy', lambda: Client(port).request('GET', '/health').status == 200)
     complains(env.ipam('notify', '--state', 'state', '--server', f'http://127.0.0.1:{port}',
                        expect=None), 2, 'Upgrade')
 

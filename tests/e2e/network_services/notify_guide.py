@@ -63,7 +63,7 @@ def notify_guide_examples_reach_their_receivers(env):
                        for command in commands_in(GUIDE, 'Other receivers')])
 
     allocate(client, 204)
-    env.ipam('release', 'alloc-2', '--message', 'CHG-1234')
+    env.ipam('release', '10.1.0.2', '--message', 'CHG-1234')
     shown_chat, shown_text = re.findall(r'```text\n(.*?)```', read_document(GUIDE), re.S)
     chat.wait_for(2)
     check('This is a test' in chat.events()[0]['text'], chat.events())
