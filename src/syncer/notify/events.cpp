@@ -85,7 +85,7 @@ std::optional<Page> read_page(const http::Response& response, const Position& po
     if (!event) return std::nullopt;
     page.events.push_back(*std::move(event));
   }
-  // The time must not remain a filter, because the cluster's clock can be set back.
+  // The time must not remain a filter, because the cluster's clock can move backwards.
   if (page.has_more && page.events.empty() && position.since != "now")
     page.next.since = position.since;
   return page;

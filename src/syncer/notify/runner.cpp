@@ -55,9 +55,13 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
         "events were lost, because --audit-retention deleted them before they were delivered. To "
         "continue with the oldest remaining event, run: {}",
         reset_command(options, "start")));
-  if (response.status == 410 && problem.reason == "HISTORY_EXPIRED")
-    return cli::usage(fmt::format("{}. To continue after an event, run: {}", detail,
-                                  reset_command(options, "EVENT_ID")));
+  if (problem.reason == "HISTORY_EXPIRED") {
+    // The server's explanation ends with the ID of the last event that it cannot evaluate.
+    const std::string last_word = detail.substr(detail.rfind(' ') + 1);
+    return cli::usage(
+        fmt::format("{}. To do that, run: {}", detail,
+                    reset_command(options, parse_start(last_word) ? last_word : "EVENT_ID")));
+  }
   if (response.status == 410 || (response.status == 400 && problem.detail.starts_with("cursor")))
     return cli::usage(fmt::format(
         "the position in {} or in --since does not belong to this database ({}). Check --server. "
