@@ -35,7 +35,8 @@ class Scene:
         servers = ','.join(f'http://127.0.0.1:{node.http_port}' for node in self.cluster.nodes)
         self.options = (*self.url, '--secret-file', secrets, '--server', servers)
         shutil.copy(os.path.join(HERE, 'receiver.mjs'), env.directory)
-        write(env, 'events', '')
+        self.events, self.line_count = open(write(env, 'events', ''), 'rb'), 0
+        env.closers.append(self.events.close)
         self.receiver = self.start_receiver()
         self.process = follow(env, *self.options, '--since', 'start')
 
@@ -46,7 +47,8 @@ class Scene:
 
     def received_count(self):
         check(self.process.alive(), 'the process has ended')
-        return read(self.env, 'events').count('\n')
+        self.line_count += self.events.read().count(b'\n')
+        return self.line_count
 
     def kill(self, victim):
         if victim == 'process':
@@ -66,18 +68,21 @@ def run(env):
     scene = Scene(env)
     nodes = scene.cluster.nodes
     network = nodes[0].post('/networks', {'cidr': '10.0.0.0/8'}).json()['id']
-    load = RetryingLoad(nodes, [network], clients=4).start()
+    share = CHANGES // len(VICTIMS)
+    operations = [{'op': 'allocation.create', 'network_id': network}] * share
     for victim in VICTIMS:
-        goal = scene.received_count() + CHANGES // (len(VICTIMS) + 1)
+        # Each kill happens during single writes, and while a backlog is being delivered.
+        goal = scene.received_count() + share // 2
+        scene.cluster.leader().post('/transactions', {'operations': operations}, 200)
         wait_until(f'{goal} events', lambda: scene.received_count() >= goal, WAIT_SECONDS_MAX)
+        load = RetryingLoad(nodes, [network], clients=1, name=f'at{goal}-').start()
+        load.wait_for_more(1)
         scene.kill(victim)
-    wait_until('enough changes', lambda: load.count() >= CHANGES, WAIT_SECONDS_MAX)
-    load.stop()
+        load.stop()
     expected = history(nodes[0].client(), '&objects=true')
-    wait_until('the last event', lambda: f'"{expected[-1]["event_id"]}"' in read(env, 'events'),
-               WAIT_SECONDS_MAX)
+    wait_until('all events', lambda: scene.received_count() >= len(expected), WAIT_SECONDS_MAX)
     check_equal(scene.process.stop(), 0, 'exit code on SIGTERM')
-    once(env, *scene.options)
+    once(env, *scene.options)  # The count included repeats, so a few events may still be waiting.
 
     lines, events = read(env, 'events').splitlines(), {}
     for event_id, event in map(json.loads, lines):
@@ -90,7 +95,7 @@ def run(env):
     refused = env.ipam('notify', '--test', *scene.url, '--secret-file',
                        write(env, 'wrong', new_secret()), expect=1)
     check('status 401' in refused.stderr, f'a wrong secret: {refused.stderr}')
-    print(f'{len(events)} events in order, {len(lines) - len(events)} repeats, {len(VICTIMS)} kills')
+    print(f'{len(events)} events in order, {len(lines) - len(events)} repeats')
 
 
 def main():

@@ -65,7 +65,8 @@ def measure(env: Environment, count: int, rounds: int) -> float:
         'ipam notify': ['./ipam', 'notify', '--state', 'state', '--once', *backlog, '--url', url,
                         '--receiver-ca-file', ca_file,
                         '--secret-file', write(env, 'secret', new_secret())],
-        'curl': ['curl', '-sS', '-K', write(env, 'requests', curl_configuration(bodies, url, ca_file))]}
+        'curl': ['curl', '-sS', '-K',
+                 write(env, 'requests', curl_configuration(bodies, url, ca_file))]}
     times: dict[str, list[float]] = {tool: [] for tool in commands}
     for number in range(rounds):
         for tool in sorted(commands, reverse=number % 2 == 1):

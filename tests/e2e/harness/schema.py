@@ -26,6 +26,8 @@ def resolved(document, schema):
 
 def complaint(document, schema, value, where='the answer'):
     """What is wrong first, or an empty text."""
+    if isinstance(schema, bool):
+        return '' if schema else f'{where} is not allowed'
     schema = resolved(document, schema)
     if alternatives := schema.get('oneOf') or schema.get('anyOf'):
         complaints = [complaint(document, one, value, where) for one in alternatives]

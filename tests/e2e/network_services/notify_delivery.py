@@ -164,7 +164,8 @@ def notify_with_a_limited_token_shows_no_other_vrf(env):
     env.variables['IPAM_TOKEN'] = token
     done = once(env, '--since', 'start', '--expect-every', '60')
     check_equal([item['after']['hostname'] for item in printed(done)
-                 if item['action'] == 'ip_allocated'], ['before-leaving', 'after-arriving'], 'hosts')
+                 if item['action'] == 'ip_allocated'], ['before-leaving', 'after-arriving'],
+                'hosts')
     text = once(env, '--since', 'start', '--format', 'text', state='text').stdout
     check('(message: shown)' in text, text)
     check_equal(re.findall(r'hidden|vrf-3|10\.66\.', done.stdout + text), [], 'the other VRF')

@@ -106,7 +106,8 @@ def notify_gives_up_on_a_hanging_receiver_and_program(env):
     runs = {'no response within 30 seconds': ('--state', 'state', '--url', receiver.url),
             'did not finish within 60 seconds': ('--state', 'copy', '--', 'tail', '-f', 'copy')}
     processes = [env.start(f'run{number}', ['./ipam', 'notify', '--once', *options],
-                           env=with_fast_clock(env)) for number, options in enumerate(runs.values())]
+                           env=with_fast_clock(env))
+                 for number, options in enumerate(runs.values())]
     for process, message in zip(processes, runs):
         check_equal(process.wait(), 1, 'exit code')
         check(message in process.log() and ids[1] in process.log(), process.log())
@@ -232,7 +233,7 @@ def notify_refuses_a_damaged_or_foreign_state_file(env):
 def notify_reports_events_that_a_retention_has_deleted(env):
     for retention, command, message in (
             ('audit', (), 'events were lost'),
-            ('history', ('--site', 'London'), 'continue after the event')):
+            ('history', ('--site', 'London'), '--history-retention')):
         node = types.SimpleNamespace(env=env, id=retention)
         options = ('--db', retention, *command)
         env.ipam('network', 'add', '10.1.0.0/24', '--site', 'London', '--db', retention)
@@ -244,6 +245,8 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         env.start(retention, ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(client.port),
                               '--db', retention, f'--{retention}-retention', '1'],
                   env=node.variables)
+        wait_until('a write has moved the clock', lambda: client.request(
+            'POST', '/vrfs', {'name': 'later'}).status == 201)
         wait_until('old data is deleted', lambda: client.request(
             'GET', '/allocations?at=3').status == 410, 90)
         done = env.ipam('notify', '--state', f'{retention}.state', *options, expect=None)
@@ -256,7 +259,8 @@ def notify_asks_for_an_upgrade_of_an_older_server(env):
     port = free_port()
     env.start('server', [released_program(env, 'e8b47cd'), 'server', '--host', '127.0.0.1',
                          '--port', str(port)])
-    wait_until('the server is healthy', lambda: Client(port).request('GET', '/health').status == 200)
+    wait_until('the server is healthy',
+               lambda: Client(port).request('GET', '/health').status == 200)
     complains(env.ipam('notify', '--state', 'state', '--server', f'http://127.0.0.1:{port}',
                        expect=None), 2, 'Upgrade')
 
