@@ -19,6 +19,7 @@ export const outageBanner = make('div', {class: 'banner outage', role: 'status'}
 /** @type {State} */
 let state = {health: null, cluster: null, services: []};
 let hasChecked = false;
+let isSignedOut = false; // at an authenticating proxy
 let streamProblem = '';
 let servicesReadAt = 0;
 
@@ -28,17 +29,26 @@ const words = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
 const inWords = (/** @type {number} */ count) => words[count] ?? String(count);
 
 /** Returns null if the request fails, for example because the user may not read the path. */
-const readOrNull = (/** @type {string} */ path) => readOnce(path).then(({data}) => data, (error) => {
-  if (error instanceof Refusal) return null;
-  throw error;
-});
+async function readOrNull(/** @type {string} */ path) {
+  try {
+    return (await readOnce(path)).data;
+  } catch (error) {
+    if (error instanceof Refusal) return null;
+    throw error;
+  }
+}
 
-/** A node that cannot serve requests responds with status 503. @returns {Promise<State['health']>} */
-const readHealth = () => readOnce('health').then(({data}) => data, (error) => {
-  if (!(error instanceof Refusal)) throw error;
-  return error.status === 503 && error.reason ? {status: 'unhealthy', service: 'ipam', version: '',
-    uptime: '', cluster_mode: true, warning: error.message} : null;
-});
+/** @returns {Promise<Api.Health | null>} */
+async function readHealth() {
+  try {
+    return (await readOnce('health')).data;
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    isSignedOut = error.reason === 'SIGNED_OUT';
+    // A node that cannot serve requests responds with status 503 and the usual fields.
+    return error.problem.status === 'unhealthy' ? {...error.problem, warning: error.message} : null;
+  }
+}
 
 /** Reads the health now, and updates the bar. */
 export async function checkHealth(withServices = true) {
@@ -75,12 +85,11 @@ function showOutage() {
   const [missing, quorum] = [missingVoters(), Math.floor(voters / 2) + 1];
   const isQuorumLost = voters - missing < quorum && voters > 1;
   const cause = isQuorumLost ?
-    `${inWords(missing)} of ${inWords(voters)} nodes ${missing === 1 ? 'does' : 'do'} not respond` :
+    `${inWords(missing)} of ${inWords(voters)} nodes ${missing > 1 ? 'do' : 'does'} not respond` :
     state.cluster?.has_leader === false ? 'the cluster has no leader' : 'this node is not ready';
   setReadOnly(isQuorumLost ? `Changes need ${inWords(quorum)} of the ${inWords(voters)} nodes.` :
     `Changes are paused because ${cause}.`);
-  const text = [`Changes are paused: ${cause}. `,
-    ageText(state.cluster?.data_age_seconds)];
+  const text = [`Changes are paused: ${cause}. `, ageText(state.cluster?.data_age_seconds)];
   // A screen reader announces every change of the banner.
   if (outageBanner.querySelector('p')?.textContent === text.join('')) return undefined;
   return fill(outageBanner, icon('warn', 'warn'), make('p', {}, make('b', {}, text[0]), text[1]),
@@ -94,6 +103,7 @@ function showOutage() {
  */
 function summary() {
   const {health, services} = state;
+  if (!health && isSignedOut) return ['warn', 'user', 'Signed out', 'Reload the page to sign in.'];
   if (!health) return ['bad', 'alert', 'Offline', 'The server is not responding.'];
   if (isOutage()) return ['warn', 'lock', 'Read-only', health.warning ?? ''];
   const missing = missingVoters();

@@ -1,11 +1,12 @@
 // The search: the suggestions below the search box, and the table of all results. A search covers
 // every VRF, so each result names its VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
-import {canWrite, isPast, read} from './api.js';
+import {Refusal, canWrite, isPast, read} from './api.js';
 import {fill, hostName, make} from './elements.js';
 import {isInMac} from './filter.js';
 import {go} from './place.js';
 import {Table, tagsColumn} from './table.js';
+import {pageHeader} from './widgets.js';
 
 const pauseMs = 120; // from the last key until the request is sent
 const suggestionsMax = 12;
@@ -13,9 +14,12 @@ const resultsMax = 1000;
 const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 /**
- * @typedef {{openAddress: (ip: string, vrf?: string) => void, makeNetwork: (cidr: string) => void,
- *   choose: (cidr: string, vrf?: string) => void, vrf: () => string,
- *   changed: () => Promise<void>}} Actions
+ * @typedef {import('./screens.js').Actions} Actions
+ * @typedef {Partial<Omit<Api.Network, 'status'> & Omit<Api.Allocation, 'status'> &
+ *   Omit<Api.Reservation, 'status'> & Omit<Api.Vlan, 'status'>>} Found an object of any type
+ * @typedef {Found & {type: string, isMention: boolean, network?: string, text: string,
+ *   title: string, match: string}} Result `isMention` is true if the object only mentions the
+ *   address that was searched for.
  * @typedef {{text: string, more: string, vrf?: string, open: () => void}} Suggestion
  */
 
@@ -29,13 +33,13 @@ function addressIn(text) {
 }
 
 /** Names the first field that contains the text, such as "mac: 00:1a:2b:3c:4d:05". */
-function matchOf(/** @type {any} */ object, /** @type {string} */ text) {
+function matchOf(/** @type {Found} */ object, /** @type {string} */ text) {
   const words = text.toLowerCase().replaceAll('"', '').split(/\s+/)
       .map((word) => word.replace(/^[^=]+=/, ''));
-  const names = ['hostname', 'name', 'description', 'reason', 'owner', 'comments'];
-  /** @type {[string, string][]} */
+  const names =
+    /** @type {const} */ (['hostname', 'name', 'description', 'reason', 'owner', 'comments']);
   const fields = [...names.map((name) => [name, object[name] ?? '']),
-    ...object.tags.map((/** @type {string} */ tag) => ['tag', tag]),
+    ...(object.tags ?? []).map((tag) => ['tag', tag]),
     ...Object.entries(object.metadata ?? {})];
   return fields.find(([name, value]) => words.some((word) =>
     value.toLowerCase().includes(word) ||
@@ -50,37 +54,61 @@ function matchOf(/** @type {any} */ object, /** @type {string} */ text) {
  */
 async function findAll(text, max, goesOn) {
   const address = addressIn(text);
-  /** @type {any[]} */
+  /** @type {Api.SearchResults['results']} */
   const results = [];
   let cursor;
   do {
-    /** @type {{data: any}} */
-    const {data} = await read('search', {q: address || text, limit: max - results.length, cursor});
+    /** @type {{data: Api.SearchResults}} */
+    const {data} = await read('search',
+        {q: address || text, broad: 'true', limit: max - results.length, cursor});
     results.push(...data.results);
-    cursor = data.next_cursor;
+    cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn());
   const networks =
     new Map(results.flatMap(({network}) => (network ? [[network.id, network]] : [])));
-  const missing = [...new Set(results.map((one) => one[one.type].network_id))]
-      .filter((id) => id && !networks.has(id));
+  /** @type {(Found & {type: string, isMention: boolean})[]} */
+  const typed =
+    results.map((one) => ({...one[one.type], type: one.type, isMention: one.mention === true}));
+  const missing = [...new Set(typed.flatMap((one) => one.network_id ?? []))]
+      .filter((id) => !networks.has(id));
   while (missing.length > 0) {
     await Promise.all(missing.splice(0, networksAtOnce).map(async (id) =>
       networks.set(id, (await read(`networks/${id}`)).data)));
   }
-  const typed = results.map((result) => ({...result[result.type], type: result.type}));
-  const objects = typed.map((one) => ({...one,
-    vrf: one.vrf ?? networks.get(one.network_id)?.vrf, network: networks.get(one.network_id)?.cidr,
-    text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
-    title: hostName(one) || one.reason || one.description || '', match: matchOf(one, text)}));
-  if (address) objects.sort((a, b) => typeOrder.indexOf(a.type) - typeOrder.indexOf(b.type));
+  /** @type {Result[]} */
+  const objects = typed.map((one) => {
+    const network = networks.get(one.network_id ?? '');
+    return {...one, vrf: one.vrf ?? network?.vrf, network: network?.cidr,
+      text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
+      title: hostName(one) || one.reason || one.description || '',
+      match: matchOf(one, one.isMention ? address : text)};
+  });
+  const rank = (/** @type {Result} */ one) =>
+    (one.isMention ? typeOrder.length : typeOrder.indexOf(one.type));
+  if (address) objects.sort((a, b) => rank(a) - rank(b));
   return {objects, isComplete: !cursor};
 }
 
-/** @param {any} one a result @param {Actions} actions */
+/** Whether the result is the allocation of the address that was searched for. */
+const isHolder = (/** @type {Result} */ one) => one.type === 'allocation' && !one.isMention;
+
+/** @param {Result} one @param {Actions} actions */
 function open(one, actions) {
   if (one.type === 'vlan') go({view: 'vlans', cidr: one.id});
-  else if (one.type === 'network') actions.choose(one.cidr, one.vrf);
-  else actions.openAddress(one.ip ?? one.start, one.vrf);
+  else if (one.cidr) actions.choose(one.cidr, one.vrf);
+  else void actions.openAddress(one.ip ?? one.start ?? '', one.vrf);
+}
+
+/** Offers the page of each site or tenant that has this name. @returns {Promise<Suggestion[]>} */
+async function labelPages(/** @type {string} */ text) {
+  if (isPast() || parseAddress(text.split('/')[0])) return [];
+  /** @type {{data: Api.Label[]}} */
+  const {data} = await read('labels', {like: text}).catch((error) => {
+    if (error instanceof Refusal && [400, 403].includes(error.status)) return {data: []};
+    throw error;
+  });
+  return data.filter(({kind}) => kind === 'site' || kind === 'tenant').map(({kind, name}) =>
+    ({text: name, more: kind, open: () => go({view: `${kind}s`, cidr: name})}));
 }
 
 export class Search {
@@ -111,17 +139,17 @@ export class Search {
     const text = this.input.value.trim();
     if (!text) return this.close();
     // For an address, the server goes through the VRFs, and a later one may have the allocation.
-    const {objects, isComplete} =
-      await findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false);
+    const [{objects, isComplete}, pages] = await Promise.all([
+      findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false), labelPages(text)]);
     const direct = await this.direct(text, objects);
     if (asked !== this.asked) return undefined;
+    /** @type {Suggestion[]} */
     const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
       more: [one.title || (one.type === 'allocation' ? 'allocated' : one.type),
         one.type === 'vlan' && one.group, !one.match.endsWith(`: ${one.title}`) && one.match]
           .filter(Boolean).join(' · ')}));
-    const held = objects.filter(({type}) => type === 'allocation').length;
-    found.splice(addressIn(text) ? held : 0, 0, .../** @type {any[]} */ (direct));
+    found.splice(addressIn(text) ? objects.filter(isHolder).length : 0, 0, ...pages, ...direct);
     this.text = text;
     this.found = found;
     if (!isComplete || objects.length > 1)
@@ -136,15 +164,14 @@ export class Search {
   /**
    * Offers the address or the network itself, if the current VRF does not have it.
    * @param {string} text
-   * @param {any[]} objects
+   * @param {Result[]} objects
    * @returns {Promise<Suggestion[]>}
    */
   async direct(text, objects) {
     const vrf = this.actions.vrf();
     const ip = addressIn(text);
     if (ip) {
-      if (!isPast() && objects.some((one) => one.type === 'allocation' && one.vrf === vrf))
-        return [];
+      if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
       const {data: {status}} = await read(`addresses/${ip}`, {vrf});
       const more = status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
@@ -217,8 +244,9 @@ let finding;
  * @param {import('./screens.js').Context} context
  */
 export async function show(element, {place: {q: text}, actions}) {
-  const column = (/** @type {string} */ key, /** @type {string} */ label, member = key) =>
-    ({key, label, value: (/** @type {any} */ one) => one[member]});
+  /** @param {string} key @param {string} label @param {keyof Result} member */
+  const column = (key, label, member = /** @type {keyof Result} */ (key)) =>
+    ({key, label, value: (/** @type {Result} */ one) => one[member]});
   table ??= new Table({name: 'results', label: 'Search results', noun: 'result',
     columns: [{...column('object', 'Result', 'text'), isMono: true},
       {...column('name', 'Name', 'title'), grows: true, phone: 'below'},
@@ -230,13 +258,13 @@ export async function show(element, {place: {q: text}, actions}) {
     changed: actions.changed});
   if (text !== wanted || !table.element.isConnected) {
     table.clear();
-    fill(element, make('div', {class: 'title'}, make('h1', {}, `Results for ${text}`),
-        make('span', {class: 'quiet searched', role: 'status'}, 'Searching …')), table.element);
+    fill(element, pageHeader({title: `Results for ${text}`}),
+        make('p', {class: 'quiet searched', role: 'status'}, 'Searching …'), table.element);
   }
   wanted = text;
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   finding = findAll(text, resultsMax, () => status.isConnected);
   const [{isComplete}] = await Promise.all([finding, table.refresh()]);
-  fill(status, isComplete ? `in all VRFs${isPast() ? ', in the current data' : ''}` :
+  fill(status, isComplete ? `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :
     `Only the first ${resultsMax.toLocaleString('en')} are shown. Search for more words.`);
 }

@@ -145,8 +145,8 @@ export function signIn(refusal) {
   const hasContent = document.querySelector('.page:not(:empty)') !== null;
   const cause = hasExpired(refusal) ? 'Your token has expired.' :
     token() ? 'Your token is no longer valid.' : hasContent && 'You are signed out.';
-  const kept = hasForm && (hasProvider ?
-    'Sign-in opens in a new tab, so your form keeps its contents.' : 'Your form keeps its contents.');
+  const kept = hasForm &&
+    `${hasProvider ? 'Sign-in opens in a new tab, so your' : 'Your'} form keeps its contents.`;
   const company = hasProvider && formFor(
       make('button', {class: 'do first', autofocus: true}, 'Sign in with your company account'),
       () => (hasForm ? startInNewTab() : start(window)), failure);
@@ -156,7 +156,8 @@ export function signIn(refusal) {
           cause && make('p', {class: 'notice warn'}, [cause, kept].filter(Boolean).join(' ')),
           company, company && make('p', {class: 'or quiet small'}, 'or use an access token'),
           tokenForm(!hasProvider, () => dialog.close('token')),
-          hasContent && make('button', {class: 'plain', onclick: () => dialog.close('')}, 'Cancel')));
+          hasContent &&
+            make('button', {class: 'plain', onclick: () => dialog.close('')}, 'Cancel')));
   otherTabs.onmessage = () => dialog.close('session');
   document.body.append(dialog);
   dialog.showModal();

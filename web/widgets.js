@@ -48,7 +48,8 @@ function openMenu(button, actions) {
         if (reason) return;
         close();
         act();
-      }}, name && icon(name), text, key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
+      }}, name && icon(name), text,
+    key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
   };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => {
     const items = [...menu.querySelectorAll('button')];
@@ -98,7 +99,8 @@ export function pageHeader({title, isMono, note, parent, back = parent?.href, pr
   const buttons = others.filter((one) => typeof one === 'object' && one !== null);
   const hasMenu = menu.some(Boolean);
   return make('div', {class: 'page-head'},
-      back && make('a', {class: 'plain icon phone', href: back, 'aria-label': 'Back'}, icon('left')),
+      back &&
+        make('a', {class: 'plain icon phone', href: back, 'aria-label': 'Back'}, icon('left')),
       parent && make('span', {class: 'line quiet desktop'},
           make('a', {class: 'quiet', href: parent.href}, parent.text), icon('right')),
       make('h1', {class: isMono && 'mono'}, title),
@@ -124,7 +126,10 @@ export const earlierTimeAction = {text: 'View an earlier time', icon: 'clock', a
   if (time !== null) go({at: time && new Date(time).toISOString().replace('.000', '')});
 }};
 
-/** @typedef {([string, Child, string?] | false | null | undefined)[]} Entries label, value, class */
+/**
+ * Each entry has a label, a value and an optional class.
+ * @typedef {([string, Child, string?] | false | null | undefined)[]} Entries
+ */
 
 const withValues = (/** @type {Entries} */ entries) =>
   entries.flatMap((entry) => (entry && entry[1] ? [entry] : []));
