@@ -69,10 +69,17 @@ def way(node, nodes, pages, **signed_in):
                       for one in nodes}}
 
 
-def start_open(env):
+def start_open(env, name='none'):
     cluster = harness.Cluster(env).form().start()
     pages = {node.id: f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes}
-    return {'none': way(cluster.follower(), cluster.nodes, pages)}
+    return {name: way(cluster.follower(), cluster.nodes, pages)}
+
+
+def start_disposable(env):
+    """A cluster whose nodes are killed, and a server that stays empty."""
+    _, client = standalone.start_server(env, '--db', env.path('empty'))
+    url = f'http://127.0.0.1:{client.port}'
+    return {**start_open(env, 'outage'), 'empty': {'url': url, 'api': url}}
 
 
 def grow_network(env, directory):
@@ -137,7 +144,7 @@ def choose_parts(arguments):
     names = [name for name in arguments.parts.split(',') if name != 'lint'] \
         if arguments.parts else list(ways)
     chosen = {name: ways.get(name, 'demo' if name == 'picture' else 'none') for name in names}
-    # The parts on standalone servers depend on the data there, so --sign-in does not move them.
+    # The other parts need a server of their own, so --sign-in does not move them.
     return {name: arguments.sign_in if arguments.sign_in and way in ('none', 'token', 'proxy')
             else way for name, way in chosen.items()}
 
@@ -167,10 +174,12 @@ def main():
     parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
     arguments = parser.parse_args()
     parts = choose_parts(arguments)
-    env, guarded_env = [harness.Environment(name, os.path.join(ROOT, 'ipam'))
-                        for name in ('web', 'web-guarded')]
+    environments = [harness.Environment(name, os.path.join(ROOT, 'ipam'))
+                    for name in ('web', 'web-guarded', 'web-disposable')]
+    env, guarded_env, disposable_env = environments
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
-                (start_standalone, env, {'alone', 'migration', 'demo'})]
+                (start_standalone, env, {'alone', 'migration', 'demo'}),
+                (start_disposable, disposable_env, {'outage', 'empty'})]
     try:
         with concurrent.futures.ThreadPoolExecutor() as threads:
             clusters = [threads.submit(start, where) for start, where, ways in starters
@@ -198,7 +207,7 @@ def main():
         codes = [process.wait() for process in processes]
         sys.exit(any(codes))
     finally:
-        for one in (env, guarded_env):
+        for one in environments:
             one.end_processes()
             one.remove()
 
