@@ -2,7 +2,7 @@
 """embed_page.py OUTPUT FILE... embeds the web UI's files in C++, both plain and gzipped.
 
 The output is reproducible. {version} in index.html is replaced with a hash of all the files.
-Comments and indentation are removed, but every line keeps its number.
+Comments and needless spaces are removed, but every line keeps its number.
 """
 import gzip
 import hashlib
@@ -15,16 +15,28 @@ TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
 LITERAL_BYTES_MAX = 4000  # longer ones are not portable
 
 # A string or a regular expression could contain the start of a comment, so only these forms are
-# removed: a comment at the start of a line, and a type annotation within a line.
-COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|/\*\* @type \{.*?\} \*/ ?', re.MULTILINE)
+# removed: a comment at the start of a line, one after the end of a statement, and a type annotation.
+COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|(?<=;) // .*|/\*\* @type \{.*?\} \*/ ?',
+                     re.MULTILINE)
+# Spaces beside punctuation. The first group matches what must stay: a string, and the rest of a line
+# after a backtick or a slash, because templates and regular expressions cannot be matched reliably.
+STRING = r"'(?:\\.|[^'\\])*'" + '|' + r'"(?:\\.|[^"\\])*"'
+SPACE = {'.js': re.compile(rf'({STRING}|[`/].*)| (?=[=?:&|{{(<>])|(?<=[=?:&|,;)<>]) '),
+         '.css': re.compile(rf'({STRING})| (?=[{{}}])|(?<=[{{:;,]) ')}
 
 
 def stripped(name: str, data: bytes) -> bytes:
-    """Returns a script or a style sheet without its comments and its indentation."""
-    if name.endswith('.html'):
+    """Returns a script or a style sheet without its comments and needless spaces."""
+    space = SPACE.get(os.path.splitext(name)[1])
+    if not space:
         return data
     lines = COMMENT.sub(lambda match: '\n' * match[0].count('\n'), data.decode()).split('\n')
-    return '\n'.join(line.lstrip(' ') for line in lines).encode()
+    is_in_template = False
+    for number, line in enumerate(lines):
+        if not is_in_template:
+            lines[number] = space.sub(r'\1', line.lstrip(' '))
+        is_in_template ^= line.count('`') % 2 == 1
+    return '\n'.join(lines).encode()
 
 
 def literal(data: bytes) -> str:

@@ -1,6 +1,6 @@
 // The history, newest change first, with old and new values and a button that undoes each write.
 import {formatPrefix, parseAddress, parsePrefix} from './addresses.js';
-import {Refusal, isPast, read, readNext, screenOf, undone, write} from './api.js';
+import {Refusal, isPast, read, readNext, screenOf, reload, write} from './api.js';
 import {fill, localTime, make} from './elements.js';
 import {go} from './place.js';
 
@@ -82,7 +82,7 @@ async function undo({revision, details, timestamp, user}, verb) {
       {said: () => 'The change was undone.', text: text('', objects.map(
           (/** @type {any} */ {action, kind, name}) =>
             `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`))});
-  if (done) await undone();
+  if (done) await reload();
 }
 
 /**

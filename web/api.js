@@ -162,7 +162,6 @@ export function onReload(/** @type {() => Promise<void>} */ listener) {
 
 /** Reloads the data on the screen. */
 export const reload = () => reloadScreen();
-export const undone = reload;
 
 /** @type {() => Promise<unknown>} */
 let checkQuorum = async () => undefined;
@@ -450,7 +449,7 @@ async function readEvents(body, changed) {
 const losses = new Map();
 /** @type {Map<string, any>} */
 const loaded = new Map();
-const styleNames = ['screens.css', 'forms.css', 'panel.css'];
+const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
 

@@ -69,7 +69,7 @@ const missingVoters = () => state.cluster?.members.filter(
 
 /** @param {number | null | undefined} seconds */
 function ageText(seconds) {
-  if (typeof seconds !== 'number') return 'This is the data of this node, which may be outdated.';
+  if (typeof seconds !== 'number') return 'This data may be outdated.';
   const [size, unit] = seconds >= 172_800 ? [86_400, 'day'] : seconds >= 7200 ? [3600, 'hour'] :
     [60, 'minute'];
   return `This data is ${seconds < 60 ? 'less than a minute' :

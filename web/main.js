@@ -149,6 +149,7 @@ void readWho();
 void show(null).finally(() => {
   followChanges({show, shows, readWho, poll: async () => (signingIn || !current ? undefined :
     current.code.poll?.(current.element, contextOf(shown, null)))});
-  // An address is what people open next. Safari has no idle callback.
-  (window.requestIdleCallback ?? setTimeout)(() => loadSheet().catch(() => {}));
+  // People open an address or a menu next. Safari has no idle callback.
+  (window.requestIdleCallback ?? setTimeout)(() =>
+    Promise.allSettled([loadSheet(), screenOf('menu')]));
 });

@@ -1,5 +1,5 @@
 // The building blocks that screens share: page headers, menus, facts, cards, states and links.
-import {isPast, screenOf, whyDisabled} from './api.js';
+import {screenOf} from './api.js';
 import {counted, icon, localTime, make} from './elements.js';
 import {go, linkTo, place} from './place.js';
 
@@ -29,60 +29,13 @@ export const iconButton = (name, label, onclick, className = 'plain') => make('b
     {type: 'button', class: `${className} icon`, 'aria-label': label, title: label, onclick},
     icon(name));
 
-/**
- * The menu is not a child of its button, so it stays open when a live update replaces the button.
- * @param {HTMLElement} button
- * @param {Actions} actions
- */
-function openMenu(button, actions) {
-  const home = button.closest('dialog, aside, header, main') ?? document.body;
-  const close = () => {
-    menu.hidePopover();
-    (button.isConnected ? button : /** @type {HTMLElement | null} */ (
-      home.querySelector('[aria-haspopup=menu]')))?.focus();
-  };
-  const item = (/** @type {Action} */ {text, act, needs, icon: name, key, isDanger}) => {
-    const reason = needs && whyDisabled(needs, button);
-    return make('button', {type: 'button', role: 'menuitem', class: isDanger && 'bad',
-      'aria-disabled': reason ? 'true' : null, title: reason || null, onclick: () => {
-        if (reason) return;
-        close();
-        act();
-      }}, name && icon(name), text,
-    key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
-  };
-  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
-    const items = [...menu.querySelectorAll('button')];
-    const at = items.findIndex((one) => one === document.activeElement);
-    const next = {ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1}[event.key];
-    if (next !== undefined) items.at(next % items.length)?.focus();
-    else if (event.key === 'Escape' || event.key === 'Tab') close();
-    else return;
-    event.preventDefault();
-    event.stopPropagation();
-  };
-  const {bottom, right, top} = button.getBoundingClientRect();
-  const menu = make('div', {class: 'popup', role: 'menu', popover: 'auto', onkeydown,
-    'aria-label': button.ariaLabel, ontoggle: () => {
-      button.ariaExpanded = String(menu.matches(':popover-open'));
-      if (button.ariaExpanded === 'false') menu.remove();
-    }}, ...actions.map((one) => one && (typeof one === 'string' ?
-    make('p', {class: 'quiet small cut'}, one) : !(one.needs && isPast()) && item(one))));
-  home.append(menu);
-  menu.showPopover();
-  const fitsBelow = bottom + menu.offsetHeight + 8 < window.innerHeight;
-  menu.style.top = `${fitsBelow ? bottom + 4 : Math.max(4, top - menu.offsetHeight - 4)}px`;
-  menu.style.left = `${Math.max(4, right - menu.offsetWidth)}px`;
-  menu.querySelector('button')?.focus();
-}
-
 /** @param {Actions | (() => Actions)} actions A function is called each time the menu opens. */
 export function menuButton(actions, label = 'More actions', className = 'do') {
   // The browser closes an open menu before the click arrives, and that click must not reopen it.
   let wasOpen = false;
-  const button = iconButton('more', label, () => {
-    if (!wasOpen) openMenu(button, Array.isArray(actions) ? actions : actions());
-    wasOpen = false;
+  const button = iconButton('more', label, async () => {
+    if (wasOpen) wasOpen = false;
+    else (await screenOf('menu')).openMenu(button, Array.isArray(actions) ? actions : actions());
   }, className);
   button.addEventListener('pointerdown', () => (wasOpen = button.ariaExpanded === 'true'));
   return Object.assign(button, {ariaHasPopup: 'menu', ariaExpanded: 'false'});

@@ -198,7 +198,8 @@ def main():
         with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
             json.dump({'ways': {name: one for ways in clusters for name, one
                                 in ways.result().items()},
-                       'parts': parts, 'picture': os.path.join(ROOT, 'docs/page.png'),
+                       'parts': parts, 'sources': os.path.join(ROOT, 'web'),
+                       'picture': os.path.join(ROOT, 'docs/page.png'),
                        'chromium': shutil.which('chromium'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)
         processes = [] if arguments.no_lint else start_lint(env, scripts)
