@@ -1,6 +1,6 @@
 // The status of services on the System screen, and the mark in the top bar.
 import {api, flow, heading, way} from './browser.mjs';
-import {checkAccessible, checkEqual, pane, press, visit} from './steps.mjs';
+import {checkAccessible, checkEqual, pane, visit} from './steps.mjs';
 
 const report = (name, body) => api(`services/${name}`, {kind: 'dns', ...body}, 'PUT');
 const mark = (page) => page.getByRole('banner').getByRole('link', {name: /^Sync (failing|silent)$/});
