@@ -128,6 +128,13 @@ CommandResult check_list(const Arguments& arguments) {
   for (const char* const option : {"all", "status", "at", "within"})
     if (arguments.has("subnets") && arguments.has(option))
       return base::fail(usage(fmt::format("--subnets cannot be combined with --{}", option)));
+  // The server would list the union of the network's block and that of the filter.
+  const bool has_network = arguments.has("network-id") || arguments.has("cidr");
+  for (const std::string& filter : arguments.all("where"))
+    if (arguments.has("subnets") && has_network &&
+        (filter.starts_with("within=") || filter.starts_with("vrf=")))
+      return base::fail(
+          usage(fmt::format("--where {} cannot be combined with a network and --subnets", filter)));
   return check_limit(arguments);
 }
 
