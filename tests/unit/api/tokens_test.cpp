@@ -186,7 +186,8 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
       if (!may) CHECK(text_at(response, "reason") == "FORBIDDEN");
       // What the roles mean, apart from the table.
       const bool is_report = route.method == Method::put && route.pattern == "/services/{id}";
-      if (role == 1 && route.method != Method::get) CHECK(may == (is_report || is_open));
+      const bool is_read = route.method == Method::get || route.pattern == "/export/xlsx";
+      if (role == 1 && !is_read) CHECK(may == (is_report || is_open));
       if (role < 3 && changes_cluster) CHECK_FALSE(may);
       if (role == 3) CHECK(may);
     }

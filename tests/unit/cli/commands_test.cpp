@@ -437,7 +437,7 @@ TEST_CASE("search and address show") {
   const std::string search = "GET /api/v1/search?q=192.168.1&limit=2";
   check({{"search", "192.168.1", "--limit", "2"},
          {{200, results}},
-         {search},
+         {search + "&broad=true"},
          "Type        ID       Address         Hostname  Description   Tags\n"
          "network     net-1    192.168.1.0/24            Office, main  production,x\n"
          "allocation  alloc-7  192.168.1.1     web-01\n"
@@ -445,12 +445,18 @@ TEST_CASE("search and address show") {
   check({{"search", "192.168.1", "--limit", "2", "--cursor", "alloc-9", "--output", "json"},
          {{200, results}}, {search + "&cursor=alloc-9"}, results + "\n"});
   check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}},
-         {"GET /api/v1/search?q=x&limit=100"}, "Nothing found\n"});
+         {"GET /api/v1/search?q=x&limit=100&broad=true"}, "Nothing found\n"});
+  // A server of an earlier release does not know the broad search.
+  check({{"search", "x"},
+         {{400, R"({"detail":"unknown parameter"})"}, {200, R"({"results":[]})"}},
+         {"GET /api/v1/search?q=x&limit=100&broad=true", "GET /api/v1/search?q=x&limit=100"},
+         "Nothing found\n"});
   check({{"address", "show", "192.168.1.1"},
          {{200, R"({"ip":"192.168.1.1","status":"allocated","network":)" + network +
                     R"(,"allocation":)" + allocation +
-                    R"(,"quarantine_ends_at":null,"history":[]})"}},
-         {"GET /api/v1/addresses/192.168.1.1"},
+                    R"(,"quarantine_ends_at":null,"history":[]})"},
+          {200, results}},
+         {"GET /api/v1/addresses/192.168.1.1", "GET /api/v1/search?hostname=web-01"},
          "IP: 192.168.1.1\nStatus: allocated\nNetwork: net-1 (192.168.1.0/24)\n"
          "ID       IP           Network  Hostname  Status     Expires\n"
          "alloc-7  192.168.1.1  net-1    web-01    allocated  2024-01-15T11:35:00Z\n"});
@@ -463,7 +469,7 @@ TEST_CASE("search and address show") {
   check({{"search", "dhcp"},
          {{200, R"({"results":[{"type":"reservation","reservation":)" + reservation +
                     R"(}],"next_cursor":null})"}},
-         {"GET /api/v1/search?q=dhcp&limit=100"},
+         {"GET /api/v1/search?q=dhcp&limit=100&broad=true"},
          "Type         ID     Address              Hostname  Description\n"
          "reservation  res-1  10.0.0.5 - 10.0.0.9            DHCP\n"});
   check({{"address", "show", "192.168.1.1", "--vrf", "blue", "--output", "json"}, {{200, "{}"}},
@@ -568,8 +574,9 @@ TEST_CASE("list") {
              "alloc-7,192.168.1.1,,net-1,web-01,allocated,2024-01-15T11:35:00Z,,,"
              "2024-01-15T10:35:00Z,,\r\n"
              "alloc-8,192.168.1.1,192.168.1.5,net-1,,allocated,,,,2024-01-15T10:35:00Z,,\r\n"});
-  check({{"list", "--all", "--network-id", "net-2"}, {{200, "[]"}},
-         {"GET /api/v1/allocations?network_id=net-2&all=true"}, "No allocations found\n"});
+  check({{"list", "--all", "--network-id", "net-2"}, {{200, "[]"}, {200, network}},
+         {"GET /api/v1/allocations?network_id=net-2&all=true", "GET /api/v1/networks/net-2"},
+         "No allocations found\n"});
   check({{"list", "--output", "json"}, {{200, "[]"}}, {"GET /api/v1/allocations"}, "[]\n"});
   check({{"list", "--output", "csv"}, {{200, "[]"}}, {"GET /api/v1/allocations"},
          allocation_csv_header});

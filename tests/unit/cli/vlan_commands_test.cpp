@@ -16,7 +16,7 @@ TEST_CASE("ipam vlan add asks for a given VID or for the next free one") {
   world.answer(201, london_vlan);
   CHECK(world.run({"vlan", "add", "--site", "London", "--range", "100-199"}) == 0);
   CHECK(world.requests.back() ==
-        R"(POST /api/v1/vlans {"vid_ranges":"100-199","metadata":{"site":"London"}})");
+        R"(POST /api/v1/vlans {"metadata":{"site":"London"},"vid_ranges":"100-199"})");
   CHECK(world.out == "VLAN added successfully\nID: vlan-7\nGroup: London\nVID: 120\nName: web\n"
                      "Status: active\nNetworks: 10.0.0.0/24,2001:db8::/64\n");
   CHECK(world.run({"vlan", "add", "4095"}) == 2);

@@ -1,11 +1,20 @@
 // Merging labels, and the warning about labels that differ only in case.
 #include <doctest/doctest.h>
 
+#include <set>
+
+#include "base/text.hpp"
 #include "guarded_world.hpp"
 
 using namespace api_test;
 
 namespace {
+
+// A restored VLAN has a new id, so its row moves in an export.
+std::multiset<std::string> sorted_lines(const std::string& text) {
+  const auto lines = base::split_list(text, "\n");
+  return {lines.begin(), lines.end()};
+}
 
 struct MisspelledWorld : GuardedWorld {
   MisspelledWorld() {
@@ -67,7 +76,7 @@ TEST_CASE("a merge moves all users and VLANs of a site, and one undo restores th
 
     succeed(world, undo);
     CHECK(world.vlans() == vlans);
-    CHECK(world.exported() == plan);
+    CHECK(sorted_lines(world.exported()) == sorted_lines(plan));
   }
 }
 

@@ -115,7 +115,7 @@ GuardedWrites guarded_netbox_writes() {
       {"POST /ipam/ip-ranges/{id}/available-ips",
        {editor, "/api/ipam/ip-ranges/1/available-ips/", "{}"}},
       {"POST /ipam/vlan-groups/{id}/available-vlans",
-       {whole_editor, "/api/ipam/vlan-groups/5/available-vlans/", R"({"name":"new"})"}},
+       {whole_editor, "/api/ipam/vlan-groups/6/available-vlans/", R"({"name":"new"})"}},
   };
   add_guarded_model(writes, "/ipam/prefixes", editor, 2, R"("prefix":"10.0.9.0/24")",
                     R"("prefix":"10.0.2.0/24","description":"new")");

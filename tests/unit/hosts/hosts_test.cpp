@@ -136,6 +136,7 @@ TEST_CASE("every write route of both APIs has exactly one generator") {
     for (const api::Route& route : table) {
       // These change no address, and the model has no sessions. tests/unit/grants covers them.
       if (route.group == "sign-in") continue;
+      if (route.pattern == "/export/xlsx") continue;  // It only converts its body.
       if (route.method != http::Method::get && route.method != http::Method::options)
         routes.insert(fmt::format("{} {}{}", http::to_string(route.method), prefix, route.pattern));
     }

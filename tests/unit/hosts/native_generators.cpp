@@ -583,7 +583,6 @@ std::vector<Generator> table() {
       {patch, "/labels/{id}", 15, update_label},
       {delete_, "/labels/{id}", 5, delete_label},
       {post, "/labels/{id}/merge", 10, merge_label},
-      {post, "/export/xlsx", 0, always({.file = "cidr\n10.0.0.0/24\n"})},
       {post, "/transactions", 70, transaction},
       {post, "/bulk", 30, bulk_change},
       {post, "/import", 40, import_file},
