@@ -435,9 +435,7 @@ TEST_CASE("search and address show") {
                               R"(},{"type":"allocation","allocation":)" + allocation +
                               R"(}],"next_cursor":"alloc-9"})";
   const std::string search = "GET /api/v1/search?q=192.168.1&limit=2";
-  check({{"search", "192.168.1", "--limit", "2"},
-         {{200, results}},
-         {search + "&broad=true"},
+  check({{"search", "192.168.1", "--limit", "2"}, {{200, results}}, {search + "&broad=true"},
          "Type        ID       Address         Hostname  Description   Tags\n"
          "network     net-1    192.168.1.0/24            Office, main  production,x\n"
          "allocation  alloc-7  192.168.1.1     web-01\n"
@@ -446,16 +444,10 @@ TEST_CASE("search and address show") {
          {{200, results}}, {search + "&cursor=alloc-9"}, results + "\n"});
   check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}},
          {"GET /api/v1/search?q=x&limit=100&broad=true"}, "Nothing found\n"});
-  // A server of an earlier release does not know the broad search.
-  check({{"search", "x"},
-         {{400, R"({"detail":"unknown parameter"})"}, {200, R"({"results":[]})"}},
-         {"GET /api/v1/search?q=x&limit=100&broad=true", "GET /api/v1/search?q=x&limit=100"},
-         "Nothing found\n"});
   check({{"address", "show", "192.168.1.1"},
          {{200, R"({"ip":"192.168.1.1","status":"allocated","network":)" + network +
                     R"(,"allocation":)" + allocation +
-                    R"(,"quarantine_ends_at":null,"history":[]})"},
-          {200, results}},
+                    R"(,"quarantine_ends_at":null,"history":[]})"}, {200, results}},
          {"GET /api/v1/addresses/192.168.1.1", "GET /api/v1/search?hostname=web-01"},
          "IP: 192.168.1.1\nStatus: allocated\nNetwork: net-1 (192.168.1.0/24)\n"
          "ID       IP           Network  Hostname  Status     Expires\n"

@@ -36,6 +36,15 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
   CHECK(world.out == "2 allocations released successfully\n");
 }
 
+TEST_CASE("a search is repeated without broad for a server of an earlier release") {
+  World world;
+  world.answer(400, R"({"detail":"unknown parameter"})");
+  world.answer(200, R"({"results":[]})");
+  CHECK(world.run({"search", "x"}) == 0);
+  CHECK(world.requests == std::vector<std::string>{"GET /api/v1/search?q=x&limit=100&broad=true",
+                                                   "GET /api/v1/search?q=x&limit=100"});
+}
+
 TEST_CASE("the options of a bulk change are not ignored for one object") {
   World world;
   CHECK(world.run({"release", "10.0.0.1", "--yes"}) == 2);
