@@ -68,7 +68,8 @@ def a_parent_lists_its_subnets_and_silent_hosts_are_released_everywhere(env):
     check_equal([row[:2] for row in found[1:]],
                 [['10.30.14.9', 'ok'], ['10.30.14.77', 'unseen'], ['10.30.14.200', 'unknown']],
                 'the findings')
-    check('desk' in env.ipam('observation', 'list', '--status', 'unseen').stdout, 'its hostname')
+    unseen = env.ipam('observation', 'list', '--all', '--status', 'unseen').stdout
+    check('desk' in unseen, unseen)
     env.ipam('release', '--where', 'discovery=unseen', '--yes')
     check_equal(addresses(env), ['10.30.10.1', '10.30.14.9'], 'after the release')
 
