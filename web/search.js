@@ -60,7 +60,7 @@ async function findAll(text, max, goesOn) {
   do {
     /** @type {{data: Api.SearchResults}} */
     const {data} = await read('search',
-        {q: address || text, limit: max - results.length, cursor});
+        {q: address || text, broad: 'true', limit: max - results.length, cursor});
     results.push(...data.results);
     cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn());
