@@ -15,11 +15,11 @@ TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
 LITERAL_BYTES_MAX = 4000  # longer ones are not portable
 
 # A string or a regular expression could contain the start of a comment, so only these forms are
-# removed: a comment at the start of a line, one after the end of a statement, and a type annotation.
+# removed: a comment at the start of a line or after a statement, and a type annotation.
 COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|(?<=;) // .*|/\*\* @type \{.*?\} \*/ ?',
                      re.MULTILINE)
-# Spaces beside punctuation. The first group matches what must stay: a string, and the rest of a line
-# after a backtick or a slash, because templates and regular expressions cannot be matched reliably.
+# Spaces beside punctuation. The first group matches what must stay: a string, and the rest of a
+# line after a backtick or a slash, because templates and regular expressions are hard to match.
 STRING = r"'(?:\\.|[^'\\])*'" + '|' + r'"(?:\\.|[^"\\])*"'
 SPACE = {'.js': re.compile(rf'({STRING}|[`/].*)| (?=[=?:&|{{(<>])|(?<=[=?:&|,;)<>]) '),
          '.css': re.compile(rf'({STRING})| (?=[{{}}])|(?<=[{{:;,]) ')}

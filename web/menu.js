@@ -11,10 +11,12 @@ import {icon, make} from './elements.js';
  */
 export function openMenu(button, actions) {
   const home = button.closest('dialog, aside, header, main') ?? document.body;
+  const namesakes = () =>
+    [...home.querySelectorAll('button')].filter((one) => one.ariaLabel === button.ariaLabel);
+  const position = namesakes().findIndex((one) => one === button);
   const close = () => {
     menu.hidePopover();
-    (button.isConnected ? button : /** @type {HTMLElement | null} */ (
-      home.querySelector('[aria-haspopup=menu]')))?.focus();
+    (button.isConnected ? button : namesakes()[position])?.focus();
   };
   const item = (/** @type {Action} */ {text, act, needs, icon: name, key, isDanger}) => {
     const reason = needs && whyDisabled(needs, button);

@@ -265,6 +265,7 @@ export async function show(element, {place: {q: text}, actions}) {
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   finding = findAll(text, resultsMax, () => status.isConnected);
   const [{isComplete}] = await Promise.all([finding, table.refresh()]);
-  fill(status, isComplete ? `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :
+  fill(status, isComplete ?
+    `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :
     `Only the first ${resultsMax.toLocaleString('en')} are shown. Search for more words.`);
 }
