@@ -76,7 +76,7 @@ await flow('a menu works with the keyboard, and stays open during a live update'
   await page.getByRole('menu').waitFor({state: 'detached'});
   await more.and(page.locator(':focus')).waitFor();
 
-  await press(page, 'Account');
+  await page.getByLabel('Account').click();
   await page.getByRole('menu').waitFor();
   await page.locator('.account[aria-expanded=true]').click(); // A second click closes the menu.
   await page.getByRole('menu').waitFor({state: 'detached'});
