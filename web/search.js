@@ -147,7 +147,8 @@ export class Search {
     const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
       more: [one.title || (one.type === 'allocation' ? 'allocated' : one.type),
-        one.type === 'vlan' && one.group, !one.match.endsWith(`: ${one.title}`) && one.match]
+        one.type === 'vlan' && one.group,
+        ![one.title, one.group].some((shown) => one.match.endsWith(`: ${shown}`)) && one.match]
           .filter(Boolean).join(' · ')}));
     found.splice(addressIn(text) ? objects.filter(isHolder).length : 0, 0, ...pages, ...direct);
     this.text = text;
