@@ -51,6 +51,7 @@ await flow('each attribute that the server knows can be edited and is shown', as
   const sheet = page.getByRole('complementary');
   await sheet.getByRole('button', {name: 'Edit'}).click();
   await openMore(sheet);
+  await sheet.getByLabel('Hostname').fill('named'); // Otherwise the display name is the subtitle.
   const valueOf = (name) => (name === 'comments' ? 'two\nlines' : `value of ${name}`);
   // A title can be part of several labels, as "Name" is of "Hostname" and "Display name".
   for (const [name, {title}] of attributes)

@@ -80,7 +80,7 @@ await Promise.all([0, 1].map((part) => {
 await flow('axe finds nothing in the menu, the selection and the suggestions', async (page) => {
   await page.getByLabel('Select 10.9.0.1').click();
   await page.evaluate(script);
-  await page.locator('#network summary').click();
+  await page.locator('#network').getByLabel('Columns').first().click();
   await page.getByLabel('<i>').waitFor();
   await page.getByRole('combobox', {name: 'Search'}).fill('onerror');
   await page.getByRole('option', {name: 'Show all results'}).waitFor();
@@ -136,7 +136,9 @@ await flow('many networks and addresses are few elements, and can be printed', a
   await api('networks', {cidr: '10.11.0.0/16'});
   await api('allocations', {cidr: '10.11.0.0/16', count: 1000, contiguous: false});
   const rows = page.getByRole('treegrid').getByRole('row');
-  await page.locator('.row', {hasText: '10.10.0.0/16'}).locator('.fold').click();
+  await page.reload(); // The first level opens when the page loads.
+  const many = rows.filter({hasText: '10.10.0.0/16'});
+  if (await many.getAttribute('aria-expanded') !== 'true') await many.locator('.fold').click();
   const grid = page.getByRole('treegrid');
   await grid.focus();
   // What has left the screen by 2,000 rows is forgotten.
