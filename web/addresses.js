@@ -86,13 +86,14 @@ export function formatAddress({family, value}) {
 export const formatPrefix = (prefix) => `${formatAddress(prefix)}/${prefix.length}`;
 
 /**
- * "10.0.0.100 – .200". The end is abbreviated if only its last octet differs.
+ * "10.0.0.100 – .200". The end is abbreviated if only its last octet or group differs.
  * @param {Address} first
  * @param {bigint} last
  */
 export function formatRange(first, last) {
-  const isShort = first.family === 4 && first.value >> 8n === last >> 8n;
-  const end = isShort ? `.${last & 255n}` : formatAddress({...first, value: last});
+  const bits = first.family === 4 ? 8n : 16n;
+  const end = first.value >> bits !== last >> bits ? formatAddress({...first, value: last}) :
+    first.family === 4 ? `.${last & 255n}` : `:${(last & 0xffffn).toString(16)}`;
   return `${formatAddress(first)} – ${end}`;
 }
 

@@ -164,7 +164,7 @@ export class Paint {
     for (const [parts, colour] of /** @type {const} */ ([[data.reserved, colours.kept],
       [data.delegated, colours.child], [data.allocated, colours.taken]])) {
       if (!parts?.[cell]) continue;
-      const least = parts === data.delegated ? 0.6 : 0.25;
+      const least = parts === data.delegated ? 0.8 : 0.35;
       context.globalAlpha = least + ((1 - least) * parts[cell]) / 1000;
       this.box(colour, box);
     }
