@@ -1,82 +1,148 @@
-// The list of sites, tenants, roles, VLAN groups and tags, with the forms that edit them.
-import {read, readNext, screenOf, write} from './api.js';
-import {fill, make} from './elements.js';
+// The forms for sites, tenants, roles, VLAN groups and tags, including the merge of two of them.
+import {Refusal, read, screenOf, write} from './api.js';
+import {counted, make} from './elements.js';
+import {go} from './place.js';
+import {actionButton} from './widgets.js';
 
-const {ask} = await screenOf('dialogs');
-const {bodyOf, labelKinds, patchOf, textField, withMetadata} = await screenOf('fields');
+const [{Objection, ask}, {bodyOf, invalid, labelKinds, metadataField, more, patchOf, textField},
+  {readAll}] = await Promise.all([screenOf('dialogs'), screenOf('fields'), screenOf('cards')]);
 
-const pageSize = 500;
-/** @type {Record<string, string>} */
-const kinds = {...labelKinds, tag: 'Tag'};
-const nounOf = (/** @type {string} */ kind) => (kind === 'vlan_group' ? kinds[kind] : kind);
-let chosen = 'site';
+/** @typedef {Api.Label['kind']} Kind */
 
-/** @param {string} kind */
-const fieldsOf = (kind) => withMetadata([textField('name', 'Name', {required: true}),
-  textField('slug', 'Slug', {hint: 'Derived from the name'}),
-  textField('description', 'Description'),
-  ...(['site', 'vlan_group'].includes(kind) ? [{name: 'metadata.vid_ranges', label: 'VID ranges',
-    hint: 'All, or 100-199,300-399', of: (/** @type {any} */ label) =>
-      label.metadata?.vid_ranges ?? ''}] : [])]);
+/** @type {Record<Kind, string>} */
+export const kinds = {...labelKinds, tag: 'Tag'};
+export const nounOf = (/** @type {Kind} */ kind) => (kind === 'vlan_group' ? kinds[kind] : kind);
 
-const create = (/** @type {string} */ kind) =>
-  ask(`New ${nounOf(kind)}`, 'Create', fieldsOf(kind), async (values, once) =>
-    (await write('POST', 'labels', bodyOf({...values, kind}), once)).data,
-  {said: ({name}) => `Created ${nounOf(kind)} ${name}.`});
+/** Returns the place of a label's page, or of the list of a kind. @param {Kind} kind */
+export const placeOf = (kind, name = '') => (kind === 'site' || kind === 'tenant' ?
+  {view: `${kind}s`, cidr: name} : {view: 'labels', cidr: name ? `${kind}/${name}` : kind});
 
-/** @param {any} label */
-async function edit({id, kind, name}) {
-  const version = await read(`labels/${id}`);
-  const fields = fieldsOf(kind);
-  return ask(`Edit ${nounOf(kind)} ${name}`, 'Save', fields, async (values, once) =>
-    (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields), once)).data,
-  {version, current: () => read(`labels/${id}`), said: (label) => `Saved ${label.name}.`,
-    text: `A new name is applied to every object that uses this ${nounOf(kind)}.`});
+/** @param {Kind} kind */
+function fieldsOf(kind) {
+  const named = [textField('name', 'Name', {required: true}),
+    textField('description', 'Description')];
+  const others = more([textField('slug', 'Slug', {hint: 'By default, it follows the name.'}),
+    ...(kind === 'site' || kind === 'vlan_group' ? [{name: 'metadata.vid_ranges',
+      label: 'VID ranges', hint: 'Example: 100-199,300-399. By default, every VID is allowed.',
+      of: (/** @type {Api.Label} */ label) => label.metadata?.vid_ranges ?? ''}] : [])]);
+  // The address and the contacts of a site are metadata, so these rows are not hidden.
+  return [...named, metadataField(others), ...others];
 }
 
-const remove = (/** @type {any} */ {id, kind, name}) =>
-  ask(`Delete ${nounOf(kind)} ${name}`, 'Delete', [],
-      (_, once) => write('DELETE', `labels/${id}`, undefined, once),
-      {text: `No object uses this ${nounOf(kind)}.`, said: () => `Deleted ${name}.`});
+/** @param {Kind} kind @param {string} name @returns {Promise<Api.Label[]>} */
+export const readAlike = async (kind, name) => (await read('labels', {kind, like: name})).data;
+
+/** @param {Kind} kind @returns {Promise<Api.Label | null>} */
+export const createLabel = (kind) => ask(`New ${nounOf(kind)}`, 'Create', fieldsOf(kind),
+    async (values, once) => {
+      const alike = await readAlike(kind, values.name);
+      const isExact = alike.some(({name}) => name === values.name);
+      if (alike.length > 0 && !isExact && !once.accepted.has('case'))
+        throw new Objection('case', `The ${nounOf(kind)} ${alike[0].name} already exists, and ` +
+          'its name differs only in case.');
+      return (await write('POST', 'labels', bodyOf({...values, kind}), once)).data;
+    }, {said: ({name}) => `Created ${nounOf(kind)} ${name}.`});
+
+/** Returns the sentences that describe a merge. @param {Api.Label} label @param {Api.Label} into */
+async function previewMerge(label, into) {
+  /** @type {Api.LabelMerge} */
+  const report = (await write('POST', `labels/${label.id}/merge`, {into: into.id, dry_run: true},
+      {key: ''})).data;
+  const users = /** @type {[number, string][]} */ ([[report.networks, 'network'],
+    [report.allocations, 'allocation'], [report.reservations, 'reservation'], [report.vlans, 'VLAN']])
+      .filter(([count]) => count > 0).map(([count, noun]) => counted(count, noun));
+  return [users.length === 0 ? `No object uses ${label.name}.` :
+    `${users.join(', ').replace(/, (?!.*, )/, ' and ')} will move from ${label.name} to ` +
+      `${into.name}.`, ...report.warnings];
+}
 
 /**
- * @param {Element} element
+ * @param {Api.Label} label
+ * @param {Api.Label} into
+ * @param {import('./dialogs.js').Once} once
+ * @returns {Promise<Api.Label>}
+ */
+const merge = async (label, into, once) =>
+  (await write('POST', `labels/${label.id}/merge`, {into: into.id}, once)).data.label;
+
+/** Resolves with the label that remains. @param {Api.Label} label */
+export async function mergeLabel(label, proposal = '') {
+  const noun = nounOf(label.kind);
+  /** @type {Api.Label[]} */
+  const others = (await readAll('labels', {kind: label.kind}))
+      .filter((/** @type {Api.Label} */ {id}) => id !== label.id);
+  const named = (/** @type {string} */ name) => others.find((one) => one.name === name);
+  const hasVlans = label.kind === 'site' || label.kind === 'vlan_group';
+  return ask(`Merge ${noun} ${label.name}`, 'Merge', [{name: 'into', label: 'Merge into',
+    value: proposal, required: true, hint: `The ${noun} that remains.`,
+    suggest: async () => others.map(({name}) => [name]).sort()}], async ({into}, once) => {
+    const other = named(into);
+    if (!other) throw invalid(`There is no other ${noun} named "${into}".`);
+    return merge(label, other, once);
+  }, {said: ({name}) => `Merged ${label.name} into ${name}.`,
+    text: `Everything that uses ${label.name} gets the other ${noun}, and ${label.name} is ` +
+      `deleted.${hasVlans ? ' Two VLANs with the same VID become one.' : ''}`,
+    preview: async ({into}) => {
+      const other = named(into);
+      return other ? make('div', {}, ...(await previewMerge(label, other)).map(
+          (text, i) => make('p', {class: i > 0 && 'warn'}, text))) : null;
+    }});
+}
+
+/**
+ * A new name that another label already has leads to the offer of a merge.
+ * @param {Api.Label} label
+ * @returns {Promise<Api.Label | null>}
+ */
+export async function editLabel(label) {
+  const {id, kind} = label;
+  const version = await read(`labels/${id}`);
+  const fields = fieldsOf(kind);
+  /** @type {Api.Label | undefined} */
+  let other;
+  return ask(`Edit ${nounOf(kind)} ${label.name}`, 'Save', fields, async (values, once) => {
+    if (other && once.accepted.has('exists')) return merge(label, other, once);
+    try {
+      return (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields), once)).data;
+    } catch (error) {
+      if (!(error instanceof Refusal) || error.reason !== 'LABEL_EXISTS' || !values.name) throw error;
+      [other] = (await read('labels', {kind, name: values.name})).data;
+      if (!other) throw error;
+      throw new Objection('exists', [`The ${nounOf(kind)} ${other.name} already exists, but you ` +
+        'can merge the two.', ...await previewMerge(label, other),
+      ...(Object.keys(values).length > 1 ? ['A merge does not save your other edits.'] : []),
+      ].join(' '), `Merge into ${other.name}`);
+    }
+  }, {version, current: () => read(`labels/${id}`),
+    said: (saved) => (saved.id === id ? `Saved ${saved.name}.` :
+      `Merged ${label.name} into ${saved.name}.`),
+    subtitle: `A new name is applied to every object that uses this ${nounOf(kind)}.`});
+}
+
+/** @param {Api.Label} label */
+export const deleteLabel = ({id, kind, name, use_count: uses}) =>
+  ask(`Delete ${nounOf(kind)} ${name}`, 'Delete', [],
+      (_, once) => write('DELETE', `labels/${id}`, undefined, once),
+      {said: () => `Deleted ${name}.`, isDanger: true, isReady: () => !uses,
+        text: uses ? `This ${nounOf(kind)} is used by ${counted(uses, 'object')}. Change them ` +
+          `first, or merge it into another ${nounOf(kind)}.` : `No object uses this ${nounOf(kind)}.`});
+
+/**
+ * Warns about labels whose names differ only in case, and offers to merge the one with the fewest
+ * users into the one with the most.
+ * @param {Api.Label[]} alike
  * @param {() => Promise<void>} changed
  */
-export async function showLabels(element, changed) {
-  const kind = chosen;
-  const button = (/** @type {string} */ text, /** @type {() => Promise<any>} */ act,
-      name = 'plain') =>
-    make('button', {class: name, 'data-writes': 'catalog',
-      onclick: async () => await act() && changed()}, text);
-  const row = (/** @type {any} */ label) => make('tr', {}, make('td', {}, label.name),
-      make('td', {}, label.description),
-      make('td', {class: 'mono figure'}, label.use_count?.toLocaleString('en')),
-      make('td', {class: 'figure'}, !label.use_count && button('Delete', () => remove(label)),
-          button('Edit', () => edit(label))));
-  /** @type {any[]} */
-  const labels = [];
-  const body = make('tbody');
-  const more = make('div');
-  const add = (/** @type {import('./api.js').Answer} */ {data, next}) => {
-    labels.push(...data);
-    fill(body, ...labels.sort((a, b) => a.name.localeCompare(b.name)).map(row));
-    fill(more, next && make('button', {class: 'do',
-      onclick: async () => add(await readNext(next))}, 'More'));
-  };
-  add(await read('labels', {kind, limit: pageSize}));
-  if (kind !== chosen) return;
-  const hadFocus = element.querySelector('select:focus');
-  const menu = make('select', {onchange: () => {
-    chosen = menu.value;
-    void showLabels(element, changed);
-  }}, ...Object.entries(kinds).map(([value, text]) =>
-    make('option', {value, selected: value === kind}, `${text}s`)));
-  fill(element, make('div', {class: 'toolbar'}, make('label', {}, make('span', {}, 'Show'), menu),
-      button(`New ${nounOf(kind)}`, () => create(kind), 'do')),
-  labels.length === 0 ? make('p', {class: 'quiet'}, `There are no ${nounOf(kind)}s yet.`) :
-    make('table', {'aria-label': `${kinds[kind]}s`}, make('thead', {}, make('tr', {},
-        make('th', {scope: 'col'}, 'name'), make('th', {scope: 'col'}, 'description'),
-        make('th', {scope: 'col', class: 'figure'}, 'objects'), make('td'))), body), more);
-  if (hadFocus) menu.focus();
+export function caseNotice(alike, changed) {
+  const sorted = alike.toSorted((a, b) => (b.use_count ?? 0) - (a.use_count ?? 0));
+  const [kept, merged] = [sorted[0], sorted[sorted.length - 1]];
+  return make('div', {class: 'notice warn line alike', 'data-id': merged.id},
+      make('p', {}, `The ${nounOf(kept.kind)}s `, make('b', {}, kept.name), ' and ',
+          make('b', {}, merged.name), ' differ only in case.'),
+      actionButton({text: 'Merge', needs: 'catalog', act: async () => {
+        const label = await mergeLabel(merged, kept.name);
+        if (!label) return;
+        go(placeOf(label.kind, label.name));
+        await changed();
+      }}, 'do push'));
 }

@@ -237,6 +237,8 @@ export class NetworkPane {
           localStorage.setItem(mapName, this.element.classList.toggle('no-map') ? 'off' : 'on');
           return this.actions.changed();
         }}, {...earlierTimeAction, icon: undefined},
+        {text: 'Give a group access', needs: 'admin', act: async () =>
+          (await screenOf('access')).addGrant({within: network.cidr, vrfs: network.vrf})},
         {text: 'Delete', needs: 'editor', isDanger: true, act: () => this.remove()}]};
   }
 

@@ -1,209 +1,119 @@
-// The overview, which is shown while no network is selected: totals, what discovery has found, the
-// fullest networks, recent changes, and the health of the server if there is a problem.
+// The overview of a VRF: what needs attention, the fullest networks, totals and recent changes.
 import {shortNumber} from './addresses.js';
-import {Refusal, isPast, read, screenOf} from './api.js';
+import {isPast, read, screenOf} from './api.js';
 import {counted, fill, make} from './elements.js';
-import {go, linkTo} from './place.js';
+import {card, earlierTimeAction, importAction, networkLink, pageHeader, siteLink, stateBadge}
+  from './widgets.js';
 
-const fullestMax = 6;
-const changesMax = 6;
-const attentionRowsMax = 6;
-const attentionMs = 10_000; // The summary examines every observation, so live updates reuse it.
-const nearlyFullPercent = 90;
+const [{Attention, daysLeft, isFilling}, {refreshTimes, showChanges},
+  {cardLink, figures, quiet, redraw, share, table, unlessRefused}] =
+  await Promise.all([screenOf('attention'), screenOf('changes'), screenOf('cards')]);
+
+const fullestMax = 7;
+const fillingMax = 20; // networks that are examined for "Needs attention"
+const changesMax = 7;
 // Counting examines every allocation, so a server that has issued more IDs shows no such total.
 const countedMax = 500_000;
 
-/**
- * @typedef {{vrf: string, at: string, makeNetwork: (cidr: string) => void,
- *   changed: () => Promise<void>}} Options
- */
-
-/**
- * @type {(need: import('./api.js').Need, text: string, onclick: () => unknown, name?: string) =>
- *   HTMLElement}
- */
-const button = (need, text, onclick, name = 'do') =>
-  make('button', {class: name, 'data-writes': need, onclick}, text);
-
-/** @param {Options} options @param {any} stored the VRF */
-function actionsOf({vrf, makeNetwork, changed}, stored) {
-  const onVrf = async (/** @type {'makeVrf' | 'editVrf' | 'deleteVrf'} */ name) => {
+/** @param {import('./screens.js').Context} context @param {string} note */
+function headerOf({place: {vrf}, actions}, note) {
+  const onVrf = (/** @type {'makeVrf' | 'editVrf'} */ name) => async () => {
     const result = await (await screenOf('network-forms'))[name](vrf);
     if (!result) return;
-    go({vrf: result.name ?? 'default', view: 'net', cidr: ''});
-    await changed();
+    actions.choose('', result.name);
+    await actions.changed();
   };
-  return [button('editor', 'New network', () => makeNetwork(''), 'do first'),
-    button('allocator', 'Paste a list',
-        async () => (await screenOf('import')).importText(vrf, changed)),
-    button('allocator', 'Import a file',
-        async () => (await screenOf('import')).chooseFile(vrf, changed)),
-    button('catalog', 'New VRF', () => onVrf('makeVrf')),
-    button('catalog', 'Edit VRF', () => onVrf('editVrf')),
-    stored.network_count === 0 && vrf !== 'default' &&
-      button('catalog', 'Delete VRF', () => onVrf('deleteVrf'))];
+  return pageHeader({title: 'Overview', note, others: [importAction(actions)],
+    primary: {text: 'Add a network', needs: 'editor', key: 'n', act: () => actions.makeNetwork('')},
+    menu: [earlierTimeAction, {text: 'New VRF', needs: 'catalog', act: onVrf('makeVrf')},
+      {text: 'Edit VRF', needs: 'catalog', act: onVrf('editVrf')}]});
 }
 
-/** @param {Element} element */
-async function showHealth(element) {
-  const problem = await read('health').then(({data}) => data.warning, (error) => {
-    if (!(error instanceof Refusal)) throw error;
-    return error.status === 503 && error.message;
-  });
-  fill(element, problem && make('p', {class: 'notice bad', role: 'status'},
-      `The server needs attention: ${problem} `,
-      make('a', {href: linkTo({view: 'system', cidr: ''})}, 'Open System')));
-}
-
-/**
- * @param {Element} element
- * @param {Options} options
- * @param {any[]} vrfs
- */
-async function showTotals(element, {vrf}, vrfs) {
+/** @param {Element} element @param {string} vrf @param {Api.Vrf[]} vrfs */
+async function showTotals(element, vrf, vrfs) {
   // A token that is limited to VRFs cannot count everything.
-  const count = (/** @type {string} */ path, /** @type {Record<string, string>} */ query = {}) =>
-    read(path, {...query, count: 'true', limit: 1}).then(({total}) => total, (error) => {
-      if (!(error instanceof Refusal) || error.status === 0) throw error;
-      return null;
-    });
+  const count = async (/** @type {string} */ path, query = {}) =>
+    (await unlessRefused(read(path, {...query, count: 'true', limit: 1})))?.total;
   const countAllocations = async () => {
-    const {data: [newest]} = await read('allocations', {sort: '-id', limit: 1});
-    return Number(newest?.id.split('-')[1]) > countedMax ? null :
+    const newest = await unlessRefused(read('allocations', {sort: '-id', limit: 1}));
+    return Number(newest?.data[0]?.id.split('-')[1]) > countedMax ? null :
       count('allocations', {vrf: vrfs.length > 1 ? vrf : ''});
   };
-  const [networks, allocations, vlans, sites] = await Promise.all([
-    isPast() ? count('networks', {vrf}) : vrfs.find(({name}) => name === vrf)?.network_count,
-    countAllocations(),
-    ...(isPast() ? [] : [count('vlans'), count('labels', {kind: 'site'})])]);
-  const total = (/** @type {string} */ name, /** @type {any} */ number, /** @type {any} */ to) =>
-    typeof number === 'number' && make(to ? 'a' : 'div', {href: to && linkTo(to)},
-        make('b', {}, number.toLocaleString('en')), make('span', {class: 'quiet'}, name));
-  const scope = vrfs.length > 1 ? ' in all VRFs' : '';
-  fill(element, total('Networks', networks, null), total('Allocations', allocations, null),
-      total(`VLANs${scope}`, vlans, {view: 'vlans', cidr: ''}),
-      total(`Sites${scope}`, sites, {view: 'vlans', cidr: 'labels'}));
+  const [networks, addresses, sites, vlans] = await Promise.all([
+    isPast() ? count('networks', {vrf}) :
+      Number(vrfs.find(({name}) => name === vrf)?.network_count ?? 0),
+    countAllocations(), ...(isPast() ? [] : [count('labels', {kind: 'site'}), count('vlans')])]);
+  // Sites and VLANs belong to no VRF.
+  const shared = (/** @type {string} */ name) => (vrfs.length > 1 ? `All ${name}` :
+    name[0].toUpperCase() + name.slice(1));
+  redraw(element, figures([['Networks', networks, {view: 'networks'}],
+    ['Allocations', addresses, {view: 'addresses'}], [shared('sites'), sites, {view: 'sites'}],
+    [shared('VLANs'), vlans, {view: 'vlans'}]]));
 }
 
-let attentionReadAt = 0;
-
-/**
- * Counts the addresses that differ from the address plan. Without observations, it shows nothing.
- * @param {Element} element
- * @param {string} vrf
- */
-export async function showAttention(element, vrf) {
-  attentionReadAt = Date.now();
-  const summary = await read('observations/summary', {vrf}).then(({data}) => data, (error) => {
-    if (error instanceof Refusal && error.status === 404) return null; // An older node responded.
-    attentionReadAt = 0;
-    throw error;
-  });
-  const text = JSON.stringify(summary);
-  if (element.getAttribute('data-summary') === text) return;
-  const discovery = summary?.total > 0 && await screenOf('observations');
-  element.setAttribute('data-summary', text);
-  if (!discovery) return void fill(element);
-  const {findingNames, listOf, markOf} = discovery;
-  const number = (/** @type {number} */ count) => count.toLocaleString('en');
-  const row = (/** @type {any} */ {cidr, ...counts}) => make('tr', {},
-      make('td', {}, make('a', {class: 'mono', href: linkTo({view: 'net', cidr})}, cidr)),
-      ...findingNames.map((status) => make('td', {class: 'mono figure'}, counts[status] > 0 &&
-        make('a', {href: linkTo({...listOf(status), cidr}),
-          'aria-label': `${number(counts[status])} ${status} in ${cidr}`},
-        number(counts[status])))));
-  /** @type {any[]} */
-  const networks = summary.networks;
-  const rows = make('tbody', {}, ...networks.slice(0, attentionRowsMax).map(row));
-  const more = make('button', {class: 'link', onclick: () => {
-    rows.append(...networks.slice(attentionRowsMax).map(row));
-    more.remove();
-    rows.children[attentionRowsMax].querySelector('a')?.focus();
-  }}, `Show ${counted(networks.length - attentionRowsMax, 'more network')}`);
-  fill(element, make('h2', {}, 'Needs attention'), networks.length === 0 ?
-    make('p', {class: 'quiet'}, 'All observed hosts agree with the address plan.') :
-    make('table', {'aria-label': 'Needs attention'}, make('thead', {}, make('tr', {},
-        make('th', {scope: 'col'}, 'network'), ...findingNames.map((status) =>
-          make('th', {scope: 'col', class: 'figure'}, markOf(status),
-              make('b', {}, number(summary[status])), ` ${status}`)))), rows),
-  networks.length > attentionRowsMax && more);
+/** @param {Api.FullNetwork} network */
+function forecastOf(network) {
+  const {available_ips: free, exhaustion_date: date, growth_per_day: growth} = network;
+  if (Number(free) === 0) return stateBadge('warn', 'Now');
+  if (!date) return quiet('Not growing');
+  const days = daysLeft(network);
+  const text = `In ${days < 60 ? counted(days, 'day') : days < 730 ?
+    counted(Math.round(days / 30.4), 'month') : counted(Math.round(days / 365), 'year')}`;
+  return make('span', {title: `Full around ${date}, at ${Number(growth?.toPrecision(2))} new ` +
+    'addresses per day'}, isFilling(network) ? stateBadge('warn', text, 'rise') : text);
 }
 
-/** @param {any} network */
-function forecastOf({available_ips: free, exhaustion_date: date, growth_per_day: growth}) {
-  if (Number(free) === 0) return 'Full';
-  if (!date) return make('span', {class: 'quiet'}, 'No steady growth');
-  return make('span', {}, `Full around ${date} `,
-      make('span', {class: 'growth'}, `+${Number(growth.toPrecision(2))}/day`));
-}
-
-/** @param {Element} element @param {Options} options */
-async function showFullest(element, {vrf}) {
-  const {data} = await read('stats/fullest', {vrf, limit: fullestMax});
-  const row = (/** @type {any} */ network) => {
-    const {cidr, description, metadata, used_percent: used} = network;
-    const isFull = network.threshold_reached || used >= nearlyFullPercent;
-    return make('tr', {class: isFull && 'nearly-full'},
-        make('td', {}, make('a', {class: 'mono', href: linkTo({view: 'net', cidr})}, cidr), ' ',
-            [description, metadata?.site].filter(Boolean).join(', ')),
-        make('td', {class: 'mono figure'},
-            make('span', {class: 'gauge'}, make('i', {style: {width: `${used}%`}})),
-            used < 1 ? '<1%' : `${Math.floor(used)}%`),
-        make('td', {class: 'mono figure'}, shortNumber(network.available_ips)),
-        make('td', {}, forecastOf(network)));
-  };
-  fill(element, make('h2', {}, 'Fullest networks'), data.length === 0 ?
-    make('p', {class: 'quiet'}, 'No addresses are in use yet.') :
-    make('table', {'aria-label': 'Fullest networks'}, make('thead', {}, make('tr', {},
-        ...['network', 'used', 'free', 'forecast'].map((name, i) =>
-          make('th', {scope: 'col', class: (i === 1 || i === 2) && 'figure'}, name)))),
-    make('tbody', {}, ...data.map(row))));
-}
+/** @param {Api.FullNetwork[]} networks */
+const fullestCard = (networks) => card('Fullest networks',
+    [cardLink('All networks', {view: 'networks'})],
+    networks.length === 0 ? make('p', {class: 'quiet'}, 'No subnet has any hosts yet.') :
+      table('Fullest networks', [['Network', 'key'], ['Description', 'desktop fill'],
+        ['Site', 'desktop name'], ['Usage', 'bar'], ['Free', 'desktop number'],
+        ['Full', 'desktop number key']], networks.slice(0, fullestMax).map((network) =>
+        [networkLink(network), network.description, siteLink(network.metadata.site),
+          share(network.used_percent, isFilling(network)), shortNumber(network.available_ips),
+          forecastOf(network)])));
 
 /**
- * @param {HTMLElement} element
- * @param {import('./screens.js').Context} context
+ * The parts of the visible overview. They are created again if `layout` changes.
+ * @type {{layout: string, attention: InstanceType<typeof Attention>, fullest: Element,
+ *   totals: Element, recent: Element} | undefined}
  */
-export async function show(element, context) {
-  const {vrf, at} = context.place;
-  const options = {...context.actions, vrf, at};
-  const [{data: vrfs}, {showChanges}] = await Promise.all([read('vrfs'), screenOf('activity')]);
-  const stored = vrfs.find((/** @type {any} */ one) => one.name === vrf) ?? {};
-  const isEmpty = stored.network_count === 0 && !at;
-  if (!context.isCurrent()) return;
-  if (isEmpty) return void await (await screenOf('first-run')).show(element, context);
-  const layout = JSON.stringify([vrf, at, isEmpty, stored.description, vrfs.length]);
-  let page = element.firstElementChild;
-  if (!page || page.getAttribute('data-layout') !== layout) {
-    page = make('div', {class: 'screen overview', 'data-layout': layout});
-    fill(element, page);
-    attentionReadAt = 0;
-    const actions = at ? [] : actionsOf(options, stored);
-    fill(page, make('div', {class: 'health'}), ...(isEmpty ? [
-      make('div', {class: 'welcome'}, make('h1', {}, 'No networks yet'),
-          make('p', {}, 'Create a network, paste a list of networks, or drop a file here. ' +
-            'You can import spreadsheets, CSV, JSON, and exports from tools such as NetBox or ' +
-            'phpIPAM. You will see a preview before anything is imported.'),
-          make('div', {class: 'buttons'}, ...actions))] : [
-      make('div', {class: 'title'}, make('h1', {}, 'Overview'),
-          make('span', {class: 'quiet'}, [vrfs.length > 1 && `VRF ${vrf}`, stored.description]
-              .filter(Boolean).join(': ')), make('span', {class: 'actions'}, ...actions)),
-      make('div', {class: 'totals'}), make('section', {class: 'attention'}),
-      make('section', {class: 'fullest'}),
-      make('section', {class: 'recent'}, make('h2', {},
-          at && vrfs.length > 1 ? 'Recent changes in all VRFs ' : 'Recent changes ',
-          make('a', {href: linkTo({view: 'activity', cidr: ''})}, 'Show all')))]));
-  }
-  const [health, , totals, attention, fullest, recent] = page.children;
-  await Promise.all([showHealth(health), ...(isEmpty ? [] : [
-    showTotals(totals, options, vrfs), !at && showFullest(fullest, options),
-    !at && Date.now() - attentionReadAt > attentionMs && showAttention(attention, vrf),
-    // Changes of VLANs and labels belong to no VRF.
-    showChanges(recent, vrfs.length > 1 ? {vrf} : {}, {at, limit: changesMax})])]);
-}
+let parts;
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */
-export async function poll(element, {place}) {
-  const attention = element.querySelector('.attention');
-  if (attention) await showAttention(attention, place.vrf);
+export async function show(element, context) {
+  const {vrf, at} = context.place;
+  /** @type {Api.Vrf[]} */
+  const vrfs = (await read('vrfs')).data;
+  const stored = vrfs.find(({name}) => name === vrf);
+  if (!context.isCurrent()) return;
+  if (stored?.network_count === 0 && !at)
+    return void await (await screenOf('first-run')).show(element, context);
+  const hasVrfs = vrfs.length > 1;
+  const layout = [hasVrfs && `VRF ${vrf}`, stored?.description].filter(Boolean).join(': ');
+  if (parts?.layout !== layout || !element.contains(parts.recent)) {
+    parts = {layout, attention: new Attention(vrf), fullest: make('div'), totals: make('div'),
+      recent: card(at && hasVrfs ? 'Recent changes in all VRFs' : 'Recent changes',
+          [cardLink('All activity', {view: 'activity'})])};
+    fill(element, headerOf(context, layout), make('div', {class: at ? 'overview' :
+      'overview page-columns'},
+    !at && make('div', {class: 'stack'}, parts.attention.element, parts.fullest),
+    make('div', {class: 'stack'}, parts.totals, parts.recent)));
+  }
+  const {attention, fullest, totals, recent} = parts;
+  /** @type {Promise<Api.FullNetwork[]> | null} */
+  const networks = at ? null :
+    read('stats/fullest', {vrf, host_networks: 'true', limit: fillingMax}).then(({data}) => data);
+  await Promise.all([showTotals(totals, vrf, vrfs), networks && attention.refresh(networks),
+    networks?.then((list) => redraw(fullest, fullestCard(list))),
+    // Changes of VLANs and labels belong to no VRF.
+    showChanges(recent, hasVrfs ? {vrf} : {}, {at, limit: changesMax})]);
+}
+
+/** @param {HTMLElement} element */
+export async function poll(element) {
+  if (!parts || !element.contains(parts.recent)) return;
+  refreshTimes(parts.recent);
+  await parts.attention.refresh(null);
 }

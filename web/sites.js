@@ -1,10 +1,130 @@
-// The screen for sites, tenants and other labels.
-import {screenOf} from './api.js';
+// The lists of sites, tenants, roles, VLAN groups and tags, with the totals of their networks.
+// site.js shows the page of one of them.
+import {shortNumber} from './addresses.js';
+import {isPast, read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
-import {pageHeader} from './widgets.js';
+import {go, linkTo, place} from './place.js';
+import {Table} from './table.js';
+import {importAction, pageHeader} from './widgets.js';
+
+const [{numberText, quiet, readAll, redraw, share, unlessRefused},
+  {caseNotice, createLabel, kinds, nounOf, placeOf}] =
+  await Promise.all([screenOf('cards'), screenOf('labels')]);
+
+const noticesMax = 2; // The next warning appears when one of these has been resolved.
+const totaledKinds = ['site', 'tenant', 'role'];
+
+/**
+ * @typedef {Api.Label['kind']} Kind
+ * @typedef {Partial<Api.Label & Api.Totals> & {id: string, name: string}} Row
+ */
+
+/** Returns the kind and the name in a URL. The name is empty for a list. */
+function labelAt(/** @type {import('./place.js').Place} */ {view, cidr}) {
+  const [, kind = '', name = ''] = view === 'labels' ? /^([^/]*)\/?(.*)$/s.exec(cidr) ?? [] :
+    ['', view.slice(0, -1), cidr];
+  return {kind: /** @type {Kind} */ (Object.hasOwn(kinds, kind) ? kind : 'site'), name};
+}
+
+/** @param {Kind} kind @returns {import('./table.js').Column[]} */
+function columnsOf(kind) {
+  /** @type {(key: keyof Row, label: string, more?: object) => import('./table.js').Column} */
+  const count = (key, label, more) => ({key, label, isNumber: true, isStandard: true, width: 92,
+    value: (/** @type {Row} */ row) => row[key] ?? 0,
+    cell: (/** @type {Row} */ row) => (Number(row[key]) > 1e9 ? shortNumber(String(row[key])) :
+      Number(row[key]) ? numberText(Number(row[key])) : quiet('0')), ...more});
+  const link = (/** @type {Row} */ {name}) => (name ?
+    make('a', {href: linkTo(placeOf(kind, name))}, name) : quiet(`No ${nounOf(kind)}`));
+  return [{key: 'name', label: 'Name', value: (row) => row.name, widthMin: 160, cell: link},
+    {key: 'description', label: 'Description', value: (row) => row.description, grows: true,
+      isStandard: true, phone: 'below'},
+    ...(totaledKinds.includes(kind) ? [count('networks', 'Networks'),
+      count('vlans', 'VLANs', {width: 72}), count('ipv4_allocated', 'IPv4 hosts'),
+      count('ipv4_available', 'IPv4 free'),
+      count('ipv4_used_percent', 'IPv4 used', {isBar: true, width: 128, phone: 'end',
+        cell: (/** @type {Row} */ row) => (row.ipv4_total ? share(row.ipv4_used_percent ?? 0) : '')}),
+      count('ipv6_allocated', 'IPv6 hosts'),
+      ...[count('ipv4_total', 'IPv4 total'), count('ipv6_networks', 'IPv6 networks')].map(
+          (column) => ({...column, isStandard: false, isOptional: true}))] :
+      [count('use_count', 'Objects', {phone: 'end'})])];
+}
+
+class LabelList {
+  /** @param {Kind} kind @param {() => Promise<void>} changed */
+  constructor(kind, changed) {
+    this.kind = kind;
+    this.changed = changed;
+    /** @type {Row[]} */
+    this.rows = [];
+    this.notices = make('div', {class: 'notices'});
+    this.table = new Table({name: `${kind}s`, label: `${kinds[kind]}s`, noun: nounOf(kind), changed,
+      hasSelection: false, example: 'networks>10', columns: columnsOf(kind),
+      objects: async () => this.rows, total: () => this.rows.filter(({name}) => name).length,
+      open: (/** @type {Row} */ {name}) => name && go(placeOf(kind, name))});
+  }
+
+  async refresh() {
+    const {kind} = this;
+    /** @type {[Api.Label[] | null, import('./api.js').Answer<Api.Totals[]> | null]} */
+    const [labels, totals] = await Promise.all([unlessRefused(readAll('labels', {kind})),
+      totaledKinds.includes(kind) ? unlessRefused(read('stats/totals', {by: kind})) : null]);
+    /** @type {Map<string, Row>} */
+    const rows = new Map();
+    /** @type {Map<string, Api.Label[]>} */
+    const alike = new Map();
+    for (const label of labels ?? []) {
+      rows.set(label.name, label);
+      alike.set(label.name.toLowerCase(), [...alike.get(label.name.toLowerCase()) ?? [], label]);
+    }
+    // A user who is limited to VRFs can have totals without labels.
+    for (const one of rows.size > 0 || totals?.data[0]?.name ? totals?.data ?? [] : [])
+      rows.set(one.name, {id: `name ${one.name}`, ...rows.get(one.name), ...one});
+    this.rows = [...rows.values()].sort((a, b) =>
+      Number(!a.name) - Number(!b.name) || a.name.localeCompare(b.name));
+    redraw(this.notices, ...[...alike.values()].filter((group) => group.length > 1)
+        .slice(0, noticesMax).map((group) => caseNotice(group, this.changed)));
+    await this.table.refresh();
+  }
+}
+
+/** @type {Map<Kind, LabelList>} */
+const lists = new Map();
+
+/** @param {Kind} kind @param {import('./screens.js').Actions} actions */
+function headerOf(kind, actions) {
+  const create = async () => {
+    const label = await createLabel(kind);
+    if (label) go(placeOf(kind, label.name));
+  };
+  return [pageHeader({title: `${kinds[kind]}s`, others: [kind === 'site' && importAction(actions)],
+    primary: {text: `Add a ${nounOf(kind)}`, needs: 'catalog', act: create}}),
+  make('nav', {class: 'tabs label-kinds', 'aria-label': 'Kinds of labels'},
+      ...Object.entries(kinds).map(([one, text]) => make('a',
+          {href: linkTo(placeOf(/** @type {Kind} */ (one))), 'aria-current': one === kind && 'page'},
+          `${text}s`)))];
+}
+
+/** The totals of a list take a scan of all networks, so they do not follow each allocation. */
+export const shows = () => labelAt(place()).name !== '';
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */
-export async function show(element, {actions}) {
-  if (!element.firstChild) fill(element, pageHeader({title: 'Sites'}), make('div', {class: 'part'}));
-  await (await screenOf('labels')).showLabels(element.children[1], actions.changed);
+export async function show(element, context) {
+  const {kind, name} = labelAt(context.place);
+  if (isPast()) {
+    element.classList.remove('fills');
+    return fill(element, pageHeader({title: name || `${kinds[kind]}s`}), make('p', {class: 'quiet'},
+        'Sites and other labels cannot be shown for an earlier time.'));
+  }
+  if (name) return (await screenOf('site')).showLabel(element, context, kind, name);
+  const list = lists.get(kind) ?? new LabelList(kind, context.actions.changed);
+  lists.set(kind, list);
+  if (!element.contains(list.notices)) {
+    element.classList.add('fills');
+    fill(element, ...headerOf(kind, context.actions), list.notices,
+        make('div', {class: 'card holder'}, list.table.element));
+  }
+  return list.refresh();
 }
+
+/** @param {HTMLElement} element @param {import('./screens.js').Context} context */
+export const poll = (element, context) => show(element, context);

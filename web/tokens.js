@@ -3,8 +3,8 @@ import {read, screenOf, write} from './api.js';
 import {fill, localTime, make} from './elements.js';
 import {card, pageHeader} from './widgets.js';
 
-const [{ask}, {revokeButton, showSecret, table}] =
-  await Promise.all([screenOf('dialogs'), screenOf('system')]);
+const [{ask}, {revokeButton, showSecret}, {table}] =
+  await Promise.all([screenOf('dialogs'), screenOf('access'), screenOf('cards')]);
 
 const path = 'whoami/tokens';
 // A live update can draw the screen again while a dialog is open, so this element is reused.

@@ -1,202 +1,167 @@
-// The VLAN screen: the used and free VIDs of each group, a table of all VLANs, and the networks of
-// the selected VLAN. Its second tab lists sites and other labels.
-import {Refusal, isPast, read, readNext, screenOf, write} from './api.js';
-import {counted, fill, make} from './elements.js';
+// The VLAN screen: the groups on the left, and a table of VLANs on the right. Choosing a group
+// filters the table and shows its used and free VIDs. The selected VLAN appears below the table.
+import {isPast, read, screenOf} from './api.js';
+import {counted, fill, icon, make} from './elements.js';
 import {go, linkTo, place} from './place.js';
-import {Table, tagsColumn} from './table.js';
+import {Table, metadataColumn, tagsColumn} from './table.js';
+import {actionButton, facts, iconButton, menuButton, networkLink, pageHeader, siteLink, tenantLink,
+  withLinks} from './widgets.js';
 
-const [{ask}, {bodyOf, labelField, patchOf, readOptional, tagsField, textField, withMetadata}] =
-  await Promise.all([screenOf('dialogs'), screenOf('fields')]);
+const [{filterTerm, numberText, quiet, readAll, redraw, unlessRefused},
+  {deleteVlan, editVlan, makeVlans, proposable, rangesText, titleOf, vidMax}] =
+  await Promise.all([screenOf('cards'), screenOf('vlan-forms')]);
 
-const pageSize = 1000;
-const vidMax = 4094;
-const rangesMax = 6; // More ranges are cut off in the list of groups.
+const unfilteredMax = 12; // groups that are listed without a filter above them
 
-/**
- * @typedef {{first: number, last: number}} Range
- * @typedef {{changed: () => Promise<void>}} Options
- */
-
-const titleOf = (/** @type {any} */ {vid, group}) => `VLAN ${vid}${group && ` in ${group}`}`;
-
-/** @type {(text: string, onclick: () => unknown, name?: string) => HTMLElement} */
-const button = (text, onclick, name = 'do') =>
-  make('button', {class: name, 'data-writes': 'catalog', onclick}, text);
-
-/** @param {boolean} isNew */
-const fieldsOf = (isNew) => withMetadata([textField('name', 'Name'),
-  textField('vid', 'VID', {hint: isNew ? 'Next free VID in the group' : '', required: !isNew}),
-  labelField('site'),
-  textField('group', 'VLAN group', {suggest: labelField('vlan_group').suggest,
-    hint: isNew ? 'Same as the site' : ''}),
-  textField('description', 'Description'), labelField('tenant'), labelField('role'), tagsField(),
-  textField('status', 'Status', {options: ['active', 'reserved', 'deprecated']})]);
-
-/** @param {string} group */
-async function makeVlan(group) {
-  const isSite = group && (await readOptional('labels', {kind: 'site', name: group})).length > 0;
-  const fields = fieldsOf(true).map((field) =>
-    (field.name === (isSite ? 'metadata.site' : 'group') ? {...field, value: group} : field));
-  return ask('New VLAN', 'Create', fields,
-      async (values, once) => (await write('POST', 'vlans', bodyOf(values), once)).data,
-      {said: (vlan) => `Created ${titleOf(vlan)}.`});
-}
-
-/** @param {string} id */
-async function editVlan(id) {
-  const version = await read(`vlans/${id}`);
-  const fields = fieldsOf(false);
-  return ask(`Edit ${titleOf(version.data)}`, 'Save', fields, async (values, once) =>
-    (await write('PATCH', `vlans/${id}`, patchOf(values, version.data, fields), once)).data,
-  {version, current: () => read(`vlans/${id}`), said: (vlan) => `Saved ${titleOf(vlan)}.`,
-    text: 'If you change the VID or the group, the networks of this VLAN are updated too.'});
-}
-
-const deleteVlan = (/** @type {any} */ vlan) =>
-  ask(`Delete ${titleOf(vlan)}`, 'Delete', [],
-      (_, once) => write('DELETE', `vlans/${vlan.id}`, undefined, once),
-      {text: 'Its VID will become free.', said: () => `Deleted ${titleOf(vlan)}.`});
-
-/** @param {Range[]} ranges */
-const rangesText = (ranges) => ranges.slice(0, rangesMax).map(({first, last}) =>
-  (first === last ? first : `${first}–${last}`)).join(', ') +
-  (ranges.length > rangesMax ? ', …' : '');
-
-/** Draws the used VIDs of a group on a scale from 1 to 4094. @param {any} group */
+/** Draws the used VIDs of a group on a scale from 1 to 4094. @param {Api.VlanGroup} group */
 const strip = ({used, free}) => make('span', {class: 'vids', 'aria-hidden': 'true'},
-    ...[free, used].flatMap((ranges) => ranges.map((/** @type {Range} */ {first, last}) =>
+    ...[free, used].flatMap((ranges) => ranges.map(({first, last}) =>
       make('i', {class: ranges === used && 'used', style: {left: `${(100 * (first - 1)) / vidMax}%`,
         width: `${(100 * (last - first + 1)) / vidMax}%`}}))));
 
-const networkLink = (/** @type {any} */ {cidr, vrf}) =>
-  make('a', {class: 'mono', href: `#/vrf/${encodeURIComponent(vrf)}/net/${cidr}`,
-    onclick: (/** @type {Event} */ event) => event.stopPropagation()},
-  cidr, vrf !== 'default' && ` (${vrf})`);
+/** @param {Api.Vlan} vlan IPv4 comes first. */
+const networksOf = ({networks = []}) =>
+  networks.toSorted((a, b) => Number(a.cidr.includes(':')) - Number(b.cidr.includes(':')));
 
-/** Returns all VLANs, sorted by group and VID. */
-async function readVlans() {
-  let answer = await read('vlans', {limit: pageSize});
-  /** @type {any[]} */
-  const vlans = answer.data;
-  while (answer.next) {
-    answer = await readNext(answer.next);
-    vlans.push(...answer.data);
-  }
-  return vlans.sort((a, b) => a.group.localeCompare(b.group) || a.vid - b.vid);
-}
+/** @param {Api.Vlan} vlan */
+const networkLinks = (vlan) => make('span', {class: 'links'}, ...networksOf(vlan).map((one) =>
+  make('span', {}, networkLink(one), one.vrf !== place().vrf && quiet(` ${one.vrf}`), ' ')));
+
+/** @type {import('./table.js').Column[]} */
+const columns = [
+  {key: 'vid', label: 'VID', value: (vlan) => vlan.vid, isMono: true, width: 60},
+  {key: 'name', label: 'Name', value: (vlan) => vlan.name, isStandard: true, widthMin: 120,
+    phone: 'below'},
+  {key: 'group', label: 'Group', value: (vlan) => vlan.group, isStandard: true, widthMin: 90,
+    phone: 'end',
+    cell: ({group, metadata}) => (group === metadata?.site ? siteLink(group) : group)},
+  {key: 'networks', label: 'Networks', grows: true, isStandard: true, isMono: true,
+    value: (vlan) => networksOf(vlan).map(({cidr}) => cidr).join(' '), cell: networkLinks},
+  {key: 'description', label: 'Description', value: (vlan) => vlan.description, grows: true,
+    isStandard: true},
+  // The group is usually the site.
+  {...metadataColumn('site'), isOptional: true},
+  {key: 'status', label: 'Status', value: (vlan) => vlan.status, isOptional: true}, tagsColumn];
+
+const readVlans = async () => /** @type {Api.Vlan[]} */ (await readAll('vlans'))
+    .sort((a, b) => a.group.localeCompare(b.group) || a.vid - b.vid);
 
 class VlanScreen {
-  /** @param {Options} options */
-  constructor(options) {
-    this.options = options;
-    this.groups = make('div', {class: 'groups', role: 'region', 'aria-label': 'VLAN groups',
-      tabindex: 0});
-    this.chosen = make('section', {class: 'chosen-vlan', 'aria-label': 'Selected VLAN'});
-    const column = (/** @type {string} */ key, /** @type {string} */ label, more = {}) =>
-      ({key, label, value: (/** @type {any} */ vlan) => vlan[key], ...more});
-    this.table = new Table({name: 'vlans', label: 'VLANs', noun: 'VLAN', type: 'vlan',
-      changed: options.changed, objects: readVlans,
-      open: (/** @type {any} */ vlan) => go({cidr: vlan.id}),
-      columns: [column('vid', 'VID', {isMono: true}), column('name', 'Name', {phone: 'below'}),
-        column('group', 'Group', {phone: 'end'}),
-        {key: 'networks', label: 'Networks', grows: true,
-          value: (/** @type {any} */ vlan) =>
-            vlan.networks.map((/** @type {any} */ one) => one.cidr).join(' '),
-          isMono: true},
-        column('description', 'Description', {grows: true}),
-        column('status', 'Status', {isOptional: true}), tagsColumn]});
-    this.element = make('div', {class: 'vlan-parts'}, this.groups, this.table.element, this.chosen);
+  /** @param {() => Promise<void>} changed */
+  constructor(changed) {
+    this.changed = changed;
+    /** @type {Api.VlanGroup[]} */
+    this.groups = [];
+    this.head = make('div');
+    this.menu = make('div');
+    this.ranges = make('div');
+    this.chosen = make('div');
+    this.list = make('div', {class: 'group-list'});
+    this.search = make('input', {type: 'search', 'aria-label': 'Filter groups',
+      placeholder: 'Filter groups', oninput: () => this.drawGroups()});
+    this.searchBox = make('label', {class: 'box', hidden: true}, icon('filter'), this.search);
+    this.table = new Table({name: 'vlans', label: 'VLANs', noun: 'VLAN', type: 'vlan', changed,
+      columns, example: 'vid>100', objects: readVlans,
+      open: (/** @type {Api.Vlan} */ vlan) => go({cidr: vlan.id})});
+    this.element = make('div', {class: 'split vlans'},
+        make('nav', {class: 'sections desktop', 'aria-label': 'VLAN groups'}, this.searchBox,
+            this.list),
+        make('div', {class: 'vlan-parts'}, this.menu,
+            make('div', {class: 'card holder'}, this.ranges, this.table.element), this.chosen));
+    window.addEventListener('hashchange', () => this.element.isConnected && this.drawGroups());
   }
 
   /** @param {string} group */
   async create(group) {
-    const vlan = await makeVlan(group);
-    if (!vlan) return;
-    go({cidr: vlan.id});
-    await this.options.changed();
+    const made = await makeVlans(group);
+    if (!made) return;
+    go({cidr: made.vlan?.id ?? '', 'vlans.filter': filterTerm('group', made.group)});
+    await this.changed();
+  }
+
+  /** The chosen group is the one that the table's filter names, so it is a part of the URL. */
+  drawGroups() {
+    const filter = ` ${place()['vlans.filter'] ?? ''} `;
+    const termOf = (/** @type {Api.VlanGroup} */ {group}) => filterTerm('group', group);
+    const chosen = this.groups.find((one) => filter.includes(` ${termOf(one)} `));
+    const next = chosen && proposable(chosen.free)[0]?.first;
+    const header = pageHeader({title: 'VLANs', primary: {needs: 'catalog',
+      text: next ? `Add VLAN ${next}` : 'Add a VLAN', act: () => this.create(chosen?.group ?? '')}});
+    header.dataset.group = chosen?.group;
+    redraw(this.head, header);
+    const entries = [{name: 'All VLANs', term: '', isChosen: !chosen,
+      count: this.groups.reduce((sum, one) => sum + one.vlan_count, 0)},
+    ...this.groups.map((one) => ({name: one.group || 'No group', term: termOf(one),
+      isChosen: one === chosen, count: one.vlan_count}))];
+    const wanted = this.search.value.trim().toLowerCase();
+    this.searchBox.hidden = this.groups.length <= unfilteredMax && !wanted;
+    redraw(this.list, ...entries.filter(({name, term}) => !term || name.toLowerCase().includes(wanted))
+        .map(({name, term, isChosen, count}) => make('a', {'aria-current': isChosen && 'true',
+          href: linkTo({cidr: '', 'vlans.filter': term})}, make('span', {class: 'cut'}, name), ' ',
+        this.groups.length > 0 && make('span', {class: 'push quiet small'}, numberText(count)))));
+    const select = make('select', {class: 'phone group-menu', 'aria-label': 'Group',
+      onchange: () => go({cidr: '', 'vlans.filter': select.value})}, ...entries.map(
+        ({name, term, isChosen}) => make('option', {value: term, selected: isChosen}, name)));
+    redraw(this.menu, select);
+    redraw(this.ranges, chosen && make('div', {class: 'ranges'}, facts([
+      ['Used VIDs', rangesText(chosen.used) || 'None'],
+      [`${numberText(chosen.free_count)} free`, rangesText(chosen.free) || 'None']]), strip(chosen)));
   }
 
   async showGroups() {
-    const groups = await readOptional('vlan-groups');
-    const row = (/** @type {any} */ one) => make('tr', {},
-        make('td', {}, make('button', {class: 'link', title: 'Show only the VLANs of this group',
-          onclick: () => this.table.setFilter(
-              /\s/.test(one.group) ? `group="${one.group}"` : `group=${one.group}`)},
-        one.group || 'No group')),
-        make('td', {}, strip(one)), make('td', {class: 'mono'}, rangesText(one.used)),
-        make('td', {class: 'mono figure', title: rangesText(one.free)},
-            one.free_count.toLocaleString('en')),
-        make('td', {class: 'figure'}, one.free.length > 0 &&
-          button(`Add VLAN ${one.free[0].first}`, () => this.create(one.group), 'plain')));
-    this.groups.hidden = groups.length === 0;
-    fill(this.groups, make('table', {}, make('thead', {}, make('tr', {},
-        ...['group', `VIDs 1 to ${vidMax}`, 'used', 'free', 'next free'].map((name, i) =>
-          make('th', {scope: 'col', class: i > 2 && 'figure'}, name)))),
-    make('tbody', {}, ...groups.map(row))));
+    this.groups = (await unlessRefused(read('vlan-groups')))?.data ?? [];
+    this.drawGroups();
   }
 
-  /** @param {string} id empty if no VLAN is selected */
-  async showChosen(id) {
-    this.id = id;
-    const vlan = id && await read(`vlans/${id}`).then(({data}) => data, (error) => {
-      if (!(error instanceof Refusal) || error.status !== 404) throw error;
-    });
-    if (this.id !== id) return;
-    this.table.choose(id);
-    this.chosen.hidden = !vlan;
-    if (!vlan) return;
-    const {changed} = this.options;
-    const {site = '', tenant = ''} = vlan.metadata ?? {};
-    const after = (/** @type {() => Promise<any>} */ act) => async () => await act() && changed();
+  /** @param {Api.Vlan} vlan */
+  detailsOf(vlan) {
+    const {site = '', tenant = '', role = ''} = vlan.metadata ?? {};
+    const after = (/** @type {() => Promise<unknown>} */ act) =>
+      async () => await act() && this.changed();
     const addNetwork = async () => (await screenOf('network-forms')).makeNetwork(
         place().vrf, '', {vlan: String(vlan.vid),
           'metadata.site': vlan.group ? site : '', 'metadata.tenant': tenant,
           'metadata.vlan_group': vlan.group === site ? '' : vlan.group});
-    const others = vlan.network_count - vlan.networks.length;
-    fill(this.chosen, make('div', {class: 'title'}, make('h2', {}, titleOf(vlan)),
-        make('span', {}, [vlan.name, vlan.description].filter(Boolean).join(': ')),
-        make('span', {class: 'actions'},
-            make('button', {class: 'do', 'data-writes': 'editor', onclick: after(addNetwork)},
-                'Add network'),
-            button('Edit', after(() => editVlan(id))),
-            vlan.network_count === 0 && button('Delete', after(() => deleteVlan(vlan))))),
-    make('p', {class: 'links'},
-        make('span', {class: 'quiet'}, counted(vlan.network_count, 'network')),
-        ...vlan.networks.map(networkLink), others > 0 && `and ${others} more`));
+    const count = vlan.network_count ?? 0;
+    const others = count - (vlan.networks?.length ?? 0);
+    return make('section', {class: 'card chosen-vlan', 'aria-label': 'Selected VLAN',
+      'data-version': `${vlan.id} ${vlan.revision}`},
+    make('header', {}, make('h2', {class: 'cut'}, titleOf(vlan)),
+        make('span', {class: 'quiet cut desktop'}, vlan.name),
+        make('div', {class: 'line push'},
+            actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork)},
+                'do desktop'),
+            actionButton({text: 'Edit', needs: 'catalog', act: after(() => editVlan(vlan.id))}),
+            menuButton([{text: 'Add network', needs: 'editor', act: after(addNetwork)},
+              {text: 'Show changes', act: () => go({view: 'activity', cidr: vlan.id})},
+              {text: 'Delete', needs: 'catalog', isDanger: true,
+                act: after(() => deleteVlan(vlan))}]),
+            iconButton('close', 'Close', () => go({cidr: ''})))),
+    facts([[counted(count, 'network'), count === 0 ? quiet('None') :
+      make('span', {}, networkLinks(vlan), others > 0 && `and ${others} more`)],
+    ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)], ['Role', role],
+    ['Status', vlan.status], ['Description', vlan.description && withLinks(vlan.description)]]));
+  }
+
+  /** @param {string} id is empty if no VLAN is selected */
+  async showChosen(id) {
+    this.id = id;
+    const answer = /^vlan-\d+$/.test(id) ? await unlessRefused(read(`vlans/${id}`)) : null;
+    if (this.id === id) redraw(this.chosen, answer && this.detailsOf(answer.data));
   }
 }
 
 /** @type {VlanScreen | undefined} */
 let screen;
 
-/**
- * @param {HTMLElement} element
- * @param {import('./screens.js').Context} context
- */
-export async function show(element, {actions: options}) {
-  const {changed} = options;
-  const {cidr: id} = place();
-  const view = id === 'labels' ? 'labels' : 'vlans';
-  const vlans = (screen ??= new VlanScreen(options));
-  const key = `${view} ${isPast()}`;
-  if (element.firstElementChild?.getAttribute('data-view') !== key) {
-    const tab = (/** @type {string} */ cidr, /** @type {string} */ text) =>
-      make('a', {href: linkTo({view: 'vlans', cidr}),
-        'aria-current': (cidr || 'vlans') === view && 'page'}, text);
-    fill(element, make('div', {class: 'screen fills', 'data-view': key},
-        make('div', {class: 'title'}, make('h1', {}, 'VLANs and labels'),
-            view === 'vlans' && make('span', {class: 'actions'},
-                button('New VLAN', () => vlans.create(''), 'do first'))),
-        make('nav', {class: 'tabs', 'aria-label': 'VLAN views'}, tab('', 'VLANs'),
-            tab('labels', 'Sites and labels')),
-        isPast() ? make('p', {class: 'quiet'},
-            'VLANs and labels cannot be listed for an earlier time.') :
-          view === 'vlans' ? vlans.element : make('div', {class: 'part'})));
-  }
-  if (isPast()) return;
-  if (view === 'vlans')
-    await Promise.all([vlans.showGroups(), vlans.table.refresh(), vlans.showChosen(id)]);
-  else
-    await (await screenOf('labels')).showLabels(
-        /** @type {Element} */ (element.querySelector('.part')), changed);
+/** @param {HTMLElement} element @param {import('./screens.js').Context} context */
+export async function show(element, {place: {cidr: id}, actions, isCurrent}) {
+  if (isPast())
+    return void fill(element, pageHeader({title: 'VLANs'}),
+        make('p', {class: 'quiet'}, 'VLANs cannot be listed for an earlier time.'));
+  screen ??= new VlanScreen(actions.changed);
+  if (!element.contains(screen.element)) fill(element, screen.head, screen.element);
+  screen.drawGroups();
+  await Promise.all([screen.showGroups(), screen.table.refresh(), screen.showChosen(id)]);
+  if (isCurrent()) screen.table.choose(id);
 }

@@ -13,6 +13,7 @@ const line = (page, address) => page.locator(`.object[data-key="${address}"]`);
 const marked = (page, address, name) =>
   line(page, address).locator('.state').getByText(new RegExp(`^${name}`, 'i')).waitFor();
 const sheet = (page) => page.getByRole('complementary');
+const attention = (page) => page.getByRole('region', {name: 'Needs attention'});
 const listed = (page, ...hosts) => until(`the table lists ${hosts}`, async () =>
   String(await pane(page).locator('.object').evaluateAll((rows) =>
     rows.map((row) => row.dataset.key))) === String(hosts.map(ip)));
@@ -33,8 +34,8 @@ await flow('without observations, nothing about discovery is shown or loaded', a
   const summary = page.waitForResponse(/observations\/summary/);
   await visit(page, 'Overview');
   await summary;
-  await page.locator('.attention[data-summary]').waitFor({state: 'attached'});
-  check(!await page.locator('.attention').isVisible(), 'the overview has an empty section');
+  await attention(page).waitFor();
+  checkEqual(await attention(page).getByText(/host|device/).count(), 0);
   const files = await page.evaluate(() => performance.getEntriesByType('resource').map(
       ({name}) => name));
   check(!files.some((name) => name.endsWith('observations.js')), 'observations.js was loaded');
@@ -79,13 +80,15 @@ await flow('the filter covers observations', async (page) => {
 }, at(office));
 
 await flow('the overview counts what needs attention and links to it', async (page) => {
-  for (const name of ['1 conflict', '3 unknown', '1 mismatch', '1 stale'])
-    await page.getByRole('columnheader', {name}).waitFor();
+  for (const text of [`Two devices use ${ip(20)}`, `${office} has 3 unknown hosts`,
+    `${ip(11)} responds with another MAC address`, 'It belongs to pc-11'])
+    await attention(page).getByText(text).waitFor();
   await checkAccessible(page, '#network');
   await page.setViewportSize({width: 320, height: 700});
   checkEqual(await page.evaluate(() => document.documentElement.scrollWidth), 320);
   await page.setViewportSize({width: 1440, height: 900});
-  await page.getByRole('link', {name: `1 stale in ${office}`}).click();
+  await attention(page).getByRole('listitem').filter({hasText: '1 host has not been seen'})
+      .getByRole('link', {name: 'Review'}).click();
   await listed(page, 13);
 }, {hash: `#/vrf/${vrf}`});
 
@@ -168,9 +171,12 @@ await flow('new observations appear without a reload', async (page) => {
   await observe({ip: '10.78.0.7', mac: mac(7)});
   await poll('the host is listed', line(page, '10.78.0.7'));
   await visit(page, 'Overview');
-  await page.getByRole('link', {name: `1 unknown in ${quiet}`}).waitFor();
+  await attention(page).getByRole('listitem').first().waitFor();
+  const more = attention(page).getByRole('button', {name: /^Show \d+ more/});
+  if (await more.isVisible()) await more.click();
+  await page.getByText(`${quiet} has 1 unknown host`).waitFor();
   await observe({ip: '10.78.0.8', mac: mac(8)});
-  await poll('the host is counted', page.getByRole('link', {name: `2 unknown in ${quiet}`}));
+  await poll('the host is counted', page.getByText(`${quiet} has 2 unknown hosts`));
 }, {...at(quiet), isAlone: true});
 
 await api('networks', {vrf, cidr: large});

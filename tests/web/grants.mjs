@@ -1,6 +1,6 @@
 // Grants: the buttons follow the user's role in each network, and an admin manages the grants.
 import {api, flow, heading, live, row, servers, signInBy, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, offers, pane, press, submit,
+import {checkAccessible, checkEqual, dialog, enter, offers, pane, pick, press, submit,
   visit} from './steps.mjs';
 
 await signInBy('token');
@@ -33,7 +33,7 @@ async function signInWith(page, token) {
 }
 
 await flow('an admin adds and deletes grants, and puts a token into groups', async (page) => {
-  await press(page, 'New grant');
+  await press(page, 'Add a grant');
   await enter(dialog(page), {Group: markup, 'Within CIDR': '10.57.0.0/20', Site: site});
   await press(dialog(page), 'Create');
   await dialog(page).getByRole('alert').getByText(/viewer/).waitFor(); // It cannot have a scope.
@@ -41,24 +41,24 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
   await dialog(page).getByLabel('Role').selectOption('allocator');
   await submit(page, 'Create');
   checkEqual(await cellsOf(page, 'Grants', markup),
-      [markup, 'allocator', 'default', `within 10.57.0.0/20, site ${site}`, 'Delete']);
+      [markup, 'allocator', `Within 10.57.0.0/20, Site ${site}`, 'default', '']);
 
   await press(page, 'New token');
   // Somebody else's change draws the screen again behind the dialog.
-  const screen = await page.locator('.system').elementHandle();
-  await api('networks', {cidr: '10.60.0.0/24'});
-  await screen.waitForElementState('hidden');
+  const other = await api('grants', {group: 'others', role: 'viewer'});
+  await page.locator('td:text-is("others")').waitFor();
+  await api(`grants/${other.id}`, undefined, 'DELETE');
   await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});
   await dialog(page).getByLabel('Role').selectOption('allocator');
   await press(dialog(page), 'Create');
   await heading(page, 'Secret for token deploy');
   await submit(page, 'Done');
   checkEqual((await cellsOf(page, 'Tokens', 'deploy')).slice(0, 4),
-      ['deploy', 'allocator', 'all', `${markup}, ops`]);
+      ['deploy', 'allocator', 'All', `${markup}, ops`]);
   checkEqual(await pane(page).locator('table img, table b').count(), 0);
   await checkAccessible(page, '#network');
 
-  await press(page, 'Delete');
+  await pick(page.getByRole('table', {name: 'Grants'}).getByRole('row', {name: markup}), 'Delete');
   await dialog(page).getByText(`The group ${markup} will`).waitFor();
   await submit(page, 'Delete');
   await page.getByRole('cell', {name: markup, exact: true}).waitFor({state: 'detached'});
@@ -96,8 +96,8 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   await visit(page, 'System');
   await page.getByText(`Your groups: ${markup}`).waitFor();
   checkEqual(await cellsOf(page, 'Your grants', markup),
-      [markup, 'allocator', 'default', 'within 10.57.0.0/20']);
-  checkEqual(await page.getByRole('button', {name: 'New grant'}).count(), 0);
+      [markup, 'allocator', 'Within 10.57.0.0/20', 'default']);
+  checkEqual(await page.getByRole('button', {name: 'Add a grant'}).count(), 0);
   await checkAccessible(page, '#network');
 }, {hash: hashOf(foreign), ...signedOut});
 
@@ -112,7 +112,7 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await heading(page, foreign);
   await lacks(page, 'Reserve', 'editor');
   await visit(page, 'VLANs');
-  await lacks(page, 'New VLAN', 'editor for all VRFs');
+  await lacks(page, 'Add a VLAN', 'editor for all VRFs');
   await goTo(page, hashOf(covered));
   await enabled(page, 'Reserve');
   await api(`grants/${id}`, undefined, 'DELETE');
@@ -146,7 +146,7 @@ if (servers.ways.proxy) {
     await visit(page, 'System');
     await page.getByText(/^Your groups: .*sales/).waitFor();
     checkEqual(await cellsOf(page, 'Your grants', 'sales'),
-        ['sales', 'allocator', 'default', `site ${site}`]);
+        ['sales', 'allocator', `Site ${site}`, 'default']);
   }, {hash: hashOf(covered), isAlone: true});
 }
 

@@ -97,7 +97,7 @@ await flow('the plan as it was, where nothing can be changed', async (page) => {
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
 await flow('a pasted list is imported after it was said what it does', async (page) => {
-  await page.getByRole('button', {name: 'Paste a list'}).click();
+  await page.getByRole('button', {name: 'Import'}).click();
   await page.getByLabel('Rows').fill('10.3.0.0/16\n10.3.1.0/24\n10.2.0.0/16');
   await page.getByRole('button', {name: 'Preview'}).click();
   await page.getByText('2 networks will be created').waitFor();

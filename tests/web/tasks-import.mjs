@@ -6,15 +6,19 @@ import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from '.
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
 const markup = '<img src=x onerror=alert(1)>';
 
+// The button is "Import a file" while the VRF is empty.
+const openImport = (page) => pane(page).getByRole('button', {name: /^Import/}).click();
+
 async function paste(page, rows) {
-  await press(pane(page), 'Paste a list');
+  await openImport(page);
   await enter(dialog(page), {Rows: rows});
   await press(page, 'Preview');
 }
 
 async function upload(page, name, content) {
+  await openImport(page);
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'),
-    press(pane(page), 'Import a file')]);
+    press(dialog(page), 'Choose a file')]);
   await chooser.setFiles({name, mimeType: 'application/octet-stream',
     buffer: Buffer.from(content)});
 }
@@ -23,7 +27,8 @@ if (way.hasGrowth)
   await flow('task: see when networks will run out', async (page) => {
     const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
     check(date, 'the API has no forecast');
-    await page.getByRole('row', {name: cidr}).getByText(`Full around ${date}`).waitFor();
+    await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
+        .getByText(/^In \d+ days$/).waitFor();
   });
 
 await flow('task: import subnets from CSV', async (page) => {

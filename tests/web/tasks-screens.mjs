@@ -146,9 +146,9 @@ await flow('task: undo a release or deletion', async (page) => {
   checkEqual(await api('networks?cidr=10.101.1.0/24'), []);
   await heading(page, 'Overview');
   await press(pane(page).getByRole('row').filter({hasText: 'Deleted network 10.101.1.0/24'}),
-      'Restore all');
+      'Restore 2');
   await dialog(page).getByText('10.101.1.1 will be restored').waitFor();
-  await submit(page, 'Restore');
+  await submit(page, 'Undo 2 changes');
   checkEqual((await holder('10.101.1.1')).hostname, 'last-one');
 }, at(users, '?sel=10.100.20.150'));
 
@@ -181,7 +181,7 @@ await flow('task: see what changed in a subnet', async (page) => {
 }, at(users));
 
 await flow('a second network in a VLAN needs confirmation, and Ctrl+Z undoes it', async (page) => {
-  await press(pane(page), 'New network');
+  await press(pane(page), 'Add a network');
   await enter(dialog(page), {CIDR: '10.100.21.0/24', Site: 'Paris', VLAN: '20'});
   await press(dialog(page), 'Create');
   await page.getByRole('alert').getByText(`already has the network ${users}`).waitFor();
@@ -194,7 +194,7 @@ await flow('a second network in a VLAN needs confirmation, and Ctrl+Z undoes it'
 });
 
 await flow('task: create a VRF, and resize and move a network', async (page) => {
-  await press(pane(page), 'New VRF');
+  await pick(pane(page), 'New VRF');
   await submit(page, 'Create', {Name: 's-lab'});
   await heading(page, 'Start your address plan');
   await page.evaluate((hash) => (location.hash = hash), at('10.101.2.0/26').hash);
@@ -215,6 +215,7 @@ await api('labels', {kind: 'site', name: 'Lyon', metadata: {vid_ranges: '100-199
 await api('vlans', {vid: 100, name: markup, metadata: {site: 'Lyon'}});
 await flow('task: get the next free VLAN ID', async (page) => {
   await visit(page, 'VLANs');
+  await page.getByRole('navigation', {name: 'VLAN groups'}).getByRole('link', {name: 'Lyon'}).click();
   await press(page, 'Add VLAN 101');
   await submit(page, 'Create', {Name: 'guests'});
   await heading(page, 'VLAN 101 in Lyon');
@@ -228,10 +229,12 @@ await flow('task: get the next free VLAN ID', async (page) => {
 });
 
 await flow('renaming a site changes its networks', async (page) => {
-  await press(page.getByRole('row', {name: 'Lyon'}), 'Edit');
+  await page.getByRole('link', {name: 'Lyon'}).click();
+  await press(pane(page), 'Edit');
   await submit(page, 'Save', {Name: 'Lyon East', Description: markup});
   checkEqual((await api('networks/10.102.0.0/24')).metadata.site, 'Lyon East');
-  await page.getByRole('cell', {name: markup}).waitFor();
+  await heading(page, 'Lyon East');
+  await page.getByRole('region', {name: 'Details'}).getByText(markup).waitFor();
   await checkAccessible(page, '#network');
 }, {hash: '#/vrf/default/vlans/labels'});
 
@@ -247,5 +250,6 @@ await flow('task: create a token', async (page) => {
 await flow('the overview reports a health problem', async (page) => {
   await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
   await page.reload();
-  await page.getByText('The server needs attention: the disk is full').waitFor();
+  await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
+      .getByText('the disk is full').waitFor();
 }, {isAlone: true});

@@ -1,0 +1,149 @@
+// The page of a site, totals, merging labels, ranges of VLANs, and access to one subnet.
+import {api, check, flow, heading, until} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, exported, pane, pick, press, submit, visit}
+  from './steps.mjs';
+
+const vrf = 'sites';
+const at = (path) => ({hash: `#/vrf/${vrf}/${path}`});
+const markup = '<img src=x>';
+const region = (page, name) => page.getByRole('region', {name, exact: true});
+const link = (scope, name) => scope.getByRole('link', {name, exact: true});
+const network = (cidr, metadata, more) => api('networks', {vrf, cidr, metadata, ...more});
+const vidsIn = async (group) => (await api(`vlans?group=${group}`)).map(({vid}) => vid);
+
+async function checkPhone(page) {
+  await page.setViewportSize({width: 360, height: 740});
+  await until('nothing scrolls sideways',
+      () => page.locator('.page').evaluate((one) => one.scrollWidth <= one.clientWidth));
+  await page.setViewportSize({width: 1440, height: 900});
+}
+
+await api('vrfs', {name: vrf});
+await api('labels', {kind: 'site', name: 'York', description: markup, metadata: {
+  contact: 'noc@example.com', runbook: 'https://wiki.example.com/york', x: 'javascript:alert(1)'}});
+await network('10.20.0.0/16', {site: 'York'});
+const phones = await network('10.20.12.0/24', {site: 'York', tenant: 'Umbrella'},
+    {vlan: 120, description: 'Phones'});
+await network('10.21.0.0/24', {site: 'Hull', tenant: 'Umbrella'});
+await api('allocations', {network_id: phones.id, count: 127, contiguous: false});
+await api('vlans', {vid: 130, name: 'spare', metadata: {site: 'York'}});
+await api('grants', {group: 'york-it', role: 'editor', site: 'York', vrfs: [vrf]});
+await api('grants', {group: 'hull-it', role: 'editor', site: 'Hull', vrfs: [vrf]});
+
+await flow('a site has a page with its map, networks, details, grants and changes', async (page) => {
+  await link(pane(page).locator('.facts'), 'York').click();
+  await heading(page, 'York');
+  await region(page, 'Address space').locator('canvas').waitFor();
+  const rows = page.getByRole('table', {name: 'Networks and VLANs'});
+  await rows.getByRole('row', {name: '10.20.12.0/24 Phones 120 Umbrella 50%'}).waitFor();
+  await link(rows, '130 · spare').waitFor();
+  checkEqual(await rows.getByText('10.21.0.0/24').count(), 0);
+  await region(page, 'Details').getByText(markup).waitFor();
+  checkEqual(await region(page, 'Details').getByRole('link').evaluateAll((all) =>
+    all.map(({href}) => href)), ['mailto:noc@example.com', 'https://wiki.example.com/york']);
+  await region(page, 'Who can make changes').getByText('york-it').waitFor();
+  checkEqual(await page.getByText('hull-it').count(), 0);
+  await region(page, 'Recent changes').getByText('Allocated 127 addresses').waitFor();
+  await api('allocations', {network_id: phones.id, hostname: 'latest'});
+  await region(page, 'Recent changes').getByText('latest').waitFor();
+  await checkAccessible(page, '#network');
+  await checkPhone(page);
+  await link(rows, 'Umbrella').click();
+  await heading(page, 'Umbrella');
+  await link(rows, 'Hull').waitFor();
+}, at('net/10.20.12.0/24'));
+
+await flow('the lists of sites and tenants have totals that can be exported', async (page) => {
+  await page.getByRole('grid', {name: 'Sites'}).getByRole('row', {name: 'York'})
+      .getByRole('gridcell', {name: '128', exact: true}).waitFor();
+  await checkAccessible(page, '#network');
+  await checkPhone(page);
+  await link(pane(page), 'Tenants').click();
+  await page.getByLabel('Filter tenants').fill('umbrella');
+  await page.getByText(/^1 of \d+ tenants?$/).waitFor();
+  const [names, values] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n').map(
+      (line) => line.split(','));
+  checkEqual(['name', 'networks', 'ipv4_allocated', 'ipv4_available'].map(
+      (name) => values[names.indexOf(name)]), ['Umbrella', '2', '128', '380']);
+}, at('sites'));
+
+await flow('a sheet of sites is imported with its addresses and contacts', async (page) => {
+  await press(pane(page), 'Import');
+  await enter(dialog(page), {Rows: 'Site,Address,Contact\nRipon,1 Example Street,Reception'});
+  await press(page, 'Preview');
+  await dialog(page).getByText('1 Example Street').first().waitFor();
+  await submit(page, 'Import');
+  await link(pane(page), 'Ripon').click();
+  await region(page, 'Details').getByText('1 Example Street').waitFor();
+}, at('sites'));
+
+await network('10.22.0.0/24', {site: 'york'}, {vlan: 140});
+await flow('sites that differ in case are pointed out, and merged in one write', async (page) => {
+  await press(page.locator('.alike', {hasText: 'York and york differ only in case'}), 'Merge');
+  await dialog(page).getByText('1 network and 1 VLAN will move from york to York').waitFor();
+  await checkAccessible(page, 'dialog');
+  await submit(page, 'Merge');
+  await link(page.getByRole('table', {name: 'Networks and VLANs'}), '10.22.0.0/24').waitFor();
+  checkEqual([await vidsIn('York'), await api('labels?name=york')], [[120, 130, 140], []]);
+  await press(page.locator('.toast'), 'Undo');
+  await page.getByText('differ only in case').waitFor();
+  checkEqual(await vidsIn('york'), [140]);
+}, at('sites'));
+
+await flow('renaming a site to the name of another offers the merge', async (page) => {
+  await press(pane(page), 'Edit');
+  await enter(dialog(page), {Name: 'York'});
+  await press(dialog(page), 'Save');
+  await page.getByRole('alert').getByText('1 network and 1 VLAN will move').waitFor();
+  await submit(page, 'Merge into York');
+  await heading(page, 'York');
+  checkEqual((await api(`networks?vrf=${vrf}&cidr=10.22.0.0/24`))[0].metadata.site, 'York');
+
+  await visit(page, 'Sites');
+  await press(page, 'Add a site');
+  await enter(dialog(page), {Name: 'YORK'});
+  await press(dialog(page), 'Create');
+  await page.getByRole('alert').getByText('differs only in case').waitFor();
+  checkEqual(await api('labels?name=YORK'), []);
+}, at('sites/york'));
+
+await flow('VLAN 1 is not proposed, in an existing group or in a new one', async (page) => {
+  await page.getByRole('navigation', {name: 'VLAN groups'}).getByRole('link', {name: 'York'}).click();
+  await press(page, 'Add VLAN 2');
+  await submit(page, 'Create');
+  await heading(page, 'VLAN 2 in York');
+  await checkPhone(page);
+  await press(page, 'Add VLAN 3');
+  await enter(dialog(page), {Site: 'Selby'});
+  await dialog(page).getByText('VLAN 2 will be created in Selby').waitFor();
+  await submit(page, 'Create');
+  checkEqual(await vidsIn('Selby'), [2]);
+}, at('vlans'));
+
+await flow('a range of VLANs is created in one write', async (page) => {
+  await press(page, 'Add a VLAN');
+  await enter(dialog(page), {Site: 'York', Name: 'cust-{vid}', VID: '125-135'});
+  await dialog(page).getByText('Already in use in York: VID 130.').waitFor();
+  await enter(dialog(page), {VID: '3110-3100'});
+  await press(dialog(page), 'Create');
+  await page.getByRole('alert').getByText('is not a VID or a range').waitFor();
+  await enter(dialog(page), {VID: '3100-3110'});
+  await dialog(page).getByText('11 VLANs will be created in York, from 3100 (cust-3100)').waitFor();
+  await checkAccessible(page, 'dialog');
+  await submit(page, 'Create');
+  await page.getByRole('gridcell', {name: 'cust-3110'}).waitFor();
+  const made = (await api('vlans?group=York')).filter(({vid}) => vid >= 3100);
+  check(made.length === 11 && made.every(({vid, name, revision}) =>
+    name === `cust-${vid}` && revision === made[0].revision), JSON.stringify(made));
+}, at('vlans'));
+
+await flow('an admin gives a group one subnet from the page of that subnet', async (page) => {
+  await pick(pane(page), 'Give a group access');
+  await enter(dialog(page), {Group: 'helpdesk'});
+  await dialog(page).getByText('allocator in the networks within 10.20.12.0/24').waitFor();
+  await submit(page, 'Create');
+  checkEqual((await api(`grants?network=${phones.id}`)).filter(({within}) => within).map(
+      ({group, role, within}) => [group, role, within]), [['helpdesk', 'allocator', phones.cidr]]);
+}, at('net/10.20.12.0/24'));
+
+for (const {id} of await api('grants')) await api(`grants/${id}`, undefined, 'DELETE');

@@ -1,0 +1,107 @@
+// What the overview, the page of a site and the System screen share: simple tables, reads that may
+// be refused, and redrawing that does not disturb the user.
+import {Refusal, read, readNext} from './api.js';
+import {fill, localTime, make} from './elements.js';
+import {linkTo} from './place.js';
+import {timeAgo} from './widgets.js';
+
+/** @typedef {import('./elements.js').Child} Child */
+
+const pageSize = 1000;
+
+export const numberText = (/** @type {number | string} */ count) =>
+  Number(count).toLocaleString('en');
+
+export const quiet = (/** @type {Child[]} */ ...text) => make('span', {class: 'quiet'}, ...text);
+
+/** The number beside the title of a card. @param {number} count */
+export const countTag = (count) => make('span', {class: 'tag'}, numberText(count));
+
+/** The link at the end of a card's header. @param {string} text @param {Record<string, string>} to */
+export const cardLink = (text, to) =>
+  make('a', {class: 'push', href: linkTo({cidr: '', ...to})}, text);
+
+/** Shows how long ago something happened, with the exact time as a tooltip. */
+export const ago = (/** @type {string} */ time) =>
+  make('time', {datetime: time, title: localTime(time)}, timeAgo(time));
+
+/** A bar and a percentage. @param {number} percent */
+export const share = (percent, isFull = false) =>
+  make('span', {class: isFull ? 'usage warn' : 'usage'},
+      make('span', {class: isFull ? 'use full' : 'use'}, make('i', {style: {width: `${percent}%`}})),
+      make('span', {}, percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`));
+
+/** Returns a term for the filter of a table. @param {string} key @param {string} value */
+export const filterTerm = (key, value) => `${key}=${/\s/.test(value) ? `"${value}"` : value}`;
+
+/**
+ * A row of large numbers. Entries without a number are left out.
+ * @param {[string, number | string | null | undefined, Record<string, string>?][]} entries
+ */
+export const figures = (entries) => make('div', {class: 'card totals'}, ...entries.map(
+    ([name, value, to]) => value !== null && value !== undefined &&
+      make(to ? 'a' : 'div', {href: to && linkTo({cidr: '', ...to})},
+          make('b', {}, typeof value === 'number' ? numberText(value) : value), ' ',
+          make('span', {class: 'quiet small'}, name))));
+
+/**
+ * @param {string} name
+ * @param {(string | [string, string])[]} columns headings, each with an optional class
+ * @param {(Child[] | HTMLElement)[]} rows the cells of each row, or a complete row
+ */
+export function table(name, columns, rows) {
+  const heads = columns.map((column) => [column].flat());
+  return make('table', {'aria-label': name},
+      make('thead', {}, make('tr', {}, ...heads.map(([text, className]) =>
+        make(text ? 'th' : 'td', {scope: text && 'col' || null, class: className}, text)))),
+      make('tbody', {}, ...rows.map((cells) => (Array.isArray(cells) ?
+        make('tr', {}, ...cells.map((cell, i) => make('td', {class: heads[i][1]}, cell))) : cells))));
+}
+
+/**
+ * Replaces the content of an element only if it differs, so that selected text stays selected.
+ * The keyboard focus moves to the control that takes the place of the focused one.
+ * @param {Element} element
+ * @param {Child[]} children
+ */
+export function redraw(element, ...children) {
+  const nodes = children.filter((child) => child instanceof Node);
+  if (nodes.length === element.childNodes.length &&
+      nodes.every((node, i) => node.isEqualNode(element.childNodes[i]))) return;
+  const controls = () => /** @type {HTMLElement[]} */ (
+    [...element.querySelectorAll('a, button, select, summary')]);
+  const focused = controls().findIndex((one) => one === document.activeElement);
+  fill(element, ...nodes);
+  if (focused >= 0) controls()[focused]?.focus({preventScroll: true});
+}
+
+/**
+ * Returns null if the user may not read this, or if it does not exist. A node of an older version
+ * can also lack the route.
+ * @template Result
+ * @param {Promise<Result>} reading
+ */
+export const unlessRefused = (reading) => reading.catch((error) => {
+  if (error instanceof Refusal && [403, 404].includes(error.status)) return null;
+  throw error;
+});
+
+/** Reads all pages of a list. @param {string} path @param {import('./api.js').Query} [query] */
+export async function readAll(path, query = {}) {
+  let answer = await read(path, {limit: pageSize, ...query});
+  const items = answer.data;
+  while (answer.next) {
+    answer = await readNext(answer.next);
+    items.push(...answer.data);
+  }
+  return items;
+}
+
+/** Calls a function regularly while an element is on a visible page. */
+export function repeatWhileShown(/** @type {Element} */ element, /** @type {number} */ intervalMs,
+    /** @type {() => unknown} */ act) {
+  const timer = setInterval(() => {
+    if (!element.isConnected) clearInterval(timer);
+    else if (document.visibilityState === 'visible') act();
+  }, intervalMs);
+}

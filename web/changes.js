@@ -1,0 +1,260 @@
+// A list of changes, newest first. Each write is one row with its user, its message and a button
+// that undoes it. A write that changed several objects can be expanded.
+import {Refusal, isPast, read, readNext, reload, screenOf, write} from './api.js';
+import {counted, fill, icon, localTime, make} from './elements.js';
+import {linkTo} from './place.js';
+import {timeAgo, withLinks} from './widgets.js';
+
+const [{ask}, {ago, numberText, quiet}] =
+  await Promise.all([screenOf('dialogs'), screenOf('cards')]);
+
+const pageSize = 50;
+const entriesPageSize = 100; // of an expanded write
+const objectsMax = 10; // The undo dialog counts the rest.
+const phrasesMax = 3; // The summary of a write counts the rest.
+// The sentence about a new object already gives these fields, or they are internal.
+const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
+  'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug'];
+/** The nouns of the actions that change an object, in the order in which a summary names them. */
+const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
+  ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label']]);
+
+/** @typedef {Api.HistoryItem} Item */
+
+const textOf = (/** @type {unknown} */ value) =>
+  (Array.isArray(value) ? value.join(', ') : String(value));
+
+/** Shows the old and new values of an entry. @param {Item} entry */
+function differences({action, changes}) {
+  const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
+  return (changes ?? []).filter(({field}) => !isWhole || !obvious.includes(field)).map((change) => {
+    const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
+    return make('span', {class: 'difference'},
+        quiet(`${change.field.replace(/^metadata\./, '').replaceAll('_', ' ')}: `),
+        had && make('del', {}, textOf(change.old)), had && ' → ',
+        has ? make('ins', {}, textOf(change.new)) : '(empty)');
+  });
+}
+
+/**
+ * Describes one entry in a sentence that links to its object.
+ * @param {Item} entry
+ * @param {boolean} isBrief leaves out the network of an address
+ */
+function sentence({action, name, resource, details, changes}, isBrief = false) {
+  let text = details || `${action.replaceAll('_', ' ')}: ${name || resource}`;
+  if (isBrief && resource.startsWith('alloc-')) text = text.replace(/ in [\da-f.:]+\/\d+/, '');
+  if (details && action.endsWith('_updated') && changes?.length)
+    text = text.replace(/: [a-z_, ]+$/, '');
+  const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
+  if (at < 0 || !name) return [text];
+  return [text.slice(0, at),
+    make('a', {class: !resource.startsWith('vlan') && 'mono', href: `#/find/${resource}`}, name),
+    text.slice(at + name.length)];
+}
+
+/** Returns the actions of a write that changed objects, with their counts. @param {Item} item */
+function objectActions({action, actions = {[action]: 1}}) {
+  return [...nouns].flatMap(([prefix, noun]) => Object.entries(actions)
+      .filter(([name]) => name.startsWith(`${prefix}_`))
+      .map(([name, count]) => ({name, noun, verb: name.slice(prefix.length + 1),
+        count: Number(count)})));
+}
+
+const sumOf = (/** @type {{count: number}[]} */ actions) =>
+  actions.reduce((sum, {count}) => sum + count, 0);
+
+/** Describes a write, such as "Created 2 networks and allocated 1,000 addresses". */
+function summary(/** @type {Item} */ item, isBrief = false) {
+  const actions = objectActions(item);
+  const isUndo = Boolean(item.actions?.write_undone);
+  if (Number(item.count ?? 1) === 1 || actions.length === 0) return sentence(item, isBrief);
+  // The item is one of the write's entries. It keeps its sentence if it is the main change.
+  const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
+  const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}) =>
+    `${verb} ${counted(count, noun).replace(/sss$/, 'sses')}`);
+  if (actions.length > phrasesMax)
+    phrases.push(`made ${counted(sumOf(actions.slice(phrasesMax)), 'other change')}`);
+  const text = [...(isNamed ? [''] : []), ...phrases].join(', ').replace(/, (?!.*, )/, ' and ');
+  if (isNamed) return [...sentence(item, isBrief), text];
+  return [isUndo ? `Undid a change, which ${text}` : text[0].toUpperCase() + text.slice(1)];
+}
+
+/**
+ * A write is represented by its first entry, but the deletion of a network begins with its hosts.
+ * This puts the entry of the one main object in its place, so that the summary can name it.
+ * @param {Item} item
+ * @param {import('./api.js').Query} query
+ * @returns {Promise<Item>}
+ */
+async function withMainEntry(item, query) {
+  const [main] = objectActions(item);
+  if (main?.count !== 1 || main.name === item.action || item.actions?.write_undone) return item;
+  const {data: [entry]} =
+    await read('history', {...query, revision: item.revision, action: main.name, limit: 1});
+  return {...item, ...entry, undoable: item.undoable};
+}
+
+/** @param {Item} item @returns {import('./api.js').Need} */
+function needToUndo(item) {
+  // A network implies its labels and its VLAN, so its editor can undo their creation too.
+  const changed = objectActions(item).map(({noun}) => noun);
+  if (changed.includes('network') || changed.includes('reservation')) return 'editor';
+  return changed.includes('address') ? 'allocator' : 'catalog';
+}
+
+/**
+ * Lists everything that the undo of a write would change, and asks for confirmation. The count
+ * comes from the dry run, because a filtered list may show only a part of the write.
+ * @param {Item} item
+ * @param {string} verb
+ */
+async function undo(item, verb) {
+  const path = `revisions/${item.revision}/undo`;
+  const subtitle = [item.user, localTime(item.timestamp), item.message].filter(Boolean).join(' · ');
+  const text = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
+    make('div', {class: 'undone'}, make('p', {}, make('b', {}, ...summary(item))),
+        title && make('p', {}, title),
+        make('ul', {}, ...lines.slice(0, objectsMax).map((line) => make('li', {}, line)),
+            lines.length > objectsMax &&
+              make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)));
+  /** @type {Api.UndoReport} */
+  let report;
+  try {
+    report = (await write('POST', path, {dry_run: true}, {key: ''})).data;
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    const {conflicts} = error.problem;
+    await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle,
+      hasCancel: false, text: conflicts ?
+        text('Undo these later changes first, or make the change manually:', conflicts) :
+        text('', [error.message])});
+    return;
+  }
+  const count = report.objects.length;
+  const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
+  const done = await ask(title, count > 1 ? title : verb, [],
+      (_, once) => write('POST', path, undefined, once), {subtitle,
+        said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
+          'The change was undone.'),
+        text: text('', report.objects.map(({action, kind, name}) =>
+          `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`))});
+  if (done) await reload();
+}
+
+/** @param {Item} item */
+function undoButton(item) {
+  const actions = objectActions(item);
+  const isRemoval = actions.length > 0 &&
+    actions.every(({verb}) => ['released', 'deleted'].includes(verb));
+  const [verb, count] = [isRemoval ? 'Restore' : 'Undo', sumOf(actions)];
+  return make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
+    onclick: () => undo(item, verb)}, icon('undo'), count > 1 ? `${verb} ${numberText(count)}` : verb);
+}
+
+/**
+ * Appends the items of a response, and a button that reads the next page.
+ * @param {Element} list
+ * @param {import('./api.js').Answer<Item[]>} answer
+ * @param {(item: Item) => Element | false} draw
+ * @param {(button: Element) => Element} wrap makes the button a valid child of the list
+ */
+function appendPage(list, {data, next}, draw, wrap) {
+  list.append(...data.flatMap((item) => draw(item) || []));
+  if (!next) return;
+  const more = list.appendChild(wrap(make('button', {class: 'link', onclick: async () => {
+    const page = await readNext(next);
+    if (!more.isConnected) return;
+    more.remove();
+    appendPage(list, page, draw, wrap);
+  }}, 'Show more')));
+}
+
+/**
+ * Returns the button that expands a write, and the list of its entries.
+ * @param {Item} item
+ * @param {import('./api.js').Query} query
+ */
+function expander({revision, count = 1}, query) {
+  const list = make('ul', {class: 'entries', hidden: true});
+  const toggle = async () => {
+    list.hidden = !list.hidden;
+    button.ariaExpanded = String(!list.hidden);
+    if (list.hidden || list.firstChild) return;
+    const answer = await read('history', {...query, revision, limit: entriesPageSize});
+    fill(list);
+    appendPage(list, answer, (entry) => make('li', {class: 'what'},
+        make('span', {}, ...sentence(entry)), ...differences(entry)),
+    (more) => make('li', {}, more));
+  };
+  const button = make('button', {class: 'plain expand', 'aria-expanded': 'false', onclick: toggle},
+      icon('right'), `${numberText(count)} entries`);
+  return [button, list];
+}
+
+/** @param {Item} item @param {import('./api.js').Query} query @param {boolean} isBrief */
+function row(item, query, isBrief) {
+  const {user, timestamp, message} = item;
+  const cell = (/** @type {string} */ name,
+      /** @type {import('./elements.js').Child[]} */ ...children) =>
+    make('div', {class: name, role: 'cell'}, ...children);
+  const isGroup = Number(item.count ?? 1) > 1;
+  const text = make('span', {}, ...summary(item, isBrief));
+  if (isGroup)
+    void withMainEntry(item, query).then((named) =>
+      named !== item && fill(text, ...summary((item = named), isBrief)));
+  const [button, entries] = isGroup && !isBrief ? expander(item, query) : [];
+  const isUpdate = item.action.endsWith('_updated');
+  return make('div', {class: 'entry', role: 'row', 'data-revision': item.revision},
+      cell('when quiet', isBrief ? ago(timestamp) : localTime(timestamp)),
+      cell('by', make('a', {class: 'quiet', title: `Show the changes by ${user}`,
+        href: linkTo({view: 'activity', cidr: '', by: user})}, user)),
+      cell('what', text, ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button,
+          entries),
+      cell('why', message && withLinks(message)),
+      cell('end', item.undoable && !isPast() && undoButton(item)));
+}
+
+/**
+ * Shows the changes that match a query. New ones are added at the top, and the rows that are
+ * already shown stay in place, so an expanded write stays open.
+ * @param {Element} element
+ * @param {import('./api.js').Query} query
+ * @param {{at?: string, limit?: number}} options `at` hides later changes. With `limit`, the list
+ *   is the brief one of a card.
+ */
+export async function showChanges(element, query, {at = '', limit} = {}) {
+  const key = JSON.stringify([query, at]);
+  element.setAttribute('data-wanted', key);
+  const until = at && new Date(at).toISOString();
+  const {resource, actor} = query;
+  // Only the audit log can start at a given time, but it has few filters and does not group.
+  const isAudit = until && !['ip', 'within', 'site', 'tenant', 'q'].some((name) => query[name]);
+  /** @type {import('./api.js').Answer<Item[]>} */
+  const answer = await (isAudit ? read('audit', {limit: limit ?? pageSize, resource, actor, until}) :
+    read('history', {...query, limit: limit ?? pageSize, group: 'write'}));
+  if (element.getAttribute('data-wanted') !== key) return;
+  const draw = (/** @type {Item} */ item) =>
+    (!until || Date.parse(item.timestamp) <= Date.parse(until)) && row(item, query, Boolean(limit));
+  const old = element.querySelector('.changes');
+  const newest = old?.querySelector('[data-revision]')?.getAttribute('data-revision');
+  const known = answer.data.findIndex(({revision}) => String(revision) === newest);
+  if (old?.getAttribute('data-query') === key && known >= 0) {
+    old.prepend(...answer.data.slice(0, known).flatMap((item) => draw(item) || []));
+    while (limit && old.children.length > limit) old.lastChild?.remove();
+    return;
+  }
+  const list = make('div', {class: limit ? 'changes brief' : 'changes', role: 'table',
+    'aria-label': 'Changes', 'data-query': key});
+  const note = (/** @type {Node | string} */ content) =>
+    make('div', {class: 'last quiet', role: 'row'}, make('span', {role: 'cell'}, content));
+  appendPage(list, limit ? {...answer, next: null} : answer, draw, note);
+  if (!list.firstChild) list.append(note('No changes were found.'));
+  if (old) old.replaceWith(list);
+  else element.append(list);
+}
+
+/** Updates texts such as "5 minutes ago". @param {Element} element */
+export function refreshTimes(element) {
+  for (const time of element.querySelectorAll('time')) time.textContent = timeAgo(time.dateTime);
+}

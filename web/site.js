@@ -1,0 +1,265 @@
+// The page of a site: its address space, networks, VLANs, details, grants and recent changes.
+// A tenant, a role, a VLAN group and a tag have the same page, with the parts that apply to them.
+import {contains, parsePrefix, shortNumber} from './addresses.js';
+import {missingRole, read, screenOf} from './api.js';
+import {fill, make} from './elements.js';
+import {mapOfNetwork} from './map.js';
+import {prefixOfNetwork, usageOf, vlanOf} from './network-columns.js';
+import {go, linkTo} from './place.js';
+import {labelOf} from './table-layout.js';
+import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
+  from './widgets.js';
+
+const [{cardLink, countTag, figures, filterTerm, numberText, quiet, redraw, table, unlessRefused},
+  {showChanges, refreshTimes}, labels] =
+  await Promise.all([screenOf('cards'), screenOf('changes'), screenOf('labels')]);
+
+const networksMax = 500; // that are read; the Networks page lists all of them
+const rowsMax = 100;
+const changesMax = 5;
+const blocksMax = 4; // outermost networks that can be chosen for the map
+
+/**
+ * @typedef {Api.Label['kind']} Kind
+ * @typedef {import('./screens.js').Context} Context
+ * @typedef {{label?: Api.Label, alike: Api.Label[], networks: Api.Network[], count: number,
+ *   vlans: Api.Vlan[], totals?: Api.Totals}} Data
+ */
+
+/** @param {Kind} kind @param {string} name @returns {Promise<Data>} */
+async function readData(kind, name) {
+  const filter = {[kind === 'vlan_group' ? 'metadata.vlan_group' : kind]: name};
+  const [alike, networks, vlans, totals] = await Promise.all([
+    unlessRefused(labels.readAlike(kind, name)),
+    read('networks', {...filter, stats: 'true', count: 'true', limit: networksMax}),
+    unlessRefused(read('vlans',
+        {...(kind === 'vlan_group' ? {group: name} : filter), limit: networksMax})),
+    ['site', 'tenant', 'role'].includes(kind) ?
+      unlessRefused(read('stats/totals', {by: kind, ...filter})) : null]);
+  /** @type {Api.Network[]} */
+  const list = networks.data;
+  const prefixes = new Map(list.map((network) => [network, prefixOfNetwork(network)]));
+  const order = (/** @type {Api.Network} */ a, /** @type {Api.Network} */ b) => {
+    const [x, y] = [prefixes.get(a), prefixes.get(b)];
+    return a.vrf.localeCompare(b.vrf) ||
+      (x && y ? x.family - y.family || Number(x.value - y.value) || x.length - y.length : 0);
+  };
+  return {label: alike?.find((one) => one.name === name), alike: alike ?? [],
+    networks: list.sort(order), count: networks.total ?? list.length, vlans: vlans?.data ?? [],
+    totals: totals?.data[0]};
+}
+
+/** Returns the networks that no other one contains. @param {Api.Network[]} networks sorted */
+function outermost(networks) {
+  /** @type {Api.Network[]} */
+  const found = [];
+  for (const network of networks) {
+    const last = found.at(-1);
+    if (last?.vrf !== network.vrf || !contains(prefixOfNetwork(last), prefixOfNetwork(network)))
+      found.push(network);
+  }
+  return found;
+}
+
+/**
+ * Returns the grants that let a group change some of a label's networks. The server decides for
+ * the outermost networks, which can inherit a site or a tenant. The others are matched here.
+ * @param {Kind} kind
+ * @param {string} name
+ * @param {Api.Network[]} networks
+ * @returns {Promise<Api.Grant[] | null>} null unless the user is an admin
+ */
+async function readGrants(kind, name, networks) {
+  if (missingRole('admin')) return null;
+  const all = await unlessRefused(read('grants'));
+  if (!all || all.data.length === 0) return all?.data ?? null;
+  const [{data: vrfs}, ...lists] = await Promise.all([read('vrfs'), ...outermost(networks)
+      .slice(0, blocksMax).map(({id}) => unlessRefused(read('grants', {network: id})))]);
+  const certain = new Set(lists.flatMap((list) => list?.data ?? []).map(({id}) => id));
+  const vrfIds = new Map(vrfs.map((/** @type {Api.Vrf} */ vrf) => [vrf.name, vrf.id]));
+  const covers = (/** @type {Api.Grant} */ grant, /** @type {Api.Network} */ network) => {
+    const [block, prefix] = [parsePrefix(grant.within ?? ''), prefixOfNetwork(network)];
+    return (grant.vrfs.length === 0 || grant.vrfs.includes(vrfIds.get(network.vrf))) &&
+      (!block || contains(block, prefix) || contains(prefix, block)) &&
+      (!grant.site || grant.site === network.metadata?.site) &&
+      (!grant.tenant || grant.tenant === network.metadata?.tenant);
+  };
+  return all.data.filter((/** @type {Api.Grant} */ grant) => grant.role !== 'viewer' &&
+    (certain.has(grant.id) || grant[kind === 'site' ? kind : 'tenant'] === name ||
+      networks.some((network) => covers(grant, network))));
+}
+
+/** @param {Api.Grant[]} grants */
+async function grantsCard(grants) {
+  const {groupOf, scopeOf} = await screenOf('access');
+  return card('Who can make changes', [cardLink('Grants', {view: 'system', cidr: 'grants'})],
+      grants.length === 0 ? make('p', {class: 'quiet'}, 'No group has a grant here. The role of a ' +
+        'token also applies without a grant.') :
+        make('div', {role: 'list'}, ...grants.map((grant) =>
+          make('div', {class: 'item grant', role: 'listitem'},
+              make('span', {}, groupOf(grant), quiet(` · ${grant.role}`)),
+              make('span', {class: 'push'}, scopeOf(grant))))));
+}
+
+/** @param {Kind} kind @param {string} name @param {Data} data @param {string} vrf */
+function networksCard(kind, name, {networks, count, vlans}, vrf) {
+  const byNetwork = new Map(vlans.flatMap((vlan) => vlan.networks?.map(({id}) => [id, vlan]) ?? []));
+  const isTenants = kind === 'site';
+  const none = () => quiet('–');
+  const row = (/** @type {Api.Network} */ network) => [
+    make('span', {}, networkLink(network), network.vrf !== vrf && quiet(` ${network.vrf}`)),
+    network.description, vlanOf(network, byNetwork.get(network.id)) ?? none(),
+    (isTenants ? tenantLink(network.metadata?.tenant) : siteLink(network.metadata?.site)) ?? none(),
+    usageOf(network)];
+  const unused = (/** @type {Api.Vlan} */ {id, vid, name: text, description}) =>
+    [quiet('No network'), description, vlanLink(id, text ? `${vid} · ${text}` : String(vid)), '', ''];
+  const rows = [...networks.slice(0, rowsMax).map(row),
+    ...vlans.filter((vlan) => vlan.network_count === 0).slice(0, rowsMax).map(unused)];
+  const all = {view: 'networks', cidr: '', 'networks.filter': filterTerm(kind, name),
+    vrf: networks.length === 0 || networks.some((one) => one.vrf === vrf) ? vrf : networks[0].vrf};
+  return card('Networks and VLANs', [countTag(count), cardLink('Filter and export', all)],
+      rows.length === 0 ?
+        make('p', {class: 'quiet'}, `No network or VLAN has this ${labels.nounOf(kind)} yet.`) :
+        table('Networks and VLANs', [['Network', 'key'], ['Description', 'desktop fill'],
+          ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar']], rows),
+      count > rowsMax && make('div', {class: 'card-foot'},
+          make('a', {href: linkTo(all)}, `Show all ${numberText(count)} networks`)));
+}
+
+/** @param {Api.Label} label */
+const detailsCard = ({description, metadata = {}}) => card('Details', [],
+    Object.keys(metadata).length === 0 && !description ?
+      make('p', {class: 'quiet'}, 'Click Edit to add details, such as an address or a contact.') :
+      pairs([['Description', description && withLinks(description)],
+        ...Object.entries(metadata).map(([key, value]) => /** @type {[string, Node]} */ (
+          [key === 'vid_ranges' ? 'VID ranges' : labelOf(key), withLinks(value)]))]));
+
+/** @param {Kind} kind @param {string} name @param {Data} data @param {Context} context */
+function headerOf(kind, name, {label}, {place: {vrf}, actions: {changed}}) {
+  /** Opens the label that a form returns, which may have another name now. */
+  const thenOpen = (/** @type {(label: Api.Label) => Promise<Api.Label | null>} */ act) =>
+    async () => {
+      const result = label && await act(label);
+      if (!result) return;
+      go(labels.placeOf(kind, result.name));
+      await changed();
+    };
+  const remove = async () => label && await labels.deleteLabel(label) && go(labels.placeOf(kind));
+  const addNetwork = async () => await (await screenOf('network-forms')).makeNetwork(vrf, '',
+      {[kind === 'tag' ? 'tags' : `metadata.${kind}`]: name}) && changed();
+  const addVlan = async () => await (await screenOf('vlan-forms')).makeVlans(name) && changed();
+  const addGrant = async () =>
+    await (await screenOf('access')).addGrant({[kind]: name, vrfs: vrf}) && changed();
+  const header = pageHeader({title: name, note: label?.description,
+    parent: {text: `${labels.kinds[kind]}s`, href: linkTo(labels.placeOf(kind))},
+    primary: {text: 'Add a network', needs: 'editor', act: addNetwork},
+    others: [label && {text: 'Edit', needs: 'catalog', act: thenOpen(labels.editLabel)}],
+    menu: label && [
+      (kind === 'site' || kind === 'vlan_group') &&
+        {text: 'Add a VLAN', needs: 'catalog', act: addVlan},
+      (kind === 'site' || kind === 'tenant') &&
+        {text: 'Give a group access', needs: 'admin', act: addGrant},
+      {text: `Merge into another ${labels.nounOf(kind)}`, needs: 'catalog',
+        act: thenOpen(labels.mergeLabel)},
+      {text: 'Delete', needs: 'catalog', isDanger: true, act: remove}]});
+  // The actions belong to this version, so another version must replace the header.
+  header.dataset.label = JSON.stringify(label);
+  return header;
+}
+
+class LabelPage {
+  /** @param {Kind} kind @param {string} name */
+  constructor(kind, name) {
+    this.kind = kind;
+    this.name = name;
+    this.head = make('div', {class: 'cards'});
+    this.space = make('div', {class: 'cards'});
+    this.networks = make('div', {class: 'cards'});
+    this.facts = make('div', {class: 'cards'});
+    this.grants = make('div', {class: 'cards'});
+    this.recent = make('div', {class: 'cards'});
+    this.element = make('div', {class: 'site'}, this.head, make('div', {class: 'page-columns'},
+        make('div', {class: 'stack'}, this.space, this.networks),
+        make('div', {class: 'stack'}, this.facts, this.grants, this.recent)));
+    /** The ID of the network whose map the user has chosen. */
+    this.block = '';
+  }
+
+  /** Shows the map of one outermost network that has subnets. @param {Api.Network[]} networks */
+  showSpace(networks) {
+    const blocks = outermost(networks).filter((one) => one.children_count > 0).slice(0, blocksMax);
+    const block = blocks.find(({id}) => id === this.block) ?? blocks[0];
+    const key = JSON.stringify([block, networks.map(({id, revision}) => id + revision)]);
+    if (this.space.dataset.shown === key) return;
+    this.space.dataset.shown = key;
+    if (!block) return void fill(this.space);
+    const menu = make('select', {'aria-label': 'Block', class: 'mono push', onchange: () => {
+      this.block = menu.value;
+      this.showSpace(networks);
+      this.space.querySelector('select')?.focus();
+    }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id}, cidr)));
+    const used = 100 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips);
+    fill(this.space, card('Address space', [networkLink(block),
+      make('span', {class: `quiet small desktop${blocks.length > 1 ? '' : ' push'}`},
+          `${used < 1 ? 'Less than 1' : Math.min(100, Math.floor(used))}% is in subnets`),
+      blocks.length > 1 && menu], make('div', {class: 'site-map'}, mapOfNetwork(block))));
+  }
+
+  /** @param {Api.Label | undefined} label */
+  async showRecent(label) {
+    const {kind, name} = this;
+    const hasFilter = kind === 'site' || kind === 'tenant';
+    if (!hasFilter && !label) return;
+    if (!this.recent.firstChild)
+      fill(this.recent, card('Recent changes', [cardLink('All activity',
+          {view: 'activity', cidr: hasFilter ? `${kind}=${name}` : label?.id ?? ''})]));
+    refreshTimes(this.recent);
+    await showChanges(this.recent.children[0], hasFilter ? {[kind]: name} : {resource: label?.id},
+        {limit: changesMax});
+  }
+
+  /** @param {Data} data @param {Context} context */
+  async show(data, context) {
+    const {kind, name} = this;
+    const {label, alike, networks, totals} = data;
+    redraw(this.head, headerOf(kind, name, data, context),
+        alike.length > 1 && labels.caseNotice(alike, context.actions.changed));
+    this.showSpace(networks);
+    redraw(this.networks, networksCard(kind, name, data, context.place.vrf));
+    redraw(this.facts, totals && figures([['Networks', totals.networks],
+      ['Addresses', totals.ipv4_allocated + Number(totals.ipv6_allocated)],
+      ['IPv4 free', shortNumber(totals.ipv4_available)],
+      ['IPv4 used', totals.ipv4_total ? `${Math.floor(totals.ipv4_used_percent)}%` : null]]),
+    label && detailsCard(label));
+    const showGrants = async () => {
+      const grants = await readGrants(kind, name, networks);
+      redraw(this.grants, grants && await grantsCard(grants));
+    };
+    await Promise.all([this.showRecent(label), (kind === 'site' || kind === 'tenant') &&
+      !(context.changes instanceof Set) && showGrants()]);
+  }
+}
+
+/** @type {LabelPage | undefined} */
+let page;
+
+/** @param {HTMLElement} element @param {Context} context @param {Kind} kind @param {string} name */
+export async function showLabel(element, context, kind, name) {
+  const data = await readData(kind, name);
+  if (!context.isCurrent()) return;
+  element.classList.remove('fills');
+  if (!data.label && data.count === 0 && data.vlans.length === 0) {
+    const noun = labels.nounOf(kind);
+    return void fill(element, make('div', {class: 'welcome'},
+        make('h1', {}, `There is no ${noun} named ${name}`),
+        make('p', {class: 'quiet'}, 'It may have been renamed, merged or deleted.'),
+        make('div', {class: 'buttons'}, ...data.alike.map((one) => make('a',
+            {class: 'do', href: linkTo(labels.placeOf(kind, one.name))}, `Open ${one.name}`)),
+        make('a', {class: 'do', href: linkTo(labels.placeOf(kind))}, `Show all ${noun}s`))));
+  }
+  if (page?.kind !== kind || page.name !== name || !element.contains(page.element)) {
+    page = new LabelPage(kind, name);
+    fill(element, page.element);
+  }
+  await page.show(data, context);
+}
