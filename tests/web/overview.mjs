@@ -1,5 +1,5 @@
 // What needs attention on the overview, and the rows of the Activity screen.
-import {api, flow, heading, until, way} from './browser.mjs';
+import {api, check, flow, heading, until, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
 
 const vrf = 'overview';
@@ -55,11 +55,12 @@ await flow('a failing synchronizer is on the overview, and leads to its error', 
 
 const {id: pool} = await api('networks', {vrf, cidr: '10.31.0.0/21'});
 const hosts = Array.from({length: 1000}, (_, i) => `10.31.${(i + 1) >> 8}.${(i + 1) & 255},h${i}`);
-const imported = await fetch(`${way.api}/api/v1/import?vrf=${vrf}`, {method: 'POST',
+const imported = await fetch(`${way.api}/api/v1/import?vrf=${vrf}&format=auto`, {method: 'POST',
   body: ['IP address,Hostname', ...hosts].join('\n'),
-  headers: {'X-Ipam-Message': encodeURIComponent(`CHG-2104 ${markup}`),
+  headers: {'Content-Type': 'application/octet-stream',
+    'X-Ipam-Message': encodeURIComponent(`CHG-2104 ${markup}`),
     ...(way.token && {Authorization: `Bearer ${way.token}`})}});
-checkEqual(imported.ok, true);
+check(imported.ok, await imported.text());
 
 await flow('an import of 1,000 rows is one row with its message, and can be expanded',
     async (page) => {
