@@ -46,6 +46,7 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
   await press(page, 'New token');
   // Somebody else's change draws the screen again behind the dialog.
   const other = await api('grants', {group: 'others', role: 'viewer'});
+  await api('networks', {cidr: '10.60.0.0/24'});
   await page.locator('td:text-is("others")').waitFor();
   await api(`grants/${other.id}`, undefined, 'DELETE');
   await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});

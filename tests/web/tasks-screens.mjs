@@ -110,7 +110,7 @@ await flow('task: record a host inside a reserved range', async (page) => {
 }, at(users, '?sel=10.100.20.150'));
 
 await flow('task: carve four /26s', async (page) => {
-  await pick(pane(page), 'Add subnet');
+  await press(pane(page), 'Add subnet');
   await dialog(page).getByLabel('VLAN', {exact: true}).focus();
   await page.locator('datalist option[value="20"]').waitFor({state: 'attached'});
   await dialog(page).getByLabel('Gateway').selectOption('first address');
