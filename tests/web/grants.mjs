@@ -127,7 +127,7 @@ await flow('a token keeps its own role in its VRF if a grant lets it read more',
   await signInWith(page, {name: 'lab', role: 'editor', vrfs: ['lab'], groups: ['readers']});
   await lacks(page, 'Reserve', 'editor');
   await page.getByRole('combobox', {name: 'VRF'}).selectOption('lab');
-  await page.waitForURL('**/vrf/lab');
+  await page.waitForURL(/vrf\/lab/);
   await visit(page, 'Networks');
   await row(page, '10.59.0.0/24').click();
   await enabled(page, 'Reserve');
