@@ -29,7 +29,7 @@ export function scopeOf({within, site, tenant}) {
   const parts = [within && [quiet('Within '), make('span', {class: 'mono'}, within)],
     site && [quiet('Site '), siteLink(site)], tenant && [quiet('Tenant '), tenantLink(tenant)],
   ].flatMap((part) => (part ? [', ', ...part] : [])).slice(1);
-  return make('span', {}, ...(parts.length > 0 ? parts : ['All networks']));
+  return make('span', {class: 'text'}, ...(parts.length > 0 ? parts : ['All networks']));
 }
 
 /** @type {[string, string][]} */
@@ -46,7 +46,8 @@ function grantPreview({group, role, vrfs, within, site, tenant}) {
   const names = namesIn(vrfs || (scope && 'default'));
   const where = names.length === 0 ? 'all VRFs' :
     `the VRF${names.length > 1 ? 's' : ''} ${names.join(', ')}`;
-  return group ? make('p', {}, `${group === '*' ? 'Every person' : `The group ${group}`} will have ` +
+  return group ? make('p', {},
+    `${group === '*' ? 'Every person' : `The group ${group}`} will have ` +
     `the role ${role} in ${scope && `the networks ${scope} in `}${where}.`,
   scope && ' They can also read the other networks there.') : null;
 }
@@ -56,7 +57,8 @@ export function addGrant(preset = {}) {
   const suggest = async () => {
     const [grants, tokens] = await Promise.all([readOptional('grants'), readOptional('tokens')]);
     return [...new Set([...grants.map((/** @type {Api.Grant} */ {group}) => group),
-      ...tokens.flatMap((/** @type {Api.Token} */ {groups}) => groups)])].sort().map((one) => [one]);
+      ...tokens.flatMap((/** @type {Api.Token} */ {groups}) => groups)])].sort().map((one) =>
+        [one]);
   };
   const isScoped = Object.keys(preset).length > 0;
   /** @type {import('./dialogs.js').Field[]} */
@@ -88,13 +90,15 @@ export async function grantsCard(vrfsOf, again) {
   /** @type {Api.Grant[]} */
   const grants = (await read('grants')).data;
   const element = card('Grants', [note('Each gives one role to one group'),
-    actionButton({text: 'Add a grant', needs: 'admin', act: async () => await addGrant() && again()},
+    actionButton({text: 'Add a grant', needs: 'admin', act: async () => await addGrant() &&
+      again()},
         'do first push')],
   grants.length === 0 ? make('p', {class: 'quiet'}, 'There are no grants yet. Add one to let a ' +
     'team manage a site, a tenant or a block of networks.') :
     table('Grants', [...grantColumns, ['', 'last']], grants.map((grant) => [
       ...grantCells(grant, vrfsOf), menuButton([{text: 'Delete', needs: 'admin', isDanger: true,
-        act: async () => await deleteGrant(grant, vrfsOf) && again()}], 'More actions', 'plain')])));
+        act: async () => await deleteGrant(grant, vrfsOf) && again()}], 'More actions',
+          'plain')])));
   element.dataset.version = grants.map(({id}) => id).join();
   return element;
 }

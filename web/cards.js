@@ -17,7 +17,7 @@ export const quiet = (/** @type {Child[]} */ ...text) => make('span', {class: 'q
 /** The number beside the title of a card. @param {number} count */
 export const countTag = (count) => make('span', {class: 'tag'}, numberText(count));
 
-/** The link at the end of a card's header. @param {string} text @param {Record<string, string>} to */
+/** The link in a card's header. @param {string} text @param {Record<string, string>} to */
 export const cardLink = (text, to) =>
   make('a', {class: 'push', href: linkTo({cidr: '', ...to})}, text);
 
@@ -28,7 +28,8 @@ export const ago = (/** @type {string} */ time) =>
 /** A bar and a percentage. @param {number} percent */
 export const share = (percent, isFull = false) =>
   make('span', {class: isFull ? 'usage warn' : 'usage'},
-      make('span', {class: isFull ? 'use full' : 'use'}, make('i', {style: {width: `${percent}%`}})),
+      make('span', {class: isFull ? 'use full' : 'use'}, make('i',
+        {style: {width: `${percent}%`}})),
       make('span', {}, percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`));
 
 /** Returns a term for the filter of a table. @param {string} key @param {string} value */
@@ -55,7 +56,8 @@ export function table(name, columns, rows) {
       make('thead', {}, make('tr', {}, ...heads.map(([text, className]) =>
         make(text ? 'th' : 'td', {scope: text && 'col' || null, class: className}, text)))),
       make('tbody', {}, ...rows.map((cells) => (Array.isArray(cells) ?
-        make('tr', {}, ...cells.map((cell, i) => make('td', {class: heads[i][1]}, cell))) : cells))));
+        make('tr', {}, ...cells.map((cell, i) => make('td', {class: heads[i][1]}, cell))) :
+          cells))));
 }
 
 /**

@@ -149,7 +149,8 @@ function undoButton(item) {
     actions.every(({verb}) => ['released', 'deleted'].includes(verb));
   const [verb, count] = [isRemoval ? 'Restore' : 'Undo', sumOf(actions)];
   return make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
-    onclick: () => undo(item, verb)}, icon('undo'), count > 1 ? `${verb} ${numberText(count)}` : verb);
+    onclick: () => undo(item, verb)}, icon('undo'), count > 1 ? `${verb} ${numberText(count)}` :
+      verb);
 }
 
 /**
@@ -231,7 +232,8 @@ export async function showChanges(element, query, {at = '', limit} = {}) {
   // Only the audit log can start at a given time, but it has few filters and does not group.
   const isAudit = until && !['ip', 'within', 'site', 'tenant', 'q'].some((name) => query[name]);
   /** @type {import('./api.js').Answer<Item[]>} */
-  const answer = await (isAudit ? read('audit', {limit: limit ?? pageSize, resource, actor, until}) :
+  const answer = await (isAudit ? read('audit', {limit: limit ?? pageSize, resource, actor,
+    until}) :
     read('history', {...query, limit: limit ?? pageSize, group: 'write'}));
   if (element.getAttribute('data-wanted') !== key) return;
   const draw = (/** @type {Item} */ item) =>

@@ -49,7 +49,8 @@ async function previewMerge(label, into) {
   const report = (await write('POST', `labels/${label.id}/merge`, {into: into.id, dry_run: true},
       {key: ''})).data;
   const users = /** @type {[number, string][]} */ ([[report.networks, 'network'],
-    [report.allocations, 'allocation'], [report.reservations, 'reservation'], [report.vlans, 'VLAN']])
+    [report.allocations, 'allocation'], [report.reservations, 'reservation'], [report.vlans,
+      'VLAN']])
       .filter(([count]) => count > 0).map(([count, noun]) => counted(count, noun));
   return [users.length === 0 ? `No object uses ${label.name}.` :
     `${users.join(', ').replace(/, (?!.*, )/, ' and ')} will move from ${label.name} to ` +
@@ -103,9 +104,11 @@ export async function editLabel(label) {
   return ask(`Edit ${nounOf(kind)} ${label.name}`, 'Save', fields, async (values, once) => {
     if (other && once.accepted.has('exists')) return merge(label, other, once);
     try {
-      return (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields), once)).data;
+      return (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields),
+        once)).data;
     } catch (error) {
-      if (!(error instanceof Refusal) || error.reason !== 'LABEL_EXISTS' || !values.name) throw error;
+      if (!(error instanceof Refusal) || error.reason !== 'LABEL_EXISTS' ||
+        !values.name) throw error;
       [other] = (await read('labels', {kind, name: values.name})).data;
       if (!other) throw error;
       throw new Objection('exists', [`The ${nounOf(kind)} ${other.name} already exists, but you ` +
@@ -125,7 +128,8 @@ export const deleteLabel = ({id, kind, name, use_count: uses}) =>
       (_, once) => write('DELETE', `labels/${id}`, undefined, once),
       {said: () => `Deleted ${name}.`, isDanger: true, isReady: () => !uses,
         text: uses ? `This ${nounOf(kind)} is used by ${counted(uses, 'object')}. Change them ` +
-          `first, or merge it into another ${nounOf(kind)}.` : `No object uses this ${nounOf(kind)}.`});
+          `first, or merge it into another ${nounOf(kind)}.` :
+            `No object uses this ${nounOf(kind)}.`});
 
 /**
  * Warns about labels whose names differ only in case, and offers to merge the one with the fewest

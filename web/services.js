@@ -50,7 +50,8 @@ function rowsOf(service, again) {
       /** @type {import('./elements.js').Child[]} */ ...children) =>
     make('td', {class: className}, ...children);
   // The version makes a new report replace the row, whose menu shows that report.
-  const row = make('tr', {class: hasNote && 'noted', 'data-version': `${id} ${service.reported_at}`},
+  const row = make('tr', {class: hasNote && 'noted',
+    'data-version': `${id} ${service.reported_at}`},
       cell('', make(isBroken(service) ? 'b' : 'span', {}, name)),
       cell('desktop key', kindNames.get(kind) ?? kind),
       cell('desktop fill', make('span', {class: 'mono', title: target}, target),
@@ -65,7 +66,8 @@ function rowsOf(service, again) {
         ['The last report arrived ', ago(service.reported_at), '. The process has stopped, ' +
           'cannot reach ipam, or has lost its token.'] : [messages[0]])),
       messages.length > (state === 'silent' ? 0 : 1) && make('button',
-          {class: 'link push', onclick: () => showDetails(service)}, 'Show all messages'))))] : [])];
+          {class: 'link push', onclick: () => showDetails(service)}, 'Show all messages'))))] :
+            [])];
 }
 
 /** @param {Api.Service[]} services @param {() => Promise<void>} again reads them again */
@@ -75,7 +77,8 @@ export const servicesCard = (services, again) => card('Services',
         ...['dns sync', 'dhcp sync', 'scan', 'notify'].flatMap((command, i) =>
           [['', ', ', ', ', ' and '][i], make('code', {}, `ipam ${command}`)]),
         ' report their state here.') :
-      table('Services', ['Name', ['Kind', 'desktop'], ['Target', 'desktop'], ['Last success', 'key'],
+      table('Services', ['Name', ['Kind', 'desktop'], ['Target', 'desktop'], ['Last success',
+        'key'],
         'State', ''], services.toSorted((a, b) =>
         stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state) || a.name.localeCompare(b.name))
           .flatMap((service) => rowsOf(service, again))));
@@ -85,14 +88,16 @@ function nodesTable({members, node_id: self, leader_id: leader}) {
   const isLeader = leader === self; // Only the leader knows the progress of the other nodes.
   /** @type {[string, string][]} */
   const progress = [['Entries behind', 'desktop number'], ['Last contact', 'desktop number']];
-  return table('Nodes', [['Node', 'key'], ['Address', 'desktop mono'], ['Role', 'key'], 'Connection',
+  return table('Nodes', [['Node', 'key'], ['Address', 'desktop mono'], ['Role', 'key'],
+    'Connection',
     ...(isLeader ? progress : [])], members.map((member) => {
     const {node_id: id, connection_error: error, lag, last_heard_ms: heard} = member;
     return [make('span', {}, String(id), id === self && quiet(' (this node)')), member.addr,
       member.voter ? member.role : `${member.role} (catching up)`,
       error ? make('span', {}, stateBadge('bad', 'Down'), quiet(` ${error}`)) :
         stateBadge('good', 'Up'),
-      ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null ? '' : `${heard} ms ago`] :
+      ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null ? '' :
+        `${heard} ms ago`] :
         [])];
   }));
 }

@@ -71,7 +71,9 @@ export class Sheet {
     void this.related.show(vrf, data);
     // The panel opens only now, so that the page is not laid out for an empty one first.
     this.setOpen(true);
-    (isNew ? this.element : controls()[focused])?.focus();
+    // The focus must not land in the form, because that would stop the live updates of the panel.
+    const control = controls()[focused];
+    (isNew || control?.closest('form') ? this.element : control)?.focus();
   }
 
   /** @param {boolean} isOpen */

@@ -93,7 +93,8 @@ async function readGrants(kind, name, networks) {
 async function grantsCard(grants) {
   const {groupOf, scopeOf} = await screenOf('access');
   return card('Who can make changes', [cardLink('Grants', {view: 'system', cidr: 'grants'})],
-      grants.length === 0 ? make('p', {class: 'quiet'}, 'No group has a grant here. The role of a ' +
+      grants.length === 0 ? make('p', {class: 'quiet'},
+        'No group has a grant here. The role of a ' +
         'token also applies without a grant.') :
         make('div', {role: 'list'}, ...grants.map((grant) =>
           make('div', {class: 'item grant', role: 'listitem'},
@@ -103,7 +104,8 @@ async function grantsCard(grants) {
 
 /** @param {Kind} kind @param {string} name @param {Data} data @param {string} vrf */
 function networksCard(kind, name, {networks, count, vlans}, vrf) {
-  const byNetwork = new Map(vlans.flatMap((vlan) => vlan.networks?.map(({id}) => [id, vlan]) ?? []));
+  const byNetwork = new Map(vlans.flatMap((vlan) => vlan.networks?.map(({id}) => [id,
+    vlan]) ?? []));
   const isTenants = kind === 'site';
   const none = () => quiet('–');
   const row = (/** @type {Api.Network} */ network) => [
@@ -112,7 +114,8 @@ function networksCard(kind, name, {networks, count, vlans}, vrf) {
     (isTenants ? tenantLink(network.metadata?.tenant) : siteLink(network.metadata?.site)) ?? none(),
     usageOf(network)];
   const unused = (/** @type {Api.Vlan} */ {id, vid, name: text, description}) =>
-    [quiet('No network'), description, vlanLink(id, text ? `${vid} · ${text}` : String(vid)), '', ''];
+    [quiet('No network'), description, vlanLink(id, text ? `${vid} · ${text}` : String(vid)), '',
+      ''];
   const rows = [...networks.slice(0, rowsMax).map(row),
     ...vlans.filter((vlan) => vlan.network_count === 0).slice(0, rowsMax).map(unused)];
   const all = {view: 'networks', cidr: '', 'networks.filter': filterTerm(kind, name),
@@ -121,7 +124,8 @@ function networksCard(kind, name, {networks, count, vlans}, vrf) {
       rows.length === 0 ?
         make('p', {class: 'quiet'}, `No network or VLAN has this ${labels.nounOf(kind)} yet.`) :
         table('Networks and VLANs', [['Network', 'key'], ['Description', 'desktop fill'],
-          ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar']], rows),
+          ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar']],
+            rows),
       count > rowsMax && make('div', {class: 'card-foot'},
           make('a', {href: linkTo(all)}, `Show all ${numberText(count)} networks`)));
 }
@@ -197,7 +201,8 @@ class LabelPage {
       this.block = menu.value;
       this.showSpace(networks);
       this.space.querySelector('select')?.focus();
-    }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id}, cidr)));
+    }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id},
+      cidr)));
     const used = 100 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips);
     fill(this.space, card('Address space', [networkLink(block),
       make('span', {class: `quiet small desktop${blocks.length > 1 ? '' : ' push'}`},

@@ -42,7 +42,8 @@ function columnsOf(kind) {
       count('vlans', 'VLANs', {width: 72}), count('ipv4_allocated', 'IPv4 hosts'),
       count('ipv4_available', 'IPv4 free'),
       count('ipv4_used_percent', 'IPv4 used', {isBar: true, width: 128, phone: 'end',
-        cell: (/** @type {Row} */ row) => (row.ipv4_total ? share(row.ipv4_used_percent ?? 0) : '')}),
+        cell: (/** @type {Row} */ row) => (row.ipv4_total ? share(row.ipv4_used_percent ?? 0) :
+          '')}),
       count('ipv6_allocated', 'IPv6 hosts'),
       ...[count('ipv4_total', 'IPv4 total'), count('ipv6_networks', 'IPv6 networks')].map(
           (column) => ({...column, isStandard: false, isOptional: true}))] :
@@ -100,7 +101,8 @@ function headerOf(kind, actions) {
     primary: {text: `Add a ${nounOf(kind)}`, needs: 'catalog', act: create}}),
   make('nav', {class: 'tabs label-kinds', 'aria-label': 'Kinds of labels'},
       ...Object.entries(kinds).map(([one, text]) => make('a',
-          {href: linkTo(placeOf(/** @type {Kind} */ (one))), 'aria-current': one === kind && 'page'},
+          {href: linkTo(placeOf(/** @type {Kind} */ (one))), 'aria-current': one === kind &&
+            'page'},
           `${text}s`)))];
 }
 

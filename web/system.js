@@ -44,7 +44,8 @@ class SystemScreen {
     this.element = element;
     this.head = make('div');
     this.menu = make('nav', {class: 'sections desktop', 'aria-label': 'Sections'});
-    this.parts = Object.fromEntries(sections.map(([name]) => [name, make('div', {class: 'cards'})]));
+    this.parts = Object.fromEntries(sections.map(([name]) => [name, make('div',
+      {class: 'cards'})]));
     this.current = sections[0][0];
     /** The sections that have a problem. @type {Record<string, boolean>} */
     this.problems = {};

@@ -77,7 +77,8 @@ async function previewOf(values) {
   const one = (/** @type {number} */ vid) => `${vid}${values.name && ` (${nameFor(values, vid)})`}`;
   return make('p', {}, vids.length > 1 ? `${counted(vids.length, 'VLAN')} will be created ` +
     `${where}, from ${one(vids[0])} to ${one(vids[vids.length - 1])}.` :
-    `VLAN ${one(vids[0])} will be created ${where}.${values.vid ? '' : ' It is the next free VID.'}`);
+    `VLAN ${one(vids[0])} will be created ${where}.` +
+      (values.vid ? '' : ' It is the next free VID.'));
 }
 
 /**

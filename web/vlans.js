@@ -86,7 +86,8 @@ class VlanScreen {
     const chosen = this.groups.find((one) => filter.includes(` ${termOf(one)} `));
     const next = chosen && proposable(chosen.free)[0]?.first;
     const header = pageHeader({title: 'VLANs', primary: {needs: 'catalog',
-      text: next ? `Add VLAN ${next}` : 'Add a VLAN', act: () => this.create(chosen?.group ?? '')}});
+      text: next ? `Add VLAN ${next}` : 'Add a VLAN', act: () =>
+        this.create(chosen?.group ?? '')}});
     header.dataset.group = chosen?.group;
     redraw(this.head, header);
     const entries = [{name: 'All VLANs', term: '', isChosen: !chosen,
@@ -95,7 +96,8 @@ class VlanScreen {
       isChosen: one === chosen, count: one.vlan_count}))];
     const wanted = this.search.value.trim().toLowerCase();
     this.searchBox.hidden = this.groups.length <= unfilteredMax && !wanted;
-    redraw(this.list, ...entries.filter(({name, term}) => !term || name.toLowerCase().includes(wanted))
+    redraw(this.list, ...entries.filter(({name, term}) => !term ||
+      name.toLowerCase().includes(wanted))
         .map(({name, term, isChosen, count}) => make('a', {'aria-current': isChosen && 'true',
           href: linkTo({cidr: '', 'vlans.filter': term})}, make('span', {class: 'cut'}, name), ' ',
         this.groups.length > 0 && make('span', {class: 'push quiet small'}, numberText(count)))));
@@ -105,7 +107,8 @@ class VlanScreen {
     redraw(this.menu, select);
     redraw(this.ranges, chosen && make('div', {class: 'ranges'}, facts([
       ['Used VIDs', rangesText(chosen.used) || 'None'],
-      [`${numberText(chosen.free_count)} free`, rangesText(chosen.free) || 'None']]), strip(chosen)));
+      [`${numberText(chosen.free_count)} free`, rangesText(chosen.free) || 'None']]),
+        strip(chosen)));
   }
 
   async showGroups() {

@@ -45,7 +45,8 @@ await flow('a failing synchronizer is on the overview, and leads to its error', 
   await dialog(page).getByText('A second message').waitFor();
   await checkAccessible(page, 'dialog');
   await submit(page, 'Done');
-  await page.getByRole('navigation', {name: 'Sections'}).getByRole('link', {name: 'Backups'}).click();
+  await page.getByRole('navigation', {name: 'Sections'}).getByRole('link',
+    {name: 'Backups'}).click();
   await page.locator('.sections [aria-current]', {hasText: 'Backups'}).waitFor();
   await press(page, 'Actions for dhcp-york');
   await page.getByRole('menuitem', {name: 'Forget'}).click();
@@ -70,7 +71,8 @@ await flow('an import of 1,000 rows is one row with its message, and can be expa
   await press(row, '1,000 entries');
   await row.getByRole('link', {name: '10.31.3.232', exact: true}).waitFor();
   await press(row, 'Show more');
-  await until('two pages are shown', async () => await row.getByRole('link', {name: /^10/}).count() === 200);
+  await until('two pages are shown', async () => await row.getByRole('link',
+    {name: /^10/}).count() === 200);
   // Another user's change leaves the row expanded.
   await api(`networks/${pool}`, {description: 'Pool'}, 'PATCH');
   await changes(page).filter({hasText: 'description: Pool'}).waitFor();

@@ -30,7 +30,8 @@ await api('vlans', {vid: 130, name: 'spare', metadata: {site: 'York'}});
 await api('grants', {group: 'york-it', role: 'editor', site: 'York', vrfs: [vrf]});
 await api('grants', {group: 'hull-it', role: 'editor', site: 'Hull', vrfs: [vrf]});
 
-await flow('a site has a page with its map, networks, details, grants and changes', async (page) => {
+await flow('a site has a page with its map, networks, details, grants and changes', async (page) =>
+  {
   await link(pane(page).locator('.facts'), 'York').click();
   await heading(page, 'York');
   await region(page, 'Address space').locator('canvas').waitFor();
@@ -108,7 +109,8 @@ await flow('renaming a site to the name of another offers the merge', async (pag
 }, at('sites/york'));
 
 await flow('VLAN 1 is not proposed, in an existing group or in a new one', async (page) => {
-  await page.getByRole('navigation', {name: 'VLAN groups'}).getByRole('link', {name: 'York'}).click();
+  await page.getByRole('navigation', {name: 'VLAN groups'}).getByRole('link',
+    {name: 'York'}).click();
   await press(page, 'Add VLAN 2');
   await submit(page, 'Create');
   await heading(page, 'VLAN 2 in York');
