@@ -74,7 +74,7 @@ export async function moveHosts(hosts, given) {
     }
     return previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({name, title, new_ip: ip}) =>
-          [name, make('span', {class: 'mono'}, title), make('b', {class: 'mono'}, ip)]));
+          [name, make('span', {class: 'mono'}, title), ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
   };
 
   return ask(`Move ${what}`, 'Move', [

@@ -181,7 +181,7 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
         make('td', {class: 'mono number'}, sizeText(size)),
         make('td', {class: 'note'}, isSpace && !isWhole ?
             make('input', {id: `note-${cidr}`, 'aria-label': `Description of ${cidr}`,
-          value: note, placeholder: kind === 'free' ? spaceOf(prefix) : 'Description',
+          value: note, placeholder: kind === 'free' && spaceOf(prefix),
           autocomplete: 'off',
           onchange: (/** @type {Event} */ event) =>
             mark(row, true, /** @type {HTMLInputElement} */ (event.target).value)}) :

@@ -1,5 +1,5 @@
 // The forms: their layout, metadata rows, messages, edit conflicts, and the ways to add a subnet.
-import {api, check, flow, heading, until} from './browser.mjs';
+import {api, check, flow, heading, until, url, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, openMore, pane, press, submit}
   from './steps.mjs';
 
@@ -174,3 +174,20 @@ await flow('task: plan /56s and /64s in a /48', async (page) => {
   checkEqual((await api(`networks/${ipv6.id}/children`)).map(({cidr}) => cidr.slice(11)),
       ['::/56', ':100::/64', ':101::/64', ':102::/64', ':103::/64', ':1000::/56']);
 }, at(ipv6.cidr, '', 'plan'));
+
+await flow('without a quorum, a form keeps its entries and says why it waits', async (page) => {
+  await open(page, office.cidr, 'a');
+  await enter(dialog(page), {Hostname: 'patient', Address: '.30'});
+  const others = Object.values(way.nodes).filter((node) => node.url !== url);
+  try {
+    for (const {pid} of others) process.kill(pid, 'SIGSTOP');
+    await dialog(page).getByText('Your entries are kept while you wait.').waitFor();
+    const button = dialog(page).getByRole('button', {name: 'Allocate', exact: true});
+    check(await button.isDisabled() && await button.getAttribute('title'), 'it does not say why');
+    await checkAccessible(page, 'dialog');
+  } finally {
+    for (const {pid} of others) process.kill(pid, 'SIGCONT');
+  }
+  await submit(page, 'Allocate');
+  checkEqual((await holder('10.60.1.30')).hostname, 'patient');
+}, at(office.cidr));

@@ -23,7 +23,7 @@ const hosts = await api('transactions', {operations: [70, 71, 72, 73, 74, 75].ma
 await flow('a move to a CIDR takes its next free address and the newest details', async (page) => {
   await press(page.getByRole('complementary'), 'Move');
   await enter(dialog(page), {'New address': to.cidr});
-  await shown(page, 'pc-70 10.61.1.70 10.61.2.1');
+  await shown(page, 'pc-70 10.61.1.70 → 10.61.2.1');
   await api(`allocations/${hosts[0].id}`, {metadata: {ticket: 'B2'}}, 'PATCH');
   await submit(page, 'Move');
   await heading(page, '10.61.2.1');
@@ -35,14 +35,14 @@ await flow('task: move many hosts to another subnet in one write', async (page) 
   await api('allocations', {network_id: to.id, ip: '10.61.2.72', hostname: 'in-the-way'});
   await select(page, 'Move selected', '10.61.1.71', '10.61.1.72', '10.61.1.73');
   await enter(dialog(page), {'Destination network': to.cidr});
-  await shown(page, 'pc-73 10.61.1.73 10.61.2.4');
+  await shown(page, 'pc-73 10.61.1.73 → 10.61.2.4');
   await checkAccessible(page, 'dialog');
   await dialog(page).getByLabel('Keep the host part').check();
   await press(dialog(page), 'Move');
   await page.getByRole('alert').getByText('in-the-way').waitFor();
   checkEqual((await holder('10.61.1.71')).id, hosts[1].id);
   await enter(dialog(page), {'Destination network': third.cidr});
-  await shown(page, 'pc-72 10.61.1.72 10.61.3.72');
+  await shown(page, 'pc-72 10.61.1.72 → 10.61.3.72');
   await submit(page, 'Move');
   const moved = async () => (await api(`allocations?network_id=${third.id}`)).map(
       ({ip, hostname}) => `${ip} ${hostname}`);
