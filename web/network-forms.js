@@ -72,6 +72,9 @@ async function checkVlan(cidr, body, once, network = {}) {
 export function makeNetwork(vrf, cidr, preset = {}) {
   /** @type {{cidr: string, parent?: Api.Network}} */
   let known = {cidr: ''};
+  // A VLAN without a group keeps its empty site, because a site would select another VLAN.
+  const fixed = Object.entries(preset).filter(([name, text]) => text ||
+    (name === 'metadata.site' && preset.vlan && !preset['metadata.vlan_group']));
   const fields = withMetadata([
     {name: 'cidr', label: 'CIDR', value: cidr, required: true, isMono: true, hint: (values) =>
       (known.parent && known.cidr === values.cidr ?
@@ -89,7 +92,7 @@ export function makeNetwork(vrf, cidr, preset = {}) {
       }, {said: (network) => `Created ${network.cidr}.`, derive: async (values) => {
         if (values.cidr !== known.cidr)
           known = {cidr: values.cidr, parent: await parentOf(vrf, values.cidr)};
-        return {...subnetValues(known.parent), ...preset};
+        return {...subnetValues(known.parent), ...Object.fromEntries(fixed)};
       }});
 }
 
