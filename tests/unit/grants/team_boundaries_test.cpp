@@ -84,6 +84,7 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "an allocator creates no site, tenant or VLAN gr
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "a team does not use the VLANs of others") {
+  grant("*", "viewer");  // A caller who is limited to VRFs could not refer to these VLANs by id.
   succeed(*this, post("vlans", R"({"vid":10,"group":"Paris","metadata":{"site":"Paris"}})"));
   succeed(*this, post("vlans", R"({"vid":20,"group":"core"})"));
   succeed(*this, post("vlans", R"({"vid":40,"metadata":{"tenant":"Acme"}})"));
@@ -140,7 +141,6 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a team corrects the name that it gave to a VLAN
   for (const char* network : {"net-2", "net-3"})
     check_allowed(london, metadata_edit(network, R"("vlan":"7","vlan_name":"prnters")"));
   const http::Request correction = metadata_edit("net-3", R"("vlan_name":"printers")");
-  check_forbidden(london, patch("vlans/vlan-1", R"({"name":"printers"})"), "vlan_name");
   check_forbidden(
       london, post("networks", R"({"cidr":"10.1.9.0/24","metadata":{"vlan":"7","vlan_name":"x"}})"),
       "already named prnters");
@@ -151,6 +151,10 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a team corrects the name that it gave to a VLAN
   CHECK(first_vlan_name(*this) == "prnters");
   CHECK(perform(get("networks/net-2")).body.find("prnters") != std::string::npos);
 
+  SUBCASE("and learns how if it edits the VLAN directly") {
+    grant("*", "viewer");
+    check_forbidden(london, patch("vlans/vlan-1", R"({"name":"printers"})"), "vlan_name");
+  }
   SUBCASE("unless it shares the VLAN") {
     succeed(*this, metadata_edit("net-6", R"("vlan":"7")"));
     check_forbidden(london, correction, "10.0.1.0/24 uses that VLAN too");
@@ -158,6 +162,18 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a team corrects the name that it gave to a VLAN
   SUBCASE("unless an admin has renamed the VLAN") {
     succeed(*this, patch("vlans/vlan-1", R"({"name":"official"})"));
     check_forbidden(london, correction, "whole address plan");
+  }
+}
+
+TEST_CASE_FIXTURE(TwoSiteWorld, "a refusal reveals no name from a VRF that a team cannot read") {
+  succeed(*this, post("networks", R"({"cidr":"10.9.0.0/24","vrf":"blue","metadata":)"
+                                  R"({"tenant":"Hidden","vlan":"7","vlan_name":"Hidden"}})"));
+  for (const http::Request& write : {metadata_edit("net-3", R"("vlan":"7","vlan_name":"ours")"),
+                                     post("allocations", R"({"where":{"tenant":"hidden"}})")}) {
+    const http::Response response = as(london, write);
+    CHECK(response.status >= 400);
+    CHECK(response.body.find("Hidden") == std::string::npos);
+    CHECK(response.body.find("10.9.0.0") == std::string::npos);
   }
 }
 

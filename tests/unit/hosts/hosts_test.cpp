@@ -99,6 +99,9 @@ TEST_CASE("the model finds the faults of a server that checks no grants") {
                                    "delegate changed a token or a grant",
                                    "allocator changed DNS or DHCP metadata",
                                    "allocator took an address that was not free",
+                                   "allocator changed a protected allocation",
+                                   "allocator created a label",
+                                   "network joined a VLAN of another site",
                                    "coverage grew",
                                    "site or tenant changed"};
   for (std::uint64_t seed = 1; seed <= 3000 && !missing.empty(); ++seed) {

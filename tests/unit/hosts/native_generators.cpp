@@ -187,10 +187,11 @@ Parts delete_reservation(Draw& draw) {
 
 // ---- allocations ----
 
-// Only an editor may change the keys of DNS and DHCP.
+// Only an editor may change the keys of DNS and DHCP, or create a tenant.
 void maybe_host_metadata(Draw& draw, json::object& body) {
   if (!draw.has_delegation() || !draw.chance(20)) return;
-  body["metadata"] = json::object{{draw.one_of({"dns.sync", "dhcp.sync", "rack"}), "off"}};
+  body["metadata"] =
+      json::object{{draw.one_of({"dns.sync", "dhcp.sync", "rack", "tenant"}), "off"}};
 }
 
 void name_address(Draw& draw, const ipam::Prefix& prefix, json::object& body, Claim& claim) {

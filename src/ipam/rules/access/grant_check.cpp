@@ -25,6 +25,20 @@ bool differs_only_in_case(std::string_view one, std::string_view other) {
   return one != other && base::fold_case(one) == base::fold_case(other);
 }
 
+// A caller who is limited to VRFs sees only the labels that the networks of those VRFs use.
+bool may_see_label(const Decision& decision, const Label& label) {
+  if (decision.vrfs.empty()) return true;
+  bool is_seen = false;
+  const TermIndex& index = decision.plan.catalog().terms(Table::networks);
+  index.visit(Term::label(label.kind, label.name), 0, [&](std::uint64_t id) {
+    decision.plan.note_steps(1);
+    const VrfId vrf = decision.plan.network(NetworkId(id))->network.vrf;
+    is_seen = std::ranges::binary_search(decision.vrfs, vrf);
+    return !is_seen;
+  });
+  return is_seen;
+}
+
 // Returns a remark if a grant would cover the position but for the letter case of a label.
 std::string misspelled_scope(Decision& decision, Role role, const Position& position) {
   const LabelTable& labels = decision.plan.catalog().labels();
@@ -231,10 +245,9 @@ Error grant_refusal(const Decision& decision, std::string_view reason) {
 
 // The slug of a name is in lower case, so it finds the other spelling without a scan.
 std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name) {
-  // A caller who is limited to VRFs sees only the labels of its own networks.
-  if (!decision.vrfs.empty()) return {};
   const auto other = decision.plan.catalog().labels().find_slug(kind, slug_of(name));
-  if (!other || !differs_only_in_case(other->name, name)) return {};
+  if (!other || !differs_only_in_case(other->name, name) || !may_see_label(decision, *other))
+    return {};
   return fmt::format(" (the {} {} differs from {} only in letter case)", noun_of(kind), other->name,
                      name);
 }

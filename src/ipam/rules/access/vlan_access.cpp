@@ -108,28 +108,34 @@ std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
   const VlanPlace place = vlan_place_of(metadata).value();
   const std::string& name = *find_value(metadata, vlan_name_key);
   const Vlan* const vlan = decision.plan.catalog().vlan(place);
-  // A caller who is limited to VRFs sees the `vlan_name` of its own networks in place of an
-  // inherited name, and must not learn anything about the networks of other VRFs.
-  const bool has_visible_name =
-      vlan != nullptr && (!vlan->is_implicit || (decision.vrfs.empty() && !vlan->name.empty()));
   if (vlan != nullptr && vlan->name == name) return {};
   const auto refusal = [&](std::string_view reason) {
     return fmt::format("vlan_name cannot name {}, because {}", to_string(place), reason);
   };
+  // A caller who is limited to VRFs must not learn anything about the networks of other VRFs.
+  const auto is_readable = [&](const Network& network) {
+    return decision.vrfs.empty() || std::ranges::binary_search(decision.vrfs, network.vrf);
+  };
   const auto is_foreign = [&](const Network& network) {
-    return (decision.vrfs.empty() || std::ranges::binary_search(decision.vrfs, network.vrf)) &&
-           !has_role_in(decision, Role::editor, network);
+    return is_readable(network) && !has_role_in(decision, Role::editor, network);
   };
   if (const Network* const other = find_network_of(decision.plan, place, is_foreign))
     return refusal(fmt::format("{} uses that VLAN too, and you cannot edit that network",
                                to_string(other->prefix)));
   if (const auto owner = vlan_ownership(decision, place, member.position).foreign; !owner.empty())
     return refusal("that VLAN belongs to " + owner);
-  if (!has_visible_name) return {};
+  if (vlan == nullptr || !is_permanent(*vlan)) return {};
   if (!vlan->is_implicit)
     return refusal(
         "only an editor of the whole address plan can rename a VLAN that was created "
         "or renamed directly");
+  // Such a caller sees an inherited name only if one of its own networks has it.
+  const auto shows_name = [&](const Network& network) {
+    const std::string* const own = find_value(metadata_of(network), vlan_name_key);
+    return is_readable(network) && own != nullptr && *own == vlan->name;
+  };
+  if (!decision.vrfs.empty() && find_network_of(decision.plan, place, shows_name) == nullptr)
+    return {};
   return refusal(
       fmt::format("it is already named {0}. To correct that name, change vlan_name in a "
                   "network in which it is {0}",
