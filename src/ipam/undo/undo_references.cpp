@@ -96,8 +96,11 @@ void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
   const Vlan* const before = found != vlans_before_.end() ? found->second : nullptr;
   if (before != nullptr && is_listed(*before)) return;
   if (const Vlan* const same = before != nullptr ? catalog.vlan(before->id) : nullptr) {
-    if (same->revision > command_.revision &&
-        (same->place() != before->place() || same->name != before->name))
+    // The rename of a VLAN group does not move a VLAN that belongs to the site of the same name.
+    const auto followed = vlan_place_of(metadata_of(network));
+    const bool has_strayed = followed != place && followed != same->place();
+    if (has_strayed || (same->revision > command_.revision &&
+                        (same->place() != before->place() || same->name != before->name)))
       edit_names(network,
                  [&](Metadata& metadata, auto&) { stay_in_vlan(decision_, *same, metadata); });
     return;

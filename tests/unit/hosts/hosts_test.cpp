@@ -118,6 +118,12 @@ TEST_CASE("an undo follows a VLAN that another write renumbers while the undo is
   if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
 }
 
+TEST_CASE("an undo keeps a network in a site's VLAN after a group of that name was renamed") {
+  Driver driver(223, ipam::command_version_latest, Delegation::on);
+  INFO(driver.trace());
+  if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
+}
+
 // Command version 3 is frozen with its faults, so it shows that the oracle can fail.
 TEST_CASE("the model finds the faults of command version 3") {
   std::set<std::string> missing = {"quarantined address allocated", "observed address allocated",
