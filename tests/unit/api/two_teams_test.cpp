@@ -19,9 +19,10 @@ using namespace api_test;
 namespace {
 
 constexpr std::string_view id_kinds[] = {"net-", "alloc-", "res-"};
-// A fence, too, is of all of them.
+// Fencing tokens and event IDs are also numbered across all VRFs.
 constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "revision ",
-                                              "\nid: ", "\"undone_revision\":", "revision-"};
+                                              "\nid: ", "\"undone_revision\":", "revision-",
+                                              "\"rev-", "-audit-"};
 
 // Calls `change` for each id in the text, which may give another one.
 template <class Change>

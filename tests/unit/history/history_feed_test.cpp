@@ -182,8 +182,13 @@ TEST_CASE("new unknown hosts and conflicts are audited once for each network") {
   const std::string second = R"({"ip":"10.0.1.9","mac":"02:00:00:00:00:02"})";
   CHECK(details_after(second) == Texts{"Found 1 address conflict in 10.0.1.0/24: 10.0.1.9"});
   CHECK(details_after(hosts + "," + second).empty());
-  world.now += 86'400'000;
+  // A report takes its day from the replicated clock, which only a command advances.
+  const auto let_days_pass = [&](ipam::TimeMs days) {
+    world.now += days * 86'400'000;
+    world.expire_leases();
+  };
+  let_days_pass(1);
   CHECK(details_after(hosts + "," + second).empty());
-  world.now += 31 * ipam::TimeMs{86'400'000};
+  let_days_pass(31);
   CHECK(details_after(R"({"ip":"10.0.0.3"})").size() == 1);
 }

@@ -74,7 +74,7 @@ TEST_CASE("a record changes only for a later day, a new MAC address or a first h
   CHECK(record == Observation{vrf_default, at, 100, 103, "", 0xc, 103, 0xa, 102});
 }
 
-TEST_CASE("Observe records addresses of networks, and changes nothing else") {
+TEST_CASE("Observe records addresses of networks, and changes nothing in the address plan") {
   ObservedPlan plan;
   plan.network("10.0.0.0/24");
   plan.network("2001:db8::/64");
@@ -89,7 +89,9 @@ TEST_CASE("Observe records addresses of networks, and changes nothing else") {
   CHECK(decode_outcome(encode_outcome(report)) == Outcome(report));
   const Observation expected{vrf_default,    v6,    today - 2, today,    std::string(253, 'h'),
                              mac_number_max, today, 1,         today - 2};
-  CHECK(plan.changes == std::vector<Change>{ObservationPut{expected}});
+  CHECK(plan.audited() == Actions{"unknown_hosts_found"});
+  CHECK(plan.changes.size() == 2);
+  CHECK(plan.changes.back() == Change(ObservationPut{expected}));
   CHECK(plan.machine.observation(v6, vrf_default) == expected);
   CHECK(plan.machine.observation_count() == 1);
   CHECK(plan.make<ObservationReport>(command) == ObservationReport{});
