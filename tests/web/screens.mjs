@@ -21,6 +21,7 @@ await api('allocations', {network_id: id, ip: '10.9.0.1', description: evil, own
 await api('allocations', {network_id: id, ip: '10.9.0.2', hostname: long.slice(-253),
   description: arabic});
 await api(`networks/${id}/reservations`, {start: '10.9.0.5', end: '10.9.0.9', reason: evil});
+const grant = await api('grants', {group: evil, role: 'viewer'});
 
 const inNetwork = '/10.9.0.0/16';
 const sheet = (ip) => `aside h2:text-is("${ip}")`;
@@ -38,7 +39,7 @@ const screens = {
   history: [`history${inNetwork}`, '.history .entry'],
   past: [`net${inNetwork}?at=2999-01-01T00:00`, '.past [data-table=subnets] .object'],
   activity: ['activity', '.activity .entry'],
-  system: ['system', '.files'],
+  system: ['system', '.system:has(.files) td:has-text("onerror")'],
   IPv6: ['net/2001:db8:ffff:ffff:ffff:ffff:ffff:ff00/120',
     'h1:text-is("2001:db8:ffff:ffff:ffff:ffff:ffff:ff00/120")'],
 };
@@ -76,6 +77,7 @@ await Promise.all([0, 1].map((part) => {
     for (const [name, screen] of mine) await look(page, name, screen);
   }, {isAlone: true});
 }));
+await api(`grants/${grant.id}`, undefined, 'DELETE');
 
 await flow('axe finds nothing in the menu, the selection and the suggestions', async (page) => {
   await page.getByLabel('Select 10.9.0.1').click();
