@@ -56,7 +56,8 @@ class AuditPage {
     query_.before = std::min(query_.before.value_or(newest_next), newest_next);
     const std::uint64_t end = query_.before->value();
     const std::uint64_t begin = end > entries_per_question ? end - entries_per_question : 1;
-    query_.from = std::max(oldest_, ipam::AuditId(begin));
+    // The range is empty if `since` is later than `until`.
+    query_.from = std::min(std::max(oldest_, ipam::AuditId(begin)), *query_.before);
     query = query_;
   }
   std::optional<http::Response> render(const ipam::HistoryAnswer& answer) {
