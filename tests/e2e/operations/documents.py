@@ -177,6 +177,7 @@ def prepare(env):
     client.post('/labels', {'kind': 'role', 'name': 'servers'})
     client.post('/tokens', {'name': 'ci', 'role': 'viewer'})
     client.post('/grants', {'group': 'staff', 'role': 'viewer'})
+    client.post('/labels', {'kind': 'role', 'name': 'hosts'})
     client.expect(200, 'PUT', '/services/dns-ns1', {'kind': 'dns', 'state': 'ok'})
     client.close()
 
