@@ -107,6 +107,8 @@ class Walk:
             path = path.replace('{reservation_id}', created['id'])
         if method != 'POST':
             return [(path, {'PUT': body, 'PATCH': {}, 'DELETE': None}[method])]
+        if rest == '/merge':
+            return [(path, {'into': self.create(collection, self.new_body(kind))['id']})]
         bodies = {'/subnets': [{'prefix_length': 26}], '/split': [{'prefix_length': 25}],
                   '/renew': [{'ttl': 900}], '/release': [None], '/available-ips': [[], {}],
                   '/available-prefixes': [[], {'prefix_length': 26}],
