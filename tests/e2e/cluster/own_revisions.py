@@ -27,11 +27,11 @@ def write_routes(client):
     """Returns the method and the full path of each write route of both APIs."""
     routes = [route.split() for route in client.get('').json()['routes']]
     routes += netbox_routes(Client(client.port, root=''))
-    # The requests under /cluster and /services do not write to the address plan, and neither do
+    # The requests under /cluster, /services and /export do not write to the plan, and neither do
     # those for the sessions and personal tokens of people.
     return [(method, path) for method, path in routes
             if method not in ('GET', 'HEAD', 'OPTIONS')
-            and not re.match('/api/v1/(cluster/|services/|sign-|whoami/|people/)', path)]
+            and not re.match('/api/v1/(cluster/|services/|sign-|whoami/|people/|export/)', path)]
 
 
 class Walk:

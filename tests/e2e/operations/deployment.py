@@ -158,7 +158,7 @@ def deployment_guide_offers_sign_in_with_systemd(env):
 
 @test()
 def systemd_unit_does_not_restart_with_a_wrong_node_file(env):
-    unit = Unit('ipam-cluster@')
+    unit = Unit('ipam-cluster@1')
     check_equal(unit.words('ExecStartPre'), [], 'commands that RestartPreventExitStatus= ignores')
     check_equal(unit.words('AssertPathExists'), unit.words('EnvironmentFile'), 'required files')
     command = [word.replace('/usr/bin/ipam', './ipam').replace('/var/lib', env.directory)
@@ -168,7 +168,7 @@ def systemd_unit_does_not_restart_with_a_wrong_node_file(env):
              'IPAM_INITIAL_MEMBERS': f'1:{address}'}
     for name, value in (('IPAM_CLUSTER_ID', ''), ('IPAM_RAFT_ADDR', '127.0.0.1'),
                         ('IPAM_INITIAL_MEMBERS', address), ('IPAM_PORT', 'http')):
-        done = env.run([word.replace('%i', '1') for word in command], expect=None,
+        done = env.run(command, expect=None,
                        env={**env.variables, **valid, name: value})
         check(str(done.returncode) in unit.words('RestartPreventExitStatus'),
               f'{name}={value} gives exit code {done.returncode}: {done.stderr}')
