@@ -58,7 +58,7 @@ bool is_part_of_mac(std::string_view wanted, std::string_view mac) {
   return digits.size() >= mac_part_digits_min && has_mac(mac, digits);
 }
 
-// Whether the address stands in the text, and is not merely a part of a longer address.
+// Returns true if the text contains the address, and not merely as a part of a longer address.
 bool has_address(std::string_view text, const ipam::Address& address) {
   // A colon after an IPv4 address begins a port.
   const std::string_view characters =

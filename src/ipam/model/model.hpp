@@ -328,7 +328,7 @@ struct AuditEntry {
   base::Sha256 hash{};           // audit_chain.hpp
   std::string message = {};      // All entries of a write have its message, if it has one.
 
-  // The hash stands in for the previous hash and the message.
+  // The previous hash and the message are not listed, because `hash` already covers both.
   static void fields(auto& it, auto visit) {
     visit(it.id, it.timestamp, it.action, it.resource, it.details, it.user, it.revision, it.hash);
   }
