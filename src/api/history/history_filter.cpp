@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/matching.hpp"
