@@ -238,6 +238,9 @@ base::Result<base::Ok, Refusal> RaftCore::transfer_leader(NodeId target) {
 void RaftCore::check_transfer(Leader& leader, NodeId peer) {
   if (leader.transfer_target != peer || leader.transfer_sent) return;
   if (leader.progress.at(peer).match() != log_.last_index()) return;
+  // The entry that ends a joint configuration is still to come. With it, this node's log would be
+  // longer than the target's, and this node would refuse the target its vote.
+  if (membership_.current().joint) return;
   leader.transfer_sent = true;
   send(peer, TimeoutNow{});
 }

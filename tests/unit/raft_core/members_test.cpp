@@ -168,6 +168,24 @@ TEST_CASE("a transfer is given up when its target stops being a voter") {
   CHECK(node.core().propose({base::share("x")}).ok());
 }
 
+TEST_CASE("a transfer waits for the end of a joint configuration, so that its target can win") {
+  Node node(1, with_log(3, {}));
+  node.lead();
+  node.acknowledge(2, 1);
+  node.acknowledge(3, 1);
+  node.quick_disk = false;
+  REQUIRE(node.core().remove_member(NodeId(3)).ok());
+  node.turn();
+  REQUIRE(node.core().transfer_leader(NodeId(2)).ok());
+  node.acknowledge(2, 2);  // The target has the whole log before the leader's own disk has it.
+  CHECK(node.take<TimeoutNow>(2).empty());
+  node.persist();
+  REQUIRE(node.core().log().last_index() == Index(3));
+  CHECK(node.take<TimeoutNow>(2).empty());
+  node.acknowledge(2, 3);
+  CHECK(node.take<TimeoutNow>(2).size() == 1);
+}
+
 TEST_CASE("a leader that is removed with nobody else in the pipeline hands over all the same") {
   Node node(1, with_log(3, {}));
   node.lead();
