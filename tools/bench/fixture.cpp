@@ -41,6 +41,12 @@ Bed::Bed(const Settings& settings, std::size_t nodes, const std::vector<std::str
   network = boost::json::parse(made).at("id").as_string();
 }
 
+Settings baseline_of(Settings settings) {
+  ASSERT(!settings.baseline.empty());
+  settings.ipam = settings.baseline;
+  return settings;
+}
+
 LoadOptions load_of(const Settings& settings, std::uint16_t port, std::size_t clients) {
   LoadOptions out;
   out.ports = {port};

@@ -29,6 +29,8 @@ struct Bed {
   std::string network;  // its id
 };
 
+// The same settings with the baseline binary as the one to start. REQUIRES: there is a baseline.
+Settings baseline_of(Settings settings);
 LoadOptions load_of(const Settings& settings, std::uint16_t port, std::size_t clients);
 // One round, with what it took of the processors.
 LoadResult run_round(Rounds& rounds, const LoadOptions& load, Workload& workload, CpuMeter meter);

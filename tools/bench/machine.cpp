@@ -35,26 +35,28 @@ std::string line_of(const std::string& file, const std::string& key) {
 
 // Microseconds of half of them, and of 99 %.
 boost::json::object sync_times(const std::string& file, bool is_growing) {
-  const int descriptor = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (descriptor < 0) throw std::system_error(errno, std::generic_category(), file);
-  std::array<char, 4096> block{};
   Histogram times;
-  bool ok = true;
-  for (int i = 0; i < syncs && ok; ++i) {
-    const off_t at = is_growing ? off_t{i} * static_cast<off_t>(block.size()) : 0;
-    ok = ::pwrite(descriptor, block.data(), block.size(), at) ==
-         static_cast<ssize_t>(block.size());
-    const auto began = std::chrono::steady_clock::now();
-    ok = ok && ::fdatasync(descriptor) == 0;
-    times.record(std::chrono::steady_clock::now() - began);
-  }
-  ::close(descriptor);
-  if (!ok) throw std::runtime_error("cannot write " + file);
+  for (int i = 0; i < syncs; ++i) times.record(time_one_sync(file, is_growing ? i : 0));
   return {{"p50_us", milliseconds_of(times.at(0.5)) * 1000},
           {"p99_us", milliseconds_of(times.at(0.99)) * 1000}};
 }
 
 }  // namespace
+
+std::chrono::nanoseconds time_one_sync(const std::string& file, int block_number) {
+  const int descriptor = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+  if (descriptor < 0) throw std::system_error(errno, std::generic_category(), file);
+  const std::array<char, 4096> block{};
+  const off_t at = off_t{block_number} * static_cast<off_t>(block.size());
+  bool ok =
+      ::pwrite(descriptor, block.data(), block.size(), at) == static_cast<ssize_t>(block.size());
+  const auto began = std::chrono::steady_clock::now();
+  ok = ok && ::fdatasync(descriptor) == 0;
+  const auto time = std::chrono::steady_clock::now() - began;
+  ::close(descriptor);
+  if (!ok) throw std::runtime_error("cannot write " + file);
+  return time;
+}
 
 boost::json::object describe_machine(const std::string& folder) {
   utsname kernel{};

@@ -2,9 +2,13 @@
 #pragma once
 
 #include <boost/json.hpp>
+#include <chrono>
 #include <string>
 
 namespace bench {
+
+// Writes one block of 4 KiB into the file, and returns how long the following fdatasync takes.
+std::chrono::nanoseconds time_one_sync(const std::string& file, int block_number);
 
 // Measures the disk under `folder` as well, in about a second: how long fdatasync takes after 4 KiB
 // that made a file longer, and after 4 KiB that were written over.

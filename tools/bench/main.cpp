@@ -65,6 +65,7 @@ const cli::CommandSpec& spec() {
       "Measures the performance of ipam on clusters that it starts on this machine.",
       {{"WHAT", what_help()}},
       {{"ipam", 0, "FILE", "ipam binary (default ./ipam)"},
+       {"baseline", 0, "FILE", "another ipam binary to compare with in writes, memory and import"},
        {"etcd", 0, "FILE", "etcd binary to compare with, or none (default etcd)"},
        {"postgres", 0, "DIR", "directory of the PostgreSQL binaries to compare with, or none "
                               "(default none)"},
@@ -112,6 +113,8 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   bench::Settings out;
   // A cluster's nodes do not run in this one's working directory for ever.
   out.ipam = std::filesystem::absolute(arguments.get("ipam").value_or("./ipam")).string();
+  if (const auto file = arguments.get("baseline"))
+    out.baseline = std::filesystem::absolute(*file).string();
   out.etcd = arguments.get("etcd").value_or("etcd");
   if (out.etcd == "none") out.etcd.clear();
   if (const std::string folder = arguments.get("postgres").value_or("none"); folder != "none")

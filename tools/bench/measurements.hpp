@@ -22,6 +22,7 @@ inline std::int64_t thread_ns() {
 
 struct Settings {
   std::string ipam;    // the binary
+  std::string baseline;  // Another ipam binary to compare with, or empty for no comparison.
   std::string etcd;    // the binary; empty: no comparison
   std::string postgres;  // The directory of the PostgreSQL binaries, or empty for no comparison.
   std::string parent;  // where the folders of the clusters are made: on the disk to be measured

@@ -23,12 +23,11 @@ std::string make_prefixes(const std::string& file) {
   return file;
 }
 
-}  // namespace
-
-void measure_memory(const Settings& settings, Report& report) {
-  report.begin("memory", fmt::format("{} allocations, {} nodes: the largest node", settings.records,
-                                     settings.nodes));
+struct MemoryRounds {
   std::vector<double> live, restarted, starts;
+};
+
+void add_memory_round(const Settings& settings, MemoryRounds& rounds) {
   const auto largest = [](Bed& bed) {
     std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < bed.ipam.size(); ++i)
@@ -36,26 +35,63 @@ void measure_memory(const Settings& settings, Report& report) {
     return static_cast<double>(bytes);
   };
   const auto count = static_cast<double>(settings.records);
+  Bed bed(settings);
+  const double empty = largest(bed);
+  fill(bed, settings.records);
+  bed.ipam.wait_for_all();
+  rounds.live.push_back((largest(bed) - empty) / count);
+  const std::size_t node = bed.ipam.node_at(true);
+  bed.ipam.node(node).signal(SIGTERM);
+  bed.ipam.node(node).wait();
+  const auto began = Clock::now();
+  bed.ipam.node(node).start();
+  wait_until("the node after a restart", start_seconds_max,
+             [&] { return bed.ipam.is_ready(node); });
+  rounds.starts.push_back(seconds_since(began));
+  rounds.restarted.push_back(
+      (static_cast<double>(bed.ipam.node(node).resident_bytes()) - empty) / count);
+}
+
+double seconds_of_import(const Settings& settings) {
+  Bed bed(settings);
+  const std::string& folder = bed.folder.path();
+  const std::string file =
+      settings.file.empty() ? make_prefixes(folder + "/prefixes") : settings.file;
+  Process import({settings.ipam, "import", file, "--format", "prefixes", "--server",
+                  fmt::format("http://127.0.0.1:{}", bed.ipam.port(bed.ipam.leader()))},
+                 folder + "/import.log");
+  const auto began = Clock::now();
+  import.start();
+  if (import.wait() != 0) throw std::runtime_error(read_file(folder + "/import.log"));
+  const double seconds = seconds_since(began);
+  bed.ipam.wait_for_all();
+  return seconds;
+}
+
+// Reports the baseline's times, and the ratio of the two times in each round.
+void compare_seconds(Report& report, const std::vector<double>& ours,
+                     const std::vector<double>& baseline) {
+  if (baseline.empty()) return;
+  std::vector<double> ratios;
+  for (std::size_t i = 0; i < ours.size(); ++i) ratios.push_back(ours[i] / baseline[i]);
+  report.add("the time of the baseline", "base", "s", baseline);
+  report.add("time / baseline", "ipam", "times", ratios);
+}
+
+}  // namespace
+
+void measure_memory(const Settings& settings, Report& report) {
+  report.begin("memory", fmt::format("{} allocations, {} nodes: the largest node", settings.records,
+                                     settings.nodes));
+  MemoryRounds ours, baseline;
   for (std::size_t round = 0; round < settings.rounds; ++round) {
-    Bed bed(settings);
-    const double empty = largest(bed);
-    fill(bed, settings.records);
-    bed.ipam.wait_for_all();
-    live.push_back((largest(bed) - empty) / count);
-    const std::size_t node = bed.ipam.node_at(true);
-    bed.ipam.node(node).signal(SIGTERM);
-    bed.ipam.node(node).wait();
-    const auto began = Clock::now();
-    bed.ipam.node(node).start();
-    wait_until("the node after a restart", start_seconds_max,
-               [&] { return bed.ipam.is_ready(node); });
-    starts.push_back(seconds_since(began));
-    restarted.push_back(
-        (static_cast<double>(bed.ipam.node(node).resident_bytes()) - empty) / count);
+    add_memory_round(settings, ours);
+    if (!settings.baseline.empty()) add_memory_round(baseline_of(settings), baseline);
   }
-  report.add("memory for each, as they came", "ipam", "bytes", live);
-  report.add("memory for each, after a restart", "ipam", "bytes", restarted);
-  report.add("from the start of the process to ready", "ipam", "s", starts);
+  report.add("memory for each, as they came", "ipam", "bytes", ours.live);
+  report.add("memory for each, after a restart", "ipam", "bytes", ours.restarted);
+  report.add("from the start of the process to ready", "ipam", "s", ours.starts);
+  compare_seconds(report, ours.starts, baseline.starts);
 }
 
 void measure_import(const Settings& settings, Report& report) {
@@ -64,22 +100,13 @@ void measure_import(const Settings& settings, Report& report) {
                                          ? fmt::format("{} prefixes", made_prefixes)
                                          : settings.file,
                                      settings.nodes));
-  std::vector<double> seconds;
+  std::vector<double> seconds, baseline;
   for (std::size_t round = 0; round < settings.rounds; ++round) {
-    Bed bed(settings);
-    const std::string& folder = bed.folder.path();
-    const std::string file =
-        settings.file.empty() ? make_prefixes(folder + "/prefixes") : settings.file;
-    Process import({settings.ipam, "import", file, "--format", "prefixes", "--server",
-                    fmt::format("http://127.0.0.1:{}", bed.ipam.port(bed.ipam.leader()))},
-                   folder + "/import.log");
-    const auto began = Clock::now();
-    import.start();
-    if (import.wait() != 0) throw std::runtime_error(read_file(folder + "/import.log"));
-    seconds.push_back(seconds_since(began));
-    bed.ipam.wait_for_all();
+    seconds.push_back(seconds_of_import(settings));
+    if (!settings.baseline.empty()) baseline.push_back(seconds_of_import(baseline_of(settings)));
   }
   report.add("the whole command", "ipam", "s", seconds);
+  compare_seconds(report, seconds, baseline);
 }
 
 }  // namespace bench

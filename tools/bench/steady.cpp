@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "bench/control_sync.hpp"
 #include "bench/fixture.hpp"
 #include "bench/machine.hpp"
 #include "bench/random_keys.hpp"
@@ -55,6 +56,7 @@ Sample sample_of(Bed& bed) {
 struct Minute {
   double highest = 0;  // requests a second
   LoadResult steady;
+  Histogram control_syncs;  // They were taken during the open loop.
   std::size_t failed = 0;  // tries
   std::string first_failure;
   Sample sample;  // at its end
@@ -71,7 +73,9 @@ Minute pass_minute(Bed& bed, const Settings& settings, Workload& work) {
   load.rate = out.highest * part_of_highest;
   load.warm_up = settling;
   load.duration = minute - warm_up - closed_loop - settling;
+  ControlSync control(bed.folder.path() + "/control");
   out.steady = run_load(load, work);
+  out.control_syncs = control.finish();
   out.failed = closed.failed + out.steady.failed;
   out.first_failure =
       closed.first_failure.empty() ? out.steady.first_failure : closed.first_failure;
@@ -104,12 +108,13 @@ void measure_steady(const Settings& settings, Report& report) {
       report.add_row(fmt::format("round {}", round + 1),
                      {"minute", "highest per second", "due per second", "per second", "p50 ms",
                       "p99 ms", "max ms", "memory MiB", "state.db MiB", "compacted at",
-                      "stolen %"},
+                      "stolen %", "control sync p99 ms", "control sync max ms"},
                      {static_cast<double>(i + 1), now.highest, now.highest * part_of_highest,
                       now.steady.rate(), milliseconds_of(latency.at(0.5)),
                       milliseconds_of(latency.at(0.99)), milliseconds_of(latency.max()),
                       now.sample.resident_mib, now.sample.state_mib, now.sample.compacted_index,
-                      stolen_percent});
+                      stolen_percent, milliseconds_of(now.control_syncs.at(0.99)),
+                      milliseconds_of(now.control_syncs.max())});
       rates.push_back(now.steady.rate());
       if (now.failed > 0)
         fmt::print("  minute {}: {} tries failed, the first with: {}\n", i + 1, now.failed,

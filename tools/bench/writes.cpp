@@ -15,6 +15,8 @@ namespace {
 struct WriteRounds {
   Rounds keyed;
   Rounds unkeyed;
+  Rounds baseline_keyed;
+  Rounds baseline_unkeyed;
   Rounds postgres;
   Rounds etcd;
   Rounds bare;
@@ -28,6 +30,10 @@ class WriteComparison {
         allocate_(bed_.network),
         body_(fmt::format(R"({{"network_id":"{}","hostname":"bench"}})", bed_.network)),
         bare_(ask_for(201, bed_.ipam.port(0), "POST", path, body_)) {
+    if (!settings.baseline.empty()) {
+      baseline_ = std::make_unique<Bed>(baseline_of(settings));
+      baseline_allocate_ = std::make_unique<Allocate>(baseline_->network);
+    }
     if (!settings.etcd.empty())
       etcd_ = start_etcd(settings.etcd, bed_.folder.path(), settings.nodes);
     if (!settings.postgres.empty())
@@ -39,7 +45,6 @@ class WriteComparison {
 
   WriteRounds measure(std::size_t clients, bool at_follower) {
     WriteRounds out;
-    WithRandomKeys keyed(allocate_, clients);
     EtcdPut put(clients);
     SameRequest same(request_bytes("POST", path, body_), 200);
     WithRandomKeys same_keyed(same, clients);
@@ -48,11 +53,18 @@ class WriteComparison {
                 workload, {cluster, cluster.leader()});
       finish_background_work(cluster);
     };
+    // The first of the two finds the cluster cold, so they take turns in being first.
+    const auto rounds_of = [&](const Bed& bed, Workload& allocate, Rounds& keyed, Rounds& unkeyed) {
+      WithRandomKeys with_keys(allocate, clients);
+      const bool is_keyed_first = keyed.rates().size() % 2 == 0;
+      if (!is_keyed_first) round_of(unkeyed, bed.ipam, allocate);
+      round_of(keyed, bed.ipam, with_keys);
+      if (is_keyed_first) round_of(unkeyed, bed.ipam, allocate);
+    };
     for (std::size_t round = 0; round < settings_.rounds; ++round) {
-      // The first of the two finds the cluster cold, so they take turns in being first.
-      if (round % 2 == 1) round_of(out.unkeyed, bed_.ipam, allocate_);
-      round_of(out.keyed, bed_.ipam, keyed);
-      if (round % 2 == 0) round_of(out.unkeyed, bed_.ipam, allocate_);
+      rounds_of(bed_, allocate_, out.keyed, out.unkeyed);
+      if (baseline_)
+        rounds_of(*baseline_, *baseline_allocate_, out.baseline_keyed, out.baseline_unkeyed);
       if (postgres_ && !at_follower) {  // A standby does not accept writes.
         out.postgres.add(postgres_->run(load_of(settings_, 0, clients)));
         postgres_->wait_for_standbys();
@@ -75,6 +87,8 @@ class WriteComparison {
   Allocate allocate_;
   const std::string body_;
   BareServer bare_;
+  std::unique_ptr<Bed> baseline_;
+  std::unique_ptr<Allocate> baseline_allocate_;
   std::unique_ptr<Cluster> etcd_;
   std::unique_ptr<Postgres> postgres_;
 };
@@ -85,6 +99,8 @@ void report_writes(Report& report, std::size_t clients, const WriteRounds& round
   };
   add("allocate with keys", "ipam", rounds.keyed);
   add("allocate", "ipam", rounds.unkeyed);
+  add("baseline with keys", "base", rounds.baseline_keyed);
+  add("baseline", "base", rounds.baseline_unkeyed);
   add("PostgreSQL insert", "pg", rounds.postgres);
   add("put of 100 bytes", "etcd", rounds.etcd);
   add("the same bytes", "bare", rounds.bare);
@@ -92,6 +108,7 @@ void report_writes(Report& report, std::size_t clients, const WriteRounds& round
     if (!other.rates().empty()) report.add_round_ratios(name, ours, other);
   };
   compare("with keys / PostgreSQL", rounds.keyed, rounds.postgres);
+  compare("with keys / baseline", rounds.keyed, rounds.baseline_keyed);
   compare("with keys / without keys", rounds.keyed, rounds.unkeyed);
   compare("with keys / etcd", rounds.keyed, rounds.etcd);
   compare("without keys / etcd", rounds.unkeyed, rounds.etcd);
