@@ -22,7 +22,8 @@ def measured_by(command):
     out = []
     while words:
         word = words.pop(0)
-        if word in ('--ipam', '--etcd', '--postgres', '--json', '--commit', '--folder'):
+        if word in ('--ipam', '--baseline', '--etcd', '--postgres', '--json', '--commit',
+                    '--folder'):
             words = words[1:]
         else:
             out.append(word)
@@ -95,7 +96,7 @@ WRITERS = {'keyed': ('allocate with keys', 'ipam'), 'unkeyed': ('allocate', 'ipa
            'bare': ('the same bytes', 'bare')}
 # The goals are multiples of another rate, by the place and the number of connections.
 WRITE_GOALS = {('the leader', 1): {('keyed', 'postgres'): 1.2},
-               ('the leader', 64): {('keyed', 'postgres'): 2.0, ('keyed', 'unkeyed'): 0.85,
+               ('the leader', 64): {('keyed', 'postgres'): 3.0, ('keyed', 'unkeyed'): 0.85,
                                     ('unkeyed', 'etcd'): 5.0, ('keyed', 'bare'): 0.4},
                ('the leader', 256): {('keyed', 'bare'): 0.5},
                ('a follower', 64): {}}
