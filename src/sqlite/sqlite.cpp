@@ -98,25 +98,24 @@ int Statement::columns() const { return sqlite3_column_count(statement_.get()); 
 
 // The value is the column's own, which the sqlite3_value_ functions take without a look at the
 // connection.
-static Statement::Value value_from(sqlite3_value* value) {
+// Fills the value in place. Copying a value that was just returned stalls the processor, which took
+// a quarter of the time of a scan.
+static void read_value(sqlite3_value* value, Statement::Value& out) {
   using Type = Statement::Type;
-  const auto bytes = [value](const void* data) -> std::string_view {
-    if (data == nullptr) return {};
-    return {static_cast<const char*>(data), static_cast<std::size_t>(sqlite3_value_bytes(value))};
-  };
-  const auto type = static_cast<Type>(sqlite3_value_type(value));
-  switch (type) {
-    case Type::integer: return {type, sqlite3_value_int64(value)};
-    case Type::text:  // its bytes: all our files are UTF-8
-    case Type::blob: return {type, 0, bytes(sqlite3_value_blob(value))};
-    case Type::real:
-    case Type::null: break;
-  }
-  return {type};
+  out.type = static_cast<Type>(sqlite3_value_type(value));
+  out.integer = out.type == Type::integer ? sqlite3_value_int64(value) : 0;
+  out.bytes = {};
+  if (out.type != Type::text && out.type != Type::blob) return;
+  // All our files are UTF-8, so the bytes of a text need no conversion.
+  if (const void* const data = sqlite3_value_blob(value))
+    out.bytes = {static_cast<const char*>(data),
+                 static_cast<std::size_t>(sqlite3_value_bytes(value))};
 }
 
 Statement::Value Statement::value(int column) const {
-  return value_from(sqlite3_column_value(statement_.get(), column));
+  Value out;
+  read_value(sqlite3_column_value(statement_.get(), column), out);
+  return out;
 }
 
 Statement::Type Statement::type(int column) const {
@@ -291,7 +290,7 @@ void Connection::scan(std::string_view table, std::string_view where, const RowV
     Scan& state = *static_cast<Scan*>(sqlite3_user_data(context));
     try {
       state.values.resize(static_cast<std::size_t>(count));
-      for (std::size_t i = 0; i < state.values.size(); ++i) state.values[i] = value_from(values[i]);
+      for (std::size_t i = 0; i < state.values.size(); ++i) read_value(values[i], state.values[i]);
       state.visit(state.values);
     } catch (...) {
       state.failure = std::current_exception();

@@ -158,7 +158,7 @@ void Database::load_allocations(ipam::StateMachine& machine) {
   connection_.scan("allocations", "WHERE status=1", [&](std::span<const Row::Value> row) {
     numbers.see(static_cast<std::uint64_t>(row.front().integer));
     block.add(row);
-    if (block.size() == rows_per_block) worker.give(std::exchange(block, {}));
+    if (block.size() == rows_per_block) worker.give(std::exchange(block, block.empty_like()));
   });
   worker.give(std::move(block));
   worker.finish();

@@ -56,6 +56,8 @@ class RowBlock {
  public:
   void add(std::span<const Row::Value> row);
   std::size_t size() const { return ends_.size(); }
+  // Returns an empty block that has room for as much as this one holds.
+  RowBlock empty_like() const;
 
   // Calls visit(Row) for each, in their order.
   template <class Visit>
