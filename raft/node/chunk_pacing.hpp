@@ -21,9 +21,10 @@ class ChunkPacing {
               std::uint64_t timeout_ticks_max);
 
   std::size_t chunk_bytes() const { return chunk_bytes_; }
-  // How long an acknowledgement may take, judging by the latest round trip.
+  // Returns how long an acknowledgement may take, based on the latest round trip.
   std::uint64_t timeout_ticks() const { return timeout_ticks_; }
-  // When a chunk is sent again. This is the timeout, doubled for each resend (RFC 6298 §5.5).
+  // Returns the time after which a chunk is sent again. This is the timeout, doubled for each
+  // resend (RFC 6298 §5.5).
   std::uint64_t resend_ticks() const { return resend_ticks_; }
 
   // Forgets all measurements, for a transfer that starts at its first byte.

@@ -12,19 +12,20 @@
 
 namespace raft {
 
-// "the clock of node 2 is 7200.0 s ahead of …"
+// Returns a sentence such as "the clock of node 2 is 7200.0 s ahead of …".
 std::string describe_clock(NodeId self, NodeId member, std::int64_t offset_ms);
-// Whether it is worth telling (ReplicatedClock::off_ms_max).
+// Returns true if the offset is large enough to report (ReplicatedClock::off_ms_max).
 bool is_clock_off(std::int64_t offset_ms);
 
 class ClockWatch {
  public:
   struct News {
-    bool is_off = false;  // or well again
+    bool is_off = false;  // It is false if the clock has become correct again.
     std::string text;
   };
 
-  // How far the clocks of all members are ahead of replicated time, where that is known.
+  // Takes the offset of each member's clock from replicated time, for the members whose offset is
+  // known.
   std::vector<News> look(NodeId self, const std::map<NodeId, std::int64_t>& offsets_ms);
 
  private:

@@ -32,35 +32,36 @@ enum class Verdict : std::uint8_t {
 // Two nodes with different histories.
 struct Fork {
   NodeId other;
-  // The first records that differ, and the latest ones.
+  // These are the first records that differ and the latest records of both nodes.
   Record own_first, other_first;
   Record own_last, other_last;
-  // This node was set back, and the other one was not.
+  // This node was rolled back, and the other one was not.
   bool is_here = false;
   // Nothing shows which of the two was rolled back.
   bool is_undecided = false;
 
-  // One sentence or two for the log and for who asks why nothing is written.
+  // Describes the fork for the log and for clients whose writes are refused.
   std::string describe() const;
 };
 
 class Histories {
  public:
-  // `ticks` between two looks at a node whose history was the same.
+  // `ticks` is the interval at which a node with a matching history is checked again.
   Histories(NodeId self, std::uint64_t interval_ticks) : self_(self), interval_(interval_ticks) {}
 
   // ---- inputs ----
   // The latest record of this node's state machine.
   void on_latest(const Record& latest) { latest_ = latest; }
-  // One of this node's that take_lookups() asked for.
+  // Supplies a record of this node that take_lookups() has requested.
   void on_record(const Record& own);
   // See Host::latest_client_record.
   void on_client_record(std::optional<std::uint64_t> number);
   void receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                std::uint64_t incarnation = 0);
   void receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence);
-  // Something else came from a process, which is_open() does not let pass. One that was not heard
-  // before is told at once: it may know what this node lost, and not be a member to it.
+  // Called when is_open() has blocked a message from a process. A new process gets this node's
+  // history at once, because it may know records that this node has lost even if it does not count
+  // this node as a member.
   void on_closed(NodeId from, std::uint64_t run);
   void tick(const Configuration& members);
   // Restores what an earlier process of this node had found.
@@ -68,11 +69,11 @@ class Histories {
 
   // ---- output ----
   std::set<std::uint64_t> take_lookups() { return std::exchange(lookups_, {}); }
-  // To whom something is to be said, and what. What the core knows is for the driver to add.
+  // Returns the messages to send and their recipients. The driver adds the core's information.
   std::vector<std::pair<NodeId, HistoryNews>> take_news();
   // What is sent after the news, if the histories have diverged.
   std::optional<ForkEvidence> evidence_for(NodeId other) const;
-  // undecided(), if it has changed since the last call.
+  // Returns undecided() if it has changed since the last call.
   std::optional<std::set<NodeId>> take_undecided();
   // The forks that got a verdict, or a different one, since the last call.
   std::vector<Fork> take_forks() { return std::exchange(new_forks_, {}); }
@@ -80,8 +81,8 @@ class Histories {
   // ---- queries ---- Whether messages of this process may pass, both ways. Programs that say
   // nothing of their history (run 0) pass as they always did.
   bool is_open(NodeId other, std::uint64_t run) const;
-  bool is_open(NodeId other) const;  // to the latest process that was heard; also where none was
-  // This node was set back, and has written or followed since.
+  bool is_open(NodeId other) const;  // Checks the node's latest process; true if none was seen.
+  // This node was rolled back, and has since accepted writes or followed a leader.
   bool is_set_back() const { return set_back_; }
   // The nodes with which a fork is undecided. A node stays here until it shows the same history or
   // no data, or until new evidence decides the fork.
@@ -93,26 +94,28 @@ class Histories {
   Verdict verdict_on(NodeId other) const;
   // The other node counts as rolled back, and no contrary evidence has arrived for a while.
   bool may_take_back(NodeId other) const;
-  std::vector<Fork> forks() const;  // those with a verdict
+  std::vector<Fork> forks() const;  // Returns only the forks that have a verdict.
 
  private:
   struct Other {
     std::uint64_t run = 0, incarnation = 0;
-    // What it said last: its latest record, and the one that it was asked for.
+    // These come from the other node's last message: its latest record and the requested record.
     std::array<Record, 2> heard;
-    std::uint64_t question = 0;  // of the other one; 0: none, or answered
+    std::uint64_t question = 0;  // the other node's open request; 0 if there is none
     Record answer;               // to it
-    bool agrees = false;         // the other one has found the histories to be one
+    bool agrees = false;         // The other node has found that the histories match.
     std::uint64_t same_up_to = 0;
-    // Up to where each has seen the other to have its records, whatever was started anew since.
+    // Each node has seen the other one hold records up to these numbers. They survive restarts of
+    // the other node.
     std::uint64_t seen = 0, was_seen = 0;
-    std::optional<std::pair<Record, Record>> different;  // the earliest known: this node's, its own
+    // The earliest known pair of different records has this node's record first.
+    std::optional<std::pair<Record, Record>> different;
     bool same = false;
     std::optional<std::uint64_t> fork_found_tick;  // `different` is the first record that differs
     std::optional<ForkEvidence> evidence;
     Verdict verdict = Verdict::none;
-    bool is_due = false;       // there is something to say
-    bool looks_again = false;  // though the histories were the same
+    bool is_due = false;       // A message must be sent.
+    bool looks_again = false;  // The comparison is repeated although the histories matched.
   };
 
   const Record* own(std::uint64_t number);
@@ -127,7 +130,7 @@ class Histories {
   const std::uint64_t interval_;
   std::uint64_t ticks_ = 0;
   Record latest_;
-  std::map<std::uint64_t, Record> records_;  // of this node, that were looked up
+  std::map<std::uint64_t, Record> records_;  // the records of this node that were looked up
   std::set<std::uint64_t> lookups_;
   std::map<NodeId, Other> others_;
   std::vector<Fork> new_forks_;

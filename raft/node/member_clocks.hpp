@@ -19,20 +19,21 @@ namespace raft {
 
 class MemberClocks {
  public:
-  // Who was not heard for so long is silent: some of the intervals in which clocks are told.
+  // A member counts as silent after this time, which spans several clock reports.
   static constexpr std::int64_t silent_after_ms = 5000;
 
-  // It arrived by `monotonic_ms`; what this node says itself is heard at once.
+  // Records a clock report that arrived at `monotonic_ms`. This node's own reports have no delay.
   void hear(NodeId from, const MemberClock& clock, std::int64_t monotonic_ms);
 
-  // The wall clock of a member; nullopt: it is silent.
+  // Returns the wall clock of a member, or nullopt if the member is silent.
   std::optional<std::int64_t> wall_base(NodeId id, std::int64_t monotonic_ms) const;
-  // The same for what it takes replicated time to be; `known`: only where it is certain.
+  // Does the same for the member's replicated time. With `known`, the member must be certain of it.
   std::optional<std::int64_t> time_base(NodeId id, std::int64_t monotonic_ms, bool known) const;
 
  private:
   struct Heard {
-    // A message is late by what it took, never early: the greatest of this span and the one before.
+    // A message can be late but never early, so the greatest value of this interval and the
+    // previous one is used.
     std::int64_t wall_base = 0, wall_base_before = 0, span_end_ms = 0;
     std::int64_t time_base = 0;
     bool is_known = false;
@@ -43,8 +44,9 @@ class MemberClocks {
 };
 
 using ClockBase = std::function<std::optional<std::int64_t>(NodeId)>;
-// The latest that a majority of the voters says at least, or the earliest that it says at most; in
-// a joint configuration, a majority of each half. nullopt: too many are silent.
+// Returns the latest time that a majority of the voters has reached, or the earliest time that a
+// majority has not passed. A joint configuration needs a majority of each half. Returns nullopt if
+// too many voters are silent.
 std::optional<std::int64_t> agreed_at_least(const Configuration& members, const ClockBase& says);
 std::optional<std::int64_t> agreed_at_most(const Configuration& members, const ClockBase& says);
 

@@ -17,9 +17,9 @@ class RemovalCheck {
   explicit RemovalCheck(std::uint64_t patience_ticks) : patience_ticks_(patience_ticks) {}
 
   void tick() { ++now_ticks_; }
-  // nullopt: nothing speaks against it. not_ready: they are being asked; try again soon.
+  // Returns nullopt if the node can be removed, and not_ready while the responses are pending.
   std::optional<Refusal> check(RaftCore& core, NodeId leaver);
-  // Who of them did not answer, where the last check refused for good.
+  // Returns the voters that did not respond, if the last check refused the removal.
   const std::vector<NodeId>& silent() const { return silent_; }
 
  private:
@@ -27,12 +27,12 @@ class RemovalCheck {
     Term term;
     std::uint64_t round = 0;
     std::uint64_t asked_tick = 0;
-    std::uint64_t checked_tick = 0;  // whoever wanted to know has given up where that is long ago
+    std::uint64_t checked_tick = 0;  // If this is long ago, the requester has given up.
   };
 
   const std::uint64_t patience_ticks_;
   std::uint64_t now_ticks_ = 0;
-  std::map<NodeId, Question> questions_;  // by who is to leave
+  std::map<NodeId, Question> questions_;  // The key is the node that is to be removed.
   std::vector<NodeId> silent_;
 };
 

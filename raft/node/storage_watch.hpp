@@ -24,7 +24,7 @@ class StorageWatch {
     std::uint64_t state_stall_ticks = 0;
     std::uint64_t tick_ms = 0;
   };
-  // How far the host has come with saving its state.
+  // Describes the host's progress in saving its state.
   struct HostState {
     Index applied;
     Index durable;

@@ -23,7 +23,7 @@ struct TimeStep {
 
 class Timekeeping {
  public:
-  // The core outlives it; `saved_offset_ms` is DurableState::clock_offset_ms.
+  // The core must outlive this object. `saved_offset_ms` is DurableState::clock_offset_ms.
   Timekeeping(const RaftCore& core, std::optional<std::int64_t> saved_offset_ms,
               std::uint64_t interval_ticks)
       : core_(core), interval_ticks_(interval_ticks), clock_(saved_offset_ms) {
@@ -39,7 +39,7 @@ class Timekeeping {
   void on_applied(Index index, std::int64_t stamp_ms);
 
   void tick() { ++now_ticks_; }
-  // Called each turn and tick. Appends what the others are to be told.
+  // Appends the clock reports for the other members. It is called in each turn and on each tick.
   void advance(const ClockReading& now, std::vector<Message>& messages);
 
   // A new leader stamps nothing until it knows the time and has applied the commands of earlier
@@ -47,14 +47,15 @@ class Timekeeping {
   bool can_stamp() const { return is_caught_up_ && clock_.is_known(); }
   std::int64_t stamp(const ClockReading& now) { return clock_.lead(now); }
 
-  // A leader told it, or the voters agreed. Before, this node has only a guess by its own clock.
+  // Returns true once a leader has sent the time or the voters have agreed on it. Until then, this
+  // node only estimates it from its own clock.
   bool knows() const { return clock_.is_known(); }
   std::int64_t now_ms(const ClockReading& now) { return clock_.now_ms(now); }
   std::optional<std::int64_t> take_offset_to_save(const ClockReading& now) {
     return clock_.take_offset_to_save(now);
   }
-  // On a leader: the line is too far behind the time of day, and the host is to move it on by an
-  // entry, with the ends of what runs.
+  // Applies only to a leader. If replicated time is too far behind the wall clocks, the host must
+  // propose an entry that advances the time and all running deadlines.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
   // The step that the only member of a cluster needs to match its wall clock, if there is one.
   std::optional<TimeStep> wanted_step(const ClockReading& now);
@@ -78,7 +79,7 @@ class Timekeeping {
   std::uint64_t now_ticks_ = 0;
 
   std::optional<std::int64_t> heard_stamp_ms_, heard_leader_ms_, state_time_ms_;
-  Term heard_term_;  // of heard_leader_ms_, and the latest of all
+  Term heard_term_;  // the highest term seen, to which heard_leader_ms_ belongs
   bool leader_is_slow_ = false;
   std::vector<std::pair<NodeId, MemberClock>> heard_clocks_;
 
@@ -88,7 +89,7 @@ class Timekeeping {
   std::int64_t lag_ms_ = 0;  // how far the time was behind the wall clock when they last agreed
 
   bool leads_ = false;
-  bool is_caught_up_ = false;  // it leads, and has applied all commands of earlier terms
+  bool is_caught_up_ = false;  // This node leads and has applied all commands of earlier terms.
   std::uint64_t leads_since_tick_ = 0;
   std::uint64_t tell_tick_ = 0;  // when the next interval begins
   NodeId told_leader_;

@@ -19,49 +19,50 @@
 
 namespace raft {
 
-// Where a node has come from, and what it calls its machine.
+// Describes the address from which a node connected, and the host name that it reported.
 struct Sighting {
-  asio::ip::tcp::endpoint endpoint;  // with the port that it says it listens on
+  asio::ip::tcp::endpoint endpoint;  // The port is the one on which the node says it listens.
   std::string host;
 };
 
 class Dialer {
  public:
-  // `address`: host:port; `io` outlives the coroutines.
+  // `address` has the form host:port. `io` must outlive the coroutines.
   Dialer(asio::io_context& io, const TransportLimits& limits, const std::string& address,
          LookupFunction look_up = raft::look_up);
   ~Dialer();
 
   struct Dialled {
     std::optional<asio::ip::tcp::socket> socket;
-    // A text for the user: why the address leads nowhere. There may be a socket all the same, to
-    // where the node was seen.
+    // Explains to the user why the address is unreachable. There may still be a socket, which is
+    // connected to the address from which the node was last seen.
     std::string failure;
-    std::string host;  // whom a certificate has to name
+    std::string host;  // The peer's certificate must contain this name.
   };
-  // One at a time. The object outlives it.
+  // Only one call may run at a time, and the object must outlive it.
   asio::awaitable<Dialled> dial();
-  // dial() ends at once.
+  // Makes dial() return immediately.
   void cancel();
 
-  // Whether the node was found at the address that dial() has given last. Where it was not, the
-  // others come first the next time.
+  // Records whether the node was found at the address that dial() last returned. If it was not, the
+  // next call tries the other addresses first.
   void found_the_node(bool yes);
 
-  // Where its address leads nowhere, the node is tried there, too, until told otherwise.
+  // Sets a fallback address, which is tried if the node's own address is unreachable.
   void seen_at(std::optional<Sighting> sighting);
 
-  // What to look at where the host is another machine's name and leads to this one; else empty.
+  // Returns advice if the name of another machine resolves to this machine, or else an empty
+  // string.
   std::string hint() const;
 
  private:
   class Race;
   using Endpoint = asio::ip::tcp::endpoint;
 
-  // Fills `known_`; the error where it could not be brought up to date.
+  // Fills `known_`, and returns the error if the lookup failed.
   asio::awaitable<asio::error_code> resolve();
   std::vector<Endpoint> in_order() const;
-  // Of seen_at() alone.
+  // Returns true if the endpoint is known only from seen_at().
   bool is_guess(const std::optional<Endpoint>& endpoint) const;
 
   asio::io_context& io_;
@@ -69,12 +70,12 @@ class Dialer {
   const std::string address_;
   const HostPort target_;
   NameLookup lookup_;
-  std::vector<Endpoint> known_;   // as of the last answer: a name server may be away later on
-  std::set<Endpoint> elsewhere_;  // of these, those that led to nobody or to somebody else
+  std::vector<Endpoint> known_;   // the last DNS result, kept in case the name server fails
+  std::set<Endpoint> elsewhere_;  // the known endpoints at which the node was not found
   std::optional<Endpoint> seen_;
   std::string seen_host_;
   std::optional<Endpoint> last_;
-  std::shared_ptr<Race> race_;  // while dial() connects
+  std::shared_ptr<Race> race_;  // It is set while dial() connects.
 };
 
 }  // namespace raft

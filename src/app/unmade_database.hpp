@@ -13,16 +13,17 @@
 
 namespace server {
 
-// False only where certainly nothing is: what we may not look into counts as a database.
+// Returns false only if there is certainly no database. An unreadable directory counts as one.
 bool has_database(const std::filesystem::path& directory);
-// Whether this user may not even see if the directory is there: in another user's folder.
+// Returns true if this user cannot even check whether the directory exists, for example because it
+// is inside another user's directory.
 bool is_hidden(const std::filesystem::path& directory);
 
 class UnmadeDatabase : public client::Connection {
  public:
   using Open = std::function<base::Result<std::unique_ptr<client::Connection>, std::string>(
       const std::string& data_dir)>;
-  // `open` makes what is not there; `note` gets a sentence for the user.
+  // `open` creates the database if it is missing. `note` receives a message for the user.
   UnmadeDatabase(std::string data_dir, Open open, std::function<void(const std::string&)> note)
       : data_dir_(std::move(data_dir)), open_(std::move(open)), note_(std::move(note)) {}
   ~UnmadeDatabase() override;
@@ -41,7 +42,8 @@ class UnmadeDatabase : public client::Connection {
   const Open open_;
   const std::function<void(const std::string&)> note_;
   std::filesystem::path empty_directory_;
-  std::unique_ptr<client::Connection> connection_;  // to the database, or the empty one until then
+  // It leads to a temporary empty database until the real one exists.
+  std::unique_ptr<client::Connection> connection_;
   bool is_made_ = false;
 };
 

@@ -35,13 +35,13 @@ inline constexpr unsigned version_newest = std::numeric_limits<unsigned>::max();
 
 class Encoder : public ByteWriter {
  public:
-  // In this version of the format, by default with all fields that there are.
+  // Writes this version of the format. The default version includes all fields.
   explicit Encoder(Bytes& out, unsigned version = version_newest)
       : ByteWriter(out), version_(version) {}
 
   unsigned version() const { return version_; }
-  // False where the bytes do not say all of the value: it is beyond a limit of the format, or has
-  // what this version of it does not know.
+  // Returns false if the encoding would lose a part of the value, because the value exceeds a limit
+  // of the format or has a field that this version lacks.
   bool ok() const { return ok_; }
   void fail() { ok_ = false; }
 
@@ -167,7 +167,7 @@ void put(Encoder& out, const std::vector<T>& values) {
 template <class T>
 void get(Decoder& in, std::vector<T>& values) {
   const std::size_t count = in.count(1);
-  // No more memory ahead than there are bytes, whatever the count says.
+  // The count is untrusted, so no more elements are reserved than there are bytes left.
   values.reserve(std::min(count, in.remaining() / sizeof(T) + 1));
   for (std::size_t left = count; left > 0 && in.ok(); --left) get(in, values.emplace_back());
 }
@@ -229,7 +229,7 @@ void get(Decoder& in, Boxed<T>& value) {
   T read;
   get(in, read);
   value.set(std::move(read));
-  if (!value) in.fail();  // a default is written as absent
+  if (!value) in.fail();  // A default value must be encoded as absent.
 }
 
 // ---- one of several; which one it is stands in a byte that the format chooses ----
@@ -241,8 +241,7 @@ void put_alternative(Encoder& out, const std::variant<T...>& value) {
 template <class... T>
 void get_alternative(Decoder& in, std::size_t index, std::variant<T...>& value) {
   std::size_t next = 0;
-  const bool is_known =
-      ((next++ == index && (get(in, value.template emplace<T>()), true)) || ...);
+  const bool is_known = ((next++ == index && (get(in, value.template emplace<T>()), true)) || ...);
   if (!is_known) in.fail();
 }
 

@@ -20,10 +20,13 @@
 namespace base {
 
 template <class T>
-concept HasFields = requires(const T& it) { T::fields(it, [](const auto&...) {}); };
+concept HasFields = requires(const T& it) {
+  T::fields(it, [](const auto&...) {});
+};
 
-// A field that came with this version of its format. An older version is written without it, and
-// read with what it has by default, which is T(): REQUIRES that of its declaration.
+// Marks a field that was added in this version of its format. Older versions omit the field, so it
+// keeps its default value when they are read.
+// REQUIRES: the field's declared default is T().
 template <class T>
 struct Since {
   unsigned version;
@@ -34,7 +37,7 @@ Since<T> since(unsigned version, T& value) {
   return {version, value};
 }
 
-// A number of 32 or 64 bits that takes all of its bytes, for it is random or large.
+// Encodes a 32-bit or 64-bit number at its full width, which suits random or large values.
 template <class T>
 struct Fixed {
   T& value;
@@ -44,7 +47,7 @@ Fixed<T> fixed(T& value) {
   return {value};
 }
 
-// Two bools in one byte: its lowest bit, and the one above.
+// Packs two bools into the two lowest bits of one byte.
 template <class Bool>
 struct Flags {
   Bool& low;

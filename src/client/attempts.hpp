@@ -43,8 +43,9 @@ class Attempts {
   const RetryPolicy policy_;
   std::vector<std::optional<NodeFailure>> failures_;  // This has the latest failure of each node.
   std::optional<Duration> first_received_;            // It is set once a node was reachable.
-  int count_ = 0;                                     // It counts as RetryPolicy describes.
-  bool is_in_doubt_ = false;                          // A write may have been applied.
+  // The attempts are counted as RetryPolicy describes.
+  int count_ = 0;
+  bool is_in_doubt_ = false;  // A write may have been applied.
   bool lacks_leader_ = false;
 
   // These two describe the current round.

@@ -19,7 +19,7 @@ struct Network {
   std::string vrf;
   std::string vrf_id;
   ipam::Prefix prefix;
-  std::optional<ipam::Address> gateway;  // That of the configuration wins.
+  std::optional<ipam::Address> gateway;  // The gateway in the configuration takes precedence.
 };
 
 struct Allocation {
@@ -54,8 +54,7 @@ class PlanClient {
                                                  const std::string& owner);
   Result<std::vector<Allocation>> allocations_of(const std::string& owner);
   Result<std::vector<Allocation>> allocations_with_prefix(const std::string& owner_prefix);
-  Result<std::optional<Allocation>> holder_of(const ipam::Address& address,
-                                              const std::string& vrf);
+  Result<std::optional<Allocation>> holder_of(const ipam::Address& address, const std::string& vrf);
   // Each request is the body of a POST /allocations. All of them succeed, or none does.
   Result<std::vector<Allocation>> allocate(json::array requests);
   // Returns the error that the request would cause, and changes nothing.

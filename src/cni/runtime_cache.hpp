@@ -36,7 +36,7 @@ struct PluginSection {
 };
 // Returns the `ipam` sections of type ipam-cni in a network configuration or a configuration list.
 std::vector<PluginSection> sections_of(const json::value& configuration);
-// Returns those of the configuration with which the attachment was added.
+// Returns the `ipam` sections of the configuration with which the attachment was added.
 std::vector<PluginSection> sections_of(const CacheEntry& entry);
 
 }  // namespace cni

@@ -16,29 +16,30 @@ namespace http {
 
 struct Account;
 
-// What the owner of a server says of the head of a request.
+// Identifies the client of a request. The server's owner derives it from the request headers.
 struct Sender {
   std::string name;  // equal for all requests of one client
-  // Nobody waits for the sake of a stranger, and all strangers share a little memory for bodies.
+  // No client pauses for an unauthenticated client, and all such clients share a small amount of
+  // memory for request bodies.
   bool is_stranger = false;
 };
 
-// Work of one lane is done in its order, and does not wait for that of the client's other lanes.
+// The work in one lane is done in order, and does not wait for the client's other lanes.
 enum class Lane : std::uint8_t {
-  events,  // before the others: a client's writes do not run away from its watches
+  events,  // It runs first, so that a client's watches keep up with its writes.
   reads,
-  lists,  // and whatever else may ask a disk
+  lists,  // This includes all other work that may read the disk.
   writes,
 };
 inline constexpr std::size_t lane_count = 4;
 
-// In records. A lane waits while it has so much under way: who comes then finds no more than this
-// and one more request of the client ahead of it, in the log or at the disk.
+// A lane waits while it has this many records in flight. A newly arriving client therefore finds at
+// most this amount and one more request of that client ahead of it, in the log or at the disk.
 inline constexpr std::size_t burden_max = 4000;
-// From here on the time that it is under way counts as the client's.
+// From this size on, the time that a request is in flight is charged to its client.
 inline constexpr std::size_t burden_timed_min = 100;
 
-// Work that goes on outside of turns, for as long as this lives.
+// Represents work that continues outside the client's turns for as long as this object lives.
 class Burden {
  public:
   Burden() = default;
@@ -60,11 +61,12 @@ class Client {
  public:
   using Work = base::UniqueFunction<void()>;
 
-  Client() = default;  // of no server: it never waits
+  Client() = default;  // A client without a server never waits.
   explicit Client(std::shared_ptr<Account> account) : account_(std::move(account)) {}
 
   std::string_view name() const;
-  // Calls `work`, from within this call or later. It leads to so many bytes being sent or received.
+  // Calls `work` immediately or later. `bytes` is the amount of data that the work will send or
+  // receive.
   void in_turn(Lane lane, Work work, std::size_t bytes = 0) const;
   Burden bear(Lane lane, std::size_t records) const { return {account_, lane, records}; }
 

@@ -30,24 +30,25 @@ struct Account {
   struct Queue {
     std::list<Waiting> waiting;
     std::size_t burden = 0;
-    Time had{};  // the lane that has had least is next
+    Time had{};  // The lane that has used the least time runs next.
   };
 
-  Turns* turns = nullptr;  // none where the server ends
+  Turns* turns = nullptr;  // It is null once the server has stopped.
   std::string name;
 
   // ---- kept by its sessions ----
   std::size_t requests = 0;  // under way
-  std::size_t watches = 0;   // of those: they count only where events are sent
+  // The requests that are watches, which count only while events are sent.
+  std::size_t watches = 0;
   std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
-  // Its body may go beyond the share, so that of many at once one gets whole.
+  // This request's body may exceed the quota, so that one of many concurrent uploads can complete.
   const Session* first_sender = nullptr;
 
   // ---- kept by Turns ----
   std::array<Queue, lane_count> lanes;
-  Time lane_had{};     // of the lane whose turn it was last
-  Time rests_until{};  // by the line of Turns
+  Time lane_had{};     // the time used by the lane that ran last
+  Time rests_until{};  // It is measured on the virtual clock of Turns.
   Time wants_until{};
   Time burden_counted_until{};
   Time slice_used{};
@@ -57,18 +58,19 @@ struct Account {
 };
 
 inline constexpr std::chrono::milliseconds turn_slice{1};
-// A client wants some for so long after each of its requests has begun or ended.
+// A client counts as active for this long after one of its requests has begun or ended.
 inline constexpr std::chrono::milliseconds wanting_time{500};
-// It rests for as long as it worked for each so many requests that it has under way,
+// For each group of this many requests in flight, a client pauses for as long as it has worked.
 inline constexpr std::size_t requests_per_rest = 4;
-inline constexpr std::size_t rests_max = 3;  // but keeps a quarter of the time.
+inline constexpr std::size_t rests_max = 3;  // This cap leaves the client a quarter of the time.
 
 class Turns {
  public:
   using Time = Account::Time;
   using Pointer = std::shared_ptr<Account>;
 
-  // `wake`: run() is to be called after so much time; after none, once the sockets were looked at.
+  // `wake` must call run() after the given delay. With a delay of zero, it must first poll the
+  // sockets.
   Turns(std::function<Time()> now, std::function<void(Time)> wake)
       : now_(std::move(now)), wake_(std::move(wake)) {}
   ~Turns() { close(); }
@@ -78,11 +80,11 @@ class Turns {
   Pointer account(std::string_view name);
   void want(const Pointer& account);
   void run();
-  // Now and then: forgets the accounts that nobody holds.
+  // Deletes the accounts that are no longer in use. Call it periodically.
   void sweep();
-  // From now on nobody rests, nor waits for a burden.
+  // From now on, no client pauses or waits for its requests in flight.
   void hurry();
-  // What waits is dropped.
+  // Drops all waiting work.
   void close();
 
  private:
@@ -104,7 +106,8 @@ class Turns {
   std::map<std::string, Pointer, std::less<>> accounts_;
   std::vector<Pointer> wanting_;
   std::deque<Pointer> waiting_;
-  // The line is the clock and this: it leaps over the time in which all would rest.
+  // The virtual clock is the real clock plus this offset. It skips the time in which all clients
+  // would pause.
   Time leapt_{};
   std::optional<Time> wakes_at_;
   const Account* working_ = nullptr;

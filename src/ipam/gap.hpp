@@ -36,8 +36,8 @@ inline constexpr std::string_view grace_action = "grace_period";
 
 // What is appended to state.db in place of a log entry.
 struct Gap {
-  Counters counters;  // after the changes
-  Revision revision;  // of the last change
+  Counters counters;  // the counters after the changes
+  Revision revision;  // the revision of the last change
   std::vector<Change> changes;
 };
 

@@ -5,8 +5,8 @@
 
 namespace net {
 
-// Whether a host of this name or address is this machine itself, on every machine: nobody else can
-// reach it there. Without a look at /etc/hosts, which may call any name so.
+// Returns true if this name or address means the local machine on every machine, so that no other
+// host can reach it. /etc/hosts is not consulted, because it can map any name to loopback.
 bool is_loopback(std::string_view host);
 
 }  // namespace net

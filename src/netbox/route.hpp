@@ -11,9 +11,10 @@ namespace netbox {
 
 class Bookmarks;
 
-// Whether it is below /api, and not of a version of our own API.
+// Returns true if the path is below /api but not below a version of the native API.
 bool has_path(std::string_view path);
-// Whether it is answered whoever sent it: pynetbox asks for the version without its token.
+// Returns true if the request needs no authentication. pynetbox requests the version without its
+// token.
 bool is_open(const http::Request& request);
 
 // Without `bookmarks`, each page scans its whole list. They must outlive the action.
@@ -21,7 +22,8 @@ bool is_open(const http::Request& request);
 // REQUIRES: has_path().
 api::Action route(const http::Request& request, const api::Identity& identity,
                   Bookmarks* bookmarks = nullptr, bool is_strict = false);
-// Each answer goes through here, those of the shell too: a problem gets NetBox's form.
+// Converts a problem document to NetBox's error format. Every response passes through here,
+// including those that the server creates outside a handler.
 http::Response translated(http::Response response);
 
 std::span<const api::Route> route_table();  // the patterns are below /api

@@ -19,11 +19,12 @@ struct File {
 
 // Made by scripts/embed_page.py.
 std::span<const File> files();
-// Another one where any of them differs: part of their paths, so that browsers may keep them.
+// Returns a value that changes whenever a file changes. It is part of the files' paths, so browsers
+// can cache them.
 std::string_view version();
 
-// The page for `/` where a browser asks, and its files below /ui/VERSION/. Nothing: the request is
-// for the API.
+// Serves the web UI at `/` to browsers, and its files below /ui/VERSION/. Returns nothing if the
+// request is for the API.
 std::optional<http::Response> answer(const http::Request& request);
 
 }  // namespace page

@@ -1,5 +1,6 @@
-// What nearly every group of sources would read anew, read once for the whole build: meson.build
-// beside this says when. No source includes it, or relies on it (tests/style/alone.py).
+// The precompiled header, which holds the headers that nearly every unity group includes.
+// meson.build in this folder defines when it is used. No source includes it or relies on it
+// (tests/style/alone.py).
 #pragma once
 
 #include <fmt/format.h>
@@ -26,8 +27,9 @@
 #include <variant>
 #include <vector>
 
-// Clang loads only what a source uses. g++ would instantiate the templates of these in every group.
-// Ours save a group about a fifth of its time; a change of one of them builds all groups anew.
+// Clang loads only what a source uses, but g++ would instantiate the templates of these headers in
+// every group. Our own headers save about a fifth of a group's build time, but a change to one of
+// them rebuilds all groups.
 #ifdef __clang__
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -41,7 +43,7 @@
 #include "ipam/state_machine.hpp"
 #include "raft/node/host_loop.hpp"
 
-// Never called: what most groups do with these types is instantiated here, once.
+// This is never called. It instantiates once the templates that most groups use.
 namespace precompiled {
 
 template <class Type>

@@ -14,10 +14,10 @@ namespace api {
 using Origins = std::span<const std::string>;  // as "https://portal.example.com:8443"
 
 bool is_of_named_origin(Origins origins, const http::Request& request);
-// Where the request is a browser's question before another one. It has no token, and is told
-// nothing of routes. Without allow_origin() the answer allows nothing.
+// Returns the response if the request is a CORS preflight. A preflight has no token, so the
+// response reveals nothing about routes. It allows nothing unless allow_origin() is applied.
 std::optional<http::Response> answer_preflight(Origins origins, const http::Request& request);
-// Lets the page that asked read the answer, if its origin is named.
+// Lets the requesting page read the response if its origin is listed.
 void allow_origin(Origins origins, const http::Request& request, http::Response& response);
 
 }  // namespace api

@@ -27,14 +27,14 @@ struct GroupToken {
 };
 
 struct ProxyRules {
-  // What makes a proxy trusted: its address lies in one of these, it sends the secret of this hash,
-  // or both where both are there.
+  // A proxy is trusted if its address is in one of these prefixes, or if it sends the secret with
+  // this hash. If both are set, it must pass both checks.
   std::vector<ipam::Prefix> addresses = {};
   std::optional<base::Sha256> secret_hash = {};
   std::vector<GroupToken> groups = {};  // The first one that matches counts.
   std::string user_header = "X-Forwarded-User";
-  std::string groups_header = "X-Forwarded-Groups";  // their names, with commas between them
-  bool is_enabled = false;  // It accepts users even if `groups` is empty.
+  std::string groups_header = "X-Forwarded-Groups";  // The group names are separated by commas.
+  bool is_enabled = false;                           // It accepts users even if `groups` is empty.
 
   bool is_on() const { return is_enabled || !groups.empty(); }
 };

@@ -11,11 +11,11 @@
 namespace api {
 
 struct SignInRules {
-  bool is_required = false;  // --auth required; otherwise everybody may do everything
-  // Of the secret in the data directory, whose reader may do everything.
+  bool is_required = false;  // Without --auth required, every client has full access.
+  // This is the hash of the secret in the data directory, which gives full access.
   std::optional<base::Sha256> local_hash = {};
   ProxyRules proxy = {};
-  std::vector<std::string> origins = {};  // whose pages are no strangers: cross_origin.hpp
+  std::vector<std::string> origins = {};  // the origins that may send changes; see cross_origin.hpp
   SessionRules sessions = {};
 };
 

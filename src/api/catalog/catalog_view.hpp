@@ -37,7 +37,7 @@ class CatalogView {
     write_record(json, record);
     return text;
   }
-  // A past plan has no allocations, so the users of its labels cannot be counted.
+  // A point-in-time view has no allocations, so the users of its labels cannot be counted.
   void omit_use_counts() { has_use_counts_ = false; }
 
   // The work done so far, in the unit of list_visits_max.

@@ -9,13 +9,14 @@
 
 namespace api {
 
-// "/ipam", which a proxy has taken off the path; empty where there is none, or it is no plain path.
+// Returns the prefix that a proxy removed from the path, such as "/ipam". The result is empty if
+// there is no prefix or if it is not a plain path.
 std::string_view forwarded_prefix(const http::Request& request);
-// Puts it before the paths in Location and Link.
+// Adds the prefix to the paths in the Location and Link headers.
 void prefix_links(const http::Request& request, http::Response& response);
-// "https://example.com:8443/ipam": what stands before /api.
+// Returns the part of the URL before /api, such as "https://example.com:8443/ipam".
 std::string base_url(const http::Request& request);
-// A raw query without one parameter, as it may stand in a link; each pair ends with '&'.
+// Returns the raw query without one parameter, for use in a link. Each pair ends with '&'.
 std::string query_without(std::string_view query, std::string_view name);
 
 }  // namespace api

@@ -12,14 +12,15 @@ namespace api {
 struct MemberStatus {
   std::uint64_t node_id = 0;
   std::string address;
-  std::string role;          // leader, follower, learner
+  std::string role;  // leader, follower, learner
   bool voter = false;
-  std::uint64_t match_index = 0;       // this and the next two are known only to the leader
-  std::uint64_t lag = 0;               // entries behind the leader's last entry
-  std::int64_t last_heard_ms = -1;     // -1: never, or not known here
-  std::int64_t silent_ms = 0;  // since the last message, or since the leader was elected
+  std::uint64_t match_index = 0;      // this and the next two are known only to the leader
+  std::uint64_t lag = 0;              // entries behind the leader's last entry
+  std::int64_t last_heard_ms = -1;    // -1: never, or not known here
+  std::int64_t silent_ms = 0;         // since the last message, or since the leader was elected
   std::uint32_t command_version = 0;  // the latest that its binary supports; 0: not reported
-  std::optional<std::int64_t> clock_offset_ms = {};  // ahead of replicated time; none: not known
+  // The offset from replicated time, if it is known.
+  std::optional<std::int64_t> clock_offset_ms = {};
   std::string connection_error = {};  // why this node cannot connect to it; empty if connected
 };
 struct NodeStatus {
@@ -27,9 +28,9 @@ struct NodeStatus {
   bool disk_low = false;  // if true, the node leads only if no other node can
   std::uint64_t node_id = 0;
   std::uint64_t cluster_id = 0;
-  std::string role;         // leader, follower, candidate, learner
-  std::string raft_state;   // StateLeader, StateFollower, StateCandidate, StatePreCandidate
-  std::uint64_t leader_id = 0;  // 0: none known
+  std::string role;             // leader, follower, candidate, learner
+  std::string raft_state;       // StateLeader, StateFollower, StateCandidate, StatePreCandidate
+  std::uint64_t leader_id = 0;  // 0 if no leader is known
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
   std::uint64_t applied_index = 0;
@@ -49,15 +50,15 @@ struct NodeStatus {
 
 enum class MemberChangeResult : std::uint8_t {
   done,
-  no_leader,             // definitely not appended
+  no_leader,  // The change was certainly not appended to the log.
   outcome_unknown,
-  already_member,        // same id, other address; or address taken
+  already_member,  // The id has another address, or the address is taken.
   not_a_member,
   would_lose_quorum,
-  change_in_progress,    // another one is not finished yet
+  change_in_progress,  // another one is not finished yet
   too_many_members,
-  no_successor,          // no other node can lead
-  not_a_cluster,         // standalone mode
+  no_successor,   // no other node can lead
+  not_a_cluster,  // standalone mode
 };
 enum class MemberAction : std::uint8_t {
   add,

@@ -32,7 +32,7 @@ http::Response problem(Refusal refusal, const std::function<void(JsonWriter&)>& 
 // Returns nullptr if the response does not report an error.
 const Refusal* refusal_of(const http::Response& response);
 
-// Gives a problem document that was stored under an idempotency key its value back.
+// Restores the Refusal of a problem document that was stored under an idempotency key.
 void restore_refusal(http::Response& stored);
 
 }  // namespace api

@@ -48,7 +48,8 @@ class Census {
     NetworkFindings findings;
     ipam::Prefix prefix;
     ipam::Day newest = 0;
-    std::map<ipam::Day, std::uint64_t> agreeing = {};  // counts by the day last seen
+    // counts, keyed by the day on which the host was last seen
+    std::map<ipam::Day, std::uint64_t> agreeing = {};
   };
 
   bool select_vrf(const ipam::StateMachine& state);

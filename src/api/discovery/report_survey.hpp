@@ -48,7 +48,8 @@ class ReportSurvey final : public ListReader {
   // The answers for the unallocated addresses of one network.
   struct Answers {
     std::uint64_t addresses = 0;
-    std::map<ipam::MacNumber, std::uint64_t> by_mac = {};  // 0 counts only outside pools.
+    // The key 0 counts only addresses outside pools.
+    std::map<ipam::MacNumber, std::uint64_t> by_mac = {};
   };
   struct Suspect {
     ipam::Prefix prefix;
@@ -67,7 +68,7 @@ class ReportSurvey final : public ListReader {
   ipam::VrfId vrf_;
   ipam::Day today_ = 0;
 
-  std::size_t located_ = 0;  // how many of the report's sightings
+  std::size_t located_ = 0;  // the number of sightings that have been located
   std::map<ipam::Address, Reported> addresses_;
   std::set<std::pair<ipam::Address, ipam::MacNumber>> claims_;
   std::map<ipam::NetworkId, Answers> answers_;
@@ -76,7 +77,7 @@ class ReportSurvey final : public ListReader {
   std::set<ipam::NetworkId> repeats_outdated_;
 
   std::vector<ipam::Sighting> changes_;
-  std::size_t taken_ = 0;  // how many of the changes
+  std::size_t taken_ = 0;  // the number of changes that have been taken
   std::uint64_t unchanged_ = 0;
   std::uint64_t outside_ = 0;
 };

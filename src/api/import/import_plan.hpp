@@ -16,9 +16,9 @@
 
 namespace api {
 
-// A file on its way into one command.
+// Holds the rows of a file while they are converted into one command.
 struct ImportPlan {
-  std::vector<transfer::Row> rows;  // those of the command, in its order
+  std::vector<transfer::Row> rows;  // the rows that the command contains, in its order
   struct Refused {
     std::uint64_t position = 0;
     Problem problem = Problem::invalid_argument;
@@ -26,10 +26,10 @@ struct ImportPlan {
     std::string source = {};
     std::string object = {};  // as in ImportChange
   };
-  std::vector<Refused> refused;  // rows that no command has
+  std::vector<Refused> refused;      // rows that are left out of the command
   std::vector<Refused> not_allowed;  // These rows do not stop the others in any conflict mode.
   std::vector<transfer::Ignored> ignored;
-  // Networks that the file implies and the plan has, with the names of their VRFs.
+  // The file implies these networks, which already exist. Each comes with the name of its VRF.
   std::set<std::pair<std::string, ipam::Prefix>> implied;
 };
 
@@ -46,30 +46,31 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
 // slug that is taken is derived again, and in the mode `fail` an existing record is left unchanged.
 void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
                                  ipam::OnConflict on_conflict);
-// Takes out the networks that the file only implies, where it or the plan has them; the latter are
-// noted. Their gateways become reservations if the addresses are free.
+// Removes the networks that the file only implies if the file or the address plan already has them,
+// and records those of the address plan. Their gateways become reservations if the addresses are
+// free.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
-// Rows before the others for VRFs that rows name and nobody has made. Only those that the caller
-// may see are looked at: the command is refused for others.
+// Prepends a row for each VRF that the rows name but that does not exist. Only the VRFs that the
+// caller may see are checked, because the command is refused for any other.
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
-// Takes out the addresses whose rows name a network that neither the rows nor the plan have: they
-// would land in a wider one.
+// Removes the addresses whose rows name a network that is in neither the file nor the address plan,
+// because they would end up in a larger network.
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
 // Removes the derived values that the mode `update` must not apply to existing objects. The state
 // machine does this itself from command version 4 on, when only the report of a dry run needs it.
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
-// What the rows say beside their objects: one for each, or none where no row says anything. The
-// plan may change until the command is decided: by these no row lands in another network than the
+// Returns the conditions of each row, or nothing if no row has any. The address plan may change
+// before the command is applied, and these conditions keep a row out of any network other than the
 // one that its file names or implies.
 std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version);
 
-// `terms`: those, or none.
+// `terms` is empty or has one element for each row.
 ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
                         std::vector<ipam::RowTerms> terms);
 
-// What a row does, for a person to look at first.
+// Describes the effect of a row for the preview of a dry run.
 struct ImportChange {
   std::uint64_t position = 0;
   std::string object;  // "network 10.0.0.0/24"
@@ -79,7 +80,7 @@ struct ImportChange {
     std::string before;
     std::string after;
   };
-  std::vector<Field> fields;  // in which the row differs from the existing or an empty object
+  std::vector<Field> fields;  // the fields that the row changes or sets
   std::string source = {};
 };
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,

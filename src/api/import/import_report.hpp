@@ -17,7 +17,7 @@ struct ImportedFile {
   ImportPlan plan;
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;
   bool is_dry_run = false;
-  std::vector<ImportChange> changes;  // of a dry run, one for each row of the plan
+  std::vector<ImportChange> changes;  // In a dry run, each row of the plan has one.
 };
 
 // The first error is the problem's `detail`. REQUIRES: there is an error.

@@ -17,15 +17,15 @@ inline constexpr std::string_view catalog_rows_skipped =
     "VLAN and label rows, which were skipped because the cluster cannot store them yet; upgrade "
     "all nodes, then import the file again and skip existing objects";
 
-// All that is wrong with it, each a sentence that names the field; empty: nothing.
+// Returns one sentence for each invalid field. The result is empty if the row is valid.
 std::vector<std::string> complaints_of(const transfer::Object& object);
 
 // REQUIRES: there are no complaints.
 ipam::CommandBody import_command_of(const transfer::Object& object);
-// What it says beside that.
+// Returns the conditions that the row has in addition to its object.
 ipam::RowTerms import_terms_of(const transfer::Row& row);
 
-// Files name VRFs: a name that looks like an id is one all the same.
+// Files refer to VRFs by name, so a name that looks like an id is still treated as a name.
 ipam::VrfReference import_vrf_of(const std::string& name);
 
 }  // namespace api

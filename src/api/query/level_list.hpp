@@ -14,14 +14,15 @@
 namespace api {
 
 struct Level {
-  std::optional<ipam::NetworkId> parent = {};  // none: those of the VRF that have no parent
+  // Without it, the top-level networks of the VRF are listed.
+  std::optional<ipam::NetworkId> parent = {};
   ipam::VrfReference vrf = ipam::vrf_default;
-  std::optional<ipam::Address> from = {};  // those that begin there or above
-  bool has_stats = false;             // each with its stats, as of when it is read
-  bool has_free = false;              // and with the free space around it; only below a parent
+  std::optional<ipam::Address> from = {};  // The list starts at this address.
+  bool has_stats = false;                  // Each network gets its current statistics.
+  bool has_free = false;                   // Free blocks are listed too; this requires a parent.
 };
 
-// With what the query says of `from`, `stats`, `free`, `at` and the page.
+// Reads the parameters `from`, `stats`, `free` and `at`, and those of the page.
 Body list_level(const Call& call, Level level);
 
 class LevelList : public ReaderAt {
@@ -47,7 +48,7 @@ class LevelList : public ReaderAt {
   ListBody body_;
   ipam::VrfId vrf_;
   ipam::Address from_;
-  ipam::U128 free_from_ = 0;  // behind what was shown last
+  ipam::U128 free_from_ = 0;  // the first address after the last item
   bool begun_ = false;
 };
 

@@ -7,7 +7,7 @@
 
 namespace api {
 
-// Errors are the answer.
+// Each error of this class is the HTTP response.
 class NetworkName {
  public:
   NetworkName() = default;
@@ -16,8 +16,8 @@ class NetworkName {
   NetworkName(Caller caller, ipam::NetworkId id) : caller_(std::move(caller)), id_(id) {}
   // Reads the id in the path. The router has already replaced a CIDR.
   static base::Result<NetworkName, http::Response> read(const Call& call);
-  // Among those that the caller may see. An error names `vrf_source` as the way to choose a VRF,
-  // and the operation of a transaction if there is one.
+  // Finds the network among those that the caller may see. An error names `vrf_source` as the way
+  // to choose a VRF, and the operation of a transaction if there is one.
   base::Result<const ipam::Network*, http::Response> find(
       const ipam::StateMachine& plan, std::string_view vrf_source = "?vrf=",
       std::optional<std::uint32_t> operation = std::nullopt) const;
@@ -25,7 +25,7 @@ class NetworkName {
  private:
   Caller caller_;
   std::optional<ipam::NetworkId> id_;
-  ipam::Prefix prefix_;  // where there is no id
+  ipam::Prefix prefix_;  // It is used if there is no id.
   std::optional<ipam::VrfReference> vrf_;
 };
 

@@ -16,7 +16,7 @@ namespace api {
 
 class SearchTerms {
  public:
-  // One way to read the text.
+  // Holds one interpretation of the search text.
   struct Meaning {
     std::vector<TextMatch> words;
     Filter filter;

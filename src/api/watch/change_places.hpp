@@ -11,15 +11,15 @@ namespace api {
 // Who watches.
 struct Viewer {
   Caller caller = {};
-  std::string client = {};  // whose share of the watches it takes
+  std::string client = {};  // The watch counts against this client's quota.
 };
 
-// The network that the change is of, or whose addresses; none where there is none.
+// Returns the network that the change affects or whose addresses it affects, if there is one.
 ipam::NetworkId network_of(const ipam::Change& change);
-// The VRF that a network has moved out of by this change; mostly none.
+// Returns the VRF out of which this change moved a network, if it did.
 ipam::VrfId vrf_left_by(const ipam::Change& change);
-// One for each change; none for what is of no VRF, such as an entry of the audit log. `after` has
-// just applied them.
+// Returns the VRF of each change. A change that belongs to no VRF, such as an audit entry, gets no
+// id. `after` is the state right after these changes.
 std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
                                    const ipam::StateMachine& after);
 

@@ -17,24 +17,24 @@ namespace api {
 inline constexpr std::uint32_t touched_interval_ms_min = 250;
 inline constexpr std::uint32_t touched_interval_ms_max = 60'000;
 inline constexpr std::uint32_t touched_interval_ms_default = 500;
-// Of one event; where there are more, it says so in place of them.
+// An event lists at most this many networks. If more have changed, it reports only that fact.
 inline constexpr std::size_t touched_networks_max = 1000;
 
 class TouchedWatches {
  public:
   TouchedWatches();
-  ~TouchedWatches();  // watchers may outlive it; they end
+  ~TouchedWatches();  // Ends the watchers, which may outlive this object.
 
   void publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
                const std::vector<ipam::VrfId>& places);
-  // What lies between is not known here.
+  // Continues at `revision` without knowing the changes that were skipped.
   void restart(ipam::Revision revision);
-  // So much time has passed: whoever is due gets its event, if there is something to tell.
+  // Advances the time, and sends an event to each watcher that is due and has changes.
   void tick(std::uint32_t ms);
   void keep_alive(const DenialOf& denial_of);  // as WatchHub's
   void close();
 
-  // What changed between `since` and `applied` is not remembered: the first event then says so.
+  // The changes between `since` and `applied` are not remembered, and the first event reports that.
   std::shared_ptr<http::BodySource> watch(std::optional<ipam::Revision> since,
                                           ipam::Revision applied, std::uint32_t interval_ms,
                                           const Viewer& viewer);

@@ -15,7 +15,7 @@ namespace api {
 
 class WatchRing {
  public:
-  // All up to `revision` is compacted.
+  // The events up to `revision` count as compacted.
   WatchRing(ipam::Revision revision, std::size_t bytes_max)
       : bytes_max_(bytes_max), begin_(revision), compacted_(revision) {}
 
@@ -24,13 +24,15 @@ class WatchRing {
            bool is_watched);
   void restart(ipam::Revision revision);
 
-  // Every event after it that the caller may see is here.
+  // Returns the revision after which the ring has every event that the caller may see.
   ipam::Revision compacted_for(const Caller& caller) const;
   struct Found {
     ipam::Revision revision;
-    std::string_view text;  // until the next call; empty: there is nothing up to `revision`
+    // It is valid until the next call, and empty if there is no event up to `revision`.
+    std::string_view text;
   };
-  // The caller's first event after `revision`. It is rendered once for all who see the same of it.
+  // Returns the caller's first event after `revision`. The event is rendered once for all callers
+  // that may see the same parts of it.
   Found after(ipam::Revision revision, const Caller& caller);
 
  private:
@@ -39,30 +41,33 @@ class WatchRing {
     std::size_t bytes = 0;
   };
   using Writers = std::map<std::string, Writer, std::less<>>;
-  // Most are of one VRF, and take no memory for their places: it is long cold when they go.
+  // Most events affect one VRF and need no separate allocation, which avoids a cache miss when they
+  // are evicted.
   struct Event {
     ipam::Revision revision;
-    ipam::SharedChanges changes;  // none once it is dropped
+    ipam::SharedChanges changes;  // It is null once the event has been dropped.
     Writers::iterator writer;
-    std::size_t bytes = 0;                 // without the texts
-    ipam::VrfId only_vrf = {};             // of all that is shown, the audit log aside; or else:
-    std::vector<ipam::VrfId> places = {};  // of each change
+    std::size_t bytes = 0;  // This excludes the rendered texts.
+    // It is set if all changes except audit entries are in one VRF.
+    ipam::VrfId only_vrf = {};
+    std::vector<ipam::VrfId> places = {};  // Otherwise, this has the VRF of each change.
     std::vector<ipam::VrfId> several_vrfs = {};
-    // By the VRFs that they tell of; none: of all.
+    // Each rendered text is keyed by the VRFs that it covers. An empty key means all VRFs.
     std::vector<std::pair<std::vector<ipam::VrfId>, std::string>> texts = {};
 
     void place(std::vector<ipam::VrfId> of_changes);
-    std::span<const ipam::VrfId> vrfs() const;  // that something is shown of, ascending
+    std::span<const ipam::VrfId> vrfs() const;  // Returns the affected VRFs in ascending order.
     std::string text_for(const Caller& caller) const;
   };
 
   void drop_oldest_of(Writers::iterator writer);
 
   const std::size_t bytes_max_;
-  std::deque<Event> events_;  // the first is not dropped, and no more than half of them are
+  // The first event is never a dropped one, and at most half of the events are dropped.
+  std::deque<Event> events_;
   std::size_t dropped_ = 0;
   Writers writers_;
-  std::string busiest_;  // the last writer that had more than half
+  std::string busiest_;  // the last writer that used more than half of the buffer
   std::size_t bytes_ = 0;
   std::size_t text_bytes_ = 0;
   std::size_t large_events_ = 0;

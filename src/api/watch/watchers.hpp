@@ -11,7 +11,7 @@
 
 namespace api {
 
-// What a stream of events ends with, where it says why.
+// Returns the final event of a stream, which gives the reason why it ends.
 inline std::string last_event(const http::Response& problem) {
   return fmt::format("event: error\ndata: {}\n\n", problem.body);
 }
@@ -23,7 +23,7 @@ std::size_t count_of(const std::set<Watcher*>& watchers, std::string_view client
   return count;
 }
 
-// Calls tell(watcher) for each. One that gets something may end, and take itself and others out of
+// Calls tell(watcher) for each watcher. The call may end that watcher and remove it or others from
 // the set.
 template <class Watcher, class Tell>
 void tell_all(const std::set<Watcher*>& watchers, const Tell& tell) {

@@ -8,9 +8,9 @@ namespace cli {
 
 struct RunningServer {
   std::string url;
-  std::string fingerprint = {};  // of its certificate, where the URL is https
-  std::string data_dir = {};     // which we may not be able to read
-  std::uint64_t cluster_id = 0;  // 0: it is alone
+  std::string fingerprint = {};  // the fingerprint of its certificate, if the URL uses HTTPS
+  std::string data_dir = {};     // This user may be unable to read it.
+  std::uint64_t cluster_id = 0;  // 0 for a standalone server
 };
 
 }  // namespace cli

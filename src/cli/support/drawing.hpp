@@ -13,25 +13,25 @@
 namespace cli {
 
 struct Canvas {
-  std::size_t width = 0;  // characters in a line; 0: as many as it takes
+  std::size_t width = 0;  // the line width in characters; 0 means unlimited
   bool has_colors = false;
 };
 
-// Whether whoever sits at this terminal wants colours: no NO_COLOR, and no terminal without them.
+// Returns true if the terminal supports colors and NO_COLOR is not set.
 bool wants_colors(const Environment& environment);
 
-// Which parts of some addresses are in use, each from 0 to 1; the rest is free.
+// Holds the shares of a range that are in use, each from 0 to 1. The rest is free.
 struct Use {
   double allocated = 0;
-  double delegated = 0;  // to networks within
-  double kept_back = 0;  // reservations, quarantine, what is never handed out
+  double delegated = 0;  // the share that belongs to subnets
+  double kept_back = 0;  // reserved, quarantined and unusable addresses
 };
 
 struct TreeRow {
-  std::size_t depth = 0;  // at most one more than that of the row before
+  std::size_t depth = 0;  // at most one more than the depth of the previous row
   std::string name;
-  std::optional<Use> use = {};  // its bar; none: there is only the text
-  std::string text = {};        // cut where the line is too long
+  std::optional<Use> use = {};  // Without it, the row has no utilization bar.
+  std::string text = {};        // It is truncated if the line is too long.
 };
 
 // Draws a tree in two passes and keeps one bit per row between them. Call measure() for every row,
@@ -53,11 +53,12 @@ class TreeDrawing {
 
 struct AddressMap {
   ipam::Prefix network;
-  std::string states = {};      // of each address a letter, as the API has them; or else
-  std::vector<Use> cells = {};  // as many equal parts, a power of two
+  std::string states = {};      // one letter for each address, as the API returns it
+  std::vector<Use> cells = {};  // Without `states`, these are 2^n equal parts of the network.
 };
 
-// How many cells a map of some sixteen lines has there; a power of two.
+// Returns the number of cells in a map of about sixteen lines on this terminal. It is a power of
+// two.
 std::size_t map_cells(const ipam::Prefix& network, const Canvas& canvas);
 
 std::string draw_map(const AddressMap& map, const Canvas& canvas);

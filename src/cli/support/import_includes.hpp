@@ -18,7 +18,8 @@ class ImportIncludes {
  public:
   static constexpr std::size_t include_depth_max = 16;
   static constexpr std::size_t included_files_max = 10'000;
-  static constexpr std::size_t included_bytes_max = 64 << 20;  // of all files together
+  // The total size of all included files.
+  static constexpr std::size_t included_bytes_max = 64 << 20;
 
   // If `main_file` is "-", paths are relative to the working directory. `encoding` may be nullptr
   // and outlives this object.

@@ -21,7 +21,7 @@ struct ImportTotals {
   std::uint64_t skipped = 0;
   boost::json::array refused;
   boost::json::array ignored;
-  boost::json::array changes;   // of a dry run
+  boost::json::array changes;   // Only a dry run has these.
   boost::json::array outcomes;  // the `rows` of a dry run
 };
 

@@ -18,19 +18,19 @@ namespace cli {
 class ImportSpool {
  public:
   struct Line {
-    std::uint64_t position = 0;  // of the row in its file
-    std::string json;            // with its line end
+    std::uint64_t position = 0;  // the position of the row in its file
+    std::string json;            // It includes the line break.
     std::string source = {};     // as in transfer::Row
   };
   ImportSpool(std::size_t rows_max, std::size_t bytes_max)
       : rows_max_(rows_max), bytes_max_(bytes_max) {}
 
-  // False: the disk has no room for it.
+  // Returns false if the disk has no room for the row.
   bool add(const transfer::Row& row);
   std::uint64_t count() const { return count_; }
   bool is_in_memory() const { return !spilled_; }
 
-  // After the last add(): the next line in order; false: there is none, or is_broken().
+  // Reads the next line in order, after the last add(). Returns false at the end or if is_broken().
   bool next(Line& line);
   bool is_broken() const { return is_broken_; }
 
@@ -51,13 +51,13 @@ class ImportSpool {
   const std::size_t bytes_max_;
   const transfer::Writer writer_{transfer::ExportFormat::json};
   std::vector<Held> held_;
-  std::size_t bytes_ = 0;  // of held_
+  std::size_t bytes_ = 0;                                                        // of held_
   std::array<std::unique_ptr<std::FILE, Close>, transfer::rank_max + 1> files_;  // by rank
   std::uint64_t count_ = 0;
   bool spilled_ = false;
   bool is_broken_ = false;
   bool is_reading_ = false;
-  std::size_t next_ = 0;  // in held_, or the file that is read
+  std::size_t next_ = 0;  // an index into held_, or the file that is being read
 };
 
 }  // namespace cli

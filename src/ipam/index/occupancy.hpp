@@ -9,22 +9,24 @@
 
 namespace ipam {
 
-// So many addresses of a part. The others are free, or never handed out (UsableRange).
+// Counts the addresses of one part. The remaining addresses are free or unusable (UsableRange).
 struct PartUse {
   U128 allocated = 0;
   U128 delegated = 0;  // in child networks
-  U128 kept_back = 0;  // the gateway, reserved or in quarantine: nobody has them
+  U128 kept_back = 0;  // the gateway, reserved and quarantined addresses
 
   friend bool operator==(const PartUse&, const PartUse&) = default;
 };
 
-// Of the parts of `size` addresses each that [first, last] has, the last one being what remains.
-// O(parts * log n + children and quarantines there). REQUIRES: the network has all of them.
+// Divides [first, last] into parts of `size` addresses and counts each one. The last part may be
+// shorter. The cost is O(parts * log n + children and quarantines in the range).
+// REQUIRES: the range is inside the network.
 std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& network, U128 first,
                                    U128 last, U128 size);
 
-// A letter for each address of [first, last]: '.' free, 'a' allocated, 'd' in a child network,
-// 'g' gateway, 'r' reserved, 'q' in quarantine, '-' never handed out. REQUIRES: as above.
+// Returns one letter for each address of [first, last]: '.' free, 'a' allocated, 'd' in a child
+// network, 'g' gateway, 'r' reserved, 'q' in quarantine, '-' unusable.
+// REQUIRES: the range is inside the network.
 std::string states_of_addresses(const AddressPlan& plan, const NetworkState& network, U128 first,
                                 U128 last);
 

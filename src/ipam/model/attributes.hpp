@@ -18,8 +18,8 @@ namespace ipam {
 // A client's own key-value pairs, sorted by key.
 using Metadata = std::map<std::string, std::string>;
 
-// What becomes of metadata (RFC 7396): first nothing is left of it where it is cleared, then each
-// entry is put, or goes where it has no value.
+// A merge patch for metadata (RFC 7396). If the metadata is cleared, that happens first. Each entry
+// is then set, or removed if it has no value.
 struct MetadataPatch {
   bool clears = false;
   std::map<std::string, std::optional<std::string>> entries;
@@ -42,7 +42,7 @@ struct AllocationExtras {
 
 struct Attribute {
   std::string_view name;  // the JSON field and CSV column, and with hyphens the CLI option
-  std::string AllocationExtras::* member;
+  std::string AllocationExtras::*member;
   std::size_t bytes_max;
   unsigned since;  // the command version that introduced it
   std::string_view label;

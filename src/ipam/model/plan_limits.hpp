@@ -14,7 +14,7 @@ inline constexpr std::uint64_t subnets_max = 1000;  // networks that one command
 // The allocations and quarantines that one command moves or ends, plus the networks that it creates
 // for them. This equals the number of records that a transaction may create.
 inline constexpr std::size_t moves_max = 20'000;
-inline constexpr std::size_t releases_max = 10'000;  // each with its audit entry
+inline constexpr std::size_t releases_max = 10'000;  // Each release has its own audit entry.
 // The bytes that one transaction or import may write, and the objects that it may visit. Both are
 // checked between operations, and each corresponds to about 0.2 seconds on the io thread.
 inline constexpr std::size_t change_bytes_max = 32u << 20;
@@ -46,13 +46,13 @@ inline constexpr std::size_t metadata_value_bytes_max = 256;
 // Networks hold these names as metadata values.
 inline constexpr std::size_t label_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t vlan_name_bytes_max = metadata_value_bytes_max;
-inline constexpr std::size_t slug_bytes_max = 100;  // as in NetBox
-inline constexpr std::size_t vid_ranges_max = 64;   // per request for the next free VID
-inline constexpr std::size_t exclude_max = 256;      // addresses or ranges
-inline constexpr std::uint64_t scattered_max = 1000;  // records that one command creates
-inline constexpr std::size_t operations_max = 10'000;   // per transaction
-inline constexpr std::size_t references_max = 8;        // per operation
-inline constexpr std::size_t resets_max = 1000;         // per imported row
+inline constexpr std::size_t slug_bytes_max = 100;     // as in NetBox
+inline constexpr std::size_t vid_ranges_max = 64;      // per request for the next free VID
+inline constexpr std::size_t exclude_max = 256;        // addresses or ranges
+inline constexpr std::uint64_t scattered_max = 1000;   // records that one command creates
+inline constexpr std::size_t operations_max = 10'000;  // per transaction
+inline constexpr std::size_t references_max = 8;       // per operation
+inline constexpr std::size_t resets_max = 1000;        // per imported row
 // The records that one transaction creates. A scattered allocation creates many.
 inline constexpr std::uint64_t transaction_records_max = 20'000;
 inline constexpr std::size_t actor_bytes_max = 253;

@@ -12,7 +12,7 @@
 
 namespace ipam {
 
-// What is in the children of the network is not included.
+// The contents of the network's children are not included.
 struct Holdings {
   std::vector<Allocation> allocations;
   std::vector<Quarantine> quarantines;
@@ -23,33 +23,35 @@ struct Holdings {
 // The lowest reservation of the network.
 const Reservation* any_reservation(const NetworkState& state);
 
-// Of the network, which has nothing of it any more then, and is deleted next: nothing is told.
+// Removes and returns everything that the network holds. It reports no changes, because the network
+// is deleted next.
 void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings);
-// What the parent of a network that is to have the prefix holds there. What was last held in it
-// stays known to the parent, for its owner asks there. REQUIRES: check_cut() has no complaint.
+// Removes and returns what the parent holds inside the prefix of a new network. The parent keeps
+// its record of earlier holders, because their owners send their requests to the parent.
+// REQUIRES: check_cut() has no complaint.
 Holdings take_from_parent(Decision& decision, VrfId vrf, const Prefix& prefix);
 
-// The network that has the address from now on; nullptr: none.
+// Returns the network that contains the address from now on, or nullptr if there is none.
 using Home = std::function<const Network*(const Address&)>;
-// REQUIRES: each home has room for what comes there.
+// REQUIRES: each destination network has room for what it receives.
 void put_in(Decision& decision, Holdings holdings, const Home& home);
-// All of them into one network, which has room for them, and tells. Gives how many allocations
-// came.
+// Moves all holdings into one network, which must have room for them, and reports the changes.
+// Returns the number of allocations that moved.
 std::uint64_t take_in(Decision& decision, Holdings holdings, const Network& network);
 
-// The command moves what the network holds, and makes `made` networks: nullopt where that is not
-// too much with what it has moved before.
-std::optional<Error> count_moves(Decision& decision, const NetworkState& state,
-                                 std::uint64_t made);
-// The same of what the network holds in the prefix.
+// Returns an error if moving the network's contents and creating `made` networks would exceed the
+// command's limit, together with what the command has already moved.
+std::optional<Error> count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
+// Does the same for the part of the network that is inside the prefix.
 std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
                                     const Prefix& prefix);
 
 std::size_t reservations_in(const NetworkState& state, const Prefix& prefix);
-// Why the network cannot get so many more; nullopt: it can.
+// Returns an error if the network cannot take this many more reservations.
 std::optional<Error> check_reservations_fit(const NetworkState& state, std::size_t more);
 
-// An allocation or a reservation of the network of which the prefix has a part alone.
+// Returns an error if the prefix covers only a part of one of the network's allocations or
+// reservations.
 std::optional<Error> check_cut(const NetworkState& state, const Prefix& prefix);
 
 }  // namespace ipam

@@ -44,7 +44,7 @@ class Undoing {
   // What was taken out of a network, and the VRF in which it is put back.
   struct Displaced {
     VrfId vrf;
-    UsableRange usable;       // of the network that it was in
+    UsableRange usable;       // the usable range of its former network
     bool is_removed = false;  // The undo deletes that network.
     Holdings holdings;
   };
@@ -128,12 +128,13 @@ class Undoing {
   std::set<ObjectId> listed_;
   std::map<ObjectId, std::uint64_t> new_numbers_;
   std::vector<Displaced> displaced_;
-  std::vector<std::pair<VrfId, std::vector<Observation>>> observations_;  // and where they go
+  // Each group has its destination VRF.
+  std::vector<std::pair<VrfId, std::vector<Observation>>> observations_;
   std::map<ObjectId, const PlanObject*> surroundings_;
   std::map<VlanPlace, const Vlan*> vlans_before_;
   std::map<LabelName, const Label*> labels_before_;
-  std::map<VlanPlace, const Vlan*> ended_vlans_;  // implicit ones to which a network returns
-  std::set<AllocationId> released_;               // by this undo
+  std::map<VlanPlace, const Vlan*> ended_vlans_;  // implicit VLANs to which a network returns
+  std::set<AllocationId> released_;               // the allocations that this undo has released
   UndoReport report_;
   std::string conflicts_;  // one per line
   std::size_t conflict_count_ = 0;

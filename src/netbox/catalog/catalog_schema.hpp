@@ -50,7 +50,8 @@ struct CatalogModel {
   std::optional<ipam::LabelKind> kind;  // none for VLANs
   std::span<const StoredField> fields;
   Choices statuses = {};
-  std::span<const std::string_view> null_fields = {};  // NetBox has them, and we do not
+  // NetBox has these fields, but ipam does not.
+  std::span<const std::string_view> null_fields = {};
 
   std::string_view noun() const { return kind ? ipam::noun_of(*kind) : "VLAN"; }
 };

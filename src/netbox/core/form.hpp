@@ -23,7 +23,7 @@ class Form {
  public:
   explicit Form(json::object object) : object_(std::move(object)) {}
 
-  // Without blanks around it; null is empty.
+  // Returns the string without surrounding spaces. Null gives an empty string.
   std::optional<std::string> text(std::string_view name,
                                   std::size_t bytes_max = ipam::description_bytes_max);
   std::optional<std::string> choice(std::string_view name, Choices choices);  // or empty
@@ -46,7 +46,8 @@ class Form {
   void pass_over(std::initializer_list<std::string_view> names);
 
   void complain(std::string_view name, const api::Complaint& complaint);
-  // At the end: what says something and was not taken would be lost, and is an error too.
+  // Call this last. A field that has a value but was not consumed is an error, because its value
+  // would be lost.
   std::optional<FieldError> error();
 
  private:

@@ -13,13 +13,13 @@ api::Handler get_prefix, get_address, get_vrf, list_available_ips, list_availabl
 api::Handler list_prefixes, list_aggregates, list_addresses, list_ranges, list_vrfs;
 // If the body is one of these lists, it gets the bookmarks, which must outlive it.
 void use_bookmarks(api::Body& body, Bookmarks& bookmarks);
-// writes.cpp: of one object, or of an array of them
+// These are defined in writes.cpp. They accept one object or an array.
 api::Handler create_prefixes, update_prefixes, delete_prefixes, take_available_prefixes;
 api::Handler create_addresses, update_addresses, delete_addresses, take_available_ips;
 // vrf_writes.cpp
 api::Handler create_vrfs, update_vrfs, delete_vrfs;
 
-// The number in the path; 0, which no object has, where there is none.
+// Returns the id in the path, or 0 if there is none. No object has the id 0.
 inline std::uint64_t id_of(const api::Call& call) {
   return api::parse_whole_number(call.id).value_or(0);
 }

@@ -20,16 +20,19 @@ struct Choice {
   std::string_view label;
 };
 using Choices = std::span<const Choice>;
-inline constexpr Choice prefix_statuses[] = {{"active", "Active"}, {"container", "Container"},
+inline constexpr Choice prefix_statuses[] = {{"active", "Active"},
+                                             {"container", "Container"},
                                              {"reserved", "Reserved"},
                                              {"deprecated", "Deprecated"}};
-inline constexpr Choice address_statuses[] = {{"active", "Active"}, {"reserved", "Reserved"},
-                                              {"deprecated", "Deprecated"}, {"dhcp", "DHCP"},
+inline constexpr Choice address_statuses[] = {{"active", "Active"},
+                                              {"reserved", "Reserved"},
+                                              {"deprecated", "Deprecated"},
+                                              {"dhcp", "DHCP"},
                                               {"slaac", "SLAAC"}};
 inline constexpr Choice address_roles[] = {
     {"loopback", "Loopback"}, {"secondary", "Secondary"}, {"anycast", "Anycast"}, {"vip", "VIP"},
     {"vrrp", "VRRP"},         {"hsrp", "HSRP"},           {"glbp", "GLBP"},       {"carp", "CARP"}};
-const Choice* find_choice(Choices choices, std::string_view value);  // in whatever case
+const Choice* find_choice(Choices choices, std::string_view value);  // It ignores letter case.
 std::string must_be_one_of(Choices choices);                         // "must be one of a, b"
 
 // These render the value of one field. An absent choice or label is null.
@@ -59,24 +62,24 @@ struct Nesting {
 };
 Nesting nesting_of(const ipam::StateMachine& state, const ipam::Network& network);
 
-// 10.0.0.5/24, or 10.0.0.5.
+// An address with an optional prefix length, such as 10.0.0.5/24 or 10.0.0.5.
 struct Interface {
   ipam::Address address;
   std::optional<int> length;
 
   ipam::Prefix host() const { return {address, ipam::bits_of(address.family)}; }
-  ipam::Prefix network() const;  // the host's own where there is no length
+  ipam::Prefix network() const;  // Without a length, it is the prefix of the single host.
 };
 std::optional<Interface> parse_interface(std::string_view text);
 
-// What the metadata of an allocation says of NetBox's fields. Another value under one of these keys
-// is somebody's own, and shown among the custom fields.
+// The NetBox fields that an allocation stores in its metadata. Any other value under one of these
+// keys is shown as an ordinary custom field.
 struct AddressFields {
   explicit AddressFields(const ipam::Allocation& allocation);
 
-  const Choice* status = nullptr;    // none: active
+  const Choice* status = nullptr;  // none: active
   const Choice* role = nullptr;
-  std::optional<int> prefix_length;  // none: that of its network
+  std::optional<int> prefix_length;  // The default is the prefix length of its network.
   bool has_final_dot = false;        // The DNS name was given with a dot at its end.
 };
 inline constexpr const char* final_dot_key = "dns_name_final_dot";
@@ -87,7 +90,8 @@ bool is_wildcard_name(std::string_view name);
 // Returns the field `dns_name` in lower case: the hostname with its final dot, or a wildcard name.
 std::string dns_name_of(const ipam::Allocation& allocation);
 
-// An active allocation of one address that the caller may see: blocks are no IP addresses.
+// Finds an active allocation of one address that the caller may see. A block is not an IP address
+// in NetBox.
 std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
                                              const api::Caller& caller, std::uint64_t id);
 
@@ -134,7 +138,7 @@ class Display {
   const ipam::StateMachine* catalog_state_ = nullptr;
   api::Caller caller_;
   std::string base_url_;
-  std::string fields_;  // with commas between them; empty: all
+  std::string fields_;   // They are separated by commas. An empty string means all fields.
   std::string omitted_;  // The fields to leave out, with a comma before and after each.
   bool is_brief_ = false;
   bool is_strict_;

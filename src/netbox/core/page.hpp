@@ -8,7 +8,7 @@
 
 namespace netbox {
 
-// As NetBox has them.
+// These page sizes are the same as in NetBox.
 inline constexpr std::uint64_t results_default = 50;
 inline constexpr std::uint64_t results_max = 1000;
 // A page that grows beyond this size is streamed, with its count and links after the results.
@@ -17,7 +17,7 @@ inline constexpr std::size_t results_bytes_max = 2 << 20;
 // Whether the parameter selects a page or its form, as opposed to being a filter.
 bool is_page_parameter(std::string_view name);
 
-// 0, and what is more than the most, are the most. The error is the answer.
+// A limit of 0 or above the maximum means the maximum. The error is the response.
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
                                                        std::uint64_t otherwise);
 
@@ -27,13 +27,14 @@ class Page {
 
   const std::optional<std::uint64_t>& start() const { return start_; }
   std::uint64_t offset() const { return offset_; }
-  std::uint64_t count() const { return count_; }  // of the objects so far
+  std::uint64_t count() const { return count_; }  // Returns the number of objects so far.
   // Skips to the object with this index in a list whose length is known.
   void resume(std::uint64_t index, std::uint64_t length);
-  // For each object of the list, in its order. True: it is on this page, add() it.
+  // Call this for each object of the list in order. If it returns true, the object is on this page
+  // and must be passed to add().
   bool counts(std::uint64_t id);
-  std::size_t add(const json::object& object);  // gives its bytes
-  // Nothing that follows would change it.
+  std::size_t add(const json::object& object);  // Returns the size of the object in bytes.
+  // Returns true if no further object would change the page.
   bool is_whole() const { return next_start_ || (length_ && count_ >= offset_ + limit_); }
   http::Response response() const;
 
@@ -44,28 +45,30 @@ class Page {
  private:
   void write_links(api::JsonWriter& out) const;
 
-  std::string link_;  // to other pages, but for the number at its end
+  std::string link_;  // the link to other pages, without its final number
   std::uint64_t limit_ = 0;
   std::uint64_t offset_ = 0;
   std::optional<std::uint64_t> start_;
   std::optional<std::uint64_t> next_start_;
   std::uint64_t count_ = 0;
   std::optional<std::uint64_t> length_;
-  std::string results_;  // those that have not been sent
+  std::string results_;  // the results that have not been sent yet
   bool has_results_ = false;
   bool has_sent_ = false;
 };
 
-// A reader of memory alone, whose steps end when they have done enough.
+// A reader that uses only memory. Each step ends after a limited amount of work.
 class Walk : public api::PinnedReader {
  protected:
-  // Nothing: it is called again.
+  // If it returns nothing, it is called again in the next step.
   virtual std::optional<http::Response> go_on(const ipam::PinnedView& plan) = 0;
   // Returns the page that go_on() fills, if it may be streamed.
   virtual Page* page_to_stream() { return nullptr; }
-  // False: this step has to end before that. Each step may do one thing at least.
+  // Returns false if the current step must end before this work. Each step may do at least one unit
+  // of work.
   bool may_visit() { return ++visits_ <= api::list_visits_max; }
-  bool is_spent() const { return visits_ > api::list_visits_max; }  // may_visit() has said so
+  // It is true once may_visit() has returned false.
+  bool is_spent() const { return visits_ > api::list_visits_max; }
   void charge(std::size_t visits) { visits_ = std::min(visits_ + visits, api::list_visits_max); }
 
  private:

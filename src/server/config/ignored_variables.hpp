@@ -10,7 +10,7 @@
 
 namespace server {
 
-// A sentence for each that says something else than `config`, which was read from `file`.
+// Returns one warning for each variable that contradicts `config`, which was read from `file`.
 std::vector<std::string> ignored_variables(const ClusterConfig& config, const std::string& file,
                                            const cli::Environment& environment);
 

@@ -12,7 +12,7 @@ Kind proxy_user_header_kind();
 Kind proxy_groups_header_kind();
 Kind cors_origins_kind();  // "https://a.example.com,http://localhost:5173"
 
-// After all sources: checks them, and reads the proxy's secret.
+// Checks the settings and reads the proxy's secret, after all sources of settings have been read.
 Step complete_proxy_settings(ServerOptions& options);
 
 }  // namespace server

@@ -15,11 +15,11 @@ namespace server {
 
 inline constexpr const char* machine_servers_directory = "/run/ipam";
 
-// Ours, as RUNTIME_DIRECTORY names it; nullptr where there is none. It is locked like a data
-// directory, so that what a server that crashed has left there counts for nothing.
+// Returns this process's directory from RUNTIME_DIRECTORY, or nullptr if there is none. It is
+// locked like a data directory, so files that a crashed server left there are ignored.
 std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger);
 
-// Those that serve, in the order of their directories' names.
+// Returns the running servers, sorted by the names of their directories.
 std::vector<cli::RunningServer> machine_servers(
     const std::filesystem::path& directory = machine_servers_directory);
 

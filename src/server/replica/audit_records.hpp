@@ -12,30 +12,33 @@
 
 namespace server {
 
-// The first eight bytes of the chain's hash: nobody is kept out by it who wants to get in.
+// Returns the first eight bytes of the chain's hash. They detect accidents, but not deliberate
+// forgery.
 raft::Record record_of(const ipam::AuditEntry& entry);
-// False for what a cluster records by itself, such as elections, membership and expired leases.
+// Returns false for entries that the cluster records automatically, such as elections, membership
+// changes and expired leases.
 bool is_client_write(const ipam::AuditEntry& entry);
 
 class AuditRecords {
  public:
-  // What state.db holds: the first and the last entry; none: nothing was done yet.
+  // Takes the first and the last entry of state.db. Both are absent if the audit log is empty.
   void load(const std::optional<ipam::AuditEntry>& first,
             const std::optional<ipam::AuditEntry>& last);
   void apply(const std::vector<ipam::Change>& changes);
 
   raft::Record first() const { return first_; }
   raft::Record latest() const { return latest_.empty() ? raft::Record() : latest_.back(); }
-  // nullopt: state.db has it, if there is one.
+  // Returns nullopt if the record is not cached, in which case state.db may have it.
   std::optional<raft::Record> find(std::uint64_t number) const;
-  // The number of the latest client write, or 0. nullopt: state.db has to be searched for it.
+  // Returns the number of the latest client write, or 0 if there is none. Returns nullopt if
+  // state.db must be searched for it.
   std::optional<std::uint64_t> latest_of_client() const { return latest_of_client_; }
   void on_client_record_found(std::uint64_t number);
 
  private:
   raft::Record first_;
   std::optional<std::uint64_t> latest_of_client_;
-  std::deque<raft::Record> latest_;  // their numbers follow one another
+  std::deque<raft::Record> latest_;  // Their numbers are consecutive.
 };
 
 }  // namespace server

@@ -11,18 +11,18 @@
 
 namespace server {
 
-// Makes the next start set the data aside, also after a crash. Throws std::system_error.
+// Makes the next start move the data to set-aside-N, even after a crash. Throws std::system_error.
 void mark_for_setting_aside(sqlite::FileSystem& files, const std::filesystem::path& directory);
-// The operator wants this data: neither this nor note_set_back() counts any more.
+// Cancels this mark and that of note_set_back(), because the operator has chosen to keep this data.
 void forget_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
-// What was marked is set aside now; gives the folder, or an empty path where nothing was marked.
+// Moves the marked data and returns its new folder, or an empty path if nothing was marked.
 // REQUIRES: the directory's lock is held. Throws std::system_error.
 std::filesystem::path set_aside_if_marked(sqlite::FileSystem& files,
                                           const std::filesystem::path& directory);
 
-// The node was found to be set back, and stands aside after each start until its data is set aside,
-// or its operator goes on with it (`ipam cluster recover`).
+// Records that the node was rolled back. It then takes no part in the cluster until its data has
+// been moved aside or the operator runs `ipam cluster recover`.
 void note_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 bool was_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
@@ -32,7 +32,8 @@ void note_undecided_forks(sqlite::FileSystem& files, const std::filesystem::path
 std::set<raft::NodeId> undecided_forks(sqlite::FileSystem& files,
                                        const std::filesystem::path& directory);
 
-// The node had data once: whatever its configuration says, it founds no cluster.
+// Returns true if the node has moved data aside. Such a node never bootstraps a cluster, whatever
+// its configuration says.
 bool has_data_aside(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
 }  // namespace server

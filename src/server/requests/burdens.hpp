@@ -6,7 +6,7 @@
 
 namespace server {
 
-// 0 for what is no command. `body_bytes`: of its request.
+// Returns 0 if the action is not a command. `body_bytes` is the size of its request body.
 std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
                       const ipam::StateMachine& state);
 std::size_t burden_of(const ipam::Command& command, const ipam::StateMachine& state);

@@ -7,11 +7,11 @@
 
 namespace server {
 
-// What is allocated and not freed. Known with tcmalloc only.
+// Returns the memory that is allocated and not yet freed. It is known only with tcmalloc.
 std::optional<std::size_t> memory_in_use();
 
-// A part of what is free, a few milliseconds' worth: to be called once a second. With an allocator
-// other than tcmalloc it does nothing.
+// Releases as much free memory as takes a few milliseconds. Call it once a second. It does nothing
+// with an allocator other than tcmalloc.
 void give_back_free_memory();
 
 }  // namespace server

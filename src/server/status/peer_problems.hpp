@@ -11,30 +11,31 @@ namespace server {
 // Another node as this one sees it.
 struct PeerView {
   std::uint64_t node_id = 0;
-  std::string address;      // where this node dials it
+  std::string address;  // the address at which this node connects to it
   bool is_voter = false;
   bool is_reached = false;  // this node has a connection to it
-  bool reaches_us = false;  // it has one to this node
-  std::string failure;      // why it is not reached; empty as long as no try has ended
+  bool reaches_us = false;  // The peer has a connection to this node.
+  std::string failure;      // why it is unreachable; empty until an attempt has ended
   // It runs with another data directory than the one that the cluster recorded, and cannot vote.
   bool has_new_directory = false;
   std::string shared_settings = {};  // Empty if it is not connected or does not send them.
 };
 
 struct Surroundings {
-  std::string own_address;  // where the others dial this node
+  std::string own_address;  // the address at which the other nodes connect to this one
   bool is_member = false;
-  bool is_founding = false;  // there never was a leader
+  bool is_founding = false;  // The cluster has never had a leader.
   std::vector<PeerView> peers;
   bool is_voter = true;
-  bool has_new_directory = false;  // as in PeerView
-  bool lacks_entries = false;      // raft::RaftCore::lacks_entries
-  std::string recorded_address = {};  // of this node, in the cluster's membership
+  bool has_new_directory = false;     // as in PeerView
+  bool lacks_entries = false;         // raft::RaftCore::lacks_entries
+  std::string recorded_address = {};  // this node's address in the cluster's member list
 };
 
 // Returns an empty string if the connections in both directions are established.
 std::string connection_problem(const PeerView& peer, const Surroundings& now);
-// Whom of the voters it lacks: "node 3 is unreachable: …; node 4 …". Empty: nobody.
+// Describes the voters that this node cannot reach, as in "node 3 is unreachable: …; node 4 …". The
+// result is empty if it reaches all of them.
 std::string missing_voters(const Surroundings& now);
 // Why there is no leader, as far as this node can see, and what to do about it.
 std::string why_no_leader(const Surroundings& now);

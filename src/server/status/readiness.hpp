@@ -14,12 +14,12 @@ namespace server {
 
 class Readiness {
  public:
-  // io and node outlive it, and every callback of the node.
+  // `io` and `node` must outlive this object and every callback of the node.
   Readiness(asio::io_context& io, raft::Node& node) : node_(node), pause_(io) {}
 
   void start() { ask(); }
   void stop();
-  // A read was answered promptly a moment ago, and none has waited for long since.
+  // Returns true if a recent read succeeded promptly and no later read has waited for long.
   bool answers() const;
   // The last read succeeded, however long it took.
   bool has_succeeded() const { return has_succeeded_; }
@@ -35,7 +35,7 @@ class Readiness {
   raft::Node& node_;
   asio::steady_timer pause_;
   Clock::time_point answered_{};
-  std::optional<Clock::time_point> waits_since_;  // the read that is under way
+  std::optional<Clock::time_point> waits_since_;  // the start of the read that is in flight
   bool has_succeeded_ = false;
   bool stopped_ = false;
 };

@@ -71,7 +71,7 @@ class AuditPlaces {
   std::uint64_t stored_bits(const Place& place);
 
   sqlite::Statement put_, select_, select_next_, delete_;
-  std::uint64_t block_ = 0;  // of the entries that wait
+  std::uint64_t block_ = 0;  // the block of the entries that wait for flush()
   std::vector<std::pair<Place, std::uint64_t>> waiting_;
   std::uint64_t last_stored_block_;  // No later block has a row.
 };

@@ -12,7 +12,7 @@ namespace state {
 
 class CatalogTables {
  public:
-  explicit CatalogTables(sqlite::Connection& connection);  // which outlives this
+  explicit CatalogTables(sqlite::Connection& connection);  // The connection outlives this object.
 
   // Prepares the tables that this format has. It must be called again after a migration.
   void open(std::int32_t format);

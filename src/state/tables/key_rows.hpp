@@ -20,7 +20,7 @@ namespace state {
 
 class KeyRows {
  public:
-  explicit KeyRows(sqlite::Connection& connection);  // which outlives this
+  explicit KeyRows(sqlite::Connection& connection);  // The connection outlives this object.
 
   // REQUIRES: the revision is higher than that of all earlier records.
   void write(const ipam::KeyRecord& record);

@@ -11,7 +11,7 @@ namespace state {
 
 class ObservationRows {
  public:
-  explicit ObservationRows(sqlite::Connection& connection);  // which outlives this
+  explicit ObservationRows(sqlite::Connection& connection);  // The connection outlives this object.
 
   void write(const ipam::Observation& observation);
   void erase(const ipam::ObservationsDeleted& range);

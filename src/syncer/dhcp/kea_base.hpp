@@ -16,7 +16,7 @@ using ReadFile = std::function<base::Result<std::string, std::string>(std::strin
 
 struct MergedSubnets {
   std::string text;
-  // They name what differs from the plan, and what the base file adds or loses.
+  // The warnings name differences from the plan, and what the base file adds or loses.
   std::vector<std::string> warnings;
 };
 

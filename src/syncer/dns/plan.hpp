@@ -74,7 +74,7 @@ struct Host {
 // the state in which the record was added, because a lease can become permanent and vice versa.
 struct Ending {
   bool is_lease = false;  // The guard against mass deletions ignores the record.
-  bool is_kept = false;   // The record is handed back instead of being deleted.
+  bool is_kept = false;   // The record stays in DNS and is no longer managed.
 };
 
 struct HostChange {
@@ -92,7 +92,9 @@ class Plan {
  public:
   // `network_id_max` is the highest id of a network in any VRF at that revision.
   Plan(std::uint64_t vrf, std::string domain, std::uint64_t revision, std::uint64_t network_id_max)
-      : vrf_(vrf), domain_(std::move(domain)), revision_(revision),
+      : vrf_(vrf),
+        domain_(std::move(domain)),
+        revision_(revision),
         network_id_max_(network_id_max) {}
 
   // These fill a new plan. REQUIRES: all networks are loaded before the first allocation.

@@ -39,7 +39,7 @@ class Zone {
   Zone(const Zone&) = delete;
   Zone& operator=(const Zone&) = delete;
 
-  // After a series of these five, review() must be called.
+  // review() must be called after any series of calls of these five functions.
   void imply(const Record& record, const Host& host);
   void withdraw(const Record& record, Ending ending);
   void own(const Record& record, const Host& host, Ending ending);
@@ -83,21 +83,36 @@ class Zone {
 
  private:
   enum class Verdict : std::uint8_t {
-    none, add, adopt, remove, remove_lease,
+    none,
+    add,
+    adopt,
+    remove,
+    remove_lease,
     // A CNAME and another record cannot replace each other within one message, because the server
     // checks the prerequisites first.
     add_later,
     // From here on, the verdicts are reported.
-    hand_back, keep_name_server, keep_delegated, keep_dhcp,
+    hand_back,
+    keep_name_server,
+    keep_delegated,
+    keep_dhcp,
     // The others are conflicts.
-    foreign, other_network, aliased, apex, name_in_use, other_alias, dhcp, delegated, too_many,
+    foreign,
+    other_network,
+    aliased,
+    apex,
+    name_in_use,
+    other_alias,
+    dhcp,
+    delegated,
+    too_many,
     rejected,
   };
   struct State {
     std::uint64_t allocation = 0;  // This and the next field describe the host that implies it.
     std::uint64_t network = 0;
     std::uint32_t ttl = 0;
-    // Two allocations can imply an alias, and any record in the middle of an event.
+    // It counts hosts: two can imply one alias, or any record while an event is applied.
     std::int32_t implied = 0;
     Type type = Type::a;
     Verdict verdict = Verdict::none;
@@ -148,7 +163,7 @@ class Zone {
   // PowerDNS deletes a single PTR value only if its letter case matches. The key is the line.
   std::map<std::string, std::string, std::less<>> spellings_;
   std::map<std::uint64_t, ipam::Prefix> prefixes_;  // A conflict names the network by its prefix.
-  bool is_fresh_ = true;      // It is cleared by mark_stale().
+  bool is_fresh_ = true;                            // It is cleared by mark_stale().
   bool is_reviewed_ = false;  // The first review covers every name, so nothing is tracked before.
   Names touched_;             // Each is the beginning "name " of the lines that need a review.
   // These refer to the keys of records_.

@@ -31,7 +31,7 @@ struct Past {
   // it has checked that the revision can be read.
   std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
       plan_at;
-  // Returns how the records end that a host of that plan no longer has.
+  // Returns how the records of a host in that plan are removed once the host no longer has them.
   std::function<base::Result<Ending, SourceError>(const Host& host)> ending_of;
 };
 
@@ -105,7 +105,7 @@ class ZoneSync {
   std::vector<std::string> bookmark_rdata_;
   std::optional<Bookmark> bookmark_;
   std::vector<HostChange> pending_;  // These wait while an update is in flight.
-  bool is_passing_ = false;  // A pass has begun and has no result yet.
+  bool is_passing_ = false;          // A pass has begun and has no result yet.
   bool needs_bookmark_ = false;
 
   // These describe the last update.

@@ -41,7 +41,7 @@ class DhcpdLexer {
 
   Statement statement_;
   std::string word_;
-  std::size_t bytes_ = 0;  // of the statement's words
+  std::size_t bytes_ = 0;  // the size of the statement's words
   std::uint64_t line_ = 1;
   bool in_string_ = false;
   bool is_escaped_ = false;

@@ -35,7 +35,7 @@ class Includes {
 
   Findings& findings_;
   std::vector<std::string> open_;  // the files that are being read, outermost first
-  std::string unread_;             // the first few paths
+  std::string unread_;             // the first few paths that were not read
   std::size_t file_count_ = 0;
   std::size_t bytes_ = 0;
 };

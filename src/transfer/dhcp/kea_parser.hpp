@@ -20,7 +20,7 @@ struct KeaNode {
   Kind kind = Kind::null;
   std::uint32_t line = 0;
   const std::string* source = nullptr;
-  std::string key = {};  // in its map
+  std::string key = {};  // the key under which its map holds it
   std::string text = {};
   std::vector<const KeaNode*> children = {};
 

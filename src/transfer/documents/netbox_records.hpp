@@ -17,15 +17,16 @@ namespace transfer {
 
 struct NetboxRecord {
   std::string model;           // "ipam.prefix"
-  std::uint64_t position = 0;  // in the document, from 1
+  std::uint64_t position = 0;  // its position in the document, counted from 1
   const boost::json::object* fields = nullptr;
-  std::optional<std::uint64_t> number;  // that others call it by
+  std::optional<std::uint64_t> number;  // the id by which other records refer to it
 };
 
-// nullptr where it is missing or null.
+// Returns nullptr if the member is missing or null.
 const boost::json::value* find(const boost::json::object& object, std::string_view name);
 
-// "vrf-100" would be an id here: "vrf_100". Other names stay.
+// Changes a VRF name that looks like an ipam id, such as "vrf-100", to "vrf_100". Other names are
+// unchanged.
 std::string own_vrf_name(std::string name);
 
 class NetboxRecords {
@@ -35,16 +36,17 @@ class NetboxRecords {
 
   const std::vector<NetboxRecord>& all() const { return records_; }
 
-  // What a person calls the value of a field: the name of what it refers to, by number or as an
-  // object; the texts of a list; "" where it says nothing.
+  // Returns the readable value of a field. A reference gives the name of its target, a list gives
+  // its strings, and an empty value gives "".
   std::string name_of(const boost::json::value& value, std::string_view model = {}) const;
-  // "dcim.interface", as a type that an object refers to is called: by its name, by its two parts,
-  // or by a number; "" where the document does not say what the number stands for.
+  // Returns the name of a content type, such as "dcim.interface". The document may give it as a
+  // name, as two parts or as a number. The result is "" if the document does not define the number.
   std::string model_named_by(const boost::json::value& type) const;
-  // Of the object that a number refers to; nullptr where the document does not have it.
+  // Returns the record with this number, or nullptr if the document does not have it.
   const boost::json::object* find_record(std::string_view model,
                                          const boost::json::value& number) const;
-  // Names of VRFs need not be unique in NetBox: those that are not have their RD behind them.
+  // VRF names need not be unique in NetBox, so a duplicate name gets the route distinguisher
+  // appended.
   std::string vrf_name(const boost::json::object& vrf, std::optional<std::uint64_t> number) const;
   std::string vrf_of(const boost::json::object& fields) const;
   // VLAN groups in different scopes can have the same name. Their numbers tell them apart.
@@ -71,7 +73,7 @@ class NetboxRecords {
 
   std::vector<NetboxRecord> records_;
   std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
-  std::map<std::string, std::set<std::uint64_t>> vrfs_;  // numbers by name
+  std::map<std::string, std::set<std::uint64_t>> vrfs_;    // numbers by name
   std::map<std::string, std::set<std::uint64_t>> groups_;  // VLAN group numbers by name
   // The key is the model and the size of the complete list, which is 0 if it is not stated.
   std::map<std::pair<std::string, std::uint64_t>, Pages> pages_;

@@ -15,30 +15,32 @@
 namespace transfer {
 
 struct ZoneOptions {
-  // example.com, 2.0.192.in-addr.arpa, 64/26.2.0.192.in-addr.arpa, 8.b.d.0.1.0.0.2.ip6.arpa
+  // The name of the zone, such as example.com, 2.0.192.in-addr.arpa, 64/26.2.0.192.in-addr.arpa or
+  // 8.b.d.0.1.0.0.2.ip6.arpa.
   std::string name;
-  // Of the NS and SOA records; empty: ns.NAME where a host has that name, else localhost.
+  // The name server for the NS and SOA records. The default is ns.NAME if a host has that name, and
+  // otherwise localhost.
   std::string name_server;
   std::uint32_t serial = 1;
-  // Of hosts whose names have none; empty: the forward zone itself.
+  // The domain for hostnames without a dot. The default is the forward zone itself.
   std::string domain = {};
 };
 
-// The name in lower case without the dot at its end; the error says why it is none.
+// Returns the name in lower case without a final dot. The error says why the name is invalid.
 base::Result<std::string, std::string> parse_zone_name(std::string_view text);
-// The same of a name that hosts have, such as that of a name server.
+// Does the same for a hostname, such as that of a name server.
 base::Result<std::string, std::string> parse_host_name(std::string_view text);
 
 class ZoneWriter {
  public:
-  // REQUIRES: names that parse_zone_name() and parse_host_name() gave.
+  // REQUIRES: the names come from parse_zone_name() and parse_host_name().
   explicit ZoneWriter(ZoneOptions options);
 
-  // What stands before all rows.
+  // Writes the lines that precede all rows.
   void begin(std::string& out) const;
-  // A host of this zone, or a comment why it is left out.
+  // Writes the record of a host in this zone, or a comment that explains why it is left out.
   void write(std::string& out, const Object& object);
-  // What stands behind them.
+  // Writes the lines that follow all rows.
   void end(std::string& out) const;
 
  private:
@@ -48,9 +50,9 @@ class ZoneWriter {
   std::uint64_t write_aliases(std::string& out) const;
 
   ZoneOptions options_;
-  // Of a reverse zone: the addresses in it.
+  // A reverse zone covers these addresses.
   std::optional<ipam::Prefix> reverse_;
-  bool is_server_named_;  // by whoever wants the zone
+  bool is_server_named_;  // The user has named the name server.
   bool has_server_address_ = false;
   std::uint64_t left_out_ = 0;
   // Aliases are written last, because a later host can have the same name. Each maps to its host.
@@ -59,12 +61,14 @@ class ZoneWriter {
   std::vector<std::size_t> host_hashes_;
 };
 
-// What a resolver can use, with or without a dot at its end.
+// Returns true if a resolver accepts the name, with or without a final dot.
 bool is_domain_name(std::string_view text);
-// "1.2.0.192.in-addr.arpa", without a dot at its end. RFC 1035 §3.5, RFC 3596 §2.5.
+// Returns a name such as "1.2.0.192.in-addr.arpa", without a final dot (RFC 1035 §3.5, RFC 3596
+// §2.5).
 std::string reverse_name(const ipam::Address& address);
-// The addresses below a reverse name, such as 2.0.192.in-addr.arpa, or in a part of a /24 (RFC 2317
-// §4) 64/26.2.0.192.in-addr.arpa, 64-26.… or 64-127.…; nullopt where it is no such name.
+// Returns the addresses that a reverse zone such as 2.0.192.in-addr.arpa covers, or nullopt if the
+// name is not a reverse zone. A part of a /24 (RFC 2317 §4) can be written as
+// 64/26.2.0.192.in-addr.arpa, 64-26.… or 64-127.….
 std::optional<ipam::Prefix> reverse_prefix(std::string_view name);
 
 }  // namespace transfer

@@ -78,7 +78,7 @@ class Inventory {
   struct NetworkEntry {
     Place place;
     NetworkRow row = {};
-    std::string other_routers = {};  // Those of its declaration that are not the gateway.
+    std::string other_routers = {};  // the routers of its declaration that are not the gateway
     RouterRank gateway_rank = RouterRank::never_gateway;
     bool is_described = false;  // The description comes from the file, and not from the reader.
     bool is_attached = false;   // An interface of the device has an address in it.

@@ -18,16 +18,16 @@
 
 namespace transfer {
 
-// What stands in the way of the file, and where.
+// An error that prevents the import, with its position in the file.
 struct ReadError {
-  std::uint64_t position = 0;  // as in Row; 0: the file as a whole
-  std::string text;            // a sentence without capital and full stop
+  std::uint64_t position = 0;  // as in Row; 0 means the whole file
+  std::string text;            // a sentence without an initial capital or a full stop
   std::string source = {};     // as in Row
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
 
-// What a file holds that has no place here, by kind: "8 records of ipam.rir".
+// Counts the contents of a file that ipam cannot store, by kind, as in "8 records of ipam.rir".
 struct Ignored {
   std::string kind;
   std::uint64_t count = 0;
@@ -59,10 +59,10 @@ class SourceOrder {
   std::map<std::string, std::size_t> numbers_ = {{"", 0}};
 };
 
-// What the caller knows beyond the file.
+// Information from the caller that the file itself does not contain.
 struct ReadOptions {
-  std::vector<ColumnUse> columns = {};  // the user's corrections
-  std::optional<ipam::TimeMs> now = {};  // for leases that have ended
+  std::vector<ColumnUse> columns = {};   // the user's corrections
+  std::optional<ipam::TimeMs> now = {};  // It decides which leases have ended.
   transfer::workbook::Options workbook = {};
   // Returns the decoded text of a file that the input includes, or the reason why it cannot be
   // read. The server leaves this empty, because it never opens a file that an upload names.
@@ -76,11 +76,11 @@ struct ReadOptions {
 
 class Findings {
  public:
-  static constexpr std::size_t errors_max = 100;        // Reading stops at this many errors.
-  static constexpr std::size_t ignored_kinds_max = 200;  // those beyond are one kind
+  static constexpr std::size_t errors_max = 100;         // Reading stops at this many errors.
+  static constexpr std::size_t ignored_kinds_max = 200;  // Further kinds are counted together.
 
-  // There are never more than `rows_max` rows at a time: short rows take many times their bytes.
-  // `clears_empty`: what a record has, and leaves empty, empties what is there.
+  // At most `rows_max` rows are held at a time, because a short row takes many times its size in
+  // memory. With `clears_empty`, an empty value in a record clears the existing value.
   explicit Findings(std::size_t rows_max, bool clears_empty = false)
       : rows_max_(rows_max), clears_empty_(clears_empty) {}
 
@@ -90,7 +90,7 @@ class Findings {
   // Counts a column name that is copied into a field. This takes time even if no row keeps it.
   void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
-  // Refuses, and nothing more of the file can be read.
+  // Reports an error after which the rest of the file cannot be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
   // Reports something that was imported, but possibly not as the user meant it. Equal texts are
@@ -140,7 +140,7 @@ class Findings {
   const std::size_t rows_max_;
   const bool clears_empty_;
   std::size_t bytes_max_ = SIZE_MAX;
-  std::size_t bytes_ = 0;  // of the strings in all rows so far
+  std::size_t bytes_ = 0;  // the size of the strings in all rows so far
   std::size_t column_name_bytes_ = 0;
   std::vector<Row> rows_;
   std::vector<ReadError> errors_, warnings_;

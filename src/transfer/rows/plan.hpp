@@ -14,8 +14,8 @@ namespace transfer {
 inline constexpr std::size_t rank_max = 3;
 std::size_t rank_of(const Object& object);
 
-// Brings the rows into this order, those of one rank in the order that they had, and splits
-// reservations at the ends of the rows' networks: a range may lie in several.
+// Sorts the rows by rank, and keeps the order within each rank. It also splits reservations at the
+// boundaries of the rows' networks, because a range may span several.
 void arrange(std::vector<Row>& rows);
 
 }  // namespace transfer

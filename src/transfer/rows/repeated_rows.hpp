@@ -28,7 +28,8 @@ class RepeatedRows {
   std::optional<std::string> add(const Row& row, bool is_from_table, Findings& findings);
 
   std::size_t count() const { return rows_.size(); }
-  std::size_t text_bytes() const { return text_bytes_; }  // of the comments and the metadata
+  // The size of the comments and the metadata.
+  std::size_t text_bytes() const { return text_bytes_; }
   // Returns the rows in the order of the file, and forgets them.
   std::vector<Row> take();
 

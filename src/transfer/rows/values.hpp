@@ -13,42 +13,46 @@
 
 namespace transfer {
 
-// A text without what programs leave in it: colours of a terminal, NULs at its end, no-break spaces
-// for spaces.
+// Removes terminal color codes and trailing NUL bytes, and replaces no-break spaces with spaces.
 std::string cleaned(std::string_view text);
-// A word of a fixed set: in lower case and ASCII letters, without blanks or a full stop at its end.
+// Normalizes a keyword to lower case and ASCII letters, without surrounding spaces or a final full
+// stop.
 std::string word_of(std::string_view text);
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);
-// "-", "n/a" and the like, where an address, a number or a name is expected.
+// Returns true for a placeholder such as "-" or "n/a" in place of an address, a number or a name.
 bool says_nothing(std::string_view text);
 
 base::Result<ipam::Address, std::string> read_address(std::string_view text);
 
-// "10.0.0.0/24", "10.0.0.0 / 24", "10.0.0.0/255.255.255.0", "10.0.0.0 0.0.0.255", "10.0.0.0 -
-// 10.0.0.255"; or an address alone, and the length or mask in a text of its own.
+// Parses "10.0.0.0/24", "10.0.0.0 / 24", "10.0.0.0/255.255.255.0", "10.0.0.0 0.0.0.255" or
+// "10.0.0.0 - 10.0.0.255". It also accepts a plain address whose length or mask is in a separate
+// string.
 base::Result<ipam::Prefix, std::string> read_network(std::string_view text,
                                                      std::string_view mask = {});
 
-// "10.0.0.5", or "10.0.0.5/24" in any of the ways above: the address, and the network it is in.
+// Holds an address and its network, parsed from "10.0.0.5", or from "10.0.0.5/24" in any of the
+// notations above.
 struct Interface {
   ipam::Address address;
   ipam::Prefix network{};
-  bool has_network = false;  // a single address says nothing of the network that it lies in
+  bool has_network = false;  // It is false if the text was a plain address.
 };
 base::Result<Interface, std::string> read_interface(std::string_view text,
                                                     std::string_view mask = {});
 
-// "10.0.0.5", "10.0.0.5-10.0.0.9", "10.0.0.5 – 9", or the last one in a text of its own.
+// Parses "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.5 – 9". The last address can also be in a
+// separate string.
 struct Range {
   ipam::Address first;
   ipam::Address last;
 };
 base::Result<Range, std::string> read_range(std::string_view first, std::string_view last = {});
 
-// "00:1c:c4:78:ec:46", whatever stands between the digits; nullopt where it is no such address.
+// Returns a MAC address in the form "00:1c:c4:78:ec:46", whatever separators the text uses. Returns
+// nullopt if the text is not a MAC address.
 std::optional<std::string> read_mac(std::string_view text);
 
-// What DNS takes, without a dot at its end; nullopt: a name for people.
+// Returns a valid hostname without its final dot, or nullopt if the text is a free-form name.
 std::optional<std::string> read_hostname(std::string_view text);
 
 }  // namespace transfer

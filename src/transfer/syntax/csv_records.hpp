@@ -9,9 +9,9 @@
 namespace transfer {
 
 struct CsvRecord {
-  std::uint64_t line = 0;  // where it began
+  std::uint64_t line = 0;  // the line on which the record begins
   std::vector<std::string> cells;
-  std::string error;  // "": none. What is wrong with its quotes.
+  std::string error;  // It describes a quoting error, or is empty.
 
   bool is_empty() const;
 };
@@ -20,10 +20,10 @@ class CsvRecords {
  public:
   explicit CsvRecords(char separator) : separator_(separator) {}
 
-  // Takes the text up to the end of the next record and gives that, or nothing where the text has
-  // no such end. `text` loses what was taken.
+  // Removes the next complete record from `text` and returns it. Returns nothing if `text` ends
+  // inside the record.
   bool next(std::string_view& text, CsvRecord& record);
-  // The text is at its end: what is left of it is a record.
+  // Call this at the end of the input. Any remaining text is the last record.
   bool finish(CsvRecord& record);
 
  private:
@@ -40,7 +40,7 @@ class CsvRecords {
   std::string cell_;
   bool has_trimmed_ = false;   // A cell had spaces around its value.
   bool keeps_spaces_ = false;  // The header is that of an export.
-  std::size_t bytes_ = 0;  // of this record
+  std::size_t bytes_ = 0;      // the size of the current record
   std::uint64_t line_ = 1;
   CsvRecord record_{1, {}, {}};
 };

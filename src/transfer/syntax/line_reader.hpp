@@ -18,7 +18,7 @@ class LineReader : public FormatReader {
 
  protected:
   virtual void end(Findings&) {}
-  // `comment` is what follows a "#", or stands alone after a ";" or "//"; `text` is not empty.
+  // `comment` is the text after a "#", or a whole line after a ";" or "//". `text` is not empty.
   virtual void line(std::string_view text, std::string_view comment, std::uint64_t number,
                     Findings& findings) = 0;
 
@@ -29,7 +29,7 @@ class LineReader : public FormatReader {
   std::uint64_t number_ = 0;
 };
 
-// A network a line; what follows it is its description.
+// Reads one network from each line. The rest of the line is its description.
 class PrefixReader final : public LineReader {
  protected:
   void line(std::string_view text, std::string_view comment, std::uint64_t number,

@@ -22,7 +22,7 @@ class TextReader {
     if (encoding != nullptr) encoding_ = *encoding;
   }
 
-  // Appends what is complete to `text`: whole lines, but of very long ones.
+  // Appends the complete lines to `text`. A very long line is appended in parts.
   void feed(std::string_view bytes, std::string& text, Findings& findings);
   void finish(std::string& text, Findings& findings);
 
@@ -40,17 +40,17 @@ class TextReader {
   Encoding encoding_;  // The name is empty if the encoding is detected.
   std::optional<Decoder> decoder_;
   Width width_ = Width::unknown;
-  std::string start_;              // the first bytes, before they tell the width
-  std::string odd_;                // the first byte of a unit of UTF-16
+  std::string start_;  // the first bytes, until they show whether the file is UTF-16
+  std::string odd_;    // the first byte of a unit of UTF-16
   char16_t high_surrogate_ = 0;
-  std::string unfinished_;         // a line without its end so far
-  bool after_return_ = false;      // a "\n" belongs to the "\r" before it
-  bool is_empty_ = true;           // no line but empty ones so far
+  std::string unfinished_;     // the last line, until its line break arrives
+  bool after_return_ = false;  // a "\n" belongs to the "\r" before it
+  bool is_empty_ = true;       // All lines so far were empty.
   bool is_fenced_ = false;
   bool is_configuration_ = false;  // Errors do not quote such a file.
   std::uint64_t line_ = 1;
-  std::uint64_t utf8_line_ = 0;  // the last one with a letter beyond ASCII in UTF-8; 0: none
-  std::uint64_t page_line_ = 0;  // the last one that was of a code page
+  std::uint64_t utf8_line_ = 0;     // the last line with non-ASCII UTF-8, or 0
+  std::uint64_t page_line_ = 0;     // the last line that was decoded with a code page
   std::uint8_t pages_ = UINT8_MAX;  // the code pages that fit all lines so far, as in PageReading
 };
 

@@ -14,7 +14,7 @@
 
 namespace transfer::devices {
 
-inline constexpr std::size_t xml_elements_max = 2'000'000;  // that are wanted
+inline constexpr std::size_t xml_elements_max = 2'000'000;  // It counts only the wanted elements.
 
 struct XmlElement {
   std::string name = {};

@@ -23,7 +23,8 @@ class InfobloxTable {
   void finish(Findings& findings);
 
  private:
-  // Says what its addresses, which are records of their own, do not: its comment and attributes.
+  // A host record supplies the comment and attributes for its addresses, which are separate
+  // records.
   struct Host {
     std::uint64_t line = 0;
     std::vector<Field> fields = {};

@@ -40,7 +40,7 @@ class MarkdownReader final : public FormatReader {
   std::string hidden_until_;           // the end of the code block or comment that is open
   std::vector<Section> sections_ = {Section()};  // from the document to the innermost section
   std::vector<TitleLine> title_;
-  std::optional<CsvRecord> header_;  // of the table that is open
+  std::optional<CsvRecord> header_;  // the header of the open table
   std::optional<AddressTable> table_;
   bool has_properties_ = false;  // The rows of the open table are labels with their values.
   bool has_table_ = false;

@@ -6,10 +6,10 @@
 
 namespace transfer {
 
-// Whether the value gets a ' before it in a CSV. Numbers, telephone numbers and names such as
-// @netops do not, for scripts read them, too.
+// Returns true if the value needs a leading ' in a CSV file. Numbers, telephone numbers and names
+// such as @netops get none, because scripts also read these files.
 bool needs_text_mark(std::string_view value);
-// The value as it was before needs_text_mark() was asked; any other value as it is.
+// Removes the ' that was added because of needs_text_mark(). Any other value is returned unchanged.
 std::string_view without_text_mark(std::string_view value);
 
 }  // namespace transfer

@@ -70,8 +70,8 @@ class Grid {
   };
   struct Sheet {
     std::string name;
-    std::uint32_t row = 0;   // to which `cells` belong
-    bool has_begun = false;  // in the sink
+    std::uint32_t row = 0;   // the row to which `cells` belong
+    bool has_begun = false;  // The sheet has been announced to the sink.
     bool is_export = false;  // A row was the header of an export.
     std::size_t width = 0;
     std::vector<std::string> cells;

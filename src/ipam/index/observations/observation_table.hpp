@@ -20,7 +20,7 @@ class PackedObservation {
   PackedObservation() = default;
 
   explicit operator bool() const { return bytes_ != nullptr; }
-  U128 value() const;  // of its address
+  U128 value() const;  // Returns the numeric value of the address.
   Day last_seen() const;
   Observation unpacked(VrfId vrf) const;
 

@@ -1,5 +1,5 @@
-// The one way out: addresses that a host may have used become free only through this file, which
-// puts them into the network's quarantine first. taking.hpp is the one way in. Pure.
+// Addresses that a host may have used become free only through this file, which first puts them
+// into the network's quarantine. taking.hpp is the counterpart for allocating. Pure.
 #pragma once
 
 #include <cstdint>

@@ -9,12 +9,13 @@
 
 namespace ipam {
 
-// Each one becomes a change that waits for state.db.
+// Each moved observation becomes a change that is queued for state.db, so their number is limited.
 inline constexpr std::size_t observations_moved_max = 100'000;
 
 // Returns an error if the network has too many observations to move.
 std::optional<Error> check_observations_movable(Decision& decision, const Network& network);
-// Removes and returns those of the network and its subnets. Before command version 4, they stay.
+// Removes and returns the observations of the network and its subnets. Before command version 4,
+// they stay where they are.
 std::vector<Observation> take_observations(Decision& decision, const Network& network);
 // If the VRF has a record of the same address, the one that was seen later stays.
 void put_observations(Decision& decision, VrfId vrf, std::vector<Observation> observations);

@@ -1,5 +1,5 @@
-// The one way in: every command that gives addresses a holder calls take_addresses(). freeing.hpp
-// is the one way out. Pure.
+// Every command that gives addresses a holder calls take_addresses(). freeing.hpp is the
+// counterpart for releasing. Pure.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@
 
 namespace ipam {
 
-// What a caller may pass over when it takes addresses.
+// Lists the checks that a caller may override when it takes addresses.
 struct Claim {
   Overrides overrides = {};
   // May be empty. It returns true for the quarantines that this same holder left behind.

@@ -7,7 +7,7 @@
 namespace ipam {
 
 inline constexpr CommandVersion command_version_with_change_times = 4;
-// A time that is further ahead of the clock than this was set before a correction of the clock.
+// A time that is more than this far ahead of the clock was set before the clock was corrected.
 inline constexpr TimeMs change_time_lead_ms_max = 60'000;
 
 // Clients detect an edit by comparing times, so two edits must not get the same millisecond.

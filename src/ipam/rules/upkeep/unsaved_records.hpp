@@ -11,7 +11,7 @@
 
 namespace ipam {
 
-// Returns true if there are more than one batch of them.
+// Returns true if the unsaved records do not fit into one batch.
 bool has_many_unsaved_records(const Catalog& catalog, const Counters& counters);
 // Returns the batch with the lowest ids, which therefore keep their ids on this node.
 SaveRecords next_unsaved_records(const Catalog& catalog, const Counters& counters);
