@@ -33,8 +33,8 @@ std::string common_text(const ipam::Prefix& prefix) {
 
 class HistoryPage {
  public:
-  HistoryPage(HistoryRequest wanted, bool is_by_write)
-      : wanted_(std::move(wanted)), is_by_write_(is_by_write) {}
+  HistoryPage(HistoryRequest wanted, bool is_by_write, std::optional<ipam::TimeMs> until)
+      : wanted_(std::move(wanted)), is_by_write_(is_by_write), until_(until) {}
 
   // Reads the page of the entries that are older than `before`.
   Reading<http::Response> read(Steps& steps, ipam::AuditId before) {
@@ -45,6 +45,10 @@ class HistoryPage {
     ipam::AuditId oldest = counters.audit_cut.id + 1;
     if (wanted_.since) oldest = co_await find_entry_since(steps, *wanted_.since);
     before = std::min(before, ipam::AuditId(counters.next_audit));
+    if (until_) {
+      const ipam::AuditId first_later = co_await find_entry_since(steps, *until_);
+      before = std::min(before, first_later);
+    }
     if (filter.is_of_network() && filter.object->number >= counters.next_network) before = oldest;
     while (before > oldest) {
       const ipam::AuditQuery query = entries_query(steps.state(), oldest, before);
@@ -128,6 +132,7 @@ class HistoryPage {
 
   HistoryRequest wanted_;
   const bool is_by_write_;
+  const std::optional<ipam::TimeMs> until_;
   bool has_more_ = false;
   std::uint64_t counted_ = 0;
   std::vector<HistoryItem> items_;
@@ -157,6 +162,10 @@ Body list_history(const Call& call) {
   if (!is_by_write) return Answer{is_by_write.error()};
   if (*is_oldest_first && *is_by_write)
     return Answer{invalid_parameter("group=write cannot be combined with order=oldest")};
+  const auto until = query.moment("until");
+  if (!until) return Answer{until.error()};
+  if (*is_oldest_first && *until)
+    return Answer{invalid_parameter("until cannot be combined with order=oldest")};
   HistoryRequest wanted{std::move(filter).value(), *limit, {}, *with_objects, call.request};
   const bool starts_now = *is_oldest_first && query.text("since") == "now";
   if (!starts_now) {
@@ -171,7 +180,7 @@ Body list_history(const Call& call) {
     if (!id) return Answer{invalid_cursor(*cursor)};
     before = *id;
   }
-  const auto page = std::make_shared<HistoryPage>(std::move(wanted), *is_by_write);
+  const auto page = std::make_shared<HistoryPage>(std::move(wanted), *is_by_write, *until);
   return ReadList{call.consistency,
                   make_reader([page, before](Steps& steps) { return page->read(steps, before); })};
 }
@@ -187,7 +196,8 @@ Routes history_routes() {
        .access = for_viewers,
        .traits = Trait::reads_data,
        .parameters = {"limit", "cursor", "resource", "ip", "within", "vrf", "actor", "revision",
-                      "order", "since", "action", "site", "tenant", "q", "objects", "group"},
+                      "order", "since", "until", "action", "site", "tenant", "q", "objects",
+                      "group"},
        .filters = {"action", "site", "tenant"},
        .group = "changes",
        .summary = "List changes with their old and new values",

@@ -80,9 +80,11 @@ class TouchedWatches::Watcher : public http::BodySource {
     is_more_ = true;
     networks_.clear();
   }
-  // A person may be getting their first grant. A token without groups can never get one.
+  // A person may be getting their first grant, and an admin can list the grants of everybody.
+  // Any other token without groups is never affected.
   void add_grants(ipam::Revision revision) {
-    if (!viewer_.caller.has_grants && !viewer_.caller.is_person) return;
+    const Caller& caller = viewer_.caller;
+    if (!caller.has_grants && !caller.is_person && !caller.has_role(ipam::Role::admin)) return;
     revision_ = revision;
     is_grants_ = true;
   }

@@ -74,6 +74,19 @@ TEST_CASE("both orders apply the same filters") {
     CHECK_MESSAGE(world.perform(get(std::string("history?") + bad)).status == 400, bad);
 }
 
+TEST_CASE("until leaves out the writes at and after a time") {
+  World world;
+  fill_two_sites(world);
+  const auto revisions = [&](const std::string& query) {
+    return column_of(world.perform(get("history?group=write&until=" + query)), "revision");
+  };
+  CHECK(revisions("2024-01-15T10:31:00Z") == Texts{"2", "1"});
+  CHECK(revisions("2025-01-01T00:00:00Z&site=Paris") == Texts{"5", "4", "3"});
+  CHECK(revisions("2024-01-01T00:00:00Z").empty());
+  CHECK(world.perform(get("history?until=soon")).status == 400);
+  CHECK(world.perform(get("history?until=2025-01-01T00:00:00Z&order=oldest")).status == 400);
+}
+
 TEST_CASE("the links of order=oldest lead to every later change once") {
   World world;
   const http::Response empty = world.perform(get("history?order=oldest&limit=3"));
