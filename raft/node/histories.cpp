@@ -12,7 +12,7 @@
 namespace raft {
 namespace {
 
-// Those that a few searches at a time need, of which each halves what is left.
+// This is enough cached records for a few binary searches at a time.
 constexpr std::size_t records_max = 512;
 
 }  // namespace
@@ -86,7 +86,7 @@ void Histories::on_record(const Record& own) {
   for (auto& [id, other] : others_) review(id, other);
 }
 
-// Everything that may have been lost is said again.
+// Every message that may have been lost is sent again.
 void Histories::tick(const Configuration& members) {
   ++ticks_;
   for (const auto& [id, member] : members.members) {
@@ -121,7 +121,7 @@ std::uint64_t Histories::next_question(const Other& other) const {
 }
 
 void Histories::review(NodeId id, Other& other) {
-  bool waits = false;  // for records of this node
+  bool waits = false;  // It waits for records of this node.
   for (const Record& theirs : other.heard) {
     if (theirs.number == 0 || theirs.number > latest_.number) continue;
     const Record* const ours = own(theirs.number);
@@ -141,7 +141,7 @@ void Histories::review(NodeId id, Other& other) {
   // While this node's latest record is not known, every history looks the same.
   if (other.same && latest_.number != 0) undecided_.erase(id);
   if (other.question > latest_.number) {
-    other.question = 0;  // the latest one says it
+    other.question = 0;  // This node's latest record answers the question.
     other.is_due = true;
   } else if (const Record* const answer = other.question ? own(other.question) : nullptr) {
     other.answer = *answer;
@@ -154,7 +154,7 @@ void Histories::review(NodeId id, Other& other) {
 
 void Histories::note_fork(NodeId id, Other& other) {
   if (!other.different || next_question(other) != 0) return;
-  // Data of another cluster altogether, which handshakes refuse by name.
+  // If the first records differ, the data is from another cluster, which the handshake refuses.
   if (other.different->second.number == 1) return;
   if (!other.fork_found_tick) {
     other.fork_found_tick = ticks_;
@@ -225,7 +225,8 @@ std::vector<std::pair<NodeId, HistoryNews>> Histories::take_news() {
     HistoryNews news;
     news.latest = latest_;
     news.answer = std::exchange(other.answer, Record());
-    // So that it finds the difference too, who may not look for one: this node is no member to it.
+    // This lets the other node find the difference too. It may not search on its own, because it
+    // does not count this node as a member.
     if (other.fork_found_tick && news.answer.number == 0) news.answer = other.different->first;
     news.question = next_question(other);
     if (std::exchange(other.looks_again, false) && other.same) news.question = latest_.number;

@@ -8,7 +8,8 @@ std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
   silent_.clear();
   if (NODE_MUTANT(removes_without_asking)) return std::nullopt;
   Configuration remaining = core.configuration();
-  if (!core.is_leader() || !remaining.is_voter(leaver)) return std::nullopt;  // the core says why
+  // The core reports the reason.
+  if (!core.is_leader() || !remaining.is_voter(leaver)) return std::nullopt;
   remaining.members.erase(leaver);
   auto [item, is_new] = questions_.try_emplace(leaver);
   Question& question = item->second;

@@ -10,7 +10,7 @@
 namespace raft {
 namespace {
 
-// So many intervals a new leader that does not know the time waits for voters that are silent.
+// A new leader that does not know the time waits this many intervals for silent voters.
 constexpr std::uint64_t patience_intervals = 2;
 // It waits longer if no majority has reported yet. Nodes before protocol 3 never report.
 constexpr std::uint64_t majority_patience_intervals = 6;
@@ -34,7 +34,7 @@ void Timekeeping::hear(const AppendEntries& append) {
 }
 
 void Timekeeping::hear(Term term, const LeaderTime& time) {
-  // Perhaps the first word of a leader that the core does not know yet.
+  // This may be the first message of a leader that the core does not know yet.
   if (term < std::max(core_.term(), heard_term_) && !NODE_MUTANT(earlier_leader_sets_time)) return;
   if (std::exchange(heard_term_, term) != term) heard_leader_ms_.reset();
   heard_leader_ms_ = std::max(heard_leader_ms_.value_or(time.time_ms), time.time_ms);
@@ -52,8 +52,8 @@ void Timekeeping::on_applied(Index index, std::int64_t stamp_ms) {
 void Timekeeping::on_state_time(std::int64_t timestamp_ms) {
   if (core_.applied() < step_index_) return;
   if (timestamp_ms > 0 && timestamp_ms != clock_.floor_ms()) clock_.set_floor(timestamp_ms);
-  // What the files held at the start may be of any age; what came later is as a stamp: a snapshot,
-  // or an entry that moved the time on.
+  // The time that the files held at the start may be of any age. A later increase, from a snapshot
+  // or from an entry that advanced the time, counts like a leader's timestamp.
   const bool has_risen = state_time_ms_ && timestamp_ms > *state_time_ms_;
   if (has_risen && !leads_ && heard_term_ && core_.applied() >= leader_commit_) hear(timestamp_ms);
   state_time_ms_ = timestamp_ms;
@@ -75,7 +75,7 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   is_caught_up_ = leads_ && (has_applied_earlier_commands() || NODE_MUTANT(stamps_before_replay));
   if (is_caught_up_ && !clock_.is_known()) agree(now);
   if (can_stamp()) clock_.continue_from_floor(now);
-  // Who is new may wait for it.
+  // A change is sent at once, because a new leader may be waiting for it.
   const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
                        can_stamp() != told_time_;
   if (now_ticks_ < tell_tick_ && !is_news) return;
@@ -94,8 +94,8 @@ bool Timekeeping::has_applied_earlier_commands() const {
   return true;
 }
 
-// Who has heard a leader since it started knows the time. If none has, all were down: then each
-// voter has a guess.
+// A node that has heard from a leader since its start knows the time. If no node has, all of them
+// were down, and each voter has only an estimate.
 void Timekeeping::agree(const ClockReading& now) {
   const Configuration& members = core_.configuration();
   if (NODE_MUTANT(first_leader_believes_itself))

@@ -15,7 +15,8 @@ namespace raft {
 
 using asio::ip::tcp;
 
-// Attempts side by side, until one has connected or all have failed. Its handlers keep it.
+// Runs connection attempts in parallel until one has connected or all have failed. Its handlers
+// keep it alive.
 class Dialer::Race : public std::enable_shared_from_this<Race> {
  public:
   Race(asio::io_context& io, const TransportLimits& limits, std::vector<Endpoint> endpoints)
@@ -24,7 +25,7 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
 
   asio::awaitable<void> run() {
     start_next();
-    asio::error_code ignored;  // it ends by end() alone
+    asio::error_code ignored;  // Only end() ends the wait.
     if (!ended_) co_await over_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 
@@ -43,7 +44,8 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
   tcp::socket take_socket() { return std::move(winner_->socket); }
   Endpoint endpoint() const { return winner_->endpoint; }
 
-  // "connection refused", or of several addresses what each has said.
+  // Returns an error such as "connection refused". With several addresses, it lists the error of
+  // each.
   std::string failure(const std::vector<Endpoint>& of, bool with_addresses) const {
     std::string text;
     for (const auto& attempt : attempts_) {

@@ -37,7 +37,7 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
     }
     node.log_store->persist(batch);
     files.remove(marker);
-    forget_set_back(files, spec.data_dir);  // which syncs the directory
+    forget_set_back(files, spec.data_dir);  // This also syncs the directory.
   } catch (const raft::StorageFailure& failure) {
     return base::fail(std::string(failure.what()));
   } catch (const std::system_error& error) {

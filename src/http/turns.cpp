@@ -6,12 +6,12 @@
 namespace http {
 namespace {
 
-// What a turn costs beside its work: system calls, and its part of a write to the log.
+// The overhead of a turn, which covers its system calls and its share of a write to the log.
 constexpr std::chrono::microseconds turn_overhead{50};
-constexpr std::chrono::nanoseconds time_per_byte{1};  // through a socket
-// Rests add up to this before one is taken.
+constexpr std::chrono::nanoseconds time_per_byte{1};  // the cost of passing a byte through a socket
+// Short pauses are added up until they reach this length.
 constexpr std::chrono::milliseconds rest_min{1};
-// A burden that takes longer has waited for a leader, and was no work.
+// A request that takes longer was waiting for a leader, so its time is not charged.
 constexpr std::chrono::seconds burden_time_max{1};
 
 Account::Queue& queue_of(Account& account, Lane lane) {
@@ -24,7 +24,7 @@ std::string_view Client::name() const { return account_ ? account_->name : std::
 
 void Client::in_turn(Lane lane, Work work, std::size_t bytes) const {
   if (!account_ || account_->turns == nullptr) return work();
-  const Turns::Pointer account = account_;  // the work may end whoever has this handle
+  const Turns::Pointer account = account_;  // The work may destroy the owner of this handle.
   account->turns->take(account, lane, {std::move(work), bytes});
 }
 
@@ -105,7 +105,7 @@ void Turns::charge(Account& account, Account::Queue& lane, Time cost, Time now) 
       std::max(account.rests_until, now + leapt_) + cost * static_cast<std::int64_t>(rests);
 }
 
-// The time of burdens that were under way together counts once.
+// The time of requests that were in flight together counts only once.
 void Turns::relieve(Account& account, Lane lane, std::size_t records, Time began) {
   Account::Queue& queue = queue_of(account, lane);
   queue.burden -= records;
@@ -148,7 +148,7 @@ Turns::Time Turns::rest_left(const Account& account) {
   }
   if (first > line) {
     leapt_ += first - line;
-    if (first < account.rests_until) wake_in({});  // it is the turn of that one
+    if (first < account.rests_until) wake_in({});  // Another client's pause has ended.
   }
   const Time left = account.rests_until - now - leapt_;
   return left <= rest_min ? Time() : std::min<Time>(left, wanting_time);

@@ -9,7 +9,7 @@
 namespace net {
 
 bool is_loopback(std::string_view host) {
-  // Those that the hosts files of Debian and Red Hat come with.
+  // These names are in the default hosts files of Debian and Red Hat.
   constexpr std::array<std::string_view, 7> names{
       "localhost",    "localhost.localdomain", "localhost4", "localhost6",
       "ip6-localhost", "ip6-loopback",         "::1"};

@@ -58,7 +58,8 @@ bool is_open(const http::Request& request) {
 api::Action route(const http::Request& request, const api::Identity& identity,
                   Bookmarks* bookmarks, bool is_strict) {
   const auto* const caller = std::get_if<api::Caller>(&identity);
-  if (caller == nullptr) return api::route(request, identity);  // refuses, whatever the path
+  // This refuses the request, whatever its path is.
+  if (caller == nullptr) return api::route(request, identity);
   std::string_view path = std::string_view(request.path).substr(root.size());
   if (path.ends_with('/')) path.remove_suffix(1);
   const api::RouteMatch found = netbox_routes().find(request.method, path);

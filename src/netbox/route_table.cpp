@@ -41,7 +41,7 @@ api::Body get_status(const api::Call&) {
       answer(200, {{"netbox-version", netbox_version}, {"ipam-version", IPAM_VERSION}})};
 }
 
-// OPTIONS: Ansible looks a status or a role up there before it sends one.
+// Ansible sends OPTIONS to look up a status or a role before it uses one.
 json::object described(Choices choices) {
   json::array all;
   for (const Choice& choice : choices)

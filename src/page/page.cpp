@@ -6,7 +6,8 @@ namespace page {
 namespace {
 
 constexpr std::string_view folder = "/ui/";
-// Only what comes from this server runs or is loaded, and no other site puts the page in a frame.
+// The browser loads and runs only content from this server, and no other site may put the page in a
+// frame.
 constexpr const char* security_policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
     "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

@@ -18,7 +18,7 @@ void Worker::start_verification(Answered done) {
     deliver(std::move(done), query(ipam::VerifyQuery{}));
     return;
   }
-  // One that has already begun does not cover the latest writes.
+  // A verification that has already begun does not cover the latest writes.
   next_verifiers_.push_back(std::move(done));
   if (!verifying_) begin_verification();
 }

@@ -20,7 +20,8 @@ std::optional<http::Response> answer_preflight(Origins origins, const http::Requ
   if (is_of_named_origin(origins, request))
     response.headers = {
         {"Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"},
-        // Named one by one: no page may send those by which a proxy says who is signed in.
+        // The headers are listed individually, because a page must not send those with which a
+        // proxy names the signed-in user.
         {"Access-Control-Allow-Headers",
          "Authorization, Cache-Control, Content-Type, Idempotency-Key, If-Match, If-None-Match, "
          "Last-Event-ID, X-Ipam-Message, X-Ipam-Min-Revision, X-Requested-With"},

@@ -12,7 +12,7 @@ namespace api {
 
 namespace {
 
-// The values of all fields of that name that are not empty.
+// Returns the nonempty values of all headers with this name.
 std::vector<std::string_view> values_of(const http::Request& request, std::string_view name) {
   std::vector<std::string_view> values;
   for (const http::Header& header : request.headers)
@@ -95,7 +95,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   const auto names = values_of(request, rules.user_header);
   if (names.empty()) return std::nullopt;
   const auto groups_given = values_of(request, rules.groups_header);
-  // One of them is the client's own.
+  // If a header occurs twice, one copy comes from the client.
   if (names.size() > 1 || groups_given.size() > 1)
     return Forbidden{fmt::format("the header {} was sent more than once. Configure the proxy to "
                                  "replace the value that clients send",

@@ -14,14 +14,15 @@ namespace api {
 
 namespace {
 
-// The longest secret that is looked at: any of ours is shorter.
+// Longer secrets are not looked up, because all of ours are shorter.
 constexpr std::size_t secret_bytes_max = 512;
 
-// Whoever has the secret of the data directory.
+// The name of a client that has the secret of the data directory.
 constexpr const char* local_actor = "cli";
 
-// The hash of the secret in `Authorization: Bearer SECRET`; nullopt where there is none, or
-// several, or something else (RFC 6750 §2.1). Clients of NetBox say `Token SECRET`.
+// Returns the hash of the secret in `Authorization: Bearer SECRET` (RFC 6750 §2.1), or in `Token
+// SECRET` as NetBox's clients send it. Returns nullopt if the header is missing, repeated or of
+// another form.
 std::optional<base::Sha256> presented_hash(const http::Request& request) {
   const std::string* found = nullptr;
   for (const http::Header& header : request.headers) {
@@ -40,22 +41,22 @@ std::optional<base::Sha256> presented_hash(const http::Request& request) {
   return base::sha256(secret);
 }
 
-// Whether a browser's page of another site wants to change something.
+// Returns true if a page of another website sends a change through a browser.
 bool is_of_foreign_page(const http::Request& request) {
   using http::Method;
   if (request.method == Method::get || request.method == Method::head ||
       request.method == Method::options)
     return false;
-  const std::string* const origin = request.header("Origin");  // no page can leave it out
+  const std::string* const origin = request.header("Origin");  // A page cannot omit this header.
   if (origin == nullptr) return false;
-  // The browser itself says so, where a proxy has changed the Host.
+  // The browser's own statement also holds if a proxy has changed the Host header.
   const std::string* const site_of_page = request.header("Sec-Fetch-Site");
   if (site_of_page != nullptr && *site_of_page == "same-origin") return false;
   const std::size_t scheme_end = origin->find("://");
   const std::string_view site = scheme_end == std::string::npos
                                     ? std::string_view(*origin)
                                     : std::string_view(*origin).substr(scheme_end + 3);
-  // A proxy may ask under another name.
+  // A proxy may forward the request under another host name.
   for (const char* name : {"Host", "X-Forwarded-Host"})
     if (const std::string* const host = request.header(name);
         host != nullptr && base::equal_ignoring_case(*host, site))
@@ -63,7 +64,7 @@ bool is_of_foreign_page(const http::Request& request) {
   return true;
 }
 
-// A proxy knows people by a cookie, which their browser adds to what any page sends.
+// A proxy recognizes people by a cookie, which their browser adds to the requests of any page.
 Identity person(const http::Request& request, Identity identity) {
   if (!std::holds_alternative<Caller>(identity) || !is_of_foreign_page(request)) return identity;
   return Forbidden{fmt::format("a web page from {} may not make changes as the user {}. If the "
@@ -73,7 +74,7 @@ Identity person(const http::Request& request, Identity identity) {
                                quoted(std::get<Caller>(identity).actor))};
 }
 
-// A page of another site needs no more than that its user can reach this server.
+// A page of another website could attack any server that its visitor can reach.
 Identity anybody(const http::Request& request, Origins origins) {
   if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
   return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
@@ -144,7 +145,7 @@ Identity Authentication::identify_owner(const ipam::Token& token,
   // A person who has lost all grants must still be able to see who they are, and to sign out.
   const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
-  caller.has_grants = false;  // Otherwise the check before the response would refuse it.
+  caller.has_grants = false;         // Otherwise the check before the response would refuse it.
   caller.role = ipam::Role::viewer;  // An empty set of VRFs would make the person an editor.
   if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "

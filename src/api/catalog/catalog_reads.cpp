@@ -205,10 +205,10 @@ class CatalogList : public ReaderAt {
   ListBody body_;
   bool has_begun_ = false;
   Key from_;
-  std::optional<Key> end_;  // of the window, not included; the last window has none
+  std::optional<Key> end_;  // the exclusive end of the window; the last window has none
   bool is_window_open_ = false;
   std::map<Key, Record> window_;
-  std::optional<ipam::AtQuery<Record>> changed_;  // the next question about the window
+  std::optional<ipam::AtQuery<Record>> changed_;  // the next query about the window
 };
 
 template <class Record>

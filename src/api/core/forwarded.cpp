@@ -9,9 +9,11 @@
 namespace api {
 namespace {
 
-constexpr std::size_t url_part_bytes_max = 260;  // a host and its port; each object repeats it
+// This fits a host and port. Each object repeats it.
+constexpr std::size_t url_part_bytes_max = 260;
 
-// What the proxy next to the client said, if it is made of letters, digits and these signs.
+// Returns the value from the proxy nearest to the client, if it consists of letters, digits and
+// these characters.
 std::string_view url_part(const http::Request& request, std::string_view name,
                           std::string_view signs) {
   const std::string* const header = request.header(name);
@@ -38,7 +40,7 @@ void prefix_links(const http::Request& request, http::Response& response) {
   const std::string_view prefix = forwarded_prefix(request);
   for (http::Header& header : response.headers) {
     if (header.name == "Location") header.value.insert(0, prefix);
-    if (header.name == "Link") header.value.insert(1, prefix);  // behind its <
+    if (header.name == "Link") header.value.insert(1, prefix);  // after the "<"
   }
 }
 

@@ -159,7 +159,7 @@ class FindingSummary final : public ListReader {
     return text;
   }
 
-  std::optional<ipam::VrfReference> vrf_;  // until it has been looked up
+  std::optional<ipam::VrfReference> vrf_;  // It is set until the VRF has been looked up.
   const Caller caller_;
   Census census_;
   ipam::Revision revision_;

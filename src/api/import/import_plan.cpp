@@ -34,7 +34,7 @@ std::string vrf_named_by(const transfer::Object& object) {
       object);
 }
 
-// nullptr also where the caller may not see it.
+// Also returns nullptr if the caller may not see the VRF.
 const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
                              const std::string& name) {
   const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
@@ -80,7 +80,8 @@ class FieldDiffer {
   FieldDiffer(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
       : fields_(fields), terms_(terms) {}
 
-  // What a row has as a new object has it stays as it is, unless the row resets it.
+  // A value that equals the default of a new object changes nothing, unless the row resets the
+  // field.
   void text(std::string_view name, const std::string& before, const std::string& after,
             std::string_view in_new = {}) {
     if (after != before && (after != in_new || resets(name)))
@@ -244,7 +245,7 @@ struct KeepValues {
   ipam::FieldNames operator()(auto&) const { return {}; }
 };
 
-// The most specific network that the file implies for the row, of those that the plan had.
+// Returns the most specific existing network that the file implies for the row.
 std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
                                                const transfer::Object& object) {
   const auto* const allocation = std::get_if<AllocationRow>(&object);
@@ -436,7 +437,7 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     if (made.contains({allocation->vrf, named})) return false;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
     if (vrf == nullptr && caller.is_limited()) return false;
-    // It may have been split since: a narrower one will do.
+    // The network may have been split since, so a smaller one is accepted.
     const ipam::Network* const network =
         vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
     if (network != nullptr && network->prefix.length >= allocation->network.length) return false;

@@ -36,7 +36,7 @@ Body list_level(const Call& call, Level level) {
   level.has_free = *has_free;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
-  auto page = PageRequest::read(call, {});  // it has one order
+  auto page = PageRequest::read(call, {});  // The list has only one order.
   if (!page) return Answer{page.error()};
   return ReadList{call.consistency, make_paged<LevelList>(std::move(level), call.caller,
                                                           *std::move(page), *moment)};
@@ -78,12 +78,12 @@ ListReader::Step LevelList::go_on(const View& view) {
   return body_.step(at_end);
 }
 
-// Of now, as the stats are.
+// Like the statistics, the free space is that of the current state.
 FreeAround LevelList::free_around(const ipam::Prefix& network, const ipam::StateMachine& plan,
                                   const ipam::StateMachine& applied) const {
   const ipam::NetworkId parent = *level_.parent;
   FreeAround free;
-  if (!caller_.network(applied, parent)) return free;  // it has gone since
+  if (!caller_.network(applied, parent)) return free;  // It has been deleted since.
   if (free_from_ < network.base.value)
     free.before = applied.largest_free_block(parent, free_from_, network.base.value - 1);
   const ipam::U128 last = network.last().value;
@@ -96,10 +96,10 @@ FreeAround LevelList::free_around(const ipam::Prefix& network, const ipam::State
   return free;
 }
 
-// Why there is no such list, if so.
+// Returns the error response if the list does not exist.
 std::optional<http::Response> LevelList::begin(const ipam::StateMachine& plan) {
   body_.begin(revision());
-  std::optional<ipam::Prefix> whole;  // what all of them lie in
+  std::optional<ipam::Prefix> whole;  // the prefix that contains all listed networks
   if (level_.parent) {
     const ipam::Network* const parent = caller_.network(plan, *level_.parent);
     if (!parent) return network_not_found(ipam::to_string(*level_.parent));

@@ -62,7 +62,7 @@ struct BulkChange {
   Filter filter;
   bool has_ids = false;
   std::set<std::uint64_t> ids;  // from the request or from the survey
-  ipam::Operation operation;    // It has a placeholder for the id.
+  ipam::Operation operation;    // The operation has a placeholder for the id.
   std::size_t operation_bytes = 0;
   std::vector<std::string> added_tags;
   std::vector<std::string> removed_tags;
@@ -174,7 +174,7 @@ std::shared_ptr<ListReader> make_bulk_survey(std::shared_ptr<BulkChange> change,
 
 struct BulkType {
   std::string_view name;
-  std::string_view ending;  // the operation besides "update"
+  std::string_view ending;  // the operation that is offered besides "update"
   std::string_view id_prefix;
   ipam::Table table;
   Problem not_found;

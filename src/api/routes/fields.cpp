@@ -34,7 +34,7 @@ struct WantedFields {
   ipam::Table table = ipam::Table::networks;
   bool has_tags = true;
   bool has_metadata = true;
-  std::optional<std::string> key = {};  // of the metadata
+  std::optional<std::string> key = {};  // the metadata key
   std::string prefix = {};
   std::uint64_t limit = field_values_default;
 };
@@ -191,7 +191,7 @@ class FieldCounter : public PinnedReader {
   std::optional<ipam::LabelKind> label_kind_;
   std::uint64_t position_ = 0;
   std::uint64_t examined_ = 0;
-  std::size_t entries_ = 0;  // in this step
+  std::size_t entries_ = 0;  // the entries examined in this step
   std::size_t counters_ = 0;
   bool is_paused_ = false;
   bool is_complete_ = true;

@@ -13,10 +13,10 @@ namespace {
 constexpr std::uint64_t map_cells_max = 4096;
 constexpr std::uint64_t map_cells_default = 1024;
 
-// Thousandths, but 1 at least where there is anything.
+// Returns the share in thousandths. Any nonzero count gives at least 1.
 std::uint64_t part_of(ipam::U128 count, ipam::U128 size) {
   if (count == 0) return 0;
-  constexpr int bits = 20;  // or a thousand times as many would be too many for the type
+  constexpr int bits = 20;  // The shift keeps the multiplication by 1000 from overflowing.
   const int shift = size >> (127 - bits) != 0 ? bits : 0;
   const auto part = static_cast<std::uint64_t>((count >> shift) * 1000 / (size >> shift));
   return std::clamp<std::uint64_t>(part, 1, 1000);

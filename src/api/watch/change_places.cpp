@@ -28,7 +28,8 @@ ipam::VrfId vrf_left_by(const ipam::Change& change) {
   return put != nullptr ? put->left : ipam::VrfId();
 }
 
-// From the last to the first: a network was where it is, unless a later change has taken it away.
+// The changes are visited from last to first. A network was in its present VRF unless a later
+// change moved it.
 std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
                                    const ipam::StateMachine& after) {
   std::vector<ipam::VrfId> places(changes.size());

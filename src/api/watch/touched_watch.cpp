@@ -18,7 +18,7 @@ namespace {
 
 struct Touched {
   ipam::NetworkId network;
-  bool is_plan = false;  // the network itself, not only its addresses
+  bool is_plan = false;  // The network itself changed, not only its addresses.
   ipam::VrfId place;
   ipam::VrfId left;
 

@@ -37,7 +37,7 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
   return map;
 }
 
-// A line for each cell.
+// Returns one row for each cell.
 boost::json::array map_rows(const AddressMap& map) {
   const std::size_t count = std::max(map.cells.size(), map.states.size());
   const ipam::U128 size = (map.network.last().value - map.network.base.value) / count + 1;

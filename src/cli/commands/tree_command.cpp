@@ -15,12 +15,12 @@
 namespace cli {
 namespace {
 
-constexpr std::uint64_t depth_max = 129;        // of prefixes within one another
-constexpr std::size_t free_blocks_shown = 16;   // of a network, the largest ones
+constexpr std::uint64_t depth_max = 129;       // the deepest possible nesting of prefixes
+constexpr std::size_t free_blocks_shown = 16;  // Only a network's largest blocks are shown.
 constexpr std::size_t free_blocks_asked = 1000;
 
 double number_of(const boost::json::object& object, std::string_view key) {
-  const std::string text = text_of(object, key);  // beyond 2^53 it is one
+  const std::string text = text_of(object, key);  // A count above 2^53 is a string.
   return text.empty() ? 0 : std::strtod(text.c_str(), nullptr);
 }
 
@@ -167,7 +167,7 @@ class SortedPlan {
 struct FreeBlocks {
   std::vector<ipam::Prefix> shown;  // by address
   std::size_t others = 0;
-  bool are_all = true;  // else there are more than were asked for
+  bool are_all = true;  // It is false if the server has more than were requested.
 };
 
 base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::string& id) {

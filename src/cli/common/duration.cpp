@@ -13,7 +13,7 @@ namespace {
 struct DurationUnit {
   std::string_view suffix;
   std::uint64_t ms;
-  std::string_view value_name = {};  // of the options that count in this unit
+  std::string_view value_name = {};  // the value name of the options that use this unit
   std::string_view plural = {};
 };
 constexpr std::array<DurationUnit, 6> duration_units = {{{"ms", 1, "MS", "milliseconds"},

@@ -18,9 +18,10 @@ constexpr std::size_t bar_cells = 20;
 constexpr std::size_t branch_width = 3;
 constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
-constexpr std::size_t map_row_cells_min = 8;  // narrower terminals break the lines
+constexpr std::size_t map_row_cells_min = 8;  // On a narrower terminal, the lines wrap.
 
-// What is in use, in the order of a bar: how it is drawn, in which colour (ECMA-48 SGR), its name.
+// The kinds of use in the order of a bar, each with its symbol, its color (ECMA-48 SGR) and its
+// name.
 struct Kind {
   std::string_view mark;
   std::string_view color;
@@ -34,7 +35,7 @@ constexpr std::array<Kind, 4> kinds = {{{"█", "32", "allocated"},
 double used_of(const Use& use) { return use.allocated + use.delegated + use.kept_back; }
 
 std::array<double, 4> parts_of(const Use& use) {
-  constexpr double least = 1e-12;  // below, it is what rounding has left
+  constexpr double least = 1e-12;  // Smaller values are rounding errors.
   const double free = 1 - used_of(use);
   return {use.allocated, use.delegated, use.kept_back, free < least ? 0 : free};
 }
@@ -50,7 +51,7 @@ std::string repeat(std::string_view mark, std::size_t count) {
   return text;
 }
 
-// Each part in proportion, but none that is there is left out.
+// Each part gets a proportional width, but a part that exists is never left out.
 std::string bar_of(const Use& use, const Canvas& canvas) {
   const auto parts = parts_of(use);
   std::array<std::size_t, 4> cells{};
@@ -68,7 +69,7 @@ std::string bar_of(const Use& use, const Canvas& canvas) {
   return bar;
 }
 
-// "<1%" is not nothing, and "99%" not all.
+// The result is 0% only for an empty network, and 100% only for a full one.
 std::string percent_of(const Use& use) {
   const double used = 100 * (parts_of(use).back() == 0 ? 1 : used_of(use));
   return used > 0 && used < 1 ? "<1%" : fmt::format("{}%", std::floor(used));
@@ -95,7 +96,8 @@ constexpr State states[] = {
     {'.', "2", "free"},
 };
 
-// Of the address that a line begins with: the last of sixteen lines has the longest.
+// Returns the width of the address at the start of a line. The last of the sixteen lines has the
+// longest address.
 std::size_t label_width(const ipam::Prefix& network) {
   const ipam::U128 size = network.last().value - network.base.value;
   const ipam::Address last{network.base.family, network.last().value - size / map_lines};
@@ -109,8 +111,8 @@ std::size_t row_cells(const ipam::Prefix& network, const Canvas& canvas) {
   return std::bit_floor(std::clamp(room, map_row_cells_min, map_row_cells_max));
 }
 
-// How much of a cell is in use, in five steps: none, and all, are nothing else. What is mostly in
-// other networks may be free there.
+// Returns one of five shades for the use of a cell. The first and last mean exactly empty and
+// exactly full. A cell that mostly belongs to subnets may be free there.
 std::string_view shade_of(const Use& use) {
   constexpr std::array<std::string_view, 3> between = {"░", "▒", "▓"};
   const double used = used_of(use);
@@ -120,7 +122,7 @@ std::string_view shade_of(const Use& use) {
   return between.at(static_cast<std::size_t>(used * between.size()));
 }
 
-// By what there is most of in it.
+// The color is that of the largest part.
 std::string_view color_of(const Use& use) {
   if (used_of(use) <= 0) return kinds.back().color;
   const auto parts = parts_of(use);

@@ -27,7 +27,7 @@ bool ImportSpool::spill() {
   return true;
 }
 
-// The position and the sizes come first, for a value may hold line ends.
+// The position and the sizes come first, because a value may contain line breaks.
 bool ImportSpool::write(std::size_t rank, const Line& line) {
   auto& file = files_[rank];
   if (!file) file.reset(std::tmpfile());
@@ -61,7 +61,8 @@ bool ImportSpool::next(Line& line) {
   if (!std::exchange(is_reading_, true)) {
     base::stable_sort(held_, [](const Held& a, const Held& b) { return a.rank < b.rank; });
     for (const auto& file : files_)
-      if (file && std::fseek(file.get(), 0, SEEK_SET) != 0) is_broken_ = true;  // writes what waits
+      // The seek also flushes the buffer.
+      if (file && std::fseek(file.get(), 0, SEEK_SET) != 0) is_broken_ = true;
   }
   if (!spilled_) {
     if (next_ == held_.size()) return false;

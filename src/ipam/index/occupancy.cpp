@@ -9,14 +9,14 @@ struct Range {
   U128 first = 0;
   U128 last = 0;
 
-  // Of less than 2^128 addresses, as everything that is in a network beside others is.
+  // REQUIRES: the range has fewer than 2^128 addresses, as any proper part of a network does.
   U128 size() const { return first > last ? 0 : last - first + 1; }
   Range cut_to(const Range& other) const {
     return {std::max(first, other.first), std::min(last, other.last)};
   }
 };
 
-// Calls `visit` for what lies in [first, last] of each child and of each quarantine.
+// Calls `visit` for the part of each child that lies in the range.
 template <class Visit>
 void visit_children_in(const AddressPlan& plan, const NetworkState& network, const Range& range,
                        Visit&& visit) {
@@ -24,7 +24,7 @@ void visit_children_in(const AddressPlan& plan, const NetworkState& network, con
   const NetworkState* lowest =
       plan.first_child_in(network, {family, range.first}, {family, range.last});
   if (lowest == nullptr) return;
-  // The child itself, where the range begins in a network within it.
+  // If the range begins in a nested subnet, this finds the direct child that contains it.
   const VrfId vrf = network.network.vrf;
   for (const NetworkState* around = lowest; around != &network;
        around = plan.parent_of(vrf, around->network.prefix))
@@ -85,7 +85,7 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
     if (is_beside && first <= end && end <= last && network.first_allocation_in(end, end))
       ++parts[static_cast<std::size_t>((end - first) / size)].allocated;
   }
-  // Of the others, what nobody of this network has.
+  // Counts addresses that no allocation of this network holds.
   const auto take = [&](const Range& taken, U128 PartUse::*as) {
     const auto number = [&](U128 value) {
       return static_cast<std::size_t>((value - first) / size);

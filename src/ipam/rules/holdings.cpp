@@ -19,7 +19,7 @@ void put_allocation(Decision& decision, Allocation allocation, const Home& home)
   decision.changes.push_back(AllocationPut{std::move(allocation)});
 }
 
-// In as many parts as there are networks that have some of it.
+// Splits the quarantine among the networks that contain its addresses.
 void put_quarantine(Decision& decision, Quarantine quarantine, const Home& home) {
   const Address last = quarantine.last;
   while (true) {
@@ -33,7 +33,7 @@ void put_quarantine(Decision& decision, Quarantine quarantine, const Home& home)
   }
 }
 
-// An owner has one address in a network: the one given back last.
+// A network remembers one address for each owner, which is the one released last.
 void put_last_held(Decision& decision, LastHeld held, const Home& home) {
   const Network* const network = home(held.address);
   if (network == nullptr) return;
@@ -53,7 +53,7 @@ void put_reservation(Decision& decision, Reservation reservation, const Home& ho
       ReservationPut{decision.plan.add_reservation(std::move(reservation))});
 }
 
-// Of the network's, what lies in the prefix.
+// Takes the part of the network's contents that lies in the prefix.
 void take_out_of(Decision& decision, const NetworkState& state, const Prefix& prefix,
                  Holdings& holdings) {
   AddressPlan& plan = decision.plan;

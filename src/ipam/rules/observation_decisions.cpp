@@ -31,7 +31,7 @@ void merge_mac(Observation& record, MacNumber mac, Day day) {
 // What an Observe will change. It is worked out first, because the command may still be refused.
 struct ObservedChanges {
   std::map<Address, Observation> records;
-  std::map<NetworkId, const NetworkState*> networks;  // of the sightings
+  std::map<NetworkId, const NetworkState*> networks;  // the networks that contain the sightings
   std::size_t new_records = 0;
   std::uint64_t recorded = 0;
 };

@@ -81,7 +81,7 @@ class CustomFieldList : public Walk {
   const Display display_;
   Page page_;
   std::optional<std::uint64_t> wanted_id_;
-  Table table_ = Table::networks;  // the one that is being scanned
+  Table table_ = Table::networks;  // the table that is being scanned
   std::uint64_t position_ = 0;
   std::set<std::string> names_;
 };

@@ -14,9 +14,9 @@
 namespace netbox {
 namespace {
 
-// Showing so much of an object counts as a visit.
+// Rendering this many bytes of an object counts as one visit.
 constexpr std::size_t bytes_per_visit = 64;
-// With this length a position is behind all networks that begin at its address.
+// A position with this length sorts after all networks that begin at its address.
 constexpr int beyond_all_lengths = 129;
 
 // Requests with the same result have the same objects in the same order, if the state is the same.
@@ -164,7 +164,8 @@ class List : public Walk {
     });
   }
 
-  // In stretches that one network hands out, or none: each ends with it, or where another begins.
+  // Walks in ranges that each belong to one network or to none. A range ends where its network ends
+  // or another one begins.
   void walk_addresses(ipam::U128 last) {
     ipam::Address& at = position_.base;
     while (goes_on()) {
@@ -231,11 +232,12 @@ class List : public Walk {
   const Display display_;
   api::Filter filter_;
   Page page_;
-  const ipam::PinnedView* plan_ = nullptr;  // during a step
-  std::uint64_t id_;                        // by id: the next one to look at
+  const ipam::PinnedView* plan_ = nullptr;  // It is set during a step.
+  // The next id to examine, in a list that is ordered by id.
+  std::uint64_t id_;
 
   std::vector<ipam::Prefix> windows_;  // where to look in each VRF, ascending
-  bool is_exact_ = false;              // at these themselves, not within them
+  bool is_exact_ = false;              // Only the windows themselves match, not their contents.
   // The next place to look at; no VRF before the first step.
   ipam::VrfId vrf_;
   std::size_t window_ = 0;

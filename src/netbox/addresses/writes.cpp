@@ -18,9 +18,10 @@
 namespace netbox {
 namespace {
 
-// For results_max objects, which is as many as an array may have.
+// This is enough for an array of results_max objects, which is the maximum.
 constexpr std::size_t objects_bytes_max = 1 << 20;
-// From it on an operation can refer to a carved network, and a parent takes over addresses.
+// From this version on, an operation can refer to a carved network, and a parent can take over the
+// addresses of a deleted network.
 constexpr ipam::CommandVersion version_of_netbox = 2;
 
 // ---- prefixes ----
@@ -78,12 +79,12 @@ void update_prefix(Item& item) {
   item.add(std::move(command));
 }
 
-// Its addresses stay, as they do in NetBox.
+// The addresses of the prefix remain, as they do in NetBox.
 void delete_prefix(Item& item) {
   item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id), item.version >= version_of_netbox});
 }
 
-// From `least` to the bits of the network's family.
+// Reads a prefix length between `least` and the number of bits of the network's addresses.
 std::optional<int> read_length(Item& item, const ipam::Prefix& network, int least) {
   const auto length = item.form.number("prefix_length");
   if (!length) return std::nullopt;
@@ -153,7 +154,7 @@ bool put_dns_name(Form& form, const std::string& name, const ipam::Allocation& b
   return fields.hostname != name;
 }
 
-// `length`: of its mask, where the request gives one.
+// `length` is the prefix length of the address, if the request gives one.
 ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& before,
                                            const ipam::Network& network,
                                            std::optional<int> length) {
@@ -165,7 +166,7 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   fields.tags = item.tags(before.tags, before.revision);
   fields.metadata = form.custom_fields();
   const AddressFields had(before);
-  // What somebody has of their own under such a key is neither taken out nor written over.
+  // A user's own value under such a key is neither removed nor overwritten.
   const auto keep = [&](const std::string& key, const std::string& value, bool was_ours) {
     const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
                            !fields.metadata->entries.contains(key);
@@ -196,9 +197,11 @@ void create_address(Item& item) {
   const ipam::Address& ip = given->address;
   const ipam::Network* const network = item.state.network_of(ip, vrf);
   if (network == nullptr || !item.caller.may_see(vrf))
-    return item.form.complain("address", fmt::format(
-        "no prefix in this VRF contains {}: create the prefix first", ipam::to_string(ip)));
-  // Who names an address gets it, in a container and in a range too; but a quarantine holds.
+    return item.form.complain(
+        "address", fmt::format("no prefix in this VRF contains {}: create the prefix first",
+                               ipam::to_string(ip)));
+  // A client that names an address gets it, even in a container or an IP range. A quarantine still
+  // applies.
   const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
   ipam::AllocateOptions options;
   options.ip = ip;
@@ -237,7 +240,8 @@ void update_address(Item& item) {
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }
 
-// Of one that is gone the state machine tells, which knows whether this request was made before.
+// The state machine reports a missing address, because only it knows whether this request is a
+// retry.
 void delete_address(Item& item) {
   const auto held = item.state.allocation(ipam::AllocationId(item.id));
   if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
@@ -247,7 +251,8 @@ void delete_address(Item& item) {
 
 // ---- the request ----
 
-// Of what NetBox answers with 400 and a field; empty for the rest.
+// Returns the field for the errors that NetBox reports with status 400, and otherwise an empty
+// string.
 std::string_view field_of(ipam::ErrorCode code) {
   switch (code) {
     case ipam::ErrorCode::network_exists: return "prefix";
@@ -382,11 +387,11 @@ class Submission {
   const http::Method method_;
   const api::Caller caller_;
   Display display_;
-  std::optional<std::uint64_t> id_;  // of the path
+  std::optional<std::uint64_t> id_;  // the id in the path
   json::array objects_;
   bool is_array_ = false;
   bool has_if_match_ = false;
-  const ipam::StateMachine* state_ = nullptr;  // from prepare() on
+  const ipam::StateMachine* state_ = nullptr;  // prepare() sets it.
 };
 
 }  // namespace

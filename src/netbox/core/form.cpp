@@ -17,7 +17,7 @@ bool is_empty(const json::value& value) {
          (value.is_array() && value.get_array().empty());
 }
 
-// nullptr where the value is no object, or says nothing under this name.
+// Returns nullptr if the value is not an object, or if it has no value under this name.
 const json::value* member(const json::value& value, std::string_view name) {
   const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
   return found != nullptr && !is_empty(*found) ? found : nullptr;
@@ -28,7 +28,7 @@ std::string text_of(const json::value& value) {
   return value.is_double() ? fmt::format("{}", value.get_double()) : json::serialize(value);
 }
 
-// Templates make texts of numbers.
+// A number may arrive as a string, because templates turn numbers into strings.
 std::optional<std::uint64_t> number_of(const json::value& value) {
   return api::parse_whole_number(text_of(value));
 }
@@ -221,7 +221,7 @@ void Form::complain(std::string_view name, const api::Complaint& complaint) {
 }
 
 std::optional<FieldError> Form::error() {
-  // What only the server says comes back with an object that was read.
+  // A client may send read-only fields back with an object that it has read.
   pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
              "_depth"});
   pass_over({changelog_message_field});  // It belongs to the request.

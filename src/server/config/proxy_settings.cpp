@@ -55,7 +55,7 @@ Step read_groups(std::string_view name, const std::string& text, ServerOptions& 
   return base::fail(usage(fmt::format("{} must not be empty", name)));
 }
 
-// As browsers write them: without a path, and without the port that the scheme has anyway.
+// Origins are stored as browsers send them, without a path and without the scheme's default port.
 Step read_origins(std::string_view name, const std::string& text, ServerOptions& options) {
   options.cors_origins.clear();
   for (std::string origin : cli::split_list(text)) {
@@ -64,10 +64,11 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
     const std::string host =
         is_tls || origin.starts_with("http://") ? origin.substr(origin.find('/') + 2) : "";
     if (host.empty() || !http::is_host(host) || host.find('*') != std::string::npos)
-      return base::fail(usage(fmt::format("{} must name each origin in full, such as "
-                                          "https://portal.example.com, separated by commas, not "
-                                          "'{}'",
-                                          name, cli::printable(origin))));
+      return base::fail(
+          usage(fmt::format("{} must name each origin in full, such as "
+                            "https://portal.example.com, separated by commas, not "
+                            "'{}'",
+                            name, cli::printable(origin))));
     if (origin.ends_with(is_tls ? ":443" : ":80")) origin.erase(origin.rfind(':'));
     options.cors_origins.push_back(std::move(origin));
   }
@@ -75,7 +76,7 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
   return base::fail(usage(fmt::format("{} must not be empty", name)));
 }
 
-// One that no header can have would never be found.
+// An invalid header name is refused, because it would never match.
 Step read_header(std::string_view name, const std::string& text, std::string& header) {
   const auto is_good = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||

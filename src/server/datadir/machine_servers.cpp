@@ -9,7 +9,7 @@ namespace server {
 
 std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger) {
   const char* const given = std::getenv("RUNTIME_DIRECTORY");
-  // That of another service may have come down to us.
+  // The variable may have been inherited from another service.
   if (given == nullptr || !std::string(given).starts_with("/run/ipam/")) return nullptr;
   auto lock = DirectoryLock::try_acquire(given);
   if (lock.ok() && *lock) {

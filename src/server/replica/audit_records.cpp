@@ -6,7 +6,7 @@
 namespace server {
 namespace {
 
-// A second of many writes, by which a follower may be behind: 400 KiB.
+// This covers a follower that is one second behind under heavy load, and it takes 400 KiB.
 constexpr std::size_t latest_max = 16'384;
 
 }  // namespace

@@ -20,7 +20,8 @@ StoreAnswer timed_out() { return base::fail(std::string(store_timeout_text)); }
 
 }  // namespace
 
-// state.db is as of the same entry when it comes to the question, which stands behind all appends.
+// The query is queued behind all appends, so state.db is at the same log entry as memory when it
+// answers.
 void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
   if (auto* const asked = std::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
     for (const ipam::Allocation& holder : state_machine_.allocations_holding(asked->address))

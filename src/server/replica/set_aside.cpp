@@ -12,10 +12,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// While this folder is there, the move is not finished.
+// While this folder exists, the move is not finished.
 constexpr const char* unfinished_name = "setting-aside";
 
-// While this file is there, the node stands aside.
+// While this file exists, the node takes no part in the cluster.
 constexpr const char* note_name = "set-back";
 
 // This file lists the nodes with which a fork is undecided, one id on each line.
@@ -25,8 +25,8 @@ fs::path folder(const fs::path& directory, unsigned number) {
   return directory / fmt::format("set-aside-{}", number);
 }
 
-// Makes the file a whole one of its own, like a backup, which `ipam restore` reads. Where that
-// fails, the data is there still, and `ipam restore` says what is wrong with it.
+// Makes the file self-contained, like a backup, so that `ipam restore` can read it. If that fails,
+// the data is still there, and `ipam restore` reports the problem.
 void make_readable(sqlite::FileSystem& files, const fs::path& state) {
   try {
     sqlite::Connection(state, sqlite::OpenMode::existing, files.vfs())

@@ -49,7 +49,8 @@ struct RecordsOf {
   }
 };
 
-// What is still to be prepared has no rows yet: of those, a file may have one in 16 bytes.
+// A write that is not prepared yet has no rows, so the estimate assumes one row for every 16 bytes
+// of the file.
 std::size_t records_of(const auto& write, std::size_t body_bytes, const ipam::StateMachine& state) {
   return std::max(burden_of(write.command, state),
                   body_bytes / (write.prepare ? 16 : body_bytes_per_record));

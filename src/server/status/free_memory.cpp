@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-// tcmalloc's, where the binary is linked with it.
+// These functions exist only if the binary is linked with tcmalloc.
 extern "C" {
 int MallocExtension_GetNumericProperty(const char* property, std::size_t* value)
     __attribute__((weak));
@@ -13,7 +13,7 @@ void MallocExtension_ReleaseToSystem(std::size_t bytes) __attribute__((weak));
 namespace server {
 namespace {
 
-// What comes and goes under load.
+// This much free memory is kept, because a busy node soon reuses it.
 constexpr std::size_t kept_bytes = std::size_t{32} << 20;
 constexpr std::size_t given_back_at_once = std::size_t{64} << 20;
 

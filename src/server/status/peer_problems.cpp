@@ -13,7 +13,7 @@ bool is_loopback(const std::string& address) {
   return parts && net::is_loopback(parts->host);
 }
 
-// How to get out of an address that others cannot use.
+// The advice for a node whose address the other nodes cannot use.
 constexpr const char* change_it =
     "give the node an address that other machines can reach (see docs/membership.md)";
 

@@ -7,11 +7,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// With a leader on another continent it takes a second; a node that is slower still catches up.
+// A read takes about a second if the leader is on another continent. A node that is slower than
+// this is still catching up.
 constexpr auto prompt = 2s;
 constexpr auto pause_after_answer = 500ms;
 constexpr auto pause_after_failure = 50ms;
-// Three questions, or one that was lost on the way and asked again.
+// This covers three reads, or one that was lost and repeated.
 constexpr auto answer_holds = 3s;
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t cached_networks_max = 65'536;
 
-// VRFs, VLANs and labels lie nowhere.
+// VRFs, VLANs and labels have no place in the address space.
 std::optional<ipam::ObjectId> placed_object_of(const ipam::AuditEntry& entry) {
   const auto id = ipam::parse_object_id(entry.resource);
   const bool has_place =

@@ -71,7 +71,7 @@ class DnsmasqParser {
 
  private:
   struct File {
-    std::string implied_setting = {};  // of the lines in a file of hosts or options
+    std::string implied_setting = {};  // the setting of each line in a file of hosts or options
     std::string unfinished = {};
     std::uint64_t line = 1;
   };

@@ -21,7 +21,7 @@ void append(std::string& text, std::string_view separator, std::string_view more
 
 bool is_keyword(std::string_view word) {
   constexpr std::size_t keyword_bytes_max = 48;
-  constexpr std::ptrdiff_t digits_max = 4;  // A key in hexadecimal has more.
+  constexpr std::ptrdiff_t digits_max = 4;  // A hexadecimal key has more digits than this.
   return word.size() <= keyword_bytes_max &&
          std::ranges::count_if(word, base::is_digit) <= digits_max &&
          consists_of(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") &&

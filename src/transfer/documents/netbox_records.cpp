@@ -22,7 +22,8 @@ std::optional<std::uint64_t> number_of(const json::value* value) {
   return ec ? std::nullopt : std::optional(number);
 }
 
-// The model of an answer of the REST API, by what only records of that kind have; Nautobot says it.
+// Returns the model of a record from the REST API. Nautobot states it, and otherwise it is
+// recognized by fields that only one model has.
 std::string model_of(const json::object& fields) {
   if (const json::value* type = find(fields, "object_type"); type && type->is_string())
     return text_of(*type);
@@ -162,14 +163,14 @@ void NetboxRecords::note_group(const json::object& group, std::optional<std::uin
     groups_[text_of(*name)].insert(*number);
 }
 
-// {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}
+// A record has the form {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}.
 void NetboxRecords::note_tag(const json::object& tagged) {
   const json::value* type = find(tagged, "content_type");
   const json::value* tag = find(tagged, "tag");
   const auto object = number_of(find(tagged, "object_id"));
   if (type == nullptr || tag == nullptr || !object) return;
   const json::value* const name = tag->is_array() && !tag->get_array().empty()
-                                      ? &tag->get_array().front()  // by its slug
+                                      ? &tag->get_array().front()  // The tag is given by its slug.
                                       : tag;
   tags_[{model_named_by(*type), *object}].push_back(name_of(*name, "extras.tag"));
 }
@@ -226,7 +227,7 @@ std::string NetboxRecords::vrf_name(const json::object& vrf,
 
 std::string NetboxRecords::vrf_of(const json::object& fields) const {
   const json::value* vrf = find(fields, "vrf");
-  // Nautobot's namespaces may hold the same prefixes; this one is there from the beginning.
+  // Nautobot's namespaces may hold the same prefixes. This is its default namespace.
   constexpr std::string_view first_namespace = "Global";
   if (vrf == nullptr) {
     const json::value* space = find(fields, "namespace");

@@ -17,10 +17,10 @@ constexpr std::string_view reverse_ipv4 = "in-addr.arpa";
 constexpr std::string_view reverse_ipv6 = "ip6.arpa";
 constexpr std::size_t name_bytes_max = 253;
 constexpr std::size_t label_bytes_max = 63;
-// Who knows none: it exists everywhere, so that the zone can be loaded.
+// This is used if no name server is known. The name exists everywhere, so the zone can be loaded.
 constexpr std::string_view no_name_server = "localhost";
 
-// In lower case, without the dot at its end.
+// Returns the name in lower case without a final dot.
 std::string canonical_name(std::string_view text) {
   std::string name = base::lower_case(text);
   if (name.ends_with('.')) name.pop_back();
@@ -31,8 +31,8 @@ bool is_letter_or_digit(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::is_digit(c);
 }
 
-// A name of RFC 1123 §2.1, without a dot at its end. One name of another kind, and a name server
-// refuses the whole zone.
+// Returns true for a name that follows RFC 1123 §2.1 and has no final dot. A single invalid name
+// makes a name server refuse the whole zone.
 bool is_host_name(std::string_view text) {
   if (!is_domain_name(text) || text.find('_') != std::string_view::npos) return false;
   const auto labels = base::split(text, ".");
@@ -42,7 +42,8 @@ bool is_host_name(std::string_view text) {
          });
 }
 
-// The name without ".SUFFIX" or the whole "SUFFIX"; nullopt where it has another end.
+// Removes the suffix and the dot before it. Returns nullopt if the name does not end with the
+// suffix.
 std::optional<std::string_view> without_suffix(std::string_view name, std::string_view suffix) {
   if (name == suffix) return std::string_view();
   if (name.size() > suffix.size() + 1 && name.ends_with(suffix) &&
@@ -51,7 +52,7 @@ std::optional<std::string_view> without_suffix(std::string_view name, std::strin
   return std::nullopt;
 }
 
-// Each label, the last one first, is one digit group of the address: `bits` of it.
+// Each label supplies `bits` bits of the address, beginning with the last label.
 std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family family, int bits,
                                              int radix) {
   ipam::Prefix prefix{{family, 0}, 0};
@@ -70,7 +71,8 @@ std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family
   return prefix;
 }
 
-// Of the first label of such a zone, "64/26", "64-26" or "64-127": its part of the /24.
+// Returns the part of the /24 that the first label of such a zone names, as in "64/26", "64-26" or
+// "64-127".
 std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view label) {
   const std::size_t mark = label.find_first_of("/-");
   if (whole.length != 24 || mark == std::string_view::npos) return std::nullopt;
@@ -80,9 +82,9 @@ std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view 
   for (int length = 25; length <= 32; ++length) {
     const unsigned size = 1u << (32 - length);
     const bool is_last = label[mark] == '-' && *second == *first + size - 1;
-    // "0-31" are 32 addresses: nobody delegates a /31 under that name.
-    const bool is_length = *second == static_cast<unsigned>(length) &&
-                           (label[mark] == '/' || length < 31);
+    // "0-31" means 32 addresses, because nobody delegates a /31 under that name.
+    const bool is_length =
+        *second == static_cast<unsigned>(length) && (label[mark] == '/' || length < 31);
     if (*first % size == 0 && (is_last || is_length))
       return ipam::Prefix{{whole.base.family, whole.base.value | *first}, length};
   }
@@ -168,7 +170,7 @@ ZoneWriter::ZoneWriter(ZoneOptions options)
 
 void ZoneWriter::begin(std::string& out) const {
   const std::string& server = options_.name_server;
-  // Mail goes to a domain with hosts, which a reverse zone is not.
+  // The contact address needs a domain with hosts, so it cannot be in a reverse zone.
   std::string mail_domain = server.substr(server.find('.') + 1);
   if (!options_.domain.empty()) mail_domain = options_.domain;
   if (!is_host_name(mail_domain)) mail_domain = no_name_server;
@@ -178,7 +180,7 @@ void ZoneWriter::begin(std::string& out) const {
   if (is_server_named_) out += fmt::format("@ IN NS {}.\n", server);
 }
 
-// Of a block, its first address has the name.
+// For a block, the name belongs to its first address.
 void ZoneWriter::write(std::string& out, const Object& object) {
   const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->hostname.empty()) return;
@@ -254,7 +256,7 @@ void ZoneWriter::end(std::string& out) const {
     out += fmt::format("; BIND refuses this zone until a host has the name {}\n", server);
 }
 
-// What could end the line, and so the comment, is escaped.
+// Characters that could end the line, and with it the comment, are escaped.
 void ZoneWriter::leave_out(std::string& out, const AllocationRow& row, std::string_view why) {
   ++left_out_;
   out += fmt::format("; left out: {}, as {:?} {}\n", ipam::to_string(row.first), row.hostname, why);

@@ -13,18 +13,19 @@ namespace transfer {
 
 namespace {
 
-// Field, and its names without case, blanks and signs. NetBox, phpIPAM and Infoblox are among them;
-// what they have beyond these is kept as metadata.
+// Each field with its column names, without letter case, spaces or punctuation. The names of
+// NetBox, phpIPAM and Infoblox are included. Their other columns are kept as metadata.
 constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"type", "type objecttype rowtype"},
     {"vrf", "vrf vrfname networkview"},
     {"cidr", "cidr network subnet prefix networkcidr subnetcidr networkaddress subnetaddress "
              "networkprefix ipnetwork ipsubnet ipprefix netblock aggregate prefixflat"},
     {"mask", "mask netmask subnetmask networkmask masklength prefixlength prefixlen cidrmask"},
-    {"ip", "ip ipaddress ipaddr address ipv4 ipv6 ipv4address ipv6address hostip hostaddress "
-           "ipv4addr ipv6addr"},
-    // The same in German, French, Spanish, Italian, Portuguese and Dutch, where it means nothing
-    // else: an "Adresse" is often a street.
+    {"ip",
+     "ip ipaddress ipaddr address ipv4 ipv6 ipv4address ipv6address hostip hostaddress "
+     "ipv4addr ipv6addr"},
+    // These are the names in German, French, Spanish, Italian, Portuguese and Dutch. Ambiguous ones
+    // are left out, such as "Adresse", which is often a street address.
     {"cidr", "subnetz präfix sousréseau préfixe subred prefijo sottorete prefisso subrede prefixo"},
     {"mask", "netzmaske subnetzmaske masquederéseau máscaradered máscaraderede netmasker"},
     {"ip", "ipadresse adresseip direcciónip indirizzoip endereçoip ipadres"},
@@ -96,7 +97,7 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
   std::vector<std::string> fields;
   fields.reserve(columns.size());
   for (const std::string& column : columns) {
-    // The keys of metadata are the user's: their case stays.
+    // Metadata keys belong to the user, so they keep their letter case.
     const bool is_metadata = column.starts_with("metadata.");
     fields.emplace_back(is_metadata ? std::string_view(column) : field_of(column));
   }
@@ -105,7 +106,7 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
                             (is_place(fields[i]) && fields[i] != "name");
     if (may_repeat) continue;
     for (std::size_t other = 0; other < fields.size(); ++other) {
-      // The one that has just our name, or else the first.
+      // The column with exactly the field's name wins, or else the first one.
       const bool is_better = columns[i] == fields[i] || (columns[other] != fields[i] && i < other);
       if (other != i && fields[other] == fields[i] && is_better) fields[other].clear();
     }

@@ -15,7 +15,7 @@ namespace {
 using Key = std::pair<ipam::U128, int>;  // first address and length
 using Networks = std::map<std::pair<std::string, ipam::Family>, std::set<Key>>;
 
-constexpr std::size_t parts_max = 1000;  // of one range
+constexpr std::size_t parts_max = 1000;  // the most parts into which one range is split
 
 // The last address of the range that lies in the same network as its first one.
 ipam::U128 end_of_part(const std::set<Key>& networks, const ReservationRow& row) {

@@ -22,7 +22,7 @@ using ipam::Prefix;
 
 constexpr std::size_t shown_bytes_max = 100;
 
-// For an error; what is no text is not echoed.
+// Quotes a value for an error message, and escapes the bytes that are not text.
 std::string shown(std::string_view text) {
   return fmt::format("{:?}", text.substr(0, shown_bytes_max));
 }
@@ -33,8 +33,8 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
-// Letters and digits of full width (U+FF01 to U+FF5E) as those of ASCII, and no marks that nobody
-// sees.
+// Converts full-width letters and digits (U+FF01 to U+FF5E) to ASCII, and removes invisible
+// characters.
 std::string plain(std::string_view text) {
   if (std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; }))
     return std::string(text);
@@ -63,7 +63,8 @@ std::optional<unsigned> read_number(std::string_view text, unsigned max, int rad
   return value && *value <= max ? value : std::nullopt;
 }
 
-// Four numbers, some with zeros before them: where they are not the same in octal, nobody knows.
+// Parses four numbers that may have leading zeros. The address is ambiguous if reading them as
+// octal gives another result.
 base::Result<Address, std::string> read_padded(std::string_view text) {
   const auto parts = base::split(text, ".");
   const auto no_address = base::fail(shown(text) + " is not an IP address");
@@ -85,7 +86,7 @@ base::Result<Address, std::string> read_padded(std::string_view text) {
                                 shown(text), ipam::to_string(decimal), ipam::to_string(octal)));
 }
 
-// "10.0.0.5/24" as "10.0.0.5" and "24"; also with a blank in place of the slash.
+// Splits "10.0.0.5/24" into "10.0.0.5" and "24". A space can replace the slash.
 struct Parts {
   std::string_view address;
   std::string_view mask;
@@ -97,7 +98,8 @@ Parts parts_of(std::string_view text) {
   return {base::trim(text.substr(0, end)), base::trim(text.substr(end + 1))};
 }
 
-// The lengths that a mask may stand for: a net mask has its ones first, a wildcard mask last.
+// Returns the prefix lengths that a mask can mean. A netmask has its ones first, and a wildcard
+// mask has them last.
 std::vector<int> lengths_of(std::string_view mask, Family family) {
   if (mask.starts_with('/')) mask = base::trim(mask.substr(1));
   if (mask.ends_with(".0") && mask.find('.') == mask.size() - 2) mask.remove_suffix(2);
@@ -120,7 +122,8 @@ Prefix block_of(const Address& address, int length) {
   return prefix;
 }
 
-// The one length of an address that is no network's: the first is that of a net mask.
+// Returns one prefix length for the mask of a host address. The reading as a netmask takes
+// precedence.
 base::Result<int, std::string> length_of(std::string_view mask, Family family) {
   const std::vector<int> lengths = lengths_of(mask, family);
   if (!lengths.empty()) return lengths.front();
@@ -128,7 +131,7 @@ base::Result<int, std::string> length_of(std::string_view mask, Family family) {
                                 shown(mask), ipam::bits_of(family)));
 }
 
-// The block that is just these addresses.
+// Returns the CIDR block that has exactly these addresses.
 std::optional<Prefix> block_of(const Range& range) {
   for (int length = 0; length <= ipam::bits_of(range.first.family); ++length) {
     const Prefix prefix{range.first, length};
@@ -174,7 +177,7 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 }
 
 bool says_nothing(std::string_view text) {
-  // Most values are more than that: millions of rows are asked.
+  // Longer values are ruled out at once, because this runs for millions of rows.
   constexpr std::size_t longest_nothing = 16;
   if (text.size() > longest_nothing || text.empty()) return text.empty();
   constexpr auto words = std::to_array<std::string_view>(
@@ -262,7 +265,7 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
   const auto first = read_interface(first_part);
   if (!first) return base::fail(first.error());
   if (last_plain.empty()) return Range{first->address, first->address};
-  // "10.0.0.10-20": the end of the address alone.
+  // In "10.0.0.10-20", only the end of the last address is given.
   const auto given = base::split(last_plain, ".");
   if (first->address.family == Family::ipv4 && given.size() < 4 &&
       last_plain.find_first_not_of("0123456789.") == std::string::npos) {

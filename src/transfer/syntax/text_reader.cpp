@@ -13,7 +13,8 @@ namespace transfer {
 
 namespace {
 
-// A line is decoded whole up to here, and a longer one, as of a JSON document, in pieces.
+// A line up to this size is decoded at once. A longer one, as in a JSON document, is decoded in
+// pieces.
 constexpr std::size_t piece_bytes_max = 64 * 1024;
 constexpr std::size_t word_bytes_max = 60;
 constexpr std::string_view fence = "```";
@@ -24,7 +25,7 @@ bool is_ascii(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](char c) { return (c & 0x80) != 0; });
 }
 
-// The letters around the first byte that is no UTF-8: what a person needs to see.
+// Returns the characters around the first byte that is not UTF-8, so that a person can find it.
 std::string_view around_wrong_byte(std::string_view line) {
   std::size_t at = 0;
   while (at < line.size()) {
@@ -164,7 +165,7 @@ void TextReader::take(std::string_view bytes, std::string& text, Findings& findi
       unfinished_ += bytes.substr(0, room);
       bytes.remove_prefix(std::min(room, bytes.size()));
       if (unfinished_.size() < piece_bytes_max) return;
-      // Cut before the last letter, of which a part may be still to come.
+      // The cut is before the last character, because a part of it may not have arrived yet.
       std::size_t cut = unfinished_.size() - 1;
       while (cut > piece_bytes_max - 4 && (unfinished_[cut] & 0xc0) == 0x80) --cut;
       append(std::string_view(unfinished_).substr(0, cut), text, findings);

@@ -14,9 +14,9 @@ namespace transfer {
 namespace {
 
 constexpr std::string_view header_mark = "header-";
-constexpr std::string_view attribute_mark = "EA-";  // what an installation has beyond the rest
+constexpr std::string_view attribute_mark = "EA-";  // It marks an extensible attribute.
 
-// What a line of this kind is here; "": nothing.
+// Returns the type of row for this Infoblox record type, or "" if it is not imported.
 std::string_view type_of_kind(std::string_view kind) {
   if (kind.starts_with("ipv6")) kind.remove_prefix(4);
   if (kind == "network" || kind == "networkcontainer") return "network";
@@ -40,7 +40,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 17> fields_o
     {"parent", "hostname"},
     {"fqdn", "hostname"},
     {"name", "name"},
-    {"view", "setting"},  // of its name servers
+    {"view", "setting"},  // This is the DNS view.
     {"match_option", "setting"},
     {"addresses", "addresses"},
     {"ipv6_addresses", "ipv6_addresses"},
@@ -52,7 +52,7 @@ std::string_view field_of_column(std::string_view column) {
   return {};
 }
 
-// Who may change it there, and whence a value is inherited, says nothing of a plan.
+// Permissions and inheritance settings in Infoblox are not part of an address plan.
 bool is_administration(std::string_view column) {
   return column.starts_with("ADMGRP-") || column.starts_with("EAInherited-") ||
          column.starts_with("_new_");
@@ -82,7 +82,7 @@ bool InfobloxTable::is_header(const CsvRecord& record) {
 void InfobloxTable::take_header(const CsvRecord& record) {
   std::vector<std::string> columns = record.cells;
   for (std::string& column : columns)
-    if (column.ends_with('*')) column.pop_back();  // one that must have a value
+    if (column.ends_with('*')) column.pop_back();  // A star marks a required column.
   columns_[base::lower_case(columns.front()).substr(header_mark.size())] = std::move(columns);
 }
 

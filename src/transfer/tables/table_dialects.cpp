@@ -22,7 +22,7 @@ void add_l2_domain(std::vector<Field>& fields) {
   fields.push_back({std::string(shown_field), std::move(domain), "l2 domain"});
 }
 
-// "blue (65000:3)" as "blue" and "65000:3".
+// Splits "blue (65000:3)" into "blue" and "65000:3".
 struct VrfLabel {
   std::string name;
   std::string distinguisher;
@@ -34,9 +34,9 @@ VrfLabel vrf_label_of(const std::string& text) {
   return {text.substr(0, open), text.substr(open + 2, text.size() - open - 3)};
 }
 
-// NetBox's way to write values: "10.0.0.5/24" with the length of an interface, which names no
-// network, "office (120)" for a VLAN, and a dot on a line of its own for each prefix that contains
-// one. Aggregates hold prefixes.
+// Converts NetBox's notations. "10.0.0.5/24" has the mask of an interface and names no network.
+// "office (120)" is a VLAN. A dot on a line of its own stands for each enclosing prefix. An
+// aggregate is a container of prefixes.
 void take_netbox_notation(std::vector<Field>& fields) {
   std::vector<Field> more;
   for (Field& field : fields) {

@@ -51,7 +51,8 @@ bool is_ascii_letter(char16_t c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 bool is_latin(char16_t c) {
-  // A sign for money rather than a letter; every other byte of Japanese text looks like it.
+  // The florin is a currency sign and not a letter. Every other byte of Japanese text looks like
+  // it.
   constexpr char16_t florin = 0x192;
   return is_ascii_letter(c) ||
          (c >= 0xc0 && c < 0x250 && c != 0xd7 && c != 0xf7 && c != florin);

@@ -14,8 +14,8 @@ bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-// What a formula begins with, as one of ASCII: spreadsheets take the wide signs of Japanese
-// keyboards, too. 0 where it is none; else it is taken off.
+// Removes the sign with which a formula begins and returns it in ASCII, or returns 0 if there is
+// none. Spreadsheet programs also accept the full-width signs of Japanese keyboards.
 char take_sign(std::string_view& text) {
   constexpr std::string_view signs = "=+-@";
   constexpr std::string_view wide_signs[] = {"\uff1d", "\uff0b", "\uff0d", "\uff20"};
@@ -28,7 +28,7 @@ char take_sign(std::string_view& text) {
   return 0;
 }
 
-// What follows the sign of "-5", "-1,5" and "+1.5E-3".
+// Checks the text after the sign in a number such as "-5", "-1,5" or "+1.5E-3".
 bool is_number(std::string_view text) {
   if (const std::size_t mark = text.find_first_of("eE"); mark != std::string_view::npos) {
     std::string_view exponent = text.substr(mark + 1);
@@ -62,7 +62,7 @@ bool is_spoken_name(std::string_view text) {
 bool is_calculated(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   const char sign = take_sign(text);
-  // "-" and "=====" are drawn, not calculated.
+  // A value such as "-" or "=====" is decoration and not a formula.
   if (sign == 0 || std::none_of(text.begin(), text.end(), is_word_byte)) return false;
   if (sign == '@') return !is_spoken_name(text);
   if (sign == '=') return true;
@@ -71,7 +71,8 @@ bool is_calculated(std::string_view text) {
 
 }  // namespace
 
-// One that has a mark already gets another: it is part of the value.
+// A value that already begins with a mark gets a second one, because the first is part of the
+// value.
 bool needs_text_mark(std::string_view value) {
   value.remove_prefix(std::min(value.find_first_not_of(text_mark), value.size()));
   return is_calculated(value);

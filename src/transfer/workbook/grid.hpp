@@ -70,7 +70,7 @@ class Grid {
   };
   struct Sheet {
     std::string name;
-    std::uint32_t row = 0;   // the row to which `cells` belong
+    std::uint32_t row = 0;   // the row the row to which `cells` belong
     bool has_begun = false;  // The sheet has been announced to the sink.
     bool is_export = false;  // A row was the header of an export.
     std::size_t width = 0;

@@ -205,7 +205,7 @@ class OdsContent final : public XmlHandler {
   std::size_t skipped_depth_ = 0, cell_depth_ = 0;  // 0 outside such an element
   CellPlace next_;
   std::uint32_t row_count_ = 1;
-  std::vector<OdsCell> cells_;  // of this row
+  std::vector<OdsCell> cells_;  // the cells of the current row
   OdsCell cell_;
   std::string type_, value_;
   bool has_formula_ = false, has_paragraph_ = false;

@@ -105,7 +105,8 @@ void add_sheet_record(SheetOutline& sheet, std::uint32_t type, std::string_view 
 
 base::Result<std::vector<SheetOutline>, std::string> outline_of(std::string_view stream) {
   std::vector<SheetOutline> sheets;
-  std::map<std::size_t, std::size_t> indexes;  // of the sheets, by their offsets in the stream
+  // The index of each sheet, keyed by its offset in the stream.
+  std::map<std::size_t, std::size_t> indexes;
   std::size_t current = SIZE_MAX, depth = 0;
   for (std::size_t at = 0; at + 4 <= stream.size() && sheets.size() <= sheets_max;) {
     const std::uint32_t type = integer_at(stream, at, 2);
