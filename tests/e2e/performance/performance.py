@@ -51,7 +51,7 @@ def benchmark_results_fill_both_documents(env):
     for path, line in ((page, '| 600 | 200 | – | 3.00 | – | 20.0 / 30.0 / – |'),
                        (page, '| Failover after the leader is killed | 111 ms |'),
                        (page, 'ran on 4 cores of Z80, 1 GiB, Linux.'),
-                       (report, '| 600 | 3.00, goal 2 |'),
+                       (report, '| 600 | 3.00, goal 3 |'),
                        (report, 'commit abc123 on 4 cores of Z80')):
         check(line in read_document(path), f'{path} lacks {line}')
 
@@ -129,7 +129,7 @@ def writes_are_compared_with_postgresql(env):
     keyed, postgres = results[0]['rates'][0], results[2]['rates'][0]
     tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
                       env.path('results.json')]).stdout.replace('*', '')
-    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 2 |' in tables, tables)
+    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 3 |' in tables, tables)
     check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
 
 
